@@ -47,7 +47,7 @@ internal interface IStateMachine
 internal sealed class NotSavedException(string message) : Exception(message);
 
 /// <summary>
-/// This replica cannot apply the next entry, because its process lacks something that other replicas have. Its state is sound. It restarts
-/// from its snapshot until the process has what is missing. Its node votes all the time.
+/// This replica cannot apply the next entry, or read a snapshot, because its process lacks something that other replicas have. The state
+/// machine must not be used any more. Its node still votes, and continues when it is started again with what was missing.
 /// </summary>
 internal sealed class CannotApplyException(string message) : Exception(message);

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Akka.Actor;
 using Akka.Actor.Internal;
 using Akka.Consensus.Client;
 
@@ -7,17 +8,23 @@ namespace Akka.Consensus.DistributedLock;
 /// <summary>Implements the blocking methods on top of the asynchronous ones.</summary>
 internal static class Blocking
 {
+    // Akka.TestKit gives the cell of its test actor to the threads of the tests, on which no actor runs.
+    private const string TestKit = "Akka.TestKit";
+
     /// <summary>
     /// Whether this thread is processing an actor's message. If it blocks, that actor stops, and perhaps others of its dispatcher. If one
     /// of them has to release the lock, or is the client that requests it, the wait never ends.
     /// </summary>
-    public static bool IsOnActor => InternalCurrentActorCellKeeper.Current is not null;
+    public static bool IsOnActor => Actor is not null;
+
+    private static ActorCell? Actor =>
+        InternalCurrentActorCellKeeper.Current is { } cell && cell.Props.Type.Assembly.GetName().Name != TestKit ? cell : null;
 
     /// <summary>Blocks until a call returns its result.</summary>
     /// <exception cref="InvalidOperationException">This thread is processing an actor's message. No request was sent.</exception>
     public static T Run<T>(Func<ValueTask<T>> call, [CallerMemberName] string method = "")
     {
-        if (InternalCurrentActorCellKeeper.Current is { } actor)
+        if (Actor is { } actor)
         {
             throw new InvalidOperationException(
                 $"{method} would block the thread on which '{actor.Self.Path}' processes a message, perhaps for ever: it may be "

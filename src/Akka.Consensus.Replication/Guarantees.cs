@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Replication;
 
@@ -25,8 +25,11 @@ public sealed record Guarantees
     /// <summary>The strategy, as it is configured, such as <c>paxos</c>.</summary>
     public required string Strategy { get; init; }
 
-    /// <summary>The levels at which it can be read.</summary>
-    public required ImmutableArray<ReadLevel> ReadLevels { get; init; }
+    /// <summary>
+    /// The strongest consistency at which it can be read: <see cref="Consistency.Linearizable"/>, and then all others are offered too, or
+    /// <see cref="Consistency.Eventual"/>.
+    /// </summary>
+    public required Consistency Consistency { get; init; }
 
     /// <summary>
     /// Whether it has <see cref="IReplicatedMap.CompareAndSetAsync"/> and <see cref="IReplicatedMap.TransactAsync"/>.

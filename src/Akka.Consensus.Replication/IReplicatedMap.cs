@@ -1,3 +1,5 @@
+using Akka.Consensus.Locks;
+
 namespace Akka.Consensus.Replication;
 
 /// <summary>
@@ -17,50 +19,50 @@ public interface IReplicatedMap
     /// <summary>What the strategy of this map guarantees, and what it supports.</summary>
     Guarantees Guarantees { get; }
 
+    /// <summary>
+    /// What this process has seen of the map so far. Another process that gets this token can read with <see cref="Consistency.Causal"/>.
+    /// It is valid for this map only. Sends no message.
+    /// </summary>
+    CausalToken Seen { get; }
+
     /// <summary>Reads a value.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="level">What the read may miss.</param>
-    /// <param name="session">The client that reads: see <see cref="MapSession"/>. Null for one that is shared by all such calls of this
-    /// process.</param>
+    /// <param name="consistency">How old the value may be. The default is <see cref="Consistency.Linearizable"/>: up to date.</param>
     /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="ArgumentException">The key is invalid.</exception>
-    /// <exception cref="NotSupportedException">The strategy does not offer this level.</exception>
+    /// <exception cref="NotSupportedException">The strategy only has reads that are <see cref="Consistency.Eventual"/>.</exception>
     /// <exception cref="ConsensusUnavailableException">No copy that may answer did so in time.</exception>
-    Task<MapValue> GetAsync(string key, ReadLevel level = ReadLevel.Linearizable, MapSession? session = null, TimeSpan? timeout = null,
+    Task<MapValue> GetAsync(string key, Consistency consistency = default, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default);
 
     /// <summary>Writes a value, whatever the key has now.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The value.</param>
-    /// <param name="session">The client that writes: see <see cref="MapSession"/>.</param>
     /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting. The value may still be written.</param>
     /// <returns>The version of the value.</returns>
     /// <exception cref="ArgumentException">The key or the value is invalid.</exception>
     /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is written.</exception>
     /// <exception cref="OutcomeUnknownException">No answer arrived in time. The value may be written, or may still be.</exception>
-    Task<long> PutAsync(string key, ReadOnlyMemory<byte> value, MapSession? session = null, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default);
+    Task<long> PutAsync(string key, ReadOnlyMemory<byte> value, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
     /// <summary>Writes a value if the key still has the version that the caller has read.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The new value.</param>
     /// <param name="expected">The version that the key must have; 0 if it must never have been written.</param>
-    /// <param name="session">The client that writes: see <see cref="MapSession"/>.</param>
     /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting. The value may still be written.</param>
     /// <exception cref="ArgumentException">The key, the value or the version is invalid.</exception>
     /// <exception cref="NotSupportedException">The strategy cannot compare.</exception>
     /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is written.</exception>
     /// <exception cref="OutcomeUnknownException">No answer arrived in time. The value may be written, or may still be.</exception>
-    Task<WriteResult> CompareAndSetAsync(string key, ReadOnlyMemory<byte> value, long expected, MapSession? session = null,
-        TimeSpan? timeout = null, CancellationToken cancellationToken = default);
+    Task<WriteResult> CompareAndSetAsync(string key, ReadOnlyMemory<byte> value, long expected, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default);
 
     /// <summary>Writes several values if all keys that the caller has read still have their versions. Otherwise writes nothing.</summary>
     /// <param name="reads">The keys that were read, with their versions. They may, but need not, be among those that are written.</param>
     /// <param name="writes">The values to write. Without any, the versions are compared, at one point in time.</param>
-    /// <param name="session">The client that writes: see <see cref="MapSession"/>.</param>
     /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting. The values may still be written.</param>
     /// <exception cref="ArgumentException">A key, value or version is invalid, a key occurs twice, or the transaction takes more than
@@ -69,7 +71,7 @@ public interface IReplicatedMap
     /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is written.</exception>
     /// <exception cref="OutcomeUnknownException">No answer arrived in time. The values may be written, or may still be.</exception>
     Task<WriteResult> TransactAsync(IReadOnlyCollection<KeyVersion> reads, IReadOnlyCollection<KeyValue> writes,
-        MapSession? session = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Lists the copies: who serves, and how far each is. After the loss of the node that serves, promote the copy with the highest

@@ -1,25 +1,5 @@
 namespace Akka.Consensus.Replication;
 
-/// <summary>What a read of a map may miss. A strategy may answer with more than was asked for.</summary>
-public enum ReadLevel
-{
-    /// <summary>The latest value: a read sees every write that was acknowledged before the read began.</summary>
-    Linearizable,
-
-    /// <summary>
-    /// A copy's own state, which may be old. It never goes back for one <see cref="MapSession"/>, and includes the session's own writes.
-    /// </summary>
-    Sequential,
-
-    /// <summary>
-    /// As <see cref="Sequential"/>, and it includes what the session has been told by others: see <see cref="MapSession.Observe"/>.
-    /// </summary>
-    Causal,
-
-    /// <summary>Whatever a copy has. It may be old, and older than the last read.</summary>
-    Eventual,
-}
-
 /// <summary>The value of a key.</summary>
 /// <param name="Value">The value; empty if the key was never written.</param>
 /// <param name="Version">Its version; 0 if the key was never written.</param>

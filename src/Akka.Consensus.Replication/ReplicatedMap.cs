@@ -1,15 +1,15 @@
+using Akka.Consensus.Locks;
 using Akka.Consensus.Replication.State;
 using Akka.Consensus.Replication.Wire;
 
 namespace Akka.Consensus.Replication;
 
-/// <summary>Checks the calls, whatever the strategy, and keeps the sessions.</summary>
+/// <summary>Checks the calls, whatever the strategy.</summary>
 /// <param name="settings">The settings of the map.</param>
 /// <param name="usual">The timeout of a call that has none.</param>
 /// <param name="guarantees">What the strategy supports.</param>
 internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guarantees guarantees) : IReplicatedMap
 {
-    private readonly MapSession _shared = new();
     private volatile string? _unusable;
 
     /// <inheritdoc/>
@@ -17,6 +17,10 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
 
     /// <inheritdoc/>
     public Guarantees Guarantees => guarantees;
+
+    /// <inheritdoc/>
+    /// <remarks>Stands for nothing where reads need no token: each is up to date, or all are eventual.</remarks>
+    public virtual CausalToken Seen => default;
 
     /// <summary>The settings of the map.</summary>
     protected MapSettings Settings => settings;
@@ -29,48 +33,47 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
     }
 
     /// <inheritdoc/>
-    public async Task<MapValue> GetAsync(string key, ReadLevel level = ReadLevel.Linearizable, MapSession? session = null,
-        TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    public async Task<MapValue> GetAsync(string key, Consistency consistency = default, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default)
     {
         MapLimits.CheckKey(key, nameof(key));
-        Require(guarantees.ReadLevels.Contains(level), $"no reads at the level {level}: it has {string.Join(", ", guarantees.ReadLevels)}");
-        session ??= _shared;
-        var found = await ReadAsync(key, level, session.Floor(level), LimitOf(timeout), cancellationToken).ConfigureAwait(false);
-        session.Saw(found.Position);
+        Require(consistency == Consistency.Eventual || guarantees.Consistency != Consistency.Eventual,
+            $"no {consistency} reads, only {Consistency.Eventual} ones");
+        var found = await ReadAsync(key, consistency, LimitOf(timeout), cancellationToken).ConfigureAwait(false);
         return new MapValue(found.Value.Memory, found.Version);
     }
 
     /// <inheritdoc/>
-    public async Task<long> PutAsync(string key, ReadOnlyMemory<byte> value, MapSession? session = null, TimeSpan? timeout = null,
+    public async Task<long> PutAsync(string key, ReadOnlyMemory<byte> value, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
         MapLimits.CheckKey(key, nameof(key));
         MapLimits.CheckValue(value, nameof(value));
-        var result = await RunAsync([], [new KeyValue(key, value)], session, timeout, cancellationToken).ConfigureAwait(false);
+        var result = await RunAsync([], [new KeyValue(key, value)], timeout, cancellationToken).ConfigureAwait(false);
         return result.Version;
     }
 
     /// <inheritdoc/>
-    public Task<WriteResult> CompareAndSetAsync(string key, ReadOnlyMemory<byte> value, long expected, MapSession? session = null,
-        TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    public Task<WriteResult> CompareAndSetAsync(string key, ReadOnlyMemory<byte> value, long expected, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default)
     {
         MapLimits.CheckKey(key, nameof(key));
         MapLimits.CheckValue(value, nameof(value));
         ArgumentOutOfRangeException.ThrowIfNegative(expected);
         RequireTransactions();
-        return RunAsync([new KeyVersion(key, expected)], [new KeyValue(key, value)], session, timeout, cancellationToken);
+        return RunAsync([new KeyVersion(key, expected)], [new KeyValue(key, value)], timeout, cancellationToken);
     }
 
     /// <inheritdoc/>
     public Task<WriteResult> TransactAsync(IReadOnlyCollection<KeyVersion> reads, IReadOnlyCollection<KeyValue> writes,
-        MapSession? session = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(reads);
         ArgumentNullException.ThrowIfNull(writes);
         if (reads.Count + writes.Count == 0)
             throw new ArgumentException("a transaction reads or writes something", nameof(writes));
         RequireTransactions();
-        return RunAsync(reads, writes, session, timeout, cancellationToken);
+        return RunAsync(reads, writes, timeout, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -87,12 +90,10 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
 
     /// <summary>Reads a value.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="level">The level, which the strategy offers.</param>
-    /// <param name="floor">The position that the answer must include.</param>
+    /// <param name="consistency">How old it may be. The strategy offers it.</param>
     /// <param name="limit">How long to wait.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    protected abstract Task<MapAnswer> ReadAsync(string key, ReadLevel level, long floor, TimeSpan limit,
-        CancellationToken cancellationToken);
+    protected abstract Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit, CancellationToken cancellationToken);
 
     /// <summary>Carries out a command, which is valid.</summary>
     protected abstract Task<MapResult> WriteAsync(MapCommand command, TimeSpan limit, CancellationToken cancellationToken);
@@ -106,7 +107,7 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
         new($"the map '{Name}' has the strategy {guarantees.Strategy}, and so {what}");
 
     private async Task<WriteResult> RunAsync(IReadOnlyCollection<KeyVersion> reads, IReadOnlyCollection<KeyValue> writes,
-        MapSession? session, TimeSpan? timeout, CancellationToken cancellationToken)
+        TimeSpan? timeout, CancellationToken cancellationToken)
     {
         var command = new MapCommand();
         command.Reads.AddRange(reads.Select(r => new MapRead { Key = r.Key ?? "", Version = r.Version }));
@@ -115,7 +116,6 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
         command.Writes.AddRange(writes.Select(w => new MapWrite { Key = w.Key ?? "", Value = Bytes.Wrap(w.Value.ToArray()) }));
         MapLimits.Check(command);
         var result = await WriteAsync(command, LimitOf(timeout), cancellationToken).ConfigureAwait(false);
-        (session ?? _shared).Saw(result.Version);
         return new WriteResult(result.IsWritten, result.Version, result.HasConflict ? result.Conflict : null);
     }
 

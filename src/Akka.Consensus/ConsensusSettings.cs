@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Collections.Immutable;
 using Akka.Configuration;
 using Akka.Consensus.Core;
@@ -40,6 +41,7 @@ public sealed class ConsensusSettings
         Journal = JournalSettings.Create(config);
         HeartbeatInterval = Positive(config, "heartbeat-interval");
         HandOverTimeout = Positive(config, "hand-over-timeout");
+        SkippedCommands = Read("skip-commands", () => config.GetLongList("skip-commands").Select(i => new LogIndex(i)).ToFrozenSet());
         MaxBacklog = AtLeastOne(config, "max-backlog");
         PublishEvents = Read("publish-events", () => config.GetBoolean("publish-events"));
         MinBackoff = Positive(config, "restart.min-backoff");
@@ -112,6 +114,9 @@ public sealed class ConsensusSettings
 
     /// <summary>How long a leader that shuts down waits for another node to take over.</summary>
     public TimeSpan HandOverTimeout { get; }
+
+    /// <summary>The log indexes of commands for state machines that count as failed.</summary>
+    internal IReadOnlySet<LogIndex> SkippedCommands { get; }
 
     /// <summary>The minimum back-off before a failed role restarts.</summary>
     public TimeSpan MinBackoff { get; }

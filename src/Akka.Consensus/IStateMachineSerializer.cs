@@ -15,12 +15,14 @@ public interface IStateMachineSerializer
     T Read<T>(ReadOnlyMemory<byte> bytes);
 }
 
-/// <summary>JSON by System.Text.Json with its default options.</summary>
+/// <summary>JSON by System.Text.Json. Includes fields, because those of a tuple would otherwise be dropped silently.</summary>
 internal sealed class StateMachineJson : IStateMachineSerializer
 {
+    private static readonly JsonSerializerOptions Options = new() { IncludeFields = true };
+
     public static StateMachineJson Instance { get; } = new();
 
-    public ReadOnlyMemory<byte> Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value);
+    public ReadOnlyMemory<byte> Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, Options);
 
-    public T Read<T>(ReadOnlyMemory<byte> bytes) => JsonSerializer.Deserialize<T>(bytes.Span)!;
+    public T Read<T>(ReadOnlyMemory<byte> bytes) => JsonSerializer.Deserialize<T>(bytes.Span, Options)!;
 }

@@ -60,20 +60,36 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
     }
 
     /// <inheritdoc/>
-    public Task<ReadOnlyMemory<byte>> QueryAsync(string name, ReadOnlyMemory<byte> query,
-        Consistency consistency = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        QueryAsync(name, query, consistency, only: null, timeout, cancellationToken);
+    public async Task<ReadOnlyMemory<byte>> QueryAsync(string name, ReadOnlyMemory<byte> query,
+        Consistency consistency = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        var limit = Durations.Answer(timeout, _usual, nameof(timeout));
+        var begun = Clock.Now;
+        while (true)
+        {
+            var answer = await AskAsync(name, query, consistency, only: null, limit, cancellationToken).ConfigureAwait(false);
+            if (answer.Answer is not NoSuchStateMachine || Clock.Now - begun >= _usual)
+                return ResultOf(name, answer.Answer);
+            await Task.Delay(AskAgainAfter, cancellationToken).ConfigureAwait(false);
+        }
+    }
 
-    /// <summary>Sends a query to one voter; null for any.</summary>
-    internal async Task<ReadOnlyMemory<byte>> QueryAsync(string name, ReadOnlyMemory<byte> query, Consistency consistency, NodeId? only,
+    /// <summary>Reads one voter's state, however old it is.</summary>
+    /// <returns>The answer, and the log index that the voter had applied.</returns>
+    internal async Task<(ReadOnlyMemory<byte> Answer, LogIndex Applied)> QueryAsync(string name, ReadOnlyMemory<byte> query, NodeId voter,
+        TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        var answer = await AskAsync(name, query, Consistency.Eventual, voter, timeout, cancellationToken).ConfigureAwait(false);
+        return (ResultOf(name, answer.Answer), answer.Applied);
+    }
+
+    private Task<StateMachineQueryAnswer> AskAsync(string name, ReadOnlyMemory<byte> query, Consistency consistency, NodeId? only,
         TimeSpan? timeout, CancellationToken cancellationToken)
     {
         Check(name, query, nameof(query));
         var question = new Value(query.Span);
-        var answer = await _session.AskAsync<StateMachineQueryAnswer>(
-            id => new StateMachineQuery(default, id, name, question, IsLinearizable: true), consistency, timeout, cancellationToken, only)
-            .ConfigureAwait(false);
-        return ResultOf(name, answer.Answer);
+        return _session.AskAsync<StateMachineQueryAnswer>(
+            id => new StateMachineQuery(default, id, name, question, IsLinearizable: true), consistency, timeout, cancellationToken, only);
     }
 
     private static ReadOnlyMemory<byte> ResultOf(string name, Answer answer) => answer switch

@@ -118,6 +118,8 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
         ("transactions", ["transactions", Hostile]),
         ("transactions", ["transactions"]),
         ("bank-node", ["bank-node", "--id", Hostile, "--data", folder]),
+        ("compare", ["compare", "--strategies", Hostile]),
+        ("compare-node", ["compare-node", "--id", Hostile]),
         ("guard", ["guard", Hostile]),
         ("bench locks", ["bench", "locks", "--contact", Hostile]),
         ("bench capacity", ["bench", "capacity", "--locks", Hostile]),

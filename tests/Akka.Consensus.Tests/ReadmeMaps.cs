@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Actor;
+using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 
 namespace Akka.Consensus.Tests;
@@ -28,12 +29,11 @@ internal static class ReadmeMaps
         var (news, other) = (ReplicatedMaps.Get(here).Get("accounts"), ReplicatedMaps.Get(there).Get("accounts"));
 
         // README begin
-        MapSession writer = new();
-        await news.PutAsync("today", "rain"u8.ToArray(), writer, cancellationToken: cancellationToken);
+        await news.PutAsync("today", "rain"u8.ToArray(), cancellationToken: cancellationToken);
+        CausalToken seen = news.Seen;       // send it along with what you tell another process
 
-        MapSession reader = new();                      // in another process, which is told writer.Position
-        reader.Observe(writer.Position);
-        MapValue today = await other.GetAsync("today", ReadLevel.Causal, reader, cancellationToken: cancellationToken);
+        // There:
+        MapValue today = await other.GetAsync("today", Consistency.Causal(seen), cancellationToken: cancellationToken);
         // README end
         return Encoding.UTF8.GetString(today.Value.Span);
     }
@@ -59,7 +59,7 @@ internal static class ReadmeMaps
         IReplicatedMap carts = ReplicatedMaps.Get(system).Get("accounts");
 
         await carts.PutAsync("cart/ada", "2 apples"u8.ToArray(), cancellationToken: cancellationToken);         // on any side of a partition
-        MapValue cart = await carts.GetAsync("cart/ada", ReadLevel.Eventual, cancellationToken: cancellationToken);
+        MapValue cart = await carts.GetAsync("cart/ada", Consistency.Eventual, cancellationToken: cancellationToken);
 
         foreach (DiscardedWrite lost in await carts.ListDiscardedAsync(cancellationToken: cancellationToken))
             await MergeAsync(lost.Key, lost.Value);

@@ -57,7 +57,7 @@ public sealed partial class ReadmeSpec(TestCluster cluster) : IClassFixture<Test
             akka {
               loglevel = OFF
               remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
-              cluster.log-info = off
+              cluster { log-info = off, seed-nodes = [] }
               consensus.data-dir = "{{folder}}"
             }
             """).WithFallback(ConfigurationFactory.ParseString(shown)));

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Cli.Wire;
+using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Google.Protobuf;
 
@@ -11,11 +12,9 @@ internal sealed class MapDesk(IReplicatedMap map) : UntypedActor
     /// <summary>
     /// What an application reads when the node that serves alone may be lost: if only reads go on then, they are those of the copies.
     /// </summary>
-    private readonly ReadLevel _usual = map.Guarantees is { NeedsPromotion: true, AfterLoss: Availability.ReadOnly }
-        ? map.Guarantees.ReadLevels.Where(level => level != ReadLevel.Linearizable).Min()
-        : map.Guarantees.ReadLevels.Min();
-
-    private readonly ReadLevel _latest = map.Guarantees.ReadLevels.Min();
+    private readonly Consistency _usual = map.Guarantees is { NeedsPromotion: true, AfterLoss: Availability.ReadOnly }
+        ? Consistency.Sequential
+        : map.Guarantees.Consistency;
 
     /// <summary>The name of the actor for a strategy's map.</summary>
     public static string NameOf(Strategy strategy) => $"map-{strategy.Word}";
@@ -32,7 +31,7 @@ internal sealed class MapDesk(IReplicatedMap map) : UntypedActor
         return call.Operation switch
         {
             MapOperation.Read => ReadAsync(call.Key, _usual, timeout),
-            MapOperation.ReadLatest => ReadAsync(call.Key, _latest, timeout),
+            MapOperation.ReadLatest => ReadAsync(call.Key, map.Guarantees.Consistency, timeout),
             MapOperation.Write => WriteAsync(call, timeout),
             MapOperation.Transact => TransactAsync(call, timeout),
             MapOperation.Find => FindAsync(timeout),
@@ -41,9 +40,9 @@ internal sealed class MapDesk(IReplicatedMap map) : UntypedActor
         };
     }
 
-    private async Task<MapReply> ReadAsync(string key, ReadLevel level, TimeSpan timeout)
+    private async Task<MapReply> ReadAsync(string key, Consistency consistency, TimeSpan timeout)
     {
-        var read = await map.GetAsync(key, level, timeout: timeout);
+        var read = await map.GetAsync(key, consistency, timeout: timeout);
         return new MapReply { Outcome = MapOutcome.Done, Value = UnsafeByteOperations.UnsafeWrap(read.Value), Version = read.Version };
     }
 

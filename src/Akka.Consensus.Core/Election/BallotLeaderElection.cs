@@ -39,8 +39,16 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     /// <summary>This node stops leading its ballot, although no node has refused it.</summary>
     public void Resign() => _hasResigned = true;
 
-    /// <summary>An external failure detector reports that a node has failed. It counts as silent until it is heard from again.</summary>
-    public void Suspect(NodeId node) => _heard.Remove(node);
+    /// <summary>
+    /// An external failure detector reports that a node has failed. It counts as silent until it is heard from again. This node takes over
+    /// only after one more round of heartbeats, in which a leader that was suspected wrongly answers, or another node is still content.
+    /// </summary>
+    public void Suspect(NodeId node)
+    {
+        _heard.Remove(node);
+        if (node == Leader.Node)
+            IsContent = false;
+    }
 
     /// <summary>Whether the node was heard from within the election timeout. Always true for this node itself.</summary>
     public bool Hears(TimeSpan now, NodeId node) => node == self || (_heard.TryGetValue(node, out var last) && now - last.At < timeout);

@@ -39,6 +39,12 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     /// </summary>
     public Snapshot? Snapshot => _snapshot;
 
+    /// <summary>
+    /// Why this process cannot apply the log any further; null if it can. Then the learner only stores the snapshots of other nodes, which
+    /// its own node needs in order to vote.
+    /// </summary>
+    public string? Obstacle { get; private set; }
+
     /// <summary>Restores the stored snapshot. A damaged one is ignored, because another node has one.</summary>
     public void Recover(Snapshot snapshot)
     {
@@ -60,12 +66,12 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     public void Tick(TimeSpan now, Effects effects)
     {
         // The acceptor may have restarted. Then it knows neither the applied index nor the snapshot.
-        if (!_hasAsked && !_isFed)
+        if (!_hasAsked && !_isFed && Obstacle is null)
             Ask(effects);
         _hasAsked = _isFed = false;
         TellSnapshot(effects);
 
-        _silence.Observe(now, isWaiting: quorum.Members.Length > 1, _hasMoved);
+        _silence.Observe(now, isWaiting: quorum.Members.Length > 1 && Obstacle is null, _hasMoved);
         _stuck.Observe(now, isWaiting: transfer.Source is not null, transfer.HasMoved);
         _isTransferIdle = transfer.Source is not null && !transfer.HasMoved;
         _hasMoved = transfer.HasMoved = false;
@@ -99,10 +105,18 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         }
 
         var before = Applied;
-        if (IsConnected(chosen.Previous))
+        try
         {
-            for (var i = (int)Math.Clamp(Applied - chosen.Previous, 0, chosen.Entries.Count); i < chosen.Entries.Count; i++)
-                Apply(now, chosen.Previous + (i + 1), chosen.Entries[i], effects);
+            if (IsConnected(chosen.Previous))
+            {
+                for (var i = (int)Math.Clamp(Applied - chosen.Previous, 0, chosen.Entries.Count); i < chosen.Entries.Count; i++)
+                    Apply(now, chosen.Previous + (i + 1), chosen.Entries[i], effects);
+            }
+        }
+        catch (CannotApplyException lacking)
+        {
+            (Obstacle, Applied) = (lacking.Message, _snapshot?.Index ?? LogIndex.Zero);
+            return;
         }
 
         _hasMoved |= Applied > before;
@@ -171,6 +185,8 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         Become(snapshot);
         _hasMoved = true;
         Save(snapshot, effects);
+        if (Obstacle is not null)
+            return false;
         Ask(effects);
         return true;
     }
@@ -217,6 +233,13 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     {
         if (_saving is not null)
             return;
+        if (Obstacle is not null)
+        {
+            if (_snapshot is { } kept)
+                Save(kept, effects);
+            return;
+        }
+
         var writer = new StateWriter(_snapshot?.State.Length ?? 0);
         try
         {
@@ -241,7 +264,16 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
 
     private void Become(Snapshot snapshot)
     {
-        state.Read(snapshot.Index, new StateReader(snapshot.State));
+        try
+        {
+            if (Obstacle is null)
+                state.Read(snapshot.Index, new StateReader(snapshot.State));
+        }
+        catch (CannotApplyException lacking)
+        {
+            Obstacle = lacking.Message;
+        }
+
         Applied = snapshot.Index;
         _log = snapshot.Log;
         _bytesSince = 0;

@@ -18,6 +18,9 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     /// <summary>The fingerprint of the log up to <see cref="Applied"/>.</summary>
     public Fingerprint Log => learner.Log;
 
+    /// <summary>Why this process cannot apply the log any further; null if it can. Then it answers nobody.</summary>
+    public string? Obstacle => learner.Obstacle;
+
     /// <summary>How many clients wait until this learner has applied enough entries, or has time for them.</summary>
     public int WaitingQueries => _early.Count + _due.Count;
 
@@ -35,6 +38,8 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     public void Start(TimeSpan now, Effects effects)
     {
         effects.Send(RoleAddress.Proposer(self), new LearnerStarted());
+        if (Obstacle is not null)
+            return;
 
         // The proposer may have asked for the full state just before this learner crashed.
         TellWhole(effects);
@@ -45,7 +50,8 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     public void Tick(TimeSpan now, Effects effects)
     {
         learner.Tick(now, effects);
-        AnswerSome(now, effects);
+        if (Obstacle is null)
+            AnswerSome(now, effects);
     }
 
     /// <inheritdoc/>
@@ -56,8 +62,12 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     {
         switch (message)
         {
+            case not (Compacted or NeedSnapshot or FetchSnapshot or SnapshotChunk or SnapshotSaved) when Obstacle is not null:
+                break;
             case Chosen chosen:
                 learner.Receive(now, from.Node, chosen, effects);
+                if (Obstacle is not null)
+                    break;
                 state.TellClients(effects);
                 effects.Send(RoleAddress.Proposer(self), new Applied(Applied, IsWhole: false, state.TakeChanges()));
                 AnswerSome(now, effects);
@@ -73,8 +83,11 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
                 break;
             case SnapshotChunk chunk:
                 if (learner.Receive(chunk, effects))
+                {
                     TellWhole(effects);
-                AnswerSome(now, effects);
+                    AnswerSome(now, effects);
+                }
+
                 break;
             case SnapshotSaved saved:
                 learner.Receive(saved, effects);

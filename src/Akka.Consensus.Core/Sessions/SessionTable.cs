@@ -176,7 +176,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         {
             ReadAll(index, reader);
         }
-        catch (Exception nonsense) when (nonsense is not (InvariantException or CannotApplyException))
+        catch (Exception nonsense) when (nonsense is not (InvariantException or CannotApplyException or OutOfMemoryException))
         {
             throw new InvariantException($"a snapshot contradicts itself: {nonsense.Message}");
         }

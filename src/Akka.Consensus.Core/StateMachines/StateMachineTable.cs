@@ -7,14 +7,16 @@ namespace Akka.Consensus.Core.StateMachines;
 /// </summary>
 /// <remarks>
 /// If a command throws an exception, its client gets an error, the same from every replica: a deterministic state machine throws on all
-/// replicas or on none. But a lack of memory or stack concerns one process only. Then the replica stops, and restarts from its snapshot. So
-/// does a replica that lacks an installed state machine that is in use. It continues when that is registered. Its node votes all the time.
+/// replicas or on none. But a lack of memory, or of a library, may concern one process only: see <see cref="ProcessFailure"/>. Then the
+/// replica stops, and restarts from its snapshot. If a command has that effect on every voter, an operator has all of them skip it.
+/// A replica that lacks an installed state machine that is in use applies nothing more: see <see cref="CannotApplyException"/>.
 /// </remarks>
 /// <param name="inner">The state machine for all other requests.</param>
 /// <param name="registered">The state machines that this node can run.</param>
 /// <param name="report">Called with the name of a state machine and the exception that it threw.</param>
+/// <param name="skipped">The log indexes of commands that count as failed on every replica; null for none.</param>
 internal sealed class StateMachineTable(IRequestStateMachine inner, IReadOnlyList<RegisteredStateMachine> registered,
-    Action<string, Exception> report) : IRequestStateMachine
+    Action<string, Exception> report, IReadOnlySet<LogIndex>? skipped = null) : IRequestStateMachine
 {
     private readonly SortedDictionary<string, Installed> _installed = new(StringComparer.Ordinal);
     private readonly List<IWatched> _changes = [];
@@ -52,7 +54,7 @@ internal sealed class StateMachineTable(IRequestStateMachine inner, IReadOnlyLis
 
     /// <inheritdoc/>
     public Answer Apply(LogIndex index, RequestId id, Request request) =>
-        request is ApplyCommand apply ? Apply(apply) : inner.Apply(index, id, request);
+        request is ApplyCommand apply ? Apply(index, apply) : inner.Apply(index, id, request);
 
     /// <inheritdoc/>
     public void Apply(LogIndex index, Command command)
@@ -171,12 +173,21 @@ internal sealed class StateMachineTable(IRequestStateMachine inner, IReadOnlyLis
         }
     }
 
-    private Answer Apply(ApplyCommand apply)
+    private Answer Apply(LogIndex index, ApplyCommand apply)
     {
         if (!_installed.TryGetValue(apply.StateMachine, out var installed))
             return new NoSuchStateMachine();
         var running = installed.Running ??= Create(apply.StateMachine, installed.Kind);
-        return Try(apply.StateMachine, () => running.Apply(apply.Command.Bytes), mustAgree: true);
+        if (skipped?.Contains(index) == true)
+            return new CommandFailed();
+        try
+        {
+            return Try(apply.StateMachine, () => running.Apply(apply.Command.Bytes), mustAgree: true);
+        }
+        catch (Exception failure) when (ProcessFailure.Is(failure))
+        {
+            throw new ProcessFailure(index, apply.StateMachine, failure);
+        }
     }
 
     private Answer Answer(StateMachineQuery asked)
@@ -196,7 +207,7 @@ internal sealed class StateMachineTable(IRequestStateMachine inner, IReadOnlyLis
             report(name, new InvalidOperationException(
                 $"it answered {answer.Length} bytes, and {StateMachineLimits.MaxBytes} are the most"));
         }
-        catch (Exception thrown) when (!mustAgree || thrown is not (OutOfMemoryException or InsufficientExecutionStackException))
+        catch (Exception thrown) when (!mustAgree || !ProcessFailure.Is(thrown))
         {
             report(name, thrown);
         }
@@ -237,7 +248,21 @@ internal sealed class StateMachineTable(IRequestStateMachine inner, IReadOnlyLis
         }
     }
 
-    private IApplicationStateMachine Create(string name, string kind) => Find(name, kind)?.Create() ?? throw new CannotApplyException(
+    private IApplicationStateMachine Create(string name, string kind)
+    {
+        try
+        {
+            return Find(name, kind)?.Create() ?? throw Missing(name, kind);
+        }
+        catch (Exception thrown) when (thrown is not (CannotApplyException or OutOfMemoryException))
+        {
+            report(name, thrown);
+            throw new CannotApplyException($"the state machine '{name}' cannot be created, so this node votes and answers nothing until it "
+                + $"is started again: {thrown.Message}");
+        }
+    }
+
+    private CannotApplyException Missing(string name, string kind) => new(
         $"the log has commands for the state machine '{name}', which is a {kind}, and this node "
         + (registered.FirstOrDefault(r => r.Name == name) is { } other ? $"has a {other.Kind} of that name" : "has none of that name")
         + $": register {kind} as '{name}', as on the other voters, and start the node again; until then it votes and answers nothing");

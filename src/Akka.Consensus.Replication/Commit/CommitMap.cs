@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Locks;
 using Akka.Consensus.Replication.Copies;
 using Akka.Consensus.Replication.Wire;
 using Akka.Consensus.Transactions;
@@ -19,9 +20,8 @@ internal sealed class CommitMap(ActorSystem system, MapSettings settings, Consen
     private readonly CopyClient _client = new(places, consensus.Client.RetryInterval);
     private readonly string? _near = settings.Nearest(consensus)?.Value;
 
-    protected override async Task<MapAnswer> ReadAsync(string key, ReadLevel level, long floor, TimeSpan limit,
-        CancellationToken cancellationToken) =>
-        await FindAsync(key, level != ReadLevel.Eventual, limit, cancellationToken).ConfigureAwait(false)
+    protected override async Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit, CancellationToken cancellationToken) =>
+        await FindAsync(key, consistency != Consistency.Eventual, limit, cancellationToken).ConfigureAwait(false)
             ?? throw new ConsensusUnavailableException($"no copy of '{Name}' answered within {Durations.Text(limit)}, or '{key}' is "
                 + "held by a transaction that is undecided");
 
@@ -59,7 +59,7 @@ internal sealed class CommitMap(ActorSystem system, MapSettings settings, Consen
     private static Guarantees OfferedBy(string strategy) => new()
     {
         Strategy = strategy,
-        ReadLevels = [ReadLevel.Linearizable, ReadLevel.Sequential, ReadLevel.Causal, ReadLevel.Eventual],
+        Consistency = Consistency.Linearizable,
         HasTransactions = true,
         KeepsAcknowledgedWrites = strategy != Strategies.TwoPhase,
         AfterLoss = Availability.ReadOnly,

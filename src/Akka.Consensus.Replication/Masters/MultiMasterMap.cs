@@ -1,3 +1,4 @@
+using Akka.Consensus.Locks;
 using Akka.Consensus.Replication.Copies;
 using Akka.Consensus.Replication.Wire;
 
@@ -10,7 +11,7 @@ internal sealed class MultiMasterMap(MapSettings settings, ConsensusSettings con
     private static readonly Guarantees Offered = new()
     {
         Strategy = Strategies.MultiMaster,
-        ReadLevels = [ReadLevel.Eventual],
+        Consistency = Consistency.Eventual,
         HasTransactions = false,
         KeepsAcknowledgedWrites = false,
         AfterLoss = Availability.ReadWrite,
@@ -27,8 +28,7 @@ internal sealed class MultiMasterMap(MapSettings settings, ConsensusSettings con
         CancellationToken cancellationToken = default) =>
         DiscardedPages.ReadAllAsync(Name, _client, places, LimitOf(timeout), cancellationToken);
 
-    protected override async Task<MapAnswer> ReadAsync(string key, ReadLevel level, long floor, TimeSpan limit,
-        CancellationToken cancellationToken) =>
+    protected override async Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit, CancellationToken cancellationToken) =>
         (await _client.AskAnyAsync(_near, new MapLetter { Get = new GetRequest { Key = key } }, limit, cancellationToken)
             .ConfigureAwait(false))?.Answer
             ?? throw new ConsensusUnavailableException($"no copy of '{Name}' answered within {Durations.Text(limit)}");

@@ -13,7 +13,7 @@ internal sealed class PaxosMap(ActorSystem system, MapSettings settings, Consens
     private static readonly Guarantees Offered = new()
     {
         Strategy = Strategies.Paxos,
-        ReadLevels = [ReadLevel.Linearizable, ReadLevel.Sequential, ReadLevel.Causal, ReadLevel.Eventual],
+        Consistency = Consistency.Linearizable,
         HasTransactions = true,
         KeepsAcknowledgedWrites = true,
         AfterLoss = Availability.ReadWrite,
@@ -25,33 +25,36 @@ internal sealed class PaxosMap(ActorSystem system, MapSettings settings, Consens
     private readonly string _machine = StateMachineSetup.NameOfMap(settings.Name);
     private readonly NodeId? _near = settings.Nearest(consensus);
 
+    public override CausalToken Seen => _machines.Seen;
+
     protected override async Task<MapResult> WriteAsync(MapCommand command, TimeSpan limit, CancellationToken cancellationToken) =>
         MapResult.Parser.ParseFrom((await AskAsync(
             () => _machines.ApplyAsync(_machine, command.ToByteArray(), limit, cancellationToken)).ConfigureAwait(false)).Span);
 
-    protected override async Task<MapAnswer> ReadAsync(string key, ReadLevel level, long floor, TimeSpan limit,
+    protected override async Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit,
         CancellationToken cancellationToken)
     {
         var query = new MapQuery { Key = key }.ToByteArray();
-        if (level != ReadLevel.Linearizable && await TryNearAsync(query, limit, cancellationToken).ConfigureAwait(false) is { } near
-            && near.Position >= floor)
+        var floor = consistency.AtLeast(Seen.Index);
+        if (_near is { } near && !consistency.IsLinearizable
+            && await TryReadAsync(near, query, floor, limit, cancellationToken).ConfigureAwait(false) is { } own)
         {
-            return near;
+            return own;
         }
 
-        // The copy is silent, or has not yet applied what the session has seen. The leader has.
-        var consistency = level == ReadLevel.Eventual ? Consistency.Eventual : Consistency.Linearizable;
         return Parse(await AskAsync(() => _machines.QueryAsync(_machine, query, consistency, limit, cancellationToken))
             .ConfigureAwait(false));
     }
 
-    private async Task<MapAnswer?> TryNearAsync(ReadOnlyMemory<byte> query, TimeSpan limit, CancellationToken cancellationToken)
+    /// <summary>Reads one copy; null if it is silent, or has not yet applied a log index.</summary>
+    private async Task<MapAnswer?> TryReadAsync(NodeId copy, ReadOnlyMemory<byte> query, LogIndex floor, TimeSpan limit,
+        CancellationToken cancellationToken)
     {
         var patience = limit < consensus.Client.RetryInterval ? limit : consensus.Client.RetryInterval;
         try
         {
-            return Parse(await _machines.QueryAsync(_machine, query, Consistency.Eventual, _near, patience, cancellationToken)
-                .ConfigureAwait(false));
+            var (answer, applied) = await _machines.QueryAsync(_machine, query, copy, patience, cancellationToken).ConfigureAwait(false);
+            return applied >= floor ? Parse(answer) : null;
         }
         catch (ConsensusUnavailableException)
         {

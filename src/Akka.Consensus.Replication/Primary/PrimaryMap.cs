@@ -1,4 +1,6 @@
 using Akka.Consensus.Actors;
+using Akka.Consensus.Core;
+using Akka.Consensus.Locks;
 using Akka.Consensus.Replication.Copies;
 using Akka.Consensus.Replication.Wire;
 
@@ -11,7 +13,7 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
     private static readonly Guarantees MasterSlave = new()
     {
         Strategy = Strategies.MasterSlave,
-        ReadLevels = [ReadLevel.Linearizable, ReadLevel.Sequential, ReadLevel.Causal, ReadLevel.Eventual],
+        Consistency = Consistency.Linearizable,
         HasTransactions = true,
         KeepsAcknowledgedWrites = false,
         AfterLoss = Availability.ReadOnly,
@@ -24,7 +26,7 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
     private static readonly Guarantees Backups = new()
     {
         Strategy = Strategies.Backups,
-        ReadLevels = [ReadLevel.Linearizable, ReadLevel.Sequential, ReadLevel.Causal, ReadLevel.Eventual],
+        Consistency = Consistency.Linearizable,
         HasTransactions = true,
         KeepsAcknowledgedWrites = false,
         AfterLoss = Availability.Down,
@@ -38,6 +40,9 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
     private readonly CopyClient _client = new(places, consensus.Client.RetryInterval);
     private readonly string? _near = settings.Nearest(consensus)?.Value;
     private string? _server;
+    private long _seen;
+
+    public override CausalToken Seen => new(new LogIndex(Volatile.Read(ref _seen)));
 
     protected override async Task<MapResult> WriteAsync(MapCommand command, TimeSpan limit, CancellationToken cancellationToken)
     {
@@ -48,7 +53,11 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
             var answer = await _client.AskAsync(server, new MapLetter { Run = command }, Left(begun, limit), cancellationToken)
                 .ConfigureAwait(false);
             if (answer?.Result is { } result)
+            {
+                See(result.Version);
                 return result;
+            }
+
             _server = null;
             if (answer is null)
             {
@@ -61,13 +70,17 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
         }
     }
 
-    protected override async Task<MapAnswer> ReadAsync(string key, ReadLevel level, long floor, TimeSpan limit,
-        CancellationToken cancellationToken)
+    protected override async Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit, CancellationToken cancellationToken)
     {
-        var question = new MapLetter { Get = new GetRequest { Key = key, IsLatest = level == ReadLevel.Linearizable, Floor = floor } };
-        var first = level == ReadLevel.Linearizable ? _server : _near;
-        var answer = await _client.AskAnyAsync(first, question, limit, cancellationToken).ConfigureAwait(false);
-        return answer?.Answer ?? throw Unavailable(limit);
+        var question = new MapLetter
+        {
+            Get = new GetRequest { Key = key, IsLatest = consistency.IsLinearizable, Floor = consistency.AtLeast(Seen.Index).Value },
+        };
+        var first = consistency.IsLinearizable ? _server : _near;
+        var answer = (await _client.AskAnyAsync(first, question, limit, cancellationToken).ConfigureAwait(false))?.Answer
+            ?? throw Unavailable(limit);
+        See(answer.Position);
+        return answer;
     }
 
     public override async Task<IReadOnlyList<MapCopy>> ListCopiesAsync(TimeSpan? timeout = null,
@@ -98,6 +111,12 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
     public override Task<IReadOnlyList<DiscardedWrite>> ListDiscardedAsync(TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>
         DiscardedPages.ReadAllAsync(Name, _client, places, LimitOf(timeout), cancellationToken);
+
+    private void See(long position)
+    {
+        for (var seen = Volatile.Read(ref _seen); seen < position; seen = Volatile.Read(ref _seen))
+            Interlocked.CompareExchange(ref _seen, position, seen);
+    }
 
     private async Task<string> FindServerAsync(TimeSpan begun, TimeSpan limit, CancellationToken cancellationToken)
     {

@@ -36,7 +36,7 @@ internal sealed class Group : UntypedActor
         var quorum = Quorum.Majority(settings.Members);
         var limits = settings.Limits;
         Supervise(Role.Acceptor, log => NewAcceptor(self, quorum, limits, log));
-        Supervise(Role.Learner, _ => NewLearner(self, quorum, limits));
+        Supervise(Role.Learner, log => NewLearner(self, quorum, limits, log));
         Supervise(Role.Proposer, log => NewProposer(self, quorum, limits, log));
         Supervise(Role.RegisterAcceptor, () => new SinglePaxos.Acceptor(self));
         Supervise(Role.RegisterProposer,
@@ -110,15 +110,16 @@ internal sealed class Group : UntypedActor
             .Tell(new Packet(from, new Heartbeat()).Local().For(new Core.RoleAddress(Role.Proposer, "")), proposer);
     }
 
-    private RoleLife NewLearner(NodeId self, Quorum quorum, GroupSettings limits)
+    private RoleLife NewLearner(NodeId self, Quorum quorum, GroupSettings limits, ILoggingAdapter log)
     {
         var locks = new LockTable(TableLimits.Standard) { Queries = limits };
-        var log = Logging.GetLogger(Context.System, typeof(IReplicatedStateMachine));
+        var applications = Logging.GetLogger(Context.System, typeof(IReplicatedStateMachine));
         var machines = new StateMachineTable(locks, _consensus.StateMachines,
-            (name, thrown) => log.Error(thrown, "the state machine '{0}' of the application failed: {1}", name, thrown.Message));
+            (name, thrown) => applications.Error(thrown, "the state machine '{0}' of the application failed: {1}", name, thrown.Message),
+            _consensus.Settings.SkippedCommands);
         var sessions = new SessionTable(machines);
         var learner = new ReplicaRole(self, limits, new Learner(self, quorum, limits, sessions, new SnapshotTransfer()), sessions);
-        return new RoleLife(learner, new ReplicaHooks(learner, locks.History, _consensus.View));
+        return new RoleLife(learner, new ReplicaHooks(learner, locks.History, _consensus.View, log));
     }
 
     private void Supervise(Role role, Func<IRole> core) => Supervise(role, _ => new RoleLife(core(), new RoleHooks()));

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Consensus.Core;
 using Akka.Event;
+using Akka.Remote;
 
 namespace Akka.Consensus.Actors;
 
@@ -36,11 +37,16 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     {
         _cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
             typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
+        Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         if (!_group.IsNobody())
             Timers.StartPeriodicTimer(Seek.Instance, Seek.Instance, SeekInterval);
     }
 
-    protected override void PostStop() => _cluster.Unsubscribe(Self);
+    protected override void PostStop()
+    {
+        Context.System.EventStream.Unsubscribe(Self);
+        _cluster.Unsubscribe(Self);
+    }
 
     protected override void OnReceive(object message)
     {
@@ -64,6 +70,9 @@ internal sealed class Guardian : UntypedActor, IWithTimers
                 break;
             case ClusterEvent.IMemberEvent member:
                 Add(member.Member);
+                break;
+            case DisassociatedEvent closed:
+                SuspectAt(closed.RemoteAddress);
                 break;
             case Seek:
                 SeekVoters();
@@ -125,6 +134,16 @@ internal sealed class Guardian : UntypedActor, IWithTimers
             _group.Tell(new Suspected(node));
     }
 
+    /// <summary>
+    /// The connection to a node was closed. When a process ends, the operating system closes its connections at once, long before the
+    /// node's silence is noticed.
+    /// </summary>
+    private void SuspectAt(Akka.Actor.Address address)
+    {
+        foreach (var node in _consensus.Peers.Known.Where(n => _consensus.Peers.Find(n) == address))
+            _group.Tell(new Suspected(node));
+    }
+
     private NodeId? Voter(Member member) => _consensus.Settings.VoterWith(member.Roles);
 
     /// <summary>
@@ -155,5 +174,5 @@ internal sealed class Guardian : UntypedActor, IWithTimers
 /// <summary>Asks the group to announce this node to an address where a voter may run.</summary>
 internal sealed record NodeAnnouncement(Akka.Actor.Address Seed);
 
-/// <summary>The cluster's failure detector considers a voter unreachable.</summary>
+/// <summary>A voter may have failed: the cluster considers it unreachable, or its connection was closed.</summary>
 internal sealed record Suspected(NodeId Node);

@@ -53,6 +53,28 @@ public sealed class BallotLeaderElectionSpec
         Assert.Contains(group.LeaderOf(others), others.Cast<int?>());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_suspected_leader_should_be_replaced_in_a_few_rounds_if_it_is_dead_and_otherwise_stay(bool isDead)
+    {
+        var group = new ElectionGroup(3);
+        group.Run(20);
+        var leader = group.LeaderOf(1, 2, 3)!.Value;
+        var (others, ballots) = (OthersThan(leader), group.TakenOver.Count);
+        foreach (var other in others)
+        {
+            if (isDead)
+                group.Cut(leader, other);
+            group[other].Suspect(new NodeId($"n{leader}"));
+        }
+
+        group.Run(4);
+
+        Assert.Equal(isDead, group.TakenOver.Count > ballots);
+        Assert.Contains(group.LeaderOf(others), (isDead ? others : [leader]).Cast<int?>());
+    }
+
     [Fact]
     public void A_node_that_lost_its_link_to_the_leader_alone_should_disturb_nobody()
     {

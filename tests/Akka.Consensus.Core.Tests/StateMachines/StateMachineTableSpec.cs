@@ -1,6 +1,7 @@
 using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
 using Xunit;
@@ -17,6 +18,7 @@ public sealed class StateMachineTableSpec
 
     private readonly Effects _effects = new();
     private readonly List<Exception> _reported = [];
+    private readonly HashSet<LogIndex> _skipped = [];
     private long _index;
 
     [Fact(DisplayName = "A command that is in the log twice should be carried out once, also after a snapshot")]
@@ -46,9 +48,20 @@ public sealed class StateMachineTableSpec
         Assert.Equal(2, _reported.Count);
     }
 
-    [Fact(DisplayName = "What one process alone may run out of should be no answer, but stop the replica")]
-    public void What_one_process_may_run_out_of_should_be_no_answer() =>
-        Assert.ThrowsAny<OutOfMemoryException>(() => Ask(NewTable(), 1, Sum.RunsOutOfMemory));
+    [Theory(DisplayName = "What one process alone may lack should be no answer, but stop the replica, until the operator has all skip the "
+        + "command")]
+    [InlineData(Sum.RunsOutOfMemory)]
+    [InlineData(Sum.LacksALibrary)]
+    public void What_one_process_may_lack_should_be_no_answer(long number)
+    {
+        var failure = Assert.Throws<ProcessFailure>(() => Ask(NewTable(), 1, number));
+
+        Assert.Contains("skip-commands = [3]", failure.Message, StringComparison.Ordinal);
+        _skipped.Add(new LogIndex(3));
+        var table = NewTable();
+        Assert.Equal(new CommandFailed(), Ask(table, 1, number));
+        Assert.Equal(ResultOf(4), Ask(table, 2, 4));
+    }
 
     [Fact(DisplayName = "A command for a state machine that is not in the log should be refused by every replica, whatever is registered "
         + "there")]
@@ -113,6 +126,32 @@ public sealed class StateMachineTableSpec
         Assert.Equal(new LogIndex(4), learner.Applied);
     }
 
+    [Fact(DisplayName = "A replica that lacks a state machine should still store the snapshots that its node needs in order to vote, and "
+        + "answer nobody")]
+    public void A_replica_without_the_state_machine_should_store_snapshots()
+    {
+        var (self, other) = (new NodeId("a"), new NodeId("b"));
+        var table = NewTable();
+        Ask(table, 1, 5);
+        var snapshot = Snapshot.Of(new LogIndex(10), Fingerprint.Empty, Written(table));
+        var (settings, lacking) = (new GroupSettings(), Unstarted(null));
+        var learner = new Learner(self, Quorum.Majority([self, other, new NodeId("c")]), settings, lacking, new SnapshotTransfer());
+        var replica = new ReplicaRole(self, settings, learner, lacking);
+        void Hear(IMessage message) => replica.Receive(TimeSpan.Zero, RoleAddress.Learner(other), message, _effects);
+
+        Hear(new NeedSnapshot(new LogIndex(10), other));
+        _effects.Clear();
+        Hear(new SnapshotChunk(snapshot.Index, snapshot.Log, snapshot.State.Length, snapshot.Checksum, 0, snapshot.State,
+            Snapshot.ChecksumOf(snapshot.State)));
+        Assert.Equal(snapshot.Checksum, Assert.Single(_effects.Items, e => e.Kind == EffectKind.Save).Snapshot!.Checksum);
+        _effects.Clear();
+        Hear(new SnapshotSaved(snapshot.Index, IsDurable: true));
+        Hear(new AnswerClient(LogIndex.Zero, new StateMachineQuery(Client, 1, Name, new Value([]), IsLinearizable: false), 1));
+
+        Assert.Contains($"register {Sum.Kind} as '{Name}'", replica.Obstacle, StringComparison.Ordinal);
+        Assert.Equal(new Snapshotted(snapshot.Index, snapshot.Log), Assert.Single(_effects.Items).Message);
+    }
+
     private static CommandResult ResultOf(long number) => new CommandResult(new Value(BitConverter.GetBytes(number)));
 
     private static ApplyCommand Add(long number) => new(Name, new Value(BitConverter.GetBytes(number)));
@@ -128,7 +167,7 @@ public sealed class StateMachineTableSpec
     }
 
     private SessionTable Unstarted(string? kind) => new(new StateMachineTable(new LockTable(TableLimits.Standard),
-        kind is null ? [] : [new RegisteredStateMachine(Name, kind, () => new Sum())], (_, thrown) => _reported.Add(thrown)));
+        kind is null ? [] : [new RegisteredStateMachine(Name, kind, () => new Sum())], (_, thrown) => _reported.Add(thrown), _skipped));
 
     private SessionTable Restored(SessionTable table)
     {
@@ -167,6 +206,7 @@ public sealed class StateMachineTableSpec
         public const long SaysTooMuch = -2;
         public const long RunsOutOfMemory = -3;
         public const long CannotBeSaved = -4;
+        public const long LacksALibrary = -5;
 
         private long _sum;
         private int _refusals;
@@ -181,6 +221,8 @@ public sealed class StateMachineTableSpec
                     return new byte[StateMachineLimits.MaxBytes + 1];
                 case RunsOutOfMemory:
                     throw new InsufficientMemoryException();
+                case LacksALibrary:
+                    throw new InvalidOperationException("no prices", new FileNotFoundException("Shop.Prices"));
                 case CannotBeSaved:
                     _refusals++;
                     return Query(default);

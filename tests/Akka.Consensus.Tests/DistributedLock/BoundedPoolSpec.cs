@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Akka.Actor.Internal;
 using Akka.Consensus.DistributedLock;
 using Xunit;
 
@@ -24,7 +23,6 @@ public sealed class BoundedPoolSpec(TestCluster cluster) : IClassFixture<TestClu
     public void Blocking_acquires_on_a_bounded_pool_should_all_end(bool hasThreadsOfItsOwn)
     {
         var locks = new ConsensusDistributedSynchronizationProvider(cluster.Outsider(hasThreadsOfItsOwn: hasThreadsOfItsOwn));
-        OffActors();
         using (locks.CreateLock("first").Acquire(Patience))
         {
             // there is a session now
@@ -52,7 +50,6 @@ public sealed class BoundedPoolSpec(TestCluster cluster) : IClassFixture<TestClu
         {
             try
             {
-                OffActors();
                 using var held = locks.CreateLock("hot").Acquire(TimeSpan.FromSeconds(1));
                 Interlocked.Increment(ref granted);
             }
@@ -70,10 +67,4 @@ public sealed class BoundedPoolSpec(TestCluster cluster) : IClassFixture<TestClu
             }
         }
     }
-
-    /// <summary>
-    /// A TestKit says of the thread that makes it that an actor runs on it, and does not take that back: the pool may hand this test such a
-    /// thread.
-    /// </summary>
-    private static void OffActors() => InternalCurrentActorCellKeeper.Current = null;
 }

@@ -1,3 +1,4 @@
+using Akka.Actor.Internal;
 using Akka.Consensus.DistributedLock;
 using Akka.Consensus.Locks;
 using Medallion.Threading;
@@ -43,6 +44,17 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         await using var next = await there.TryAcquireAsync(call);
         Assert.NotNull(next);
         Assert.True(next.GetFencingToken() > held.GetFencingToken());
+    }
+
+    [Fact(DisplayName = "The methods that block should work in a test with a TestKit, whose threads look like those of an actor")]
+    public async Task The_methods_that_block_should_work_with_a_TestKit()
+    {
+        await using var held = await Ways.OnThread(() =>
+        {
+            using var kit = new TestKit.Xunit2.TestKit();
+            Assert.NotNull(InternalCurrentActorCellKeeper.Current);
+            return First.CreateLock("kit").Acquire(Patience);
+        });
     }
 
     [Theory(DisplayName = "Many who want it at a time should each have it alone")]

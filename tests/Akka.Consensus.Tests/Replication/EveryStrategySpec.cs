@@ -1,3 +1,4 @@
+using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Xunit;
 
@@ -36,27 +37,25 @@ public sealed class EveryStrategySpec
         Assert.Equal((false, "ada"), (late.IsWritten, late.Conflict));
         Assert.True((await map.TransactAsync([new("ada", moved.Version), new("carl", 0)], [], timeout: patience)).IsWritten);
 
-        foreach (var level in map.Guarantees.ReadLevels.Where(l => l != ReadLevel.Eventual))
-            Assert.Equal("60", (await map.GetAsync("ada", level, timeout: patience)).Text());
+        foreach (var consistency in new[] { Consistency.Linearizable, Consistency.Sequential, Consistency.Causal(map.Seen) })
+            Assert.Equal("60", (await map.GetAsync("ada", consistency, patience)).Text());
         for (var node = 0; node < 3; node++)
             await MapCluster.UntilReadAsync(cluster[node], "bob", "40");
     }
 
-    [Theory(DisplayName = "What a client is told by another it should find at any copy")]
+    [Theory(DisplayName = "What a process has written, or was told of, it should find at any copy")]
     [InlineData("paxos")]
     [InlineData("master-slave")]
     public async Task What_a_client_is_told_it_should_find(string strategy)
     {
         await using var cluster = await MapCluster.StartAsync($"strategy = {strategy}");
+        var writer = cluster.Member($"strategy = {strategy}, read-from = node-2");
         for (var i = 1; i <= 50; i++)
         {
-            var (writer, reader) = (new MapSession(), new MapSession());
-            await cluster[0].PutAsync("news", Texts.Bytes($"{i}"), writer, TestCluster.Patience);
+            await writer.PutAsync("news", $"{i}");
 
-            reader.Observe(writer.Position);
-
-            Assert.Equal($"{i}", (await cluster[2].GetAsync("news", ReadLevel.Causal, reader, TestCluster.Patience)).Text());
-            Assert.Equal($"{i}", (await cluster[1].GetAsync("news", ReadLevel.Sequential, writer, TestCluster.Patience)).Text());
+            Assert.Equal($"{i}", (await cluster[2].GetAsync("news", Consistency.Causal(writer.Seen), TestCluster.Patience)).Text());
+            Assert.Equal($"{i}", (await writer.GetAsync("news", Consistency.Sequential, TestCluster.Patience)).Text());
         }
     }
 }

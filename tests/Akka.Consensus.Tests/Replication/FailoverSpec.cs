@@ -1,3 +1,4 @@
+using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Xunit;
 
@@ -35,7 +36,7 @@ public sealed class FailoverSpec
         await cluster.CutAsync(0);
         await cluster[0].PutAsync("ada", "not shipped");
         await cluster[0].PutAsync("bob", "not shipped");
-        Assert.Equal("shipped", (await cluster[1].GetAsync("ada", ReadLevel.Eventual)).Text());
+        Assert.Equal("shipped", (await cluster[1].GetAsync("ada", Consistency.Eventual)).Text());
         await Assert.ThrowsAsync<ConsensusUnavailableException>(() => cluster[1].GetAsync("ada", timeout: Short));
         await Assert.ThrowsAnyAsync<Exception>(() => cluster[1].PutAsync("ada", default, timeout: Short));
 
@@ -79,7 +80,7 @@ public sealed class FailoverSpec
         await MapCluster.UntilAsync(async () => (await cluster[1].ListCopiesAsync()).All(c => c.Position == last));
 
         await cluster.StopAsync(0, losesMaps: true);
-        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => cluster[1].GetAsync("ada", ReadLevel.Eventual, timeout: Short));
+        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => cluster[1].GetAsync("ada", Consistency.Eventual, timeout: Short));
         await cluster[1].PromoteAsync("node-2", TestCluster.Patience);
 
         Assert.Equal("100", (await cluster[2].GetAsync("ada", timeout: TestCluster.Patience)).Text());
@@ -103,7 +104,7 @@ public sealed class FailoverSpec
         await Task.WhenAll(Enumerable.Range(0, 50).Select(i => cluster[0].PutAsync($"large-{i}", new string('x', 10_000))));
         await cluster[1].PutAsync("ada", "of two");
         await MapCluster.UntilReadAsync(cluster[2], "ada", "of two");
-        Assert.Equal("alone", (await cluster[0].GetAsync("ada", ReadLevel.Eventual)).Text());
+        Assert.Equal("alone", (await cluster[0].GetAsync("ada", Consistency.Eventual)).Text());
         await cluster.HealAsync(0);
 
         for (var node = 0; node < 3; node++)

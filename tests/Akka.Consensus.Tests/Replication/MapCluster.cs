@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Akka.Remote.Transport;
 using Microsoft.Data.Sqlite;
@@ -87,7 +88,7 @@ public sealed class MapCluster : IAsyncDisposable
 
     /// <summary>Waits until a copy has a value.</summary>
     public static Task UntilReadAsync(IReplicatedMap map, string key, string value) => UntilAsync(async () =>
-        (await map.GetAsync(key, ReadLevel.Eventual, timeout: TestCluster.Patience)).Text() == value);
+        (await map.GetAsync(key, Consistency.Eventual, timeout: TestCluster.Patience)).Text() == value);
 
     private static string SettingsOf(string map) => $"maps {{ accounts {{ {map} }} }}";
 }

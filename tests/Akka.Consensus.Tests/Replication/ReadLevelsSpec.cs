@@ -1,3 +1,4 @@
+using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Xunit;
 
@@ -14,25 +15,21 @@ public sealed class ReadLevelsSpec
     public async Task A_copy_that_is_behind_should_answer_those_who_may_see_it(string strategy)
     {
         await using var cluster = await MapCluster.StartAsync($"strategy = {strategy}", canBeCut: true);
-        var (old, writer, stranger, friend) = (new MapSession(), new MapSession(), new MapSession(), new MapSession());
-        await cluster[0].PutAsync("ada", Texts.Bytes("old"), old, TestCluster.Patience);
+        await cluster[0].PutAsync("ada", "old");
         await MapCluster.UntilReadAsync(cluster[2], "ada", "old");
         await cluster.CutAsync(2);
-        await cluster[0].PutAsync("ada", Texts.Bytes("new"), writer, TestCluster.Patience);
-        friend.Observe(writer.Position);
-        Task<MapValue> ReadAsync(ReadLevel level, MapSession session, TimeSpan timeout) =>
-            cluster[2].GetAsync("ada", level, session, timeout);
+        await cluster[0].PutAsync("ada", "new");
+        var told = cluster[0].Seen;
+        Task<MapValue> ReadAsync(Consistency consistency, TimeSpan timeout) => cluster[2].GetAsync("ada", consistency, timeout);
 
-        Assert.Equal("old", (await ReadAsync(ReadLevel.Eventual, writer, TestCluster.Patience)).Text());
-        Assert.Equal("old", (await ReadAsync(ReadLevel.Sequential, old, TestCluster.Patience)).Text());
-        Assert.Equal("old", (await ReadAsync(ReadLevel.Sequential, friend, TestCluster.Patience)).Text());
-        Assert.Equal("old", (await ReadAsync(ReadLevel.Causal, stranger, TestCluster.Patience)).Text());
-        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => ReadAsync(ReadLevel.Sequential, writer, Short));
-        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => ReadAsync(ReadLevel.Causal, friend, Short));
-        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => ReadAsync(ReadLevel.Linearizable, stranger, Short));
+        Assert.Equal("old", (await ReadAsync(Consistency.Eventual, TestCluster.Patience)).Text());
+        Assert.Equal("old", (await ReadAsync(Consistency.Sequential, TestCluster.Patience)).Text());
+        Assert.Equal("old", (await ReadAsync(Consistency.Causal(default), TestCluster.Patience)).Text());
+        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => ReadAsync(Consistency.Causal(told), Short));
+        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => ReadAsync(Consistency.Linearizable, Short));
 
         await cluster.HealAsync(2);
-        Assert.Equal("new", (await ReadAsync(ReadLevel.Causal, friend, TestCluster.Patience)).Text());
-        Assert.Equal("new", (await ReadAsync(ReadLevel.Linearizable, stranger, TestCluster.Patience)).Text());
+        Assert.Equal("new", (await ReadAsync(Consistency.Causal(told), TestCluster.Patience)).Text());
+        Assert.Equal("new", (await ReadAsync(Consistency.Linearizable, TestCluster.Patience)).Text());
     }
 }

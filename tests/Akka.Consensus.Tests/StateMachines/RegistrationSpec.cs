@@ -26,7 +26,6 @@ public sealed class RegistrationSpec : IDisposable
 
         await using (var lacking = new SoleVoter(_folder))
         {
-            lacking.Restarts.AreExpected = true;
             var said = new TaskCompletionSource<string>();
             var listener = lacking.System.ActorOf(Props.Create(() => new Listener("as 'counter'", said)));
             lacking.System.EventStream.Subscribe(listener, typeof(Error));

@@ -1,0 +1,24 @@
+namespace Akka.Consensus.Core.StateMachines;
+
+/// <summary>
+/// A command could not be applied because of something that may differ between processes, such as their memory. It must not become an
+/// answer: the command may succeed on other replicas, and their states would differ.
+/// </summary>
+internal sealed class ProcessFailure(LogIndex index, string name, Exception cause) : Exception(
+    $"the command at log index {index} for the state machine '{name}' cannot be applied in this process: {cause.Message} If every "
+        + $"voter logs this for {index}, set akka.consensus.skip-commands = [{index}] on all of them, and start them again: the command then "
+        + "counts as failed", cause)
+{
+    /// <summary>Whether an exception, or one that caused it, tells of the process and not of the command.</summary>
+    public static bool Is(Exception? thrown) => thrown switch
+    {
+        null => false,
+        OutOfMemoryException or InsufficientExecutionStackException => true,
+
+        // A library is missing, or has another version.
+        TypeLoadException or TypeInitializationException or MissingMemberException or BadImageFormatException => true,
+        FileNotFoundException or FileLoadException => true,
+        AggregateException several => several.InnerExceptions.Any(Is),
+        _ => Is(thrown.InnerException),
+    };
+}
