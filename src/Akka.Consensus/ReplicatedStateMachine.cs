@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.StateMachines;
+
 namespace Akka.Consensus;
 
 /// <summary>
@@ -27,6 +29,8 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
     {
         var (next, answer) = Apply(_state, _serializer.Read<TCommand>(command));
         var written = _serializer.Write(answer);
+        if (written.Length > StateMachineLimits.MaxBytes)
+            throw new InvalidOperationException($"the answer has {written.Length} bytes; the limit is {StateMachineLimits.MaxBytes}");
         _state = next;
         return written;
     }
@@ -34,7 +38,14 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
     ReadOnlyMemory<byte> IReplicatedStateMachine.Query(ReadOnlyMemory<byte> query) =>
         _serializer.Write(Apply(_state, _serializer.Read<TCommand>(query)).Answer);
 
-    ReadOnlyMemory<byte> IReplicatedStateMachine.Save() => _serializer.Write(_state);
+    ReadOnlyMemory<byte> IReplicatedStateMachine.Save()
+    {
+        // The log is dropped behind a snapshot, so one that cannot be read back must not be stored.
+        var saved = _serializer.Write(_state);
+        return _serializer is not StateMachineJson || _serializer.Write(_serializer.Read<TState>(saved)).Span.SequenceEqual(saved.Span)
+            ? saved
+            : throw new InvalidOperationException($"{typeof(TState)} changes when it is read from JSON: use other types or a serializer");
+    }
 
     void IReplicatedStateMachine.Restore(ReadOnlyMemory<byte> saved) => _state = _serializer.Read<TState>(saved);
 }

@@ -7,7 +7,7 @@ namespace Akka.Consensus;
 internal static class UnknownKeys
 {
     /// <summary>Sections that are passed on unchanged. Their keys are not checked.</summary>
-    private static readonly string[] Foreign = ["journal", "dispatcher", "journal-dispatcher", "state-machines", "maps"];
+    private static readonly string[] Foreign = ["journal", "dispatcher", "state-dispatcher", "state-machines", "maps"];
 
     public static void Refuse(Config actual, Config known)
     {

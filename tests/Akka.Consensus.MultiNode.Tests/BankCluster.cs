@@ -40,8 +40,15 @@ public sealed class BankCluster : IAsyncLifetime
               coordinated-shutdown.run-by-clr-shutdown-hook = off
             }
             """));
-        Consensus.Get(_member);
+        var peers = Consensus.Get(_member).Peers;
+
+        // Voters believe a participant only if it is a member, and a member needs the node that lets it in until all know of it.
+        var isUp = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Akka.Cluster.Cluster.Get(_member).RegisterOnMemberUp(isUp.SetResult);
+        await isUp.Task.WaitAsync(Tool.Patience);
+        await Wait.UntilAsync(() => Task.FromResult(peers.Members.Count() == _cluster.Nodes.Count + 1));
         await WaitForAllAsync();
+        await UntilNothingIsOpenAsync();
     }
 
     public async Task DisposeAsync()

@@ -15,6 +15,18 @@ public sealed class BenchSpec(SharedCluster shared) : IClassFixture<SharedCluste
         Assert.Equal((100, 0), (result.GetProperty("pairs").GetInt64(), result.GetProperty("errors").GetInt64()));
     }
 
+    [Fact(DisplayName = "bench locks --breakdown should show each stage of a command")]
+    public async Task Bench_locks_should_show_each_stage()
+    {
+        // A leader that is replaced meanwhile takes its samples along.
+        await using var cluster = await RealCluster.StartNodesAsync(nodes: 1);
+
+        var ended = await cluster.RunAsync("bench", "locks", "--clients", "1", "--pairs", "20", "--breakdown", "--json");
+
+        Assert.Equal(["to the leader and back", "queue", "journal", "quorum", "apply"],
+            Result(ended).GetProperty("breakdown").EnumerateArray().Select(s => s.GetProperty("stage").GetString()));
+    }
+
     [Fact(DisplayName = "bench capacity should hold as many locks as it was told")]
     [Trait("Campaign", "yes")]
     public async Task Bench_capacity_should_hold_as_many_locks()

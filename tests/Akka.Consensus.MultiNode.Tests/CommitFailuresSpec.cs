@@ -67,10 +67,13 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
     public async Task TwoPhase_participant_fails_before_it_votes()
     {
         await cluster.KillAsync("node-2");
-        var decision = Begin("participant-early", CommitProtocol.TwoPhase, () => Task.CompletedTask, timeout: TimeSpan.FromSeconds(2));
 
-        Assert.Equal(Decision.Abort, await decision);
+        // The other participant may never hear of the transaction, if its time is up too soon. The caller always does.
+        var other = cluster.Participant("participant-early", () => Task.CompletedTask, _ => { });
+        var result = await cluster.OrderAsync("participant-early", CommitProtocol.TwoPhase, "node-1", other, TimeSpan.FromSeconds(2));
         cluster.Start("node-2");
+
+        Assert.Equal(TransferOutcomes.Aborted, result.Outcome);
         await SettleAsync();
         Assert.False(await cluster.IsPostedAsync("participant-early"));
     }
@@ -131,8 +134,7 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
     }
 
     /// <summary>Begins a transaction, and tells what this process's participant is told.</summary>
-    private Task<Decision> Begin(string id, CommitProtocol protocol, Func<Task> beforeVote, Action? onDecision = null,
-        TimeSpan? timeout = null)
+    private Task<Decision> Begin(string id, CommitProtocol protocol, Func<Task> beforeVote, Action? onDecision = null)
     {
         var decided = new TaskCompletionSource<Decision>(TaskCreationOptions.RunContinuationsAsynchronously);
         var participant = cluster.Participant(id, beforeVote, decision =>
@@ -140,7 +142,7 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
             onDecision?.Invoke();
             decided.TrySetResult(decision);
         });
-        _ = FailIfNotBegunAsync(cluster.OrderAsync(id, protocol, "node-1", participant, timeout ?? Tool.Patience), decided);
+        _ = FailIfNotBegunAsync(cluster.OrderAsync(id, protocol, "node-1", participant, Tool.Patience), decided);
         return decided.Task.WaitAsync(Tool.Patience);
     }
 

@@ -150,7 +150,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         var mark = $"mark-{Guid.NewGuid():N}";
         using var holder = await StartClearedAsync(mark, script);
 
-        await _cluster.RunAsync("release", NameFor(mark), "--force");
+        await _cluster.ForceReleaseAsync(NameFor(mark));
         var ended = await Tool.EndAsync(holder);
 
         Assert.True(ended.ExitCode == 74, ended.ToString());
@@ -197,7 +197,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         using var holder = _cluster.Start("lock", name, "--", "sh", "-c", script.Replace("{0}", mark, StringComparison.Ordinal));
         await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience);
 
-        await _cluster.RunAsync("release", name, "--force");
+        await _cluster.ForceReleaseAsync(name);
         var ended = await Tool.EndAsync(holder);
 
         Assert.True(ended.ExitCode == 74, ended.ToString());

@@ -118,6 +118,13 @@ public sealed class RealCluster : IAsyncDisposable
         return held.Token.Value;
     }
 
+    /// <summary>Takes a lock away from its holder, however long a busy machine needs for that.</summary>
+    public async Task ForceReleaseAsync(string name)
+    {
+        foreach (var holder in (await Locks.DescribeAsync(name, Tool.Patience)).Holders)
+            await Locks.ForceReleaseAsync(name, holder.Token!.Value, "a test", Tool.Patience);
+    }
+
     /// <summary>The id of the node that leads, when one does.</summary>
     public async Task<string> LeaderAsync()
     {

@@ -49,8 +49,8 @@ public sealed partial class ConsensusSettingsSpec
     }
 
     // What others read: Akka.Persistence's plugins, the threads, and the door of the process.
-    private static readonly string[] OfOthers = ["journal.", "snapshot-store.", "dispatcher.", "journal-dispatcher.", "tls.",
-        "allow-plaintext"];
+    private static readonly string[] OfOthers = ["journal.", "snapshot-store.", "dispatcher.", "state-dispatcher.",
+        "tls.", "allow-plaintext"];
 
     /// <summary>All numbers, durations and switches of reference.conf that these settings are made of.</summary>
     private static readonly string[] Known =

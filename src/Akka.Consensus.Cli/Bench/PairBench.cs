@@ -33,20 +33,34 @@ internal static class PairBench
 {
     private static readonly TimeSpan AcquirePatience = TimeSpan.FromSeconds(10);
 
-    public static async Task<BenchJson> MeasureAsync(IReplicatedLocks locks, int clients, BenchExtent extent, bool hot,
-        CancellationToken stop)
+    // By so much the second half of a run must be faster than the first to be more than noise.
+    private const double Rise = 1.2;
+
+    public static Task<BenchJson> MeasureAsync(IReplicatedLocks locks, int clients, BenchExtent extent, bool hot, CancellationToken stop) =>
+        MeasureAsync([.. Enumerable.Range(0, clients).Select(client => PairOf(locks.Get(hot ? "bench" : $"bench/{client}"), stop))],
+            extent, hot, stop);
+
+    /// <summary>One acquire and its release.</summary>
+    public static Func<Task> PairOf(IReplicatedLock wanted, CancellationToken stop) =>
+        async () => await (await wanted.AcquireAsync(AcquirePatience, stop)).ReleaseAsync(stop);
+
+    /// <summary>Repeats the pair of each client, all at the same time.</summary>
+    public static async Task<BenchJson> MeasureAsync(IReadOnlyList<Func<Task>> pairs, BenchExtent extent, bool hot, CancellationToken stop)
     {
         var clock = Stopwatch.StartNew();
-        var runs = await Task.WhenAll(Enumerable.Range(0, clients).Select(client => Task.Run(
-            () => RunClientAsync(locks.Get(hot ? "bench" : $"bench/{client}"), clock, extent, stop), stop)));
+        var runs = await Task.WhenAll(pairs.Select(pair => Task.Run(() => RunClientAsync(pair, clock, extent), stop)));
         var took = (clock.Elapsed - extent.MeasuredFrom).TotalSeconds;
         var times = runs.SelectMany(run => run.Milliseconds).Order().ToArray();
         var errors = runs.Sum(run => run.Errors);
-        return new BenchJson(clients, hot, took, times.Length, times.Length / took, At(times, 0.50), At(times, 0.99), errors);
+        return new BenchJson(pairs.Count, hot, took, times.Length, times.Length / took, At(times, 0.50), At(times, 0.99), errors)
+        {
+            MaxMs = At(times, 1),
+            StillRising = runs.Sum(run => run.Milliseconds.Take(run.Milliseconds.Count / 2).Sum())
+                > Rise * runs.Sum(run => run.Milliseconds.TakeLast(run.Milliseconds.Count / 2).Sum()),
+        };
     }
 
-    private static async Task<(List<double> Milliseconds, long Errors)> RunClientAsync(
-        IReplicatedLock wanted, Stopwatch clock, BenchExtent extent, CancellationToken stop)
+    private static async Task<(List<double> Milliseconds, long Errors)> RunClientAsync(Func<Task> pair, Stopwatch clock, BenchExtent extent)
     {
         var milliseconds = new List<double>();
         var errors = 0L;
@@ -55,8 +69,7 @@ internal static class PairBench
             var begin = clock.Elapsed;
             try
             {
-                var held = await wanted.AcquireAsync(AcquirePatience, stop);
-                await held.ReleaseAsync(stop);
+                await pair();
                 if (begin >= extent.MeasuredFrom)
                     milliseconds.Add((clock.Elapsed - begin).TotalMilliseconds);
             }
@@ -69,6 +82,6 @@ internal static class PairBench
         return (milliseconds, errors);
     }
 
-    private static double At(double[] sorted, double quantile) =>
+    public static double At(double[] sorted, double quantile) =>
         sorted.Length == 0 ? 0 : sorted[Math.Min(sorted.Length - 1, (int)(sorted.Length * quantile))];
 }

@@ -18,6 +18,11 @@ internal sealed class NodeDoor(ActorSystem system, NodeAddress node)
     private readonly (ClientId Name, ClientSecret Secret) _self = ClientName.New();
     private long _last;
 
+    /// <summary>Asks where commands have spent their time while this node led.</summary>
+    /// <exception cref="AskTimeoutException">The node did not answer in time.</exception>
+    public Task<LatencyReport> GetLatencyAsync(TimeSpan patience, CancellationToken stop) =>
+        _door.Ask<LatencyReport>(new GetLatencyReport(), patience, stop);
+
     /// <summary>Sends a query once.</summary>
     /// <returns>Null if no such answer arrived in time. The message may have been lost, so the query can be repeated.</returns>
     public async Task<T?> TryAskAsync<T>(Func<ClientId, long, ClientMessage> question, TimeSpan patience, CancellationToken stop)

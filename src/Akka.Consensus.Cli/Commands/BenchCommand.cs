@@ -16,10 +16,11 @@ internal static class BenchCommand
         var pairs = Numbers.Option("--pairs", "End after so many pairs instead, and measure all of them; 0 for no such end.", 0, 0,
             int.MaxValue);
         var hot = new Option<bool>("--hot") { Description = "All on one lock, instead of each on its own." };
+        var breakdown = new Option<bool>("--breakdown") { Description = "Also show where one command spends its time." };
         var json = Inquiry.JsonOption();
         var locks = new Command("locks", "Measure pairs of acquire and release against a running cluster.")
         {
-            clients, seconds, pairs, hot, json
+            clients, seconds, pairs, hot, breakdown, json
         };
         var access = AccessOptions.Of(locks);
         locks.SetAction(async parsed =>
@@ -30,19 +31,25 @@ internal static class BenchCommand
                     ? BenchExtent.Of(count)
                     : BenchExtent.Of(TimeSpan.FromSeconds(parsed.GetValue(seconds))),
                 parsed.GetValue(hot),
+                parsed.GetValue(breakdown),
                 access.From(parsed));
             Terminal.Out.Line(parsed.GetValue(json) ? Json.Text(figures) : TextOf(figures));
+            if (figures.Breakdown is { } stages && !parsed.GetValue(json))
+                Breakdown.Print(stages);
+            if (figures.StillRising && !parsed.GetValue(json))
+                Failures.Warn("the rate was still rising, as it does while code is being compiled; measure for longer.");
             return ExitCodes.Success;
         });
         return new Command("bench", "Measure this installation.") { locks, Capacity(), Transactions() };
     }
 
-    private static Task<BenchJson> MeasureAsync(int clients, BenchExtent extent, bool hot, Access access) =>
-        Inquiry.AskAsync(access, async (locks, stop) =>
+    private static Task<BenchJson> MeasureAsync(int clients, BenchExtent extent, bool hot, bool breakdown, Access access) =>
+        Inquiry.AskAsync(access, async (ClusterConnection connection, CancellationToken stop) =>
         {
             // The first query shows whether there is a cluster at all.
-            await locks.ListAsync("bench", timeout: Inquiry.Patience, cancellationToken: stop);
-            return await PairBench.MeasureAsync(locks, clients, extent, hot, stop);
+            await connection.Locks.ListAsync("bench", timeout: Inquiry.Patience, cancellationToken: stop);
+            var figures = await PairBench.MeasureAsync(connection.Locks, clients, extent, hot, stop);
+            return breakdown ? figures with { Breakdown = await Breakdown.MeasureAsync(connection, stop) } : figures;
         });
 
     private static Command Capacity()

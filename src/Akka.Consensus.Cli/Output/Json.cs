@@ -81,7 +81,19 @@ internal sealed record TransactionJson(string Id, string Protocol, string Proces
 internal sealed record TransactionsJson(int Count, IReadOnlyList<string> Answered, IReadOnlyList<TransactionJson> Transactions);
 
 internal sealed record BenchJson(
-    int Clients, bool Hot, double Seconds, long Pairs, double PairsPerSecond, double P50Ms, double P99Ms, long Errors);
+    int Clients, bool Hot, double Seconds, long Pairs, double PairsPerSecond, double P50Ms, double P99Ms, long Errors)
+{
+    /// <summary>The time of the slowest pair.</summary>
+    public double MaxMs { get; init; }
+
+    /// <summary>Whether the second half of the run was clearly faster than the first: the code was probably still being compiled.</summary>
+    public bool StillRising { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<StageJson>? Breakdown { get; init; }
+}
+
+internal sealed record StageJson(string Stage, double P50Ms, double P99Ms, double WakeUps);
 
 internal sealed record TransactionBenchJson(
     string Protocol, int Participants, int Clients, long Transactions, double PerSecond, double P50Ms, double P99Ms);

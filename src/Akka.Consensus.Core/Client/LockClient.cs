@@ -224,6 +224,17 @@ internal class LockClient(ClientId self, ClientSecret secret, ClientSettings set
         }
     }
 
+    /// <summary>The connection to a voter was closed, so what was sent to it is probably lost.</summary>
+    public void Suspect(TimeSpan now, NodeId node)
+    {
+        if (node != _target || backoff.IsHolding(now))
+            return;
+        _target = AnyNode;
+
+        // Not at once: a voter that has not noticed it yet would forward the requests to the same node.
+        AskAgainBy(now + settings.RetryInterval / 16);
+    }
+
     /// <summary>Handles the passage of time: deadlines, timeouts and resends.</summary>
     public void Tick(TimeSpan now, Effects effects)
     {

@@ -12,10 +12,13 @@ namespace Akka.Consensus.Core.Election;
 /// </remarks>
 internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout)
 {
-    private readonly SortedDictionary<NodeId, (TimeSpan At, HeartbeatReply Reply)> _heard = [];
+    private readonly SortedDictionary<NodeId, (TimeSpan Until, HeartbeatReply Reply, bool IsSuspected)> _heard = [];
     private Ballot _highest = Ballot.Zero;
     private Ballot _latest = Ballot.Zero;
     private bool _hasResigned;
+
+    // The last tick found that the leader, but not the quorum, has fallen silent. The answers to its heartbeats decide at once.
+    private bool _hasJustLostLeader;
 
     /// <summary>The ballot that this node leads, or led last.</summary>
     public Ballot Ballot { get; private set; } = Ballot.Zero;
@@ -40,18 +43,22 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     public void Resign() => _hasResigned = true;
 
     /// <summary>
-    /// An external failure detector reports that a node has failed. It counts as silent until it is heard from again. This node takes over
-    /// only after one more round of heartbeats, in which a leader that was suspected wrongly answers, or another node is still content.
+    /// An external failure detector reports that a node has failed. This only shortens the wait: the node is asked at once, and counts as
+    /// silent unless it answers within <see cref="Grace"/>. So a false suspicion changes nothing.
     /// </summary>
-    public void Suspect(NodeId node)
+    public void Suspect(TimeSpan now, NodeId node, Effects effects)
     {
-        _heard.Remove(node);
-        if (node == Leader.Node)
-            IsContent = false;
+        if (!_heard.TryGetValue(node, out var last) || last.Until <= now + Grace)
+            return;
+        _heard[node] = (now + Grace, last.Reply, IsSuspected: true);
+        effects.Send(RoleAddress.Proposer(node), new Heartbeat());
     }
 
+    /// <summary>Whether the leader is suspected, and has not answered since.</summary>
+    public bool SuspectsLeader => _heard.TryGetValue(Leader.Node, out var last) && last.IsSuspected;
+
     /// <summary>Whether the node was heard from within the election timeout. Always true for this node itself.</summary>
-    public bool Hears(TimeSpan now, NodeId node) => node == self || (_heard.TryGetValue(node, out var last) && now - last.At < timeout);
+    public bool Hears(TimeSpan now, NodeId node) => node == self || (_heard.TryGetValue(node, out var last) && now < last.Until);
 
     /// <summary>Handles a message from another member.</summary>
     public void Receive(TimeSpan now, NodeId from, IMessage message, Effects effects)
@@ -64,7 +71,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
                 effects.SendWhenDurable(RoleAddress.Proposer(from), new HeartbeatReply(Ballot, Leader, IsContent));
                 break;
             case HeartbeatReply reply:
-                _heard[from] = (now, reply);
+                _heard[from] = (now + timeout, reply, IsSuspected: false);
                 _latest = Later(_latest, Later(reply.Ballot, reply.Leader));
                 break;
         }
@@ -84,19 +91,15 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
                 effects.Send(RoleAddress.Proposer(member), new Heartbeat());
         }
 
-        var heard = Heard(now);
-        foreach (var reply in heard)
-        {
-            if (reply.Ballot > Leader)
-                Leader = reply.Ballot;
-        }
-
-        See(Leader);
-        IsContent = Judge(heard, isStalled);
-        if (IsContent || isStalled || heard.Any(r => r.IsContent) || heard.Count + 1 < quorum.Phase1)
-            return null;
-        return Lead();
+        var wasContent = IsContent;
+        var ballot = Decide(now, isStalled);
+        _hasJustLostLeader = wasContent && !isStalled && !Hears(now, Leader.Node) && Heard(now).Count + 1 >= quorum.Phase1;
+        return ballot;
     }
+
+    /// <summary>Call this after an answer to a heartbeat. A node that has just lost its leader does not wait for the next tick.</summary>
+    /// <returns>The ballot with which this node takes over; null if it does not.</returns>
+    public Ballot? Reconsider(TimeSpan now) => _hasJustLostLeader && !Hears(now, Leader.Node) ? Decide(now, isStalled: false) : null;
 
     /// <summary>The leader of a ballot hands over to this node, which takes over even if other nodes are content.</summary>
     /// <returns>The ballot with which this node takes over; null if it does not, because it knows a later leader or hears from no
@@ -111,6 +114,25 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
 
     /// <summary>Whether no later leader is known, not even from the reports of other nodes.</summary>
     protected virtual bool IsLatest(Ballot ballot) => Leader <= ballot && _latest <= ballot;
+
+    /// <summary>How long a suspected node has to answer.</summary>
+    protected virtual TimeSpan Grace => timeout / 8;
+
+    private Ballot? Decide(TimeSpan now, bool isStalled)
+    {
+        var heard = Heard(now);
+        foreach (var reply in heard)
+        {
+            if (reply.Ballot > Leader)
+                Leader = reply.Ballot;
+        }
+
+        See(Leader);
+        IsContent = Judge(heard, isStalled);
+        if (IsContent || isStalled || heard.Any(r => r.IsContent) || heard.Count + 1 < quorum.Phase1)
+            return null;
+        return Lead();
+    }
 
     private Ballot Lead()
     {

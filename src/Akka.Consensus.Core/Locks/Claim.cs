@@ -23,7 +23,7 @@ internal struct Place
     /// <summary>Its node in the queue, while it waits.</summary>
     public LinkedListNode<Claim>? QueueNode;
 
-    /// <summary>Its node among the holders, while it holds.</summary>
+    /// <summary>Its node among the holders, while it holds a lock that has had several.</summary>
     public LinkedListNode<Claim>? AmongHolders;
 
     /// <summary>Its node among the claims of its owner that hold the lock.</summary>

@@ -9,7 +9,9 @@ namespace Akka.Consensus.Core.Locks;
 /// </remarks>
 internal sealed class NamedLock(string name, int permits)
 {
-    private readonly LinkedList<Claim> _holders = new();
+    // Most locks never have a second holder, and a list would take more memory than the lock itself.
+    private Claim? _soleHolder;
+    private LinkedList<Claim>? _holders;
     private LinkedList<Claim>? _line;
     private Dictionary<OwnerId, Part>? _parts;
     private SortedSet<FencingToken>? _delays;
@@ -34,10 +36,10 @@ internal sealed class NamedLock(string name, int permits)
     public int Permits => permits;
 
     /// <summary>The holders, in the order of their grants.</summary>
-    public IReadOnlyCollection<Claim> Holders => _holders;
+    public IReadOnlyCollection<Claim> Holders => _holders ?? (IReadOnlyCollection<Claim>)(_soleHolder is null ? [] : [_soleHolder]);
 
     /// <summary>The claim that has held it for the longest time; null if there is none.</summary>
-    public Claim? FirstHolder => _holders.First?.Value;
+    public Claim? FirstHolder => _soleHolder ?? _holders?.First?.Value;
 
     /// <summary>The waiters, in the order of the queue.</summary>
     public IReadOnlyCollection<Claim> Line => _line ?? (IReadOnlyCollection<Claim>)[];
@@ -50,7 +52,7 @@ internal sealed class NamedLock(string name, int permits)
     /// <summary>Whether a lock delay prevents the next grant.</summary>
     public bool IsKeptBack => _delays is { Count: > 0 };
 
-    public bool IsIdle => _holders.Count == 0 && _line is null or { Count: 0 } && !IsKeptBack;
+    public bool IsIdle => FirstHolder is null && _line is null or { Count: 0 } && !IsKeptBack;
 
     /// <summary>Whether a claim can hold the lock together with the present holders.</summary>
     /// <param name="claim">The claim.</param>
@@ -59,7 +61,7 @@ internal sealed class NamedLock(string name, int permits)
     /// there are.</param>
     public bool HasRoomFor(Claim claim, in Place place, Func<long, int, int, bool> areLeft)
     {
-        var others = (Holders: _holders.Count, Exclusive: _exclusive, Upgradeable: _upgradeable);
+        var others = (Holders: _holders?.Count ?? (_soleHolder is null ? 0 : 1), Exclusive: _exclusive, Upgradeable: _upgradeable);
         if (claim.OwnerId.IsExplicit && place.Mode != LockMode.Permits)
         {
             var own = OwnOf(claim.OwnerId);
@@ -131,7 +133,16 @@ internal sealed class NamedLock(string name, int permits)
     public void Admit(Claim claim)
     {
         ref var place = ref claim.At(this);
-        place.AmongHolders = _holders.AddLast(claim);
+        if (_soleHolder is { } first)
+        {
+            (_holders, _soleHolder) = (new LinkedList<Claim>(), null);
+            first.At(this).AmongHolders = _holders.AddLast(first);
+        }
+
+        if (_holders is null)
+            _soleHolder = claim;
+        else
+            place.AmongHolders = _holders.AddLast(claim);
         Count(place, 1);
         if (!claim.OwnerId.IsExplicit || permits > 0)
             return;
@@ -145,9 +156,12 @@ internal sealed class NamedLock(string name, int permits)
     public void Dismiss(Claim claim)
     {
         ref var place = ref claim.At(this);
-        if (place.AmongHolders is not { } held)
+        if (claim == _soleHolder)
+            _soleHolder = null;
+        else if (place.AmongHolders is { } held)
+            _holders!.Remove(held);
+        else
             return;
-        _holders.Remove(held);
         place.AmongHolders = null;
         Count(place, -1);
         if (place.AmongOwn is not { } own)

@@ -50,6 +50,9 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     /// <summary>The end of this ballot's log.</summary>
     public LogIndex Last => Log?.Last ?? default;
 
+    /// <summary>How far this ballot's log is on this node's disk.</summary>
+    public LogIndex Written => _progress.TryGetValue(self, out var own) ? own.Matched : Progress.Nothing;
+
     /// <summary>The commands that wait for a batch.</summary>
     public PendingCommands Pending => _pending;
 
@@ -351,8 +354,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
             effects.Send(RoleAddress.Acceptor(progress.Member), commit);
     }
 
-    private bool IsWritten(BallotLog log) =>
-        log.Committed >= log.Last || (_progress.TryGetValue(self, out var own) && own.Matched >= log.Last);
+    private bool IsWritten(BallotLog log) => log.Committed >= log.Last || Written >= log.Last;
 
     /// <summary>
     /// An established leader must make progress in its own journal, because its learner answers the clients. Before that, progress of any

@@ -16,8 +16,10 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     private readonly StallDetector _behind = new(settings.ElectionTimeout);
     private readonly StallDetector _standstill = new(TimeoutsToStandStill * settings.ElectionTimeout);
+    private readonly WaitingClients _waiting = new();
     private (LogIndex Applied, long Finished) _learned;
     private LogIndex _applied;
+    private TimeSpan _muteUntil = TimeSpan.MinValue;
     private bool _hasWhole;
     private bool _wasEstablished;
     private bool _isAdmitted;
@@ -33,6 +35,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     /// <summary>How many keep-alives and queries wait until this leader has confirmed that it still leads.</summary>
     public int WaitingQuestions => questions.Count;
+
+    /// <summary>The last entry that the learner of this node is known to have applied.</summary>
+    public LogIndex Applied => _applied;
 
     /// <summary>Whether this node leads and has every chosen entry.</summary>
     public bool IsEstablished => proposer.IsEstablished;
@@ -61,7 +66,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     public void Start(TimeSpan now, Effects effects) => effects.Send(RoleAddress.Learner(self), new Subscribe());
 
     /// <summary>An external failure detector, such as that of the cluster, reports that a node has failed.</summary>
-    public void Suspect(NodeId node) => election.Suspect(node);
+    public void Suspect(TimeSpan now, NodeId node, Effects effects) => election.Suspect(now, node, effects);
 
     /// <summary>This node is about to stop. If it leads, it first hands over to another node.</summary>
     public void Leave(TimeSpan now, Effects effects)
@@ -85,6 +90,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
                 break; // a node that may not vote must not count towards a quorum
             case Heartbeat or HeartbeatReply:
                 election.Receive(now, from.Node, message, effects);
+                if (_isAdmitted && !handOver.IsLeaving && election.Reconsider(now) is { } ballot)
+                    Lead(ballot, handedOverBy: null, effects);
                 break;
             case TakeOver request:
                 TakeOver(now, from, request.Ballot, effects);
@@ -136,7 +143,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     }
 
     /// <inheritdoc/>
-    public Pace Pace => _isAdmitted && election.IsContent && proposer.IsSettled && !handOver.IsUnderWay ? Pace.Calm : Pace.Busy;
+    public Pace Pace =>
+        _isAdmitted && election.IsContent && !election.SuspectsLeader && proposer.IsSettled && !handOver.IsUnderWay ? Pace.Calm : Pace.Busy;
 
     /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
@@ -184,6 +192,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <summary>
     /// Whether this node leads but cannot answer clients: it has led for an election timeout and its learner is still too far behind, or
     /// its learner makes no progress. Another node should lead then, because sessions would expire although their clients are alive.
+    /// This lasts for an election timeout after the node is deposed, so that it does not outbid its successor.
     /// </summary>
     private bool IsMute(TimeSpan now)
     {
@@ -191,8 +200,12 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         _behind.Observe(now, isWaiting: proposer.IsEstablished && !CanAnswer(), hasMoved: false);
         _standstill.Observe(now, isWaiting: proposer.IsEstablished && questions.AreForLearner(proposer.Committed, _applied),
             hasMoved: learned != _learned);
+        if (_behind.IsStalled(now) || _standstill.IsStalled(now))
+            _muteUntil = now + settings.ElectionTimeout;
+        else if (learned != _learned || proposer.IsEstablished)
+            _muteUntil = TimeSpan.MinValue;
         _learned = learned;
-        return _behind.IsStalled(now) || _standstill.IsStalled(now);
+        return now < _muteUntil;
     }
 
     private void Lead(Ballot ballot, Ballot? handedOverBy, Effects effects)
@@ -238,6 +251,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             _wasEstablished = true;
             foreach (var watch in watches)
                 watch.Elected(now);
+            _waiting.Redirect(self, effects);
         }
 
         if (CanAnswer())
@@ -301,7 +315,11 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     private void Refer(TimeSpan now, ClientMessage ask, Effects effects)
     {
         var leader = election.Leader.Node;
-        var knowsLeader = leader != self && election.Leader > Ballot.Zero && election.Hears(now, leader);
+        var knowsLeader = leader != self && election.Leader > Ballot.Zero && election.Hears(now, leader) && !election.SuspectsLeader;
+        if (knowsLeader)
+            _waiting.Clear();
+        else
+            _waiting.Add(ask.Client);
         if (knowsLeader && !ask.IsForwarded)
             effects.Send(RoleAddress.Proposer(leader), ask with { IsForwarded = true });
         else

@@ -40,6 +40,9 @@ internal class SessionMonitor : ILeaderWatch
         /// <summary>Whether a record of silence was proposed in this ballot, and is not in the log yet.</summary>
         public bool IsNoting { get; set; }
 
+        /// <summary>Whether the end of the silence was proposed in this ballot, and is not in the log yet.</summary>
+        public bool IsClearing { get; set; }
+
         public bool IsExpiring { get; set; }
     }
 
@@ -79,7 +82,7 @@ internal class SessionMonitor : ILeaderWatch
         {
             watch.SilentFrom = now;
             watch.Deadline = watch.Idleness.Lasts ? watch.LoggedDeadline : Deadline.After(now, watch.TimeToLive);
-            watch.IsNoting = watch.IsExpiring = false;
+            watch.IsNoting = watch.IsClearing = watch.IsExpiring = false;
         }
     }
 
@@ -115,7 +118,9 @@ internal class SessionMonitor : ILeaderWatch
         if (IsSilent(alive.Session))
         {
             // The log must first record that the session was heard, because another leader may count the silence. The client will retry.
-            propose(new ReportSessionIdle(alive.Session, TimeSpan.Zero));
+            // Only once: a second record could be applied while the next silence is proposed, and be taken for the end of that one.
+            var watch = _sessions[alive.Session];
+            watch.IsClearing = watch.IsClearing || propose(new ReportSessionIdle(alive.Session, TimeSpan.Zero));
             return false;
         }
 
@@ -192,5 +197,6 @@ internal class SessionMonitor : ILeaderWatch
         else if (!watch.IsNoting && watch.LoggedDeadline < watch.Deadline)
             watch.Deadline = watch.LoggedDeadline;
         watch.IsNoting = false;
+        watch.IsClearing &= silence.Lasts;
     }
 }

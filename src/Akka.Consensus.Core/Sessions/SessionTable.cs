@@ -302,7 +302,9 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
 
     private void Forget(Session session, long acknowledged)
     {
-        session.Forgotten = Math.Max(session.Forgotten, acknowledged);
+        if (acknowledged <= session.Forgotten)
+            return;
+        session.Forgotten = acknowledged;
         while (session.Answers.Count > 0 && session.Answers.First() is var (sequence, answer) && sequence <= session.Forgotten)
         {
             session.Answers.Remove(sequence);

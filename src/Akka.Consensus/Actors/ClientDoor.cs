@@ -20,6 +20,7 @@ internal sealed class ClientDoor : UntypedActor, IWithTimers
     private readonly Router _router;
     private readonly RoleAddress _self;
     private readonly int _limit;
+    private readonly LatencySampler _latency;
     private readonly ActorCell _cell = (ActorCell)Context;
     private readonly Tunnels _tunnels;
     private readonly RefusalLog _refusals = new(Context.GetLogger());
@@ -27,11 +28,13 @@ internal sealed class ClientDoor : UntypedActor, IWithTimers
     /// <param name="router">Finds this node's roles.</param>
     /// <param name="self">This node's id.</param>
     /// <param name="limit">The maximum number of messages in the mailbox. Further requests are refused.</param>
-    public ClientDoor(Router router, NodeId self, int limit)
+    /// <param name="latency">Answers requests for the latency report.</param>
+    public ClientDoor(Router router, NodeId self, int limit, LatencySampler latency)
     {
         _router = router;
         _self = RoleAddress.Proposer(self);
         _limit = limit;
+        _latency = latency;
         _tunnels = new Tunnels(Context, Router.MaxClients, router.IsAnswer);
     }
 
@@ -43,6 +46,8 @@ internal sealed class ClientDoor : UntypedActor, IWithTimers
     {
         if (message is Sweep)
             _tunnels.Sweep();
+        else if (message is GetLatencyReport && _cell.NumberOfMessages < _limit)
+            Sender.Tell(_latency.Report());
         else if (message is Packet { Message: CoordinatorRequest } fromOutside)
             _refusals.Log(fromOutside, Sender);
         else if (message is not Packet { Message: ClientMessage { IsSound: true } asked })

@@ -129,7 +129,8 @@ internal sealed class Group : UntypedActor
     {
         var consensus = _consensus;
         var router = _router;
-        var child = Props.Create(() => new RoleActor(role, begin, consensus, router)).WithDispatcher("akka.consensus.dispatcher");
+        var child = Props.Create(() => new RoleActor(role, begin, consensus, router))
+            .WithDispatcher(role is Role.Proposer or Role.Acceptor ? "akka.consensus.dispatcher" : "akka.consensus.state-dispatcher");
 
         // With a full disk a role does not fail at its start, but when it has to vote. So it counts as recovered only after running for
         // longer than the maximum back-off.
@@ -145,9 +146,9 @@ internal sealed class Group : UntypedActor
     {
         var settings = _consensus.Settings;
         var router = _router;
-        var door = Context.ActorOf(Props.Create(() => new ClientDoor(router, settings.NodeId,
-            settings.MaxBacklog)).WithDispatcher("akka.consensus.dispatcher"),
-            ClientDoor.Name);
+        var latency = _consensus.View.Latency;
+        var props = Props.Create(() => new ClientDoor(router, settings.NodeId, settings.MaxBacklog, latency));
+        var door = Context.ActorOf(props.WithDispatcher("akka.consensus.dispatcher"), ClientDoor.Name);
         _children.Add(Context.Watch(door), OpenDoor);
     }
 }

@@ -140,7 +140,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     /// </summary>
     private void SuspectAt(Akka.Actor.Address address)
     {
-        foreach (var node in _consensus.Peers.Known.Where(n => _consensus.Peers.Find(n) == address))
+        if (_consensus.Peers.Disconnected(address) is { } node)
             _group.Tell(new Suspected(node));
     }
 

@@ -20,7 +20,7 @@ internal sealed class LeaderHooks(LeaderRole proposer, Consensus consensus, Rout
         switch (message)
         {
             case Suspected suspected:
-                proposer.Suspect(suspected.Node);
+                proposer.Suspect(now, suspected.Node, effects);
                 return true;
             case HandOverLeadership:
                 if (proposer.IsEstablished)
@@ -36,6 +36,9 @@ internal sealed class LeaderHooks(LeaderRole proposer, Consensus consensus, Rout
     public override void Acted()
     {
         consensus.View.Leads = proposer.IsServing;
+        consensus.View.Latency.Observe(Clock.Now, proposer is { IsServing: true, Proposer: var own }
+            ? new LeaderProgress(own.Last + own.Pending.Count, own.Last, own.Written, own.Committed, proposer.Applied)
+            : null);
 
         // The shutdown waits until another node leads, or none is able to.
         if (_leaving is null || !proposer.HasLeft)

@@ -23,6 +23,9 @@ internal static class NodeInstruments
         ConsensusTelemetry.Meter, "akka.consensus.journal.write.duration",
             "From when a row was handed to the journal until it was on the disk.");
 
+    public static DurationHistogram Stages { get; } = new(
+        ConsensusTelemetry.Meter, "akka.consensus.leader.stage.duration", "How long sampled commands took in each stage of the leader.");
+
     public static Tally JournalFailures { get; } = new(
         ConsensusTelemetry.Meter, "akka.consensus.journal.write.failures", "{write}",
             "Writes that the journal failed or refused; the role starts again.");

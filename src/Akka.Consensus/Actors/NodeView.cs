@@ -16,6 +16,9 @@ internal sealed class NodeView(ConsensusSettings settings)
     /// <summary>Publishes the lock events that the learner applies; null to publish none. Set before the learner starts.</summary>
     public LockEventPublisher? Publisher { get; set; }
 
+    /// <summary>Where commands spend their time while this node leads.</summary>
+    public LatencySampler Latency { get; } = new(settings.Group, settings.NodeId.Value);
+
     /// <summary>Whether this node leads and answers requests.</summary>
     public bool Leads
     {

@@ -27,6 +27,7 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     // The voters that are members of the cluster, and whether each is known to have seen its own admission.
     private readonly ConcurrentDictionary<NodeId, bool> _members = new();
     private readonly ConcurrentDictionary<(NodeAddress, Role), IActorRef> _references = new();
+    private readonly ConcurrentDictionary<NodeId, TimeSpan> _avoidedUntil = new();
     private int _next;
 
     /// <summary>The location of a voter.</summary>
@@ -137,10 +138,21 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     /// </remarks>
     public IActorRef? Participant(string path) => ActorPath.TryParse(path, out var parsed) ? system.Provider.ResolveActorRef(parsed) : null;
 
+    /// <summary>The connection to an address was closed. <see cref="Any"/> avoids its voter for an election timeout.</summary>
+    /// <returns>The voter at that address; null if none is known.</returns>
+    public NodeId? Disconnected(NodeAddress address)
+    {
+        var found = _places.Where(p => p.Value.Address == address).Select(p => (NodeId?)p.Key).FirstOrDefault();
+        if (found is { } node)
+            _avoidedUntil[node] = Clock.Now + settings.Limits.ElectionTimeout;
+        return found;
+    }
+
     /// <summary>The role on some voter, a different one with each call; null if no voter's address is known.</summary>
     public IActorRef? Any(Role role)
     {
-        var nodes = _places.Keys.Order().ToList();
+        var known = _places.Keys.Order().ToList();
+        var nodes = known.FindAll(n => _avoidedUntil.GetValueOrDefault(n) <= Clock.Now) is { Count: > 0 } connected ? connected : known;
         return nodes.Count == 0 ? null : Find(nodes[(Interlocked.Increment(ref _next) & int.MaxValue) % nodes.Count], role);
     }
 

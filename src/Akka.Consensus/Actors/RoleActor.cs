@@ -3,6 +3,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Threads;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Serialization;
@@ -100,6 +101,9 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         try
         {
             Handle(message);
+
+            // Only now: the core's step may take long, and other actors must not wait behind it.
+            using var scope = new InlineScope();
             CarryOut();
             SetTick();
             _hooks.Acted();
@@ -256,6 +260,9 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     private void Persist(IEvent change)
     {
         var row = _journal.Add(change, out var durable);
+
+        // This writes a file too, and an actor that runs inline must not wait for the disk.
+        row.OnDurable = durable;
         var begun = RoleMeter.BeginWrite();
         _backlog.Defer();
         _writes.Begin();
@@ -263,7 +270,6 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         {
             _backlog.Done();
             _meter.Written(begun);
-            durable();
             if (change is ICheckpoint)
                 _sweeper.SweepUpTo(LastSequenceNr - 1);
             _writes.Written();

@@ -6,8 +6,7 @@ namespace Akka.Consensus.Actors;
 /// </summary>
 /// <remarks>
 /// Akka's <c>DeferAsync</c> does the same through the journal. But an action deferred during a write becomes a batch of its own, and the
-/// plugin is called without anything to write. Akka.Persistence.Sql then throws, and five such failures in a row open the circuit breaker
-/// that all roles of a node share.
+/// next event must wait until the plugin has answered it.
 /// </remarks>
 /// <param name="run">Runs one action.</param>
 internal sealed class WriteOrder<T>(Action<T> run)

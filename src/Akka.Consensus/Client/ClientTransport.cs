@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.Authorization;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Serialization;
@@ -20,6 +21,10 @@ internal interface IClientTransport
     /// <param name="sender">Its sender, according to Akka.</param>
     /// <param name="self">The client that received it.</param>
     bool Believes(Packet packet, IActorRef sender, RoleAddress self);
+
+    /// <summary>The connection to an address was closed. Messages for any node avoid it for a while.</summary>
+    /// <returns>The voter at that address; null if none is known.</returns>
+    NodeId? Disconnected(Address address) => null;
 }
 
 /// <summary>Used by members of the cluster: sends directly to the target node.</summary>
@@ -35,6 +40,8 @@ internal sealed class MemberTransport(Peers peers) : IClientTransport
 
     public bool Believes(Packet packet, IActorRef sender, RoleAddress self) =>
         peers.OriginOf(packet, sender, self) is Origin.OwnNode or Origin.ItsVoter;
+
+    public NodeId? Disconnected(Address address) => peers.Disconnected(address);
 }
 
 /// <summary>The transport between an ActorSystem and the voters, shared by all its clients.</summary>

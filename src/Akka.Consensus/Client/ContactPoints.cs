@@ -75,6 +75,22 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
             way.LeaderlessUntil = now + patience;
     }
 
+    /// <summary>A node has named a leader.</summary>
+    public void HearOfLeader(NodeAddress node)
+    {
+        if (_ways.TryGetValue(node, out var way))
+            way.LeaderlessUntil = TimeSpan.MinValue;
+    }
+
+    /// <summary>The connection to a node was closed. It counts as silent until it answers again.</summary>
+    /// <returns>The voter at that address; null if none is known.</returns>
+    public NodeId? Disconnected(NodeAddress node)
+    {
+        if (_ways.TryGetValue(node, out var way))
+            way.HasAnswered = false;
+        return _voters.Where(v => v.Value == node).Select(v => (NodeId?)v.Key).FirstOrDefault();
+    }
+
     /// <summary>Updates the voters' locations. Previous locations are removed, except the configured contact points.</summary>
     public void Learn(IEnumerable<KeyValuePair<NodeId, NodeAddress>> voters)
     {

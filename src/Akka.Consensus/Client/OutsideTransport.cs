@@ -43,8 +43,16 @@ internal sealed class OutsideTransport : IClientTransport
             _ways.Hear(node);
             if (packet.Message is Unavailable { Leader: null })
                 _ways.HearOfNoLeader(Clock.Now, node);
+            else if (packet.Message is Unavailable)
+                _ways.HearOfLeader(node);
             return _ways.Knows(node);
         }
+    }
+
+    public NodeId? Disconnected(NodeAddress address)
+    {
+        lock (_lock)
+            return _ways.Disconnected(address);
     }
 
     /// <summary>Whether any node is answering.</summary>

@@ -1,14 +1,13 @@
-using Akka.Actor;
-using Akka.Configuration;
 using Akka.Consensus.Core;
 using Akka.Event;
 using Akka.Persistence;
-using Akka.Persistence.Sql.Snapshot;
+using Akka.Persistence.Snapshot;
+using Akka.Serialization;
 
 namespace Akka.Consensus.Journal;
 
 /// <summary>
-/// The snapshot store of a voter (<c>akka.consensus.snapshot-store</c>): Akka.Persistence.Sql on the database that this node has locked.
+/// The snapshot store of a voter (<c>akka.consensus.snapshot-store</c>), on the database that this node has locked.
 /// With SQLite the snapshots are in a separate file beside the journal, so that writing a large snapshot never delays a vote. Started by
 /// Akka.Persistence.
 /// </summary>
@@ -17,91 +16,100 @@ namespace Akka.Consensus.Journal;
 /// sets it aside, the learner starts without one, and fetches one from another node. Only transient errors, such as a busy disk, are
 /// reported to the learner as failures.
 /// </remarks>
-public sealed class ConsensusSnapshotStore : SqlSnapshotStore
+internal sealed class ConsensusSnapshotStore : SnapshotStore
 {
-    private readonly IJournalStore _store;
-    private readonly IActorRef _self = Context.Self;
+    private const string Create = """
+        CREATE TABLE IF NOT EXISTS snapshot (
+          persistence_id TEXT NOT NULL,
+          sequence_number BIGINT NOT NULL,
+          created BIGINT NOT NULL,
+          snapshot BYTEA,
+          manifest TEXT,
+          serializer_id INTEGER,
+          PRIMARY KEY (persistence_id, sequence_number)
+        )
+        """;
+
+    private const string Select = """
+        SELECT sequence_number, snapshot, serializer_id, manifest FROM snapshot WHERE persistence_id = @p0 ORDER BY sequence_number LIMIT 1
+        """;
+
+    private const string Replace = """
+        INSERT INTO snapshot (persistence_id, sequence_number, created, snapshot, manifest, serializer_id)
+        VALUES (@p0, 0, @p1, @p2, @p3, @p4)
+        ON CONFLICT (persistence_id, sequence_number) DO UPDATE
+        SET created = excluded.created, snapshot = excluded.snapshot, manifest = excluded.manifest, serializer_id = excluded.serializer_id
+        """;
+
+    private readonly Akka.Serialization.Serialization _serialization = Context.System.Serialization;
+    private readonly IJournalStore _store = JournalExtension.Get(Context.System).Store;
+    private readonly DatabaseThread _database = JournalExtension.Get(Context.System).Snapshots;
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
-    /// <summary>Called by Akka.Persistence.</summary>
-    /// <param name="config">The plugin's configuration section.</param>
-    public ConsensusSnapshotStore(Config config)
-        : this(config, JournalExtension.Get(Context.System).Store)
-    {
-    }
+    protected override Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria,
+        CancellationToken cancellationToken) => _database.RunAsync(() => Load(persistenceId));
 
-    private ConsensusSnapshotStore(Config config, IJournalStore store)
-        : base(store.Snapshots.WithFallback(config))
-    {
-        _store = store;
-    }
+    protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken) =>
+        _database.RunAsync(() => Save(metadata.PersistenceId, snapshot));
 
-    /// <inheritdoc />
-    protected override async Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria,
-        CancellationToken cancellationToken)
+    /// <summary>
+    /// Does nothing. After a failed write Akka.Persistence deletes the snapshot with that sequence number. Here all snapshots have the same
+    /// number, so it would delete the previous one, which still replaces entries that the journal has dropped.
+    /// </summary>
+    protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
+
+    private SelectedSnapshot? Load(string persistenceId)
     {
         try
         {
-            var found = await base.LoadAsync(persistenceId, criteria, cancellationToken).ConfigureAwait(false);
+            _database.Command(Create).ExecuteNonQuery();
+            using var reader = _database.Command(Select, persistenceId).ExecuteReader();
+            if (!reader.Read())
+                return null;
+            var stored = _serialization.Deserialize((byte[])reader[1], reader.GetInt32(2), (string)reader[3]);
 
-            // A learner stores no events. A snapshot with a sequence number would make Akka search the journal for events.
-            if (found is null or { Snapshot: Snapshot, Metadata.SequenceNr: 0 })
-                return found;
-            PutAside("what is stored is none of a learner");
+            // A learner stores no events, so the sequence number of its snapshot is 0.
+            return stored is Snapshot && reader.GetInt64(0) == 0
+                ? new SelectedSnapshot(new SnapshotMetadata(persistenceId, 0, DateTime.MinValue), stored)
+                : throw new InvalidDataException("the stored row is not a learner's snapshot");
         }
         catch (Exception damage) when (!JournalFailures.MayPass(damage, _store.Rows.IsDamage))
         {
             PutAside(damage.Message);
+            return null;
         }
-
-        return null;
     }
 
-    /// <inheritdoc />
-    protected override async Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
+    private int Save(string persistenceId, object snapshot)
     {
         try
         {
-            await base.SaveAsync(metadata, snapshot, cancellationToken).ConfigureAwait(false);
+            var serializer = (SerializerWithStringManifest)_serialization.FindSerializerFor(snapshot);
+            _database.Command(Create).ExecuteNonQuery();
+            return _database.Command(Replace, persistenceId, DateTime.UtcNow.Ticks, serializer.ToBinary(snapshot),
+                serializer.Manifest(snapshot), serializer.Identifier).ExecuteNonQuery();
         }
         catch (Exception damage) when (_store.Rows.IsDamage(damage))
         {
             PutAside(damage.Message);
             throw;
         }
-    }
-
-    /// <inheritdoc />
-    /// <remarks>
-    /// Does nothing. After a failed write Akka.Persistence deletes the snapshot with that sequence number. Here all snapshots have the same
-    /// number, so it would delete the previous one, which still replaces entries that the journal has dropped.
-    /// </remarks>
-    protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <inheritdoc />
-    protected override bool ReceivePluginInternal(object message)
-    {
-        if (message is not BegunAnew)
-            return base.ReceivePluginInternal(message);
-        PreStart(); // creates the table and delays other requests until it exists
-        return true;
+        finally
+        {
+            // The statement would keep a copy of the snapshot in memory.
+            _database.Disconnect();
+        }
     }
 
     private void PutAside(string found)
     {
+        _database.Disconnect();
         if (_store.PutSnapshotsAside() is { } aside)
-        {
             _log.Warning("the snapshots were damaged ({0}) and are now in {1}; this node gets them from another one", found, aside);
-            _self.Tell(BegunAnew.Instance);
-        }
         else
-        {
             _log.Warning("the snapshot is damaged ({0}) and will be replaced; this node gets one from another", found);
-        }
-    }
-
-    private sealed class BegunAnew
-    {
-        public static BegunAnew Instance { get; } = new();
     }
 }

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Akka.Configuration;
 
 namespace Akka.Consensus.Journal;
 
@@ -12,15 +11,12 @@ internal interface IJournalStore : IDisposable
     /// <summary>The journal's rows.</summary>
     IJournalRows Rows { get; }
 
-    /// <summary>The journal plugin's connection settings. They take precedence over its configuration section.</summary>
-    Config Journal { get; }
-
-    /// <summary>Opens a connection for writing rows. Its commits are on disk when they return. The caller disposes it.</summary>
+    /// <summary>Opens a connection to the journal. Its commits are on disk when they return. The caller disposes it.</summary>
     /// <exception cref="DbException">The connection cannot be opened.</exception>
-    DbConnection OpenToWrite();
+    DbConnection OpenJournal();
 
-    /// <summary>The snapshot plugin's connection settings. They take precedence over its configuration section.</summary>
-    Config Snapshots { get; }
+    /// <summary>Opens a connection to the snapshots, like <see cref="OpenJournal"/>.</summary>
+    DbConnection OpenSnapshots();
 
     /// <summary>Something that happened on opening and that an operator should know; null for nothing.</summary>
     string? Notice { get; }

@@ -27,6 +27,8 @@ internal sealed class JournalExtension : IExtension
         _system = system;
         _directory = directory;
         Store = store;
+        Journal = new DatabaseThread("akka.consensus.journal", store.OpenJournal);
+        Snapshots = new DatabaseThread("akka.consensus.snapshots", store.OpenSnapshots);
         Holders[directory] = this;
         system.RegisterOnTermination(Close);
         if (system.Settings.CoordinatedShutdownTerminateActorSystem)
@@ -41,6 +43,12 @@ internal sealed class JournalExtension : IExtension
 
     /// <summary>The journal and the snapshots, open while the ActorSystem runs.</summary>
     public IJournalStore Store { get; }
+
+    /// <summary>Reads, writes and deletes the rows of the journal.</summary>
+    public DatabaseThread Journal { get; }
+
+    /// <summary>Reads and writes snapshots, so that a large one delays no vote.</summary>
+    public DatabaseThread Snapshots { get; }
 
     /// <summary>Completes when the system has terminated and the database is closed and unlocked.</summary>
     /// <remarks>
@@ -79,6 +87,8 @@ internal sealed class JournalExtension : IExtension
     {
         try
         {
+            Journal.Close();
+            Snapshots.Close();
             Store.Dispose();
             Holders.TryRemove(new(_directory, this));
             _closed.SetResult();

@@ -67,6 +67,7 @@ internal static class JournalFailures
     {
         DbException => !isDamage(failure),
         IOException or SocketException or TimeoutException or OperationCanceledException or OutOfMemoryException => true,
+        ObjectDisposedException => true,
         AggregateException several => several.InnerExceptions.All(e => MayPass(e, isDamage)),
         _ => failure.InnerException is { } cause && MayPass(cause, isDamage),
     };

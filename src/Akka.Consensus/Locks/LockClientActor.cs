@@ -17,6 +17,9 @@ namespace Akka.Consensus.Locks;
 [SuppressMessage("Design", "CA1001", Justification = "PostStop ends the lease: nobody disposes of an actor.")]
 internal sealed class LockClientActor : UntypedActor, IWithTimers
 {
+    // With so many messages unanswered, further commands wait for the next answer or tick, and leave together (Nagle, RFC 896).
+    private const int MaxUnanswered = 2;
+
     private readonly List<TaskCompletionSource> _closing = [];
     private readonly Effects _effects = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -29,6 +32,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
     private readonly RoleAddress _address;
     private readonly CurrentSession _current;
     private SessionLease? _lease;
+    private int _sentSinceAnswer;
     private bool _isFlushDue;
     private bool _isRestarting;
 
@@ -50,6 +54,8 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
+    protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(Remote.DisassociatedEvent));
+
     protected override void PreRestart(Exception reason, object message)
     {
         _isRestarting = true;
@@ -58,6 +64,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
 
     protected override void PostStop()
     {
+        Context.System.EventStream.Unsubscribe(Self);
         LoseLease(isLost: false);
         var end = _isRestarting ? AcquireFailure.SessionLost : AcquireFailure.Closed;
         _closing.ForEach(c => c.TrySetResult());
@@ -122,8 +129,13 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
             case Packet packet when !_transport.Believes(packet, Sender, _address):
                 break; // the sender only claims to be a voter
             case Packet packet:
+                _sentSinceAnswer = 0;
                 _core.Receive(now, packet.From, packet.Message, _effects);
                 _core.Flush(now, _effects);
+                break;
+            case Remote.DisassociatedEvent closed:
+                if (_transport.Disconnected(closed.RemoteAddress) is { } voter)
+                    _core.Suspect(now, voter);
                 break;
             case Tick:
                 _core.Tick(now, _effects);
@@ -134,7 +146,8 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
                 break;
             case Call call:
                 Take(now, call);
-                FlushSoon();
+                if (_sentSinceAnswer < MaxUnanswered || call is not (AcquireCall or ReleaseCall or ApplyCall))
+                    FlushSoon();
                 break;
             default:
                 Unhandled(message);
@@ -212,6 +225,8 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
 
     private void CarryOut(in Effect effect)
     {
+        if (effect.Message is ClientCommands)
+            _sentSinceAnswer++;
         if (effect.Kind == EffectKind.Tell)
             Complete(effect.Outcome!);
         else

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using Akka.Actor;
+using Akka.Consensus.Threads;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 
@@ -142,6 +143,7 @@ internal sealed class TcpConnection : AssociationHandle
             if (listener is null)
                 continue;
             _frames.Came(count);
+            using var scope = new InlineScope();
             while (_frames.TryRead(out var frame))
                 listener.Notify(new InboundPayload(frame));
         }

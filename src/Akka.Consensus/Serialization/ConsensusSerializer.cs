@@ -21,6 +21,8 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
     private const string FencingManifest = "F1";
     private const string PublishedManifest = "L1";
     private const string HoldLocksManifest = "T1";
+    private const string GetLatencyManifest = "Q1";
+    private const string LatencyManifest = "B1";
 
     private readonly GroupKey? _key = GroupKey.TextOf(system.Settings.Config) is { Length: > 0 } text ? new GroupKey(text) : null;
 
@@ -37,6 +39,8 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
         IFencingMessage => FencingManifest,
         PublishedLockEvents => PublishedManifest,
         HoldLocks => HoldLocksManifest,
+        GetLatencyReport => GetLatencyManifest,
+        LatencyReport => LatencyManifest,
         _ => throw new SerializationException($"{o.GetType()} is not a message or an event of Akka.Consensus"),
     };
 
@@ -49,6 +53,8 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
         IFencingMessage fencing => FencingMapping.ToProto(fencing, system).ToByteArray(),
         PublishedLockEvents published => PublishedMapping.ToProto(published).ToByteArray(),
         HoldLocks operation => DemandMapping.ToProto(operation).ToByteArray(),
+        GetLatencyReport => [],
+        LatencyReport report => report.ToProto().ToByteArray(),
         _ => throw new SerializationException($"{obj.GetType()} is not a message or an event of Akka.Consensus"),
     };
 
@@ -63,6 +69,8 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
         FencingManifest => FencingMapping.FromProto(MessageCodec.Read(Proto.FencingMessage.Parser, bytes), FromPayload),
         PublishedManifest => PublishedMapping.FromProto(MessageCodec.Read(Proto.PublishedLockEvents.Parser, bytes)),
         HoldLocksManifest => DemandMapping.FromProto(MessageCodec.Read(Proto.HoldLocks.Parser, bytes)),
+        GetLatencyManifest => new GetLatencyReport(),
+        LatencyManifest => LatencyReport.FromProto(MessageCodec.Read(Proto.LatencyReport.Parser, bytes)),
         _ => throw new SerializationException($"the manifest '{manifest}' is unknown: it was written by a newer version of Akka.Consensus"),
     };
 

@@ -10,4 +10,7 @@ internal sealed class StoredRow(byte[] bytes)
 {
     /// <summary>The serialized protobuf message <c>Row</c>.</summary>
     public byte[] Bytes { get; } = bytes;
+
+    /// <summary>Called by the thread that writes the journal, when the row is on disk; null for a row that was read.</summary>
+    public Action? OnDurable { get; set; }
 }

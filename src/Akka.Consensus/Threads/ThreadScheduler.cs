@@ -48,12 +48,12 @@ public sealed class ThreadScheduler(Config config, ILoggingAdapter log)
     /// <inheritdoc/>
     protected override void InternalScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef sender,
         ICancelable cancelable) =>
-        Schedule(delay, TimeSpan.Zero, () => receiver.Tell(message, sender), cancelable);
+        Schedule(delay, TimeSpan.Zero, () => Tell(receiver, message, sender), cancelable);
 
     /// <inheritdoc/>
     protected override void InternalScheduleTellRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
-        Schedule(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
+        Schedule(initialDelay, interval, () => Tell(receiver, message, sender), cancelable);
 
     /// <inheritdoc/>
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
@@ -71,6 +71,12 @@ public sealed class ThreadScheduler(Config config, ILoggingAdapter log)
     protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action,
         ICancelable cancelable) =>
         Schedule(initialDelay, interval, action.Run, cancelable);
+
+    private static void Tell(ICanTell receiver, object message, IActorRef sender)
+    {
+        using var scope = new InlineScope();
+        receiver.Tell(message, sender);
+    }
 
     private void Schedule(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable)
     {

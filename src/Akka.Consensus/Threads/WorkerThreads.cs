@@ -49,6 +49,7 @@ internal sealed class WorkerThreads<T>(string name, int count, Action<T> run)
             }
         }
 
+        WakeUps.Add();
         worker.Wake();
     }
 

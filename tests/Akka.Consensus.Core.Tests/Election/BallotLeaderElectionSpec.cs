@@ -66,10 +66,10 @@ public sealed class BallotLeaderElectionSpec
         {
             if (isDead)
                 group.Cut(leader, other);
-            group[other].Suspect(new NodeId($"n{leader}"));
+            group.Suspect(other, leader);
         }
 
-        group.Run(4);
+        group.Run(5);
 
         Assert.Equal(isDead, group.TakenOver.Count > ballots);
         Assert.Contains(group.LeaderOf(others), (isDead ? others : [leader]).Cast<int?>());

@@ -35,6 +35,12 @@ internal sealed class ElectionGroup
 
     public void CutOneWay(int from, int to) => _cut.Add((from, to));
 
+    public void Suspect(int member, int suspected)
+    {
+        this[member].Suspect(_now, _ids[suspected - 1], _effects);
+        Deliver(member);
+    }
+
     public void Mend() => _cut.Clear();
 
     /// <summary>The journal of a member hangs.</summary>
@@ -71,6 +77,8 @@ internal sealed class ElectionGroup
             if (_cut.Contains((from, to)))
                 continue;
             this[to].Receive(_now, _ids[from - 1], effect.Message!, _effects);
+            if (this[to].Reconsider(_now) is { } ballot)
+                TakenOver.Add(ballot);
             if (_effects.Items.Count > 0)
                 Deliver(to);
         }

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.MultiPaxos;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Replica;
@@ -56,6 +57,20 @@ public sealed class MuteLeaderSpec
         }
 
         Assert.True(IsContent());
+    }
+
+    [Fact(DisplayName = "A leader whose learner stands still should not outbid its successor")]
+    public void A_mute_leader_should_not_outbid_its_successor()
+    {
+        var own = _node.Ballot;
+        Choose(1);
+        _node.Tick(32, HeartbeatsOfFollowers);
+        _node.Hear(own, isContent: false);
+
+        _node.Receive(RoleAddress.Acceptor(Members[1]), new Reject(own, new Ballot(own.Round + 1, Members[1])));
+        _node.Tick(2);
+
+        Assert.Equal(own, _node.Ballot);
     }
 
     private void Choose(int last)

@@ -114,6 +114,25 @@ public sealed class SessionMonitorSpec
     }
 
     [Fact]
+    public void The_end_of_each_silence_should_be_proposed_once()
+    {
+        var proposed = 0;
+        void KeepAlive() =>
+            _monitor.Answer(new KeepAlive(new ClientId("c"), Session, 1, []) { Secret = Secret }, _ => ++proposed > 0, new Effects());
+
+        Note(5);
+        KeepAlive();
+        Learn(5.5, at: 6, silence: 5);
+        KeepAlive();
+        Assert.Equal(1, proposed);
+
+        Learn(6, at: 7, silence: 0);
+        Note(12);
+        KeepAlive();
+        Assert.Equal(2, proposed);
+    }
+
+    [Fact]
     public void An_expiry_that_could_not_be_proposed_should_be_tried_again()
     {
         _monitor.Expire(At(10), _ => false);

@@ -154,9 +154,9 @@ internal sealed class TraceWorld
         var doubting = all.Where(v => v.ProposerCore!.Leader > Ballot.Zero).ToList();
         foreach (var voter in doubting)
         {
-            voter.ProposerCore!.Suspect(voter.ProposerCore.Leader.Node);
-            foreach (var absent in Log!.Voters.Except(all))
-                voter.ProposerCore.Suspect(absent.Id);
+            var longAgo = voter.Node.Now - TimeSpan.FromMinutes(1);
+            foreach (var absent in Log!.Voters.Except(all).Select(v => v.Id).Append(voter.ProposerCore!.Leader.Node))
+                voter.ProposerCore.Suspect(longAgo, absent, new Effects());
         }
 
         Quietly(() => TakeTurns([.. doubting.Where(v => v != candidate), candidate], all));

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Actors;
@@ -8,14 +7,13 @@ using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
 using Akka.Persistence;
-using Akka.Persistence.Sql.Journal;
 using Xunit;
 using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
 namespace Akka.Consensus.Tests.Journal;
 
 /// <summary>
-/// What waits for a write and writes nothing itself. Akka.Persistence.Sql throws when it is called with nothing to write, and Akka's
+/// What waits for a write and writes nothing itself. A plugin may throw when it is called with nothing to write, and Akka's
 /// circuit breaker takes that for a failure of the disk.
 /// </summary>
 public sealed class DeferredMessagesSpec : IDisposable
@@ -150,18 +148,16 @@ public sealed class DeferredMessagesSpec : IDisposable
     }
 }
 
-/// <summary>Akka.Persistence.Sql as it is, on the journal of a voter; counts the writes of each batch.</summary>
-public sealed class CountingJournal(Config config)
-    : SqlWriteJournal(JournalExtension.Get(Context.System).Store.Journal.WithFallback(config))
+/// <summary>The journal of a voter; counts the writes of each batch.</summary>
+internal sealed class CountingJournal : ConsensusJournal
 {
     /// <summary>How many writes each batch had.</summary>
     public static ConcurrentQueue<int> Batches { get; } = new();
 
-    protected override Task<IImmutableList<Exception>> WriteMessagesAsync(IEnumerable<AtomicWrite> messages,
-        CancellationToken cancellationToken)
+    protected override bool AroundReceive(Receive receive, object message)
     {
-        var writes = messages.ToList();
-        Batches.Enqueue(writes.Count);
-        return base.WriteMessagesAsync(writes, cancellationToken);
+        if (message is WriteMessages batch)
+            Batches.Enqueue(batch.Messages.OfType<AtomicWrite>().Count());
+        return base.AroundReceive(receive, message);
     }
 }

@@ -63,8 +63,7 @@ public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : IClassFixture<St
         await using var other = new SoleVoter(Directory.CreateDirectory(Path.Combine(_folder, "other")).FullName);
         var serializer = (SerializerWithStringManifest)other.System.Serialization.FindSerializerForType(typeof(IEvent));
         using var journalFile = JournalFile.Open(_folder);
-        using var connection = new SqliteConnection(journalFile.ConnectionString);
-        connection.Open();
+        using var connection = journalFile.Connect();
         var journal = new RoleJournal(Acceptor, journalFile, serializer, NoLogger.Instance);
         var memory = new AcceptorState(new NodeId("node-1"), Quorum.Majority([new NodeId("node-1")]), incarnation: 0);
         var last = 0L;

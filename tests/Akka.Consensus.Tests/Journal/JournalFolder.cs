@@ -31,8 +31,7 @@ internal sealed class JournalFolder : IDisposable
     {
         using var file = JournalFile.Open(Path);
         var journal = new RoleJournal(Role, file, RowsSerializer.Instance, NoLogger.Instance);
-        using var connection = new SqliteConnection(file.ConnectionString);
-        connection.Open();
+        using var connection = file.Connect();
         JournalPragmas.Apply(connection);
         var events = Read(connection, journal);
         for (var i = 1; i <= rows; i++)

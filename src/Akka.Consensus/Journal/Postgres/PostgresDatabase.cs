@@ -5,7 +5,7 @@ namespace Akka.Consensus.Journal.Postgres;
 
 /// <summary>The connection settings of a voter's PostgreSQL database. Immutable.</summary>
 /// <remarks>
-/// Npgsql is loaded by name when it is needed, as linq2db does, and used only through ADO.NET's base classes. So only applications with a
+/// Npgsql is loaded by name when it is needed, and used only through ADO.NET's base classes. So only applications with a
 /// journal in PostgreSQL need to reference it, in a version of their choice.
 /// </remarks>
 internal sealed class PostgresDatabase
@@ -74,9 +74,9 @@ internal sealed class PostgresDatabase
             c["Timeout"] = c["Command Timeout"] = patience;
     }));
 
-    /// <summary>Opens a connection for writing rows, with the journal plugin's connection string.</summary>
+    /// <summary>Opens a connection with the journal plugin's connection string.</summary>
     /// <exception cref="DbException">The connection cannot be opened.</exception>
-    public DbConnection OpenToWrite() => Connect(JournalConnectionString);
+    public DbConnection OpenJournal() => Connect(JournalConnectionString);
 
     private DbConnection Connect(string connectionString)
     {

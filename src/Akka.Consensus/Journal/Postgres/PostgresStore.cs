@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Akka.Configuration;
 
 namespace Akka.Consensus.Journal.Postgres;
 
@@ -12,9 +11,6 @@ namespace Akka.Consensus.Journal.Postgres;
 /// </remarks>
 internal sealed class PostgresStore : IJournalStore, IJournalRows
 {
-    // The provider name for Akka.Persistence.Sql and linq2db. Newer servers accept the same statements.
-    private const string Provider = "PostgreSQL.15";
-
     private readonly PostgresDatabase _database;
     private readonly JournalDirectory _directory;
     private readonly PostgresHold _hold;
@@ -27,7 +23,6 @@ internal sealed class PostgresStore : IJournalStore, IJournalRows
         Name = database.Name;
         Mark = mark;
         Notice = notice;
-        Journal = Snapshots = PluginConnection.To(database.JournalConnectionString, Provider);
     }
 
     /// <inheritdoc />
@@ -40,16 +35,13 @@ internal sealed class PostgresStore : IJournalStore, IJournalRows
     public IJournalRows Rows => this;
 
     /// <inheritdoc />
-    public Config Journal { get; }
-
-    /// <inheritdoc />
-    public Config Snapshots { get; }
+    public DbConnection OpenSnapshots() => _database.OpenJournal();
 
     /// <inheritdoc />
     public string? Notice { get; }
 
     /// <inheritdoc />
-    public DbConnection OpenToWrite() => _database.OpenToWrite();
+    public DbConnection OpenJournal() => _database.OpenJournal();
 
     /// <inheritdoc />
     public JournalHold Hold => _hold.State;

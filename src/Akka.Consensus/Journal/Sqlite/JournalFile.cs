@@ -6,7 +6,7 @@ namespace Akka.Consensus.Journal.Sqlite;
 /// <summary>A voter's journal file and its high-water mark. Checked before the node votes, and kept open until disposed.</summary>
 /// <remarks>
 /// Keeps a connection open that is not used for writing after the checks. Otherwise SQLite would checkpoint and delete the write-ahead log
-/// whenever the last pooled connection closes, so an idle node would write to its disk.
+/// whenever the other connection is closed after a failure.
 /// Not thread-safe to open or dispose.
 /// </remarks>
 internal sealed class JournalFile : IJournalRows, IDisposable
@@ -36,9 +36,6 @@ internal sealed class JournalFile : IJournalRows, IDisposable
     /// <summary>Confirms that no other process uses the directory.</summary>
     public JournalHold Hold => _directory.Hold;
 
-    /// <summary>The connection string for pooled connections.</summary>
-    public string ConnectionString => ConnectionTo(Path, pooling: true);
-
     /// <summary>
     /// Locks the directory, opens the file (or creates it), and checks it: it uses WAL and FULL, passes SQLite's integrity check, is a
     /// journal of this library, lacks no rows at its end, and a commit reaches the disk. The content of the rows is checked on replay, by
@@ -51,7 +48,7 @@ internal sealed class JournalFile : IJournalRows, IDisposable
     {
         var directory = JournalDirectory.Acquire(dataDirectory);
         var path = System.IO.Path.Combine(directory.Path, FileName);
-        var keeper = new SqliteConnection(ConnectionTo(path, pooling: false));
+        var keeper = JournalPragmas.ConnectionTo(path);
         HighWaterMark? mark = null;
         try
         {
@@ -78,30 +75,14 @@ internal sealed class JournalFile : IJournalRows, IDisposable
 
     /// <summary>Opens another connection. Dispose it before this object.</summary>
     /// <exception cref="SqliteException">The connection cannot be opened.</exception>
-    public SqliteConnection Connect()
-    {
-        var connection = new SqliteConnection(ConnectionTo(Path, pooling: false));
-        try
-        {
-            connection.Open();
-            JournalPragmas.Apply(connection);
-            return connection;
-        }
-        catch
-        {
-            connection.Dispose();
-            throw;
-        }
-    }
+    public SqliteConnection Connect() => JournalPragmas.Open(Path);
 
     /// <inheritdoc />
     public bool IsDamage(Exception failure) => SqliteFailures.IsDamage(failure);
 
-    /// <summary>Closes the file, including pooled connections, and unlocks the directory.</summary>
+    /// <summary>Closes the file, and unlocks the directory.</summary>
     public void Dispose()
     {
-        using (var pooled = new SqliteConnection(ConnectionString))
-            SqliteConnection.ClearPool(pooled);
         _keeper.Dispose();
         Mark.Dispose();
         _directory.Dispose();
@@ -115,7 +96,4 @@ internal sealed class JournalFile : IJournalRows, IDisposable
             raw.sqlite3_db_config(handle, raw.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, out _);
         connection.Dispose();
     }
-
-    private static string ConnectionTo(string path, bool pooling)
-        => new SqliteConnectionStringBuilder { DataSource = path, Pooling = pooling }.ToString();
 }

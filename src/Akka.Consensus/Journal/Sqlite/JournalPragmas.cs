@@ -15,6 +15,28 @@ internal static class JournalPragmas
     // How long SQLite itself waits for another connection's lock. Without this, Microsoft.Data.Sqlite polls every 150 ms.
     private const int BusyTimeoutMilliseconds = 5000;
 
+    /// <summary>A connection to a file, not yet open. It is not pooled, so disposing it closes the file.</summary>
+    public static SqliteConnection ConnectionTo(string path) =>
+        new(new SqliteConnectionStringBuilder { DataSource = path, Pooling = false }.ToString());
+
+    /// <summary>Opens a file with the settings.</summary>
+    /// <exception cref="SqliteException">The file cannot be opened.</exception>
+    public static SqliteConnection Open(string path)
+    {
+        var connection = ConnectionTo(path);
+        try
+        {
+            connection.Open();
+            Apply(connection);
+            return connection;
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
+        }
+    }
+
     /// <summary>Applies the settings to a connection, and verifies them.</summary>
     /// <param name="connection">An open connection that no other thread uses.</param>
     /// <exception cref="JournalException">The file is not in WAL mode, or commits would not be fully synced.</exception>

@@ -3,8 +3,8 @@ using Microsoft.Data.Sqlite;
 namespace Akka.Consensus.Journal.Sqlite;
 
 /// <summary>
-/// The journal table, with the usual columns of Akka.Persistence.Sql. It is created here because the plugin creates an index only for
-/// providers that it knows by name. The unique index is essential: it refuses a second row with the same number.
+/// The journal table, with the usual columns of Akka.Persistence.Sql. The unique index is essential: it refuses a second row
+/// with the same number.
 /// </summary>
 /// <remarks>The table is STRICT, so that SQLite's integrity check also finds values of the wrong type.</remarks>
 internal static class JournalSchema

@@ -25,8 +25,8 @@ internal sealed class SnapshotFile : IDisposable
     /// <summary>Where a damaged file was moved on opening; null if there was none.</summary>
     public string? PutAside { get; }
 
-    /// <summary>The connection string for pooled connections.</summary>
-    public string ConnectionString => ConnectionTo(_path, pooling: true);
+    /// <summary>Opens another connection. Dispose it before the file is renewed or closed.</summary>
+    public SqliteConnection Connect() => JournalPragmas.Open(_path);
 
     /// <summary>Opens the file in a data directory that this process has locked.</summary>
     /// <exception cref="JournalException">The file cannot be opened or created.</exception>
@@ -54,25 +54,18 @@ internal sealed class SnapshotFile : IDisposable
     {
         lock (_gate)
         {
-            Close();
+            _keeper.Dispose();
             var aside = MoveAside(_path);
             _keeper = OpenWhole(_path);
             return aside;
         }
     }
 
-    /// <summary>Closes the file, including pooled connections.</summary>
+    /// <summary>Closes the file.</summary>
     public void Dispose()
     {
         lock (_gate)
-            Close();
-    }
-
-    private void Close()
-    {
-        using (var pooled = new SqliteConnection(ConnectionString))
-            SqliteConnection.ClearPool(pooled);
-        _keeper.Dispose();
+            _keeper.Dispose();
     }
 
     private static string MoveAside(string path)
@@ -86,11 +79,9 @@ internal sealed class SnapshotFile : IDisposable
 
     private static SqliteConnection OpenWhole(string path)
     {
-        var connection = new SqliteConnection(ConnectionTo(path, pooling: false));
+        var connection = JournalPragmas.Open(path);
         try
         {
-            connection.Open();
-            JournalPragmas.Apply(connection);
             using var command = connection.CreateCommand();
             command.CommandText = "PRAGMA quick_check(1)";
             if (command.ExecuteScalar() is not "ok")
@@ -103,7 +94,4 @@ internal sealed class SnapshotFile : IDisposable
             throw;
         }
     }
-
-    private static string ConnectionTo(string path, bool pooling)
-        => new SqliteConnectionStringBuilder { DataSource = path, Pooling = pooling }.ToString();
 }

@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Akka.Configuration;
 using Akka.Consensus.Files;
 
 namespace Akka.Consensus.Journal.Sqlite;
@@ -19,24 +18,18 @@ internal sealed class SqliteStore : IJournalStore
 
     private SqliteStore(JournalFile journal, SnapshotFile snapshots)
     {
-        JournalProvider.Register();
         _journal = journal;
         _snapshots = snapshots;
-        Journal = PluginConnection.To(journal.ConnectionString, JournalProvider.RegisteredName);
-        Snapshots = PluginConnection.To(snapshots.ConnectionString, JournalProvider.RegisteredName);
     }
 
     /// <inheritdoc />
     public IJournalRows Rows => _journal;
 
     /// <inheritdoc />
-    public Config Journal { get; }
+    public DbConnection OpenSnapshots() => _snapshots.Connect();
 
     /// <inheritdoc />
-    public Config Snapshots { get; }
-
-    /// <inheritdoc />
-    public DbConnection OpenToWrite() => _journal.Connect();
+    public DbConnection OpenJournal() => _journal.Connect();
 
     /// <inheritdoc />
     public string? Notice => _snapshots.PutAside is { } aside

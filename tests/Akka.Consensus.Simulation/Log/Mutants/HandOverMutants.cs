@@ -31,3 +31,15 @@ internal sealed class NobodyAskedToTakeOver : LogCores
         }
     }
 }
+
+/// <summary>Gives a suspected node so many election timeouts to answer.</summary>
+internal sealed class WrongGrace(int timeouts) : LogCores
+{
+    public override BallotLeaderElection NewElection(NodeId self, Quorum quorum, GroupSettings settings) =>
+        new Wrong(self, quorum, settings.ElectionTimeout, timeouts * settings.ElectionTimeout);
+
+    private sealed class Wrong(NodeId self, Quorum quorum, TimeSpan timeout, TimeSpan grace) : BallotLeaderElection(self, quorum, timeout)
+    {
+        protected override TimeSpan Grace => grace;
+    }
+}

@@ -148,7 +148,7 @@ internal sealed class Departure
     /// <summary>
     /// Whether a role that is asked to take over, or to promise, must start anew first: that is for the next one to be asked.
     /// </summary>
-    private static bool WillStop(Voter node) => node.Proposer.Disk.HasStrayWrite || node.Acceptor.Disk.HasStrayWrite;
+    public static bool WillStop(Voter node) => node.Proposer.Disk.HasStrayWrite || node.Acceptor.Disk.HasStrayWrite;
 
     /// <summary>A node that has lost its memory may not, and one that was asked to stop does not.</summary>
     public static bool MayLead(Voter node) =>

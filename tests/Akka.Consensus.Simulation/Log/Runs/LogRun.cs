@@ -50,7 +50,10 @@ internal sealed class LogRun(LogCluster cluster)
         World.Settle();
         Departure.Demand(cluster, recovery, healthy);
         World.Settle();
-        LearnerLoss.Demand(cluster, recovery, healthy);
+        if (World.Random.Percent(50))
+            LearnerLoss.Demand(cluster, recovery, healthy);
+        else
+            Suspicions.Demand(cluster, recovery, healthy);
         World.Settle();
         if (World.Conditions.IsPartitioned)
             World.Probes.Hit(LogProbe.RecoveredInAPartialPartition);

@@ -26,7 +26,7 @@ internal sealed class LogSubject : Subject
         {
             Recovery.Leader, Recovery.NothingPending, Recovery.FewBallots, Recovery.Answers, Recovery.EqualReplicas,
                 Recovery.LocksOfTheDead,
-            Departure.Successor, Departure.Meanwhile, Departure.LostLock, LearnerLoss.Successor,
+            Departure.Successor, Departure.Meanwhile, Departure.LostLock, LearnerLoss.Successor, Suspicions.Harmless, Suspicions.Successor,
         }.Select(Liveness.Rule),
     ];
 

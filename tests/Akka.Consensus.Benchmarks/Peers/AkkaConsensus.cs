@@ -1,0 +1,41 @@
+using Akka.Consensus.Cli;
+
+namespace Akka.Consensus.Benchmarks.Peers;
+
+/// <summary>Nodes as <c>akka-consensus up</c> starts them, and <c>akka-consensus bench locks</c> as their client.</summary>
+internal sealed class AkkaConsensus : LockService
+{
+    // Not the copy beside this program: only the original is compiled ahead of time.
+    private static readonly string Tool =
+        Path.GetFullPath("../../../../../src/Akka.Consensus.Cli/bin/Release/net10.0/akka-consensus", AppContext.BaseDirectory);
+
+    private readonly LocalCluster _cluster;
+
+    public AkkaConsensus(int voters) => _cluster = LocalCluster.OnFreePorts(Folder, voters);
+
+    public override string[] LockCommand => [Tool, "lock", "x", .. Contacts, "--", "true"];
+
+    private IEnumerable<string> Contacts => _cluster.Contacts.Select(c => $"--contact={c}");
+
+    public override Task<BenchJson> MeasureAsync(int clients, bool hot, int seconds, CancellationToken stop) => ReadAsync<BenchJson>(
+        [Tool, "bench", "locks", $"--clients={clients}", $"--seconds={seconds}", $"--hot={hot}", "--json", .. Contacts], stop);
+
+    protected override IEnumerable<string[]> Configure()
+    {
+        _cluster.Write();
+        return _cluster.Nodes.Select(n => new[] { Tool, "node", "--id", n.Id, "--data", n.Folder });
+    }
+
+    protected override async Task<int?> FindLeaderAsync(CancellationToken stop)
+    {
+        try
+        {
+            var answer = await ReadAsync<LeaderJson>([Tool, "leader", "--json", .. Contacts], stop);
+            return _cluster.Nodes.Index().Single(n => n.Item.Id == answer.Leader).Index;
+        }
+        catch (InvalidOperationException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,52 @@
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.retry.RetryForever;
+
+/** What `akka-consensus bench locks --json` does, with Curator: one session, a thread for each client. SERVERS CLIENTS HOT SECONDS */
+public class CuratorPairs {
+    private static final long SECOND = 1_000_000_000L;
+    private static final List<Double> MILLISECONDS = Collections.synchronizedList(new ArrayList<>());
+
+    public static void main(String[] args) throws Exception {
+        var curator = CuratorFrameworkFactory.newClient(args[0], 20_000, 3_000, new RetryForever(10));
+        curator.start();
+        curator.blockUntilConnected();
+        long from = System.nanoTime() + 2 * SECOND;
+        long until = from + Long.parseLong(args[3]) * SECOND;
+        var threads = new ArrayList<Thread>();
+        for (int client = 0; client < Integer.parseInt(args[1]); client++) {
+            var mutex = new InterProcessMutex(curator, "/" + from + "-" + (Boolean.parseBoolean(args[2]) ? 0 : client));
+            threads.add(new Thread(() -> repeat(mutex, from, until)));
+        }
+
+        threads.forEach(Thread::start);
+        for (var thread : threads)
+            thread.join();
+        double perSecond = (double) MILLISECONDS.size() * SECOND / (System.nanoTime() - from);
+        Collections.sort(MILLISECONDS);
+        System.out.printf(Locale.ROOT, "{\"pairsPerSecond\":%f,\"p50Ms\":%f,\"p99Ms\":%f,\"maxMs\":%f}%n", perSecond, at(0.5), at(0.99), at(1));
+        curator.close();
+    }
+
+    private static void repeat(InterProcessMutex mutex, long from, long until) {
+        try {
+            for (long begun = System.nanoTime(); begun < until; begun = System.nanoTime()) {
+                mutex.acquire();
+                mutex.release();
+                if (begun >= from)
+                    MILLISECONDS.add((System.nanoTime() - begun) / 1e6);
+            }
+        } catch (Exception failure) {
+            failure.printStackTrace();
+            System.exit(1);
+        }
+    }
+
+    private static double at(double quantile) {
+        return MILLISECONDS.get((int) (quantile * (MILLISECONDS.size() - 1)));
+    }
+}

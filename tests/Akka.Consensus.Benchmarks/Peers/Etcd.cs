@@ -1,0 +1,82 @@
+using Akka.Consensus.Cli;
+using Akka.Consensus.Tests;
+using dotnet_etcd;
+using Etcdserverpb;
+using Google.Protobuf;
+using Grpc.Core;
+using V3Lockpb;
+
+namespace Akka.Consensus.Benchmarks.Peers;
+
+/// <summary>Three members of etcd with its defaults, and its lock service over gRPC, with a lease for each client.</summary>
+internal sealed class Etcd : LockService
+{
+    public const string Packages = "etcd-server etcd-client";
+
+    private readonly int _port = FreePorts.Take(6);
+
+    public static bool IsInstalled => File.Exists("/usr/bin/etcd") && File.Exists("/usr/bin/etcdctl");
+
+    public override string[] LockCommand => ["etcdctl", "--endpoints", Endpoints, "lock", "x", "true"];
+
+    private string Endpoints => $"{Url(0)},{Url(1)},{Url(2)}";
+
+    public override async Task<BenchJson> MeasureAsync(int clients, bool hot, int seconds, CancellationToken stop)
+    {
+        using var etcd = new EtcdClient(Endpoints);
+        var run = Guid.NewGuid();
+
+        // A single client measures failover, and repeats a request as soon as ours does. Many clients wait for each other.
+        var timeout = TimeSpan.FromSeconds(clients == 1 ? 0.4 : 30);
+        var pairs = await Task.WhenAll(Enumerable.Range(0, clients).Select(async Task<Func<Task>> (client) =>
+        {
+            var lease = await Insist(by => etcd.LeaseGrantAsync(new LeaseGrantRequest { TTL = 3600 }, null, by, stop));
+            var request = new LockRequest { Name = ByteString.CopyFromUtf8($"{run}-{(hot ? 0 : client)}"), Lease = lease.ID };
+            return async () =>
+            {
+                var held = await Insist(by => etcd.LockAsync(request, null, by, stop));
+                await Insist(by => etcd.UnlockAsync(new UnlockRequest { Key = held.Key }, null, by, stop));
+            };
+        }));
+        return await PairBench.MeasureAsync(pairs, BenchExtent.Of(TimeSpan.FromSeconds(seconds)), hot, stop);
+
+        async Task<T> Insist<T>(Func<DateTime, Task<T>> call)
+        {
+            while (true)
+            {
+                try
+                {
+                    return await call(DateTime.UtcNow + timeout);
+                }
+                catch (RpcException)
+                {
+                    await Task.Delay(10, stop);
+                }
+            }
+        }
+    }
+
+    protected override IEnumerable<string[]> Configure() => Enumerable.Range(0, 3).Select(i => new[]
+    {
+        "etcd", $"--name={i}", $"--data-dir={Folder}/{i}", $"--listen-client-urls={Url(i)}", $"--advertise-client-urls={Url(i)}",
+        $"--listen-peer-urls={Url(3 + i)}", $"--initial-advertise-peer-urls={Url(3 + i)}",
+        $"--initial-cluster=0={Url(3)},1={Url(4)},2={Url(5)}",
+    });
+
+    protected override async Task<int?> FindLeaderAsync(CancellationToken stop)
+    {
+        using var http = new HttpClient();
+        try
+        {
+            var metrics = await Task.WhenAll(Enumerable.Range(0, 3).Select(i => http.GetStringAsync($"{Url(i)}/metrics", stop)));
+            var leader = Array.FindIndex(metrics, m => m.Contains("\netcd_server_is_leader 1", StringComparison.Ordinal));
+            return leader < 0 ? null : leader;
+        }
+        catch (HttpRequestException)
+        {
+            return null;
+        }
+    }
+
+    private string Url(int offset) => $"http://{Host}:{_port + offset}";
+}

@@ -1,0 +1,109 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json;
+using Akka.Consensus.Cli;
+
+namespace Akka.Consensus.Benchmarks.Peers;
+
+/// <summary>The members of a lock service on this machine, in a temporary folder. Disposing it kills them.</summary>
+internal abstract class LockService : IDisposable
+{
+    protected const string Host = LocalCluster.Host;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    private readonly List<Process> _members = [];
+
+    protected string Folder { get; } = Directory.CreateTempSubdirectory("akka-consensus-peers-").FullName;
+
+    /// <summary>Starts the members, and puts them under load until their code is compiled.</summary>
+    public async Task StartAsync(CancellationToken stop)
+    {
+        foreach (var command in Configure())
+            _members.Add(Process.Start("/bin/sh", ["-c", "exec \"$@\" >/dev/null 2>&1", "sh", .. command]));
+        await LeaderAsync(stop);
+        await MeasureAsync(clients: 16, hot: false, seconds: 4 * _members.Count, stop);
+    }
+
+    /// <summary>Repeats pairs of acquire and release: for two seconds to warm up, and then for the measured time.</summary>
+    public abstract Task<BenchJson> MeasureAsync(int clients, bool hot, int seconds, CancellationToken stop);
+
+    /// <summary>The command that runs <c>true</c> under a lock; null if the service has none.</summary>
+    public virtual string[]? LockCommand => null;
+
+    /// <summary>Waits until a member leads.</summary>
+    public async Task<Process> LeaderAsync(CancellationToken stop)
+    {
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < Patience; await Task.Delay(200, stop))
+        {
+            if (await FindLeaderAsync(stop) is { } leader)
+                return _members[leader];
+        }
+
+        throw new TimeoutException($"{GetType().Name} has elected no leader");
+    }
+
+    /// <summary>What all members use while something is done.</summary>
+    public async Task<(double CpuMs, double Switches)> CostOfAsync(Task work)
+    {
+        var (cpu, switches) = (CpuMs(), Switches());
+        await work;
+        return (CpuMs() - cpu, Switches().Sum(thread => thread.Value - switches.GetValueOrDefault(thread.Key)));
+    }
+
+    public void Dispose()
+    {
+        foreach (var member in _members)
+        {
+            member.Kill();
+            member.WaitForExit();
+            member.Dispose();
+        }
+
+        Directory.Delete(Folder, recursive: true);
+    }
+
+    /// <summary>Runs a command to its end.</summary>
+    /// <returns>Its output.</returns>
+    /// <exception cref="InvalidOperationException">It has failed.</exception>
+    public static async Task<string> RunAsync(string[] command, CancellationToken stop)
+    {
+        using var process = Process.Start(
+            new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        await using var kill = stop.Register(process.Kill);
+        var (output, error) = (process.StandardOutput.ReadToEndAsync(stop), process.StandardError.ReadToEndAsync(stop));
+        await process.WaitForExitAsync(stop);
+        return process.ExitCode == 0 ? await output : throw new InvalidOperationException($"{command[0]} has failed: {await error}");
+    }
+
+    protected static async Task<T> ReadAsync<T>(string[] command, CancellationToken stop) =>
+        JsonSerializer.Deserialize<T>(await RunAsync(command, stop), JsonSerializerOptions.Web)!;
+
+    /// <summary>Writes the configuration.</summary>
+    /// <returns>The command of each member.</returns>
+    protected abstract IEnumerable<string[]> Configure();
+
+    /// <summary>The index of the member that leads; null if none does yet.</summary>
+    protected abstract Task<int?> FindLeaderAsync(CancellationToken stop);
+
+    private double CpuMs() => _members.Sum(m => m.TotalProcessorTime.TotalMilliseconds);
+
+    // By thread, because the count of a thread is gone when it ends.
+    private Dictionary<string, long> Switches()
+    {
+        var threads = new Dictionary<string, long>();
+        foreach (var thread in _members.SelectMany(m => Directory.GetDirectories($"/proc/{m.Id}/task")))
+        {
+            try
+            {
+                threads[thread] = long.Parse(File.ReadAllText($"{thread}/schedstat").Split(' ')[2], CultureInfo.InvariantCulture);
+            }
+            catch (IOException)
+            {
+                // The thread has ended.
+            }
+        }
+
+        return threads;
+    }
+}

@@ -1,0 +1,24 @@
+using Akka.Consensus.Core.MultiPaxos;
+using Xunit;
+using static Akka.Consensus.Core.Tests.Replica.LeaderRoleOfThree;
+
+namespace Akka.Consensus.Core.Tests.Replica;
+
+public sealed class WaitingClientsSpec
+{
+    [Fact]
+    public void A_new_leader_should_call_back_a_client_that_found_no_leader()
+    {
+        var node = new LeaderRoleOfThree();
+        node.Ask(Request(1));
+        node.Hear(Ballot.Zero, isContent: false);
+        node.Tick();
+        var promise = new Promise(node.Ballot, Ballot.Zero, LogIndex.Zero, LogIndex.Zero, Fingerprint.Empty, default);
+        foreach (var member in Members)
+            node.Receive(RoleAddress.Acceptor(member), promise);
+
+        var told = Members.SelectMany(m => node.Accept(m, 0)).Where(e => e.To.Role == Role.Client);
+
+        Assert.Equal(new Unavailable(Members[0]), Assert.Single(told).Message);
+    }
+}

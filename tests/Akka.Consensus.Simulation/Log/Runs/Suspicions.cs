@@ -1,0 +1,55 @@
+using Akka.Consensus.Core.Replica;
+
+namespace Akka.Consensus.Simulation.Log.Runs;
+
+/// <summary>
+/// What a failure detector may cause in a healthy group. First every node suspects every other one, again and again, and the leader must
+/// stay. Then the leader dies, and another node must lead before an election timeout has passed.
+/// </summary>
+internal static class Suspicions
+{
+    public const string Harmless = "false suspicions depose no leader";
+    public const string Successor = "a suspected leader that is dead is replaced within E/8 and five heartbeats";
+
+    private const int Rounds = 20;
+    private const long Heartbeat = 100 * Schedule.Millisecond;
+
+    public static void Demand(LogCluster cluster, Recovery recovery, IReadOnlyList<Voter> healthy)
+    {
+        var world = cluster.World;
+        if (healthy.Count < cluster.Voters.Count || healthy.Any(Departure.WillStop) || !cluster.Plan.Faults.AreClocksTame)
+            return;
+
+        // The last change of leader must be known everywhere.
+        var election = (long)cluster.Plan.Group.ElectionTimeout.TotalMicroseconds;
+        world.PassUntil(world.Schedule.Now + election);
+        if (healthy.FirstOrDefault(recovery.IsLeader) is not { } leader)
+            return;
+        var ballot = leader.ProposerCore!.Leader;
+        for (var round = 0; round < Rounds; round++)
+        {
+            foreach (var voter in healthy)
+                SuspectEverywhere(healthy, voter);
+            world.PassUntil(world.Schedule.Now + world.Random.Between(1, Heartbeat / 2));
+        }
+
+        world.PassUntil(world.Schedule.Now + Heartbeat);
+        world.Liveness.Demand(Harmless, 0, () => healthy.All(n => !(n.ProposerCore?.Leader > ballot)));
+
+        var others = healthy.Where(n => n != leader && n.AcceptorCore is { Admission.IsAdmitted: true }).ToList();
+        if (others.Count < Math.Max(cluster.Quorum.Phase1, cluster.Quorum.Phase2) || !others.Any(Departure.MayLead))
+            return;
+
+        // A connection closes after its last message.
+        leader.Node.Crash();
+        world.Conditions.CutOff(leader.Number);
+        SuspectEverywhere(others, leader);
+        recovery.Demand(Successor, election / 8 + 5 * Heartbeat, () => others.Any(recovery.IsLeader));
+    }
+
+    private static void SuspectEverywhere(IEnumerable<Voter> voters, Voter suspected)
+    {
+        foreach (var voter in voters)
+            voter.Proposer.Call<LeaderRole>((core, now, effects) => core.Suspect(now, suspected.Id, effects));
+    }
+}
