@@ -29,6 +29,7 @@ internal static class CommandTree
             ReleaseCommand.Create(),
             DecideCommand.Create(),
             TransactionsCommand.Create(),
+            MapCommands.Create(),
             BankNodeCommand.Create(),
             GuardCommand.Create(),
             BenchCommand.Create(),
@@ -51,7 +52,8 @@ internal static class CommandTree
         public override int Invoke(ParseResult parseResult)
         {
             usual.Invoke(parseResult);
-            parseResult.InvocationConfiguration.Output.WriteLine(HelpTexts.For(PathOf(parseResult.CommandResult)[Name.Length..].TrimStart()));
+            parseResult.InvocationConfiguration.Output.WriteLine(
+                HelpTexts.For(PathOf(parseResult.CommandResult)[Name.Length..].TrimStart()));
             return ExitCodes.Success;
         }
     }

@@ -26,6 +26,7 @@ internal static class HelpTexts
         "bench locks" => BenchLocks,
         "bench capacity" => BenchCapacity,
         "bench transactions" => BenchTransactions,
+        "map" or "map copies" or "map promote" or "map discarded" => Map,
         "compare" => Compare,
         _ => Root,
     };
@@ -86,10 +87,10 @@ internal static class HelpTexts
         """;
 
     private const string Transfer = """
-        Each node has a bank: a persistent actor with fifty accounts, in a journal of its own. Clerks order transfers from one bank to another; each
-        is a transaction that a node coordinates. Nodes are killed with SIGKILL while they coordinate, and while they only take part, and started again. At the
-        end the books of all banks are read and held against what the clerks were told. Under 2pc a participant whose coordinator is down stays in
-        doubt, and its accounts are blocked: the last line says for how long.
+        Each node has a bank: a persistent actor with fifty accounts, in a journal of its own. Clerks order transfers from one bank to
+        another; each is a transaction that a node coordinates. Nodes are killed with SIGKILL while they coordinate, and while they only
+        take part, and started again. At the end the books of all banks are read and held against what the clerks were told. Under 2pc a
+        participant whose coordinator is down stays in doubt, and its accounts are blocked: the last line says for how long.
 
         Examples:
           akka-consensus demo transfer
@@ -145,8 +146,8 @@ internal static class HelpTexts
         """;
 
     private const string Locks = """
-        A client is host/process/random. FOR is for how long it has held or waited, by the clock of the node that answered; - if that is longer
-        than that node has run. Of many the first are shown; the last line counts all.
+        A client is host/process/random. FOR is for how long it has held or waited, by the clock of the node that answered; - if that is
+        longer than that node has run. Of many the first are shown; the last line counts all.
 
         Examples:
           akka-consensus locks
@@ -157,8 +158,8 @@ internal static class HelpTexts
         """;
 
     private const string Sessions = """
-        A process has one session for all its locks, from its first lock to its end; one that died keeps it for TTL after its last sign of life.
-        REQUESTS is how many locks it holds and awaits.
+        A process has one session for all its locks, from its first lock to its end; one that died keeps it for TTL after its last sign of
+        life. REQUESTS is how many locks it holds and awaits.
 
         Examples:
           akka-consensus sessions
@@ -169,9 +170,10 @@ internal static class HelpTexts
         """;
 
     private const string SessionsEnd = """
-        Everything that the sessions hold and await is theirs no more. Their processes are told, and by whom; `akka-consensus lock` then ends its command. Until
-        a process hears of it, it may still be at work while the next in line has its lock: only a resource that checks tokens is safe from that. A process whose
-        session was ended opens another for what it asks next. It stands in the history as `ended`.
+        Everything that the sessions hold and await is theirs no more. Their processes are told, and by whom; `akka-consensus lock` then
+        ends its command. Until a process hears of it, it may still be at work while the next in line has its lock: only a resource that
+        checks tokens is safe from that. A process whose session was ended opens another for what it asks next. It stands in the history as
+        `ended`.
 
         Examples:
           akka-consensus sessions end 1234
@@ -182,8 +184,9 @@ internal static class HelpTexts
         """;
 
     private const string Log = """
-        Events: opened, closed, expired, ended (a session; by an operator); queued, granted, released, cancelled, lost (the session expired), revoked (taken away),
-        deadlocked (refused), delay-ended. Every node remembers the last 65,536 since it was started, or fewer with long texts; events tell their order, not their time.
+        Events: opened, closed, expired, ended (a session; by an operator); queued, granted, released, cancelled, lost (the session
+        expired), revoked (taken away), deadlocked (refused), delay-ended. Every node remembers the last 65,536 since it was started, or
+        fewer with long texts; events tell their order, not their time.
 
         Examples:
           akka-consensus log --last 20
@@ -194,8 +197,9 @@ internal static class HelpTexts
         """;
 
     private const string Tail = """
-        Begins with what happens next; `log` shows what was before. Goes on over a change of leader, and over a time without one. If the node that answers does not
-        remember something, standard error says from where to where. The time in front is when this process heard of it.
+        Begins with what happens next; `log` shows what was before. Goes on over a change of leader, and over a time without one. If the
+        node that answers does not remember something, standard error says from where to where. The time in front is when this process heard
+        of it.
 
         Examples:
           akka-consensus tail
@@ -205,35 +209,51 @@ internal static class HelpTexts
         """;
 
     private const string Release = """
-        The holder is told, and by whom; `akka-consensus lock` then ends its command. Until the holder hears of it, it may still be at work while the next in
-        line has the lock: only a resource that checks tokens is safe from that. It stands in the history.
+        The holder is told, and by whom; `akka-consensus lock` then ends its command. Until the holder hears of it, it may still be at work
+        while the next in line has the lock: only a resource that checks tokens is safe from that. It stands in the history.
 
-        If the holder wished that the lock be kept back after a loss, it is, and the command says so. A lock that is kept back, as `akka-consensus locks NAME`
-        shows, is free at once after this: say it once more.
+        If the holder requested that the lock be kept back after a loss, it is, and the command says so. A lock that is kept back, as
+        `akka-consensus locks NAME` shows, is free at once after this: say it once more.
 
         Examples:
           akka-consensus release nightly-report --force
           akka-consensus release nightly-report --force --token 1234 --by on-call      only if that one still holds it
 
-        Exit codes: 0 taken away, or kept back no longer; 1 nobody held it, or not with that token; 64 wrong usage; 75 no quorum answered within 5 s.
+        Exit codes: 0 taken away, or kept back no longer; 1 nobody held it, or not with that token; 64 wrong usage; 75 no quorum answered
+        within 5 s.
         """;
 
     private const string Decide = """
-        A register is written once: the first value decided on stays, for ever, and whoever decides later gets it. Two that decide at once get the same
-        one. No leader is needed, only a majority of the nodes. NAME has up to 512 bytes, VALUE up to 16 KiB. Without VALUE it only reads.
+        A register is written once: the first value decided on stays, for ever, and whoever decides later gets it. Two that decide at once
+        get the same one. No leader is needed, only a majority of the nodes. NAME has up to 512 bytes, VALUE up to 16 KiB. Without VALUE it
+        only reads.
 
         Examples:
           akka-consensus decide site-of-2027 Bergen             prints what was decided, whoever said it
           akka-consensus decide site-of-2027                    reads it
           akka-consensus decide migration-42/owner "$HOSTNAME"
 
-        Exit codes: 0; 1 nothing is decided (without VALUE); 64 wrong usage; 75 no majority answered within 5 s: it may be decided all the same.
+        Exit codes: 0; 1 nothing is decided (without VALUE); 64 wrong usage; 75 no majority answered within 5 s: it may be decided all the
+        same.
+        """;
+
+    private const string Map = """
+        With the strategies master-slave and backups one copy serves. When its node is lost, make sure that it is stopped, and promote the
+        copy with the highest position. Writes that this copy lacks are listed as discarded when a node that has them returns.
+
+        Examples:
+          akka-consensus map copies stock
+          akka-consensus map promote stock node-2
+          akka-consensus map discarded stock --json             with the values, in Base64; also for multi-master
+
+        Exit codes: 0; 1 no such map or copy, or not with this strategy; 64 wrong usage; 75 a node did not answer.
         """;
 
     private const string Transactions = """
-        Each line is what one process knows of a transaction: a coordinator, or a participant. STATE: preparing, in doubt (voted yes, and holds what it needs
-        until it hears the decision), pre-committed, finishing; at a coordinator undecided, committed or aborted, and not heard of by all.
-        FOR is since when, in the life of that process. A participant that is in doubt for long waits for whom the last column names: bring that back.
+        Each line is what one process knows of a transaction: a coordinator, or a participant. STATE: preparing, in doubt (voted yes, and
+        holds what it needs until it hears the decision), pre-committed, finishing; at a coordinator undecided, committed or aborted, and
+        not heard of by all. FOR is since when, in the life of that process. A participant that is in doubt for long waits for whom the last
+        column names: bring that back.
 
         Examples:
           akka-consensus transactions

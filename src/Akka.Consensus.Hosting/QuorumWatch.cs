@@ -27,7 +27,8 @@ internal static class QuorumWatch
                 system.Log.Info("a quorum of the voters answers: leases can be granted");
                 return;
             }
-            catch (Exception missing) when (missing is ConsensusUnavailableException or ConsensusOverloadedException or ObjectDisposedException)
+            catch (Exception missing)
+                when (missing is ConsensusUnavailableException or ConsensusOverloadedException or ObjectDisposedException)
             {
                 await Task.Delay(Step / 10).ConfigureAwait(false);
             }

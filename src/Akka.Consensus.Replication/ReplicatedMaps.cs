@@ -24,8 +24,7 @@ public sealed class ReplicatedMaps : IExtension
     internal ReplicatedMaps(ExtendedActorSystem system)
     {
         var consensus = Consensus.Get(system);
-        system.Settings.InjectTopLevelFallback(ConfigurationFactory.FromResource<ReplicatedMaps>(
-            "Akka.Consensus.Replication.reference.conf"));
+        system.Settings.InjectTopLevelFallback(DefaultConfig());
         var settings = MapSettings.Read(system.Settings.Config, consensus.Settings);
         if (HasCopies(consensus))
             MapJournal.Configure(system, consensus.Settings);
@@ -39,6 +38,9 @@ public sealed class ReplicatedMaps : IExtension
 
         var (self, others) = (consensus.Settings.NodeId.Value, new CopyPlaces(system, consensus, StrategyCheck.Name));
         system.SystemActorOf(Props.Create(() => new StrategyCheck(self, others, _maps)), StrategyCheck.Name);
+        Func<string, IReplicatedMap> find = Get;
+        if (HasCopies(consensus))
+            system.SystemActorOf(Props.Create(() => new MapAdmin(find, consensus.Settings.Limits.OperatorSecret)), MapAdmin.Name);
     }
 
     /// <summary>Returns the maps of an ActorSystem. On a voter, starts its copies if necessary.</summary>
@@ -54,6 +56,9 @@ public sealed class ReplicatedMaps : IExtension
         return _maps.GetValueOrDefault(name) ?? throw new ArgumentException($"akka.consensus.maps has no '{name}': there "
             + (_maps.IsEmpty ? "is none" : $"are {string.Join(", ", _maps.Keys)}"), nameof(name));
     }
+
+    internal static Config DefaultConfig() =>
+        ConfigurationFactory.FromResource<ReplicatedMaps>("Akka.Consensus.Replication.reference.conf");
 
     private static bool HasCopies(Consensus consensus) => consensus.Settings.NodeId.Value.Length > 0;
 
@@ -82,7 +87,7 @@ public sealed class ReplicatedMaps : IExtension
             Strategies.MasterSlave or Strategies.Backups => Supervised(
                 Props.Create(() => new CopyActor(map, self, places, interval, retry)), consensus),
             Strategies.MultiMaster => Supervised(Props.Create(() => new MasterCopy(map, self, places, retry)), consensus),
-            _ => ParticipantActor.Supervised(Props.Create(() => new CommitCopy(map, self, places))),
+            _ => ParticipantActor.Supervised(Props.Create(() => new CommitCopy(map, self, places, retry))),
         };
     }
 

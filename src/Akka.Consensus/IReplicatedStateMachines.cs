@@ -32,8 +32,8 @@ public interface IReplicatedStateMachines
     /// <summary>Sends a query, which writes no log entry.</summary>
     /// <param name="name">The state machine's name.</param>
     /// <param name="query">The query: up to 32 KiB.</param>
-    /// <param name="consistency">How old the answer may be. The default is <see cref="Consistency.Linearizable"/>: it reflects every command
-    /// that was answered before.</param>
+    /// <param name="consistency">How old the answer may be. The default is <see cref="Consistency.Linearizable"/>: it reflects every
+    /// command that was answered before.</param>
     /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The state machine's answer.</returns>

@@ -184,14 +184,14 @@ public sealed partial class ReplicatedLocks : IReplicatedLocks, IExtension
     {
         ArgumentNullException.ThrowIfNull(name);
         LockNames.CheckQuestion(name, nameof(name));
-        return TakeAwayAsync(by, () => new ForceRelease(name, token, by),
+        return RevokeAsync(by, () => new ForceRelease(name, token, by),
             limit => $"no answer came {limit}: '{name}' may have been taken away, or not",
             timeout, cancellationToken);
     }
 
     /// <inheritdoc/>
     public Task<bool> EndSessionAsync(long session, string by, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        TakeAwayAsync(by, () => new EndSession(new SessionId(session), by),
+        RevokeAsync(by, () => new EndSession(new SessionId(session), by),
             limit => $"no answer came {limit}: session {session} may have ended, or not",
             timeout, cancellationToken);
 
@@ -326,7 +326,7 @@ public sealed partial class ReplicatedLocks : IReplicatedLocks, IExtension
         return new ReplicatedLock(request, options, this).TryAcquireAsync(timeout ?? Timeout.InfiniteTimeSpan, cancellationToken);
     }
 
-    private async Task<bool> TakeAwayAsync(string by, Func<Request> request, Func<string, string> unknown, TimeSpan? timeout,
+    private async Task<bool> RevokeAsync(string by, Func<Request> request, Func<string, string> unknown, TimeSpan? timeout,
         CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(by);

@@ -26,27 +26,7 @@ public sealed class BankCluster : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _cluster = await RealCluster.StartNodesAsync(command: BankNodeCommand.Name);
-        _member = ActorSystem.Create(LocalCluster.SystemName, ConfigurationFactory.ParseString($$"""
-            akka {
-              loglevel = OFF
-              stdout-loglevel = OFF
-              actor.provider = cluster
-              remote { retry-gate-closed-for = 200ms, dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
-              cluster {
-                seed-nodes = [{{string.Join(", ", _cluster.Nodes.Select(n => $"\"{_cluster.ContactOf(n)}\""))}}]
-                log-info = off
-                downing-provider-class = ""
-              }
-              coordinated-shutdown.run-by-clr-shutdown-hook = off
-            }
-            """));
-        var peers = Consensus.Get(_member).Peers;
-
-        // Voters believe a participant only if it is a member, and a member needs the node that lets it in until all know of it.
-        var isUp = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Akka.Cluster.Cluster.Get(_member).RegisterOnMemberUp(isUp.SetResult);
-        await isUp.Task.WaitAsync(Tool.Patience);
-        await Wait.UntilAsync(() => Task.FromResult(peers.Members.Count() == _cluster.Nodes.Count + 1));
+        _member = await _cluster.JoinAsync(Config.Empty);
         await WaitForAllAsync();
         await UntilNothingIsOpenAsync();
     }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Akka.Consensus.Cli;
 using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
@@ -22,6 +23,7 @@ public sealed class CompareSpec
             var cells = result.GetProperty("cells").EnumerateArray().ToList();
             Assert.Equal(30, cells.Count);
             Assert.All(cells, c => Assert.NotNull(c.GetProperty("measured").GetString()));
+            Assert.Equal(Verdicts.None, LossOfPaxos(ended));
             Assert.Contains("<svg", await File.ReadAllTextAsync(page), StringComparison.Ordinal);
         }
         finally
@@ -29,4 +31,17 @@ public sealed class CompareSpec
             File.Delete(page);
         }
     }
+
+    [Fact(DisplayName = "compare should find lost writes when Paxos acknowledges them before they are written")]
+    public async Task Compare_should_notice_a_broken_strategy()
+    {
+        var ended = await Tool.EndAsync(Tool.Start("env",
+            [$"{MapDesk.BrokenVariable}=1", Tool.Executable, "compare", "--strategies=paxos", "--seconds=2", "--lose-disk", "--json"]));
+
+        Assert.True(LossOfPaxos(ended) is Verdicts.Some or Verdicts.Lots, $"{ended}");
+    }
+
+    private static string? LossOfPaxos(Ended ended) =>
+        JsonDocument.Parse(ended.Output).RootElement.GetProperty("cells").Deserialize<CellJson[]>(JsonSerializerOptions.Web)!
+            .Single(c => c.Strategy == "paxos" && c.Property.EndsWith("loss", StringComparison.OrdinalIgnoreCase)).Measured;
 }

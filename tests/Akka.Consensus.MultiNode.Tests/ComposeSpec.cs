@@ -99,7 +99,7 @@ public sealed class ComposeSpec
     {
         Assert.All(_file.Services.Values, s => Assert.Equal("unless-stopped", s.Restart));
         Assert.All(_file.Services.Values, s => Assert.True(Seconds(s.StopGracePeriod) > TimeSpan.FromSeconds(5))); // a node has 3 s
-        Assert.All(_file.Nodes.Values, s => Assert.True(Seconds(s.Healthcheck!.Timeout) > Inquiry.Patience));
+        Assert.All(_file.Nodes.Values, s => Assert.True(Seconds(s.Healthcheck!.Timeout) > ClusterQuery.Patience));
     }
 
     [Fact(DisplayName = "A worker should start whichever node is lost: it waits for the lock, and not for certain nodes")]

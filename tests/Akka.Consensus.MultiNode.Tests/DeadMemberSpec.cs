@@ -21,6 +21,8 @@ public sealed partial class DeadMemberSpec(MendedCluster mended)
         Assert.True(locked.ExitCode == 0, $"{locked}");
         await cluster.UntilSeenAsync("node-2", m => !m.Reachable);
         await cluster.UntilSeenAsync("node-3", m => m is { Reachable: true, IsMember: false });
+        await Wait.UntilAsync(async () => Regex.IsMatch(
+            (await cluster.RunAsync("cluster", "show")).Output, "node-2.* unreachable.*\n.*node-3.* joining"));
     }
 
     [Fact(DisplayName = "A voter that comes back at another port should be let in, and its former place forgotten")]

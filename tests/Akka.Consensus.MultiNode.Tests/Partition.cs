@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Google.Protobuf;
 
@@ -10,13 +11,18 @@ namespace Akka.Consensus.MultiNode.Tests;
 internal sealed class Partition : IAsyncDisposable
 {
     private readonly List<TcpProxy> _proxies = [];
+    private readonly ConcurrentBag<int> _ports = [];
     private volatile HashSet<int> _side = [];
+
+    /// <summary>Whether processes that this does not stand before reach both sides.</summary>
+    public bool SparesClients { get; init; }
 
     /// <summary>What a process is configured with, so that others reach it at a port only through this: HOCON.</summary>
     public string Before(int port)
     {
         var own = FreePorts.Take(1);
-        _proxies.Add(new TcpProxy(own, port) { IsCut = opening => _side.Contains(port) != _side.Contains(PortIn(opening)) });
+        _ports.Add(port);
+        _proxies.Add(new TcpProxy(own, port) { IsCut = opening => IsCut(PortIn(opening), port) });
         return string.Create(CultureInfo.InvariantCulture, $$"""
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{own}}, public-hostname = "127.0.0.1", public-port = {{port}} }
             """);
@@ -33,6 +39,8 @@ internal sealed class Partition : IAsyncDisposable
         foreach (var proxy in _proxies)
             await proxy.DisposeAsync();
     }
+
+    private bool IsCut(int from, int to) => _side.Contains(from) != _side.Contains(to) && (!SparesClients || _ports.Contains(from));
 
     /// <summary>Who opens a connection says first where it listens: Akka's handshake has the host, and behind it the port.</summary>
     private static int PortIn(byte[] opening)

@@ -110,6 +110,33 @@ public sealed class RealCluster : IAsyncDisposable
     /// <summary>Starts the tool against this cluster.</summary>
     public Process Start(params string[] arguments) => Tool.Start(WithPatience(arguments), Folder, Contacts);
 
+    /// <summary>Starts a member in this process, and waits until it is up. The caller ends it.</summary>
+    public async Task<Actor.ActorSystem> JoinAsync(Config further)
+    {
+        var member = Actor.ActorSystem.Create(LocalCluster.SystemName, ConfigurationFactory.ParseString($$"""
+            akka {
+              loglevel = OFF
+              stdout-loglevel = OFF
+              actor.provider = cluster
+              remote { retry-gate-closed-for = 200ms, dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
+              cluster {
+                seed-nodes = [{{string.Join(", ", Nodes.Select(n => $"\"{ContactOf(n)}\""))}}]
+                log-info = off
+                downing-provider-class = ""
+              }
+              coordinated-shutdown.run-by-clr-shutdown-hook = off
+            }
+            """).WithFallback(further));
+        var peers = Consensus.Get(member).Peers;
+
+        // Voters believe a participant only if it is a member, and a member needs the node that lets it in until all know of it.
+        var isUp = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Akka.Cluster.Cluster.Get(member).RegisterOnMemberUp(isUp.SetResult);
+        await isUp.Task.WaitAsync(Tool.Patience);
+        await Wait.UntilAsync(() => Task.FromResult(peers.Members.Count() > Nodes.Count));
+        return member;
+    }
+
     /// <summary>Takes a lock and gives it back: a majority votes.</summary>
     /// <returns>The token.</returns>
     public async Task<long> GrantAsync(string name)

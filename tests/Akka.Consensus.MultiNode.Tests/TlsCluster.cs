@@ -87,7 +87,8 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
             akka.cluster.seed-nodes = ["{{AddressOf(1)}}", "{{AddressOf(2)}}", "{{AddressOf(3)}}", "{{trap}}"]
             akka.consensus {
               members = [node-1, node-2, node-3]
-              tls { certificate = "{{FileOf(certificate)}}", key = "{{KeyOf(certificate)}}", authority = "{{AuthorityFile}}", check-name = on }
+              tls { certificate = "{{FileOf(certificate)}}", key = "{{KeyOf(certificate)}}", authority = "{{AuthorityFile}}"
+                check-name = on }
             }
             """);
         _nodes[node] = LoggedProcess.StartNode(node, Path.Combine(Folder, node), config);

@@ -58,7 +58,9 @@ public sealed class MinorityWaysSpec
         from questions in Enumerable.Range(1, 5)
         select (first, one, other, questions);
 
-    /// <summary>One client, which takes a lock again and again while it asks questions; and a group of which only the answers are there.</summary>
+    /// <summary>
+    /// One client, which takes a lock again and again while it asks questions; and a group of which only the answers are there.
+    /// </summary>
     private sealed class Scene
     {
         private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(5);

@@ -125,7 +125,8 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Origin.Elsewhere, OriginOf(peers, Cluster.Cluster.Get(_system).SelfAddress, Core.RoleAddress.Acceptor(Self)));
         Assert.Equal(Origin.Elsewhere, OriginOf(peers, Elsewhere, Core.RoleAddress.Acceptor(new NodeId("node-7"))));
         Assert.Equal(Origin.Elsewhere, OriginOf(peers, Elsewhere, Core.RoleAddress.Client(new ClientId("c"))));
-        Assert.Equal(Origin.OwnNode, peers.OriginOf(new Packet(Core.RoleAddress.Acceptor(Self), new Heartbeat()).Local(), ActorRefs.Nobody, Receiver));
+        Assert.Equal(Origin.OwnNode,
+            peers.OriginOf(new Packet(Core.RoleAddress.Acceptor(Self), new Heartbeat()).Local(), ActorRefs.Nobody, Receiver));
     }
 
     [Fact(DisplayName = "A participant should speak only as the actor that it is, and from where a member of the cluster lives")]

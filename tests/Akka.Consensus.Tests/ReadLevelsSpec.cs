@@ -133,7 +133,8 @@ public sealed class ReadLevelsSpec : IAsyncLifetime
         {
             var call = tick();
             var answer = await Locks.AskAsync<StateMachineQueryAnswer>(
-                id => new StateMachineQuery(default, id, Name, new Value([]), IsLinearizable: true), consistency, timeout ?? Patience, default,
+                id => new StateMachineQuery(default, id, Name, new Value([]), IsLinearizable: true), consistency, timeout ?? Patience,
+                    default,
                 only);
             var value = answer.Answer is CommandResult read ? Counter.Read(read.Result.Bytes) : 0;
             return new Recording(number, Access.Read(Name, value), call, tick());

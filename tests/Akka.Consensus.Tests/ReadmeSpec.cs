@@ -129,7 +129,8 @@ public sealed partial class ReadmeSpec(TestCluster cluster) : IClassFixture<Test
         var salary = Akka.Consensus.Transactions.AtomicCommit.Get(system).Begin();
         salary.Enlist(ada, new ReadmeTransactions.Deposit(100));
         Assert.Equal(new Akka.Consensus.Transactions.Committed(), await salary.CommitAsync(TestCluster.Patience));
-        Assert.Equal("both have it", await ReadmeTransactions.TransferAsync(system, await IdleAsync(ada, 100), Open("carl"), CancellationToken.None));
+        Assert.Equal("both have it",
+            await ReadmeTransactions.TransferAsync(system, await IdleAsync(ada, 100), Open("carl"), CancellationToken.None));
     }
 
     /// <summary>Whoever commits hears of it before the participants do.</summary>

@@ -23,7 +23,8 @@ public sealed class SilentConnectionsSpec
         using var voter = Start("consensus", threads, $$"""
             actor.provider = cluster
             remote.dot-netty.tcp { port = {{port}}, public-port = {{proxy.Port}}, public-hostname = "127.0.0.1" }
-            cluster { roles = ["consensus", "consensus-node.node-1"], seed-nodes = ["{{address}}"], log-info = off, downing-provider-class = "" }
+            cluster { roles = ["consensus", "consensus-node.node-1"], seed-nodes = ["{{address}}"], log-info = off
+              downing-provider-class = "" }
             consensus { node-id = node-1, members = [node-1], data-dir = "{{folder}}" }
             """);
         using var client = Start("client", threads, $$"""
@@ -43,7 +44,8 @@ public sealed class SilentConnectionsSpec
         Directory.Delete(folder, recursive: true);
     }
 
-    private static ActorSystem Start(string name, Config threads, string akka) => ActorSystem.Create(name, ConfigurationFactory.ParseString($$"""
+    private static ActorSystem Start(string name, Config threads, string akka) => ActorSystem.Create(name,
+        ConfigurationFactory.ParseString($$"""
         akka {
           loglevel = ERROR
           remote.retry-gate-closed-for = 200ms

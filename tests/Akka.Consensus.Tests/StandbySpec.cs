@@ -74,6 +74,20 @@ public sealed class StandbySpec(OwnersCluster owners) : IClassFixture<OwnersClus
         await using var got = await endless.WaitAsync(Patience);
     }
 
+    [Fact(DisplayName = "An acquire that does not wait, and whose session ends, should have an unknown outcome that can be resolved")]
+    public async Task An_unknown_outcome_should_be_resolved()
+    {
+        var process = _cluster.Outsider("akka.consensus.client { session-ttl = 5s, request-timeout = 5m }");
+        var locks = ReplicatedLocks.Get(process);
+        await locks.Get("opens the session").AcquireAsync(Patience);
+        await owners.CutAsync(process);
+
+        var unknown = await Assert.ThrowsAsync<OutcomeUnknownException>(() => locks.Get("unknown").TryAcquireAsync());
+        await owners.MendAsync(process);
+
+        Assert.Equal(RequestState.Gone, (await locks.ResolveAsync(unknown.Request!.Value, Patience)).State);
+    }
+
     /// <summary>
     /// The process is cut off until it knows that its session is over, and the cluster has ended it too; a lock that is given meanwhile is
     /// given back first.

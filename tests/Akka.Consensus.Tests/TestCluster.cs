@@ -19,9 +19,9 @@ public sealed class TestCluster : IAsyncLifetime
     private const string Key = "group-key = \"what only members know\"";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-    private readonly int[] _ports = [.. Enumerable.Range(FreePorts.Take(3), 3)];
-    private readonly ActorSystem[] _nodes = new ActorSystem[3];
-    private readonly RestartWatch[] _restarts = new RestartWatch[3];
+    private readonly int[] _ports;
+    private readonly ActorSystem[] _nodes;
+    private readonly RestartWatch[] _restarts;
     private readonly List<ActorSystem> _clients = [];
     private readonly string _settings;
     private readonly string _membership;
@@ -32,8 +32,10 @@ public sealed class TestCluster : IAsyncLifetime
     {
     }
 
-    private TestCluster(string settings, string membership = "", string adapters = "")
+    private TestCluster(string settings, string membership = "", string adapters = "", int voters = 3)
     {
+        _ports = [.. Enumerable.Range(FreePorts.Take(voters), voters)];
+        (_nodes, _restarts) = (new ActorSystem[voters], new RestartWatch[voters]);
         _settings = settings;
         _membership = membership;
         _adapters = adapters;
@@ -64,7 +66,7 @@ public sealed class TestCluster : IAsyncLifetime
     }
 
     /// <summary>A cluster with further settings below <c>akka.consensus</c>, and below <c>akka.cluster</c>.</summary>
-    public static TestCluster With(string settings, string membership = "") => new(settings, membership);
+    public static TestCluster With(string settings, string membership = "", int voters = 3) => new(settings, membership, voters: voters);
 
     /// <summary>
     /// A cluster with further settings below <c>akka.consensus</c> whose processes, all of them, can be cut off: by Akka.Remote's throttle.
@@ -97,8 +99,12 @@ public sealed class TestCluster : IAsyncLifetime
 
     private string Scheme => _adapters.Length == 0 ? "akka.tcp" : $"akka.{_adapters}.tcp";
 
-    private string Remote(int port) =>
-        $$"""{ retry-gate-closed-for = 200ms, dot-netty.tcp { hostname = "127.0.0.1", port = {{port}}, applied-adapters = [{{_adapters}}] } }""";
+    private string Remote(int port) => $$"""
+        {
+          retry-gate-closed-for = 200ms
+          dot-netty.tcp { hostname = "127.0.0.1", port = {{port}}, applied-adapters = [{{_adapters}}] }
+        }
+        """;
 
     /// <summary>The folder of a node.</summary>
     public string DataOf(int index) => Path.Combine(_folder, $"node-{index + 1}");
@@ -122,7 +128,8 @@ public sealed class TestCluster : IAsyncLifetime
                 {{_membership}}
               }
               coordinated-shutdown.run-by-clr-shutdown-hook = off
-              consensus { node-id = {{id}}, members = [node-1, node-2, node-3], data-dir = "{{DataOf(index)}}", {{RestartWatch.Patient}}, {{Key}}, {{settings}} }
+              consensus { node-id = {{id}}, members = [{{string.Join(", ", _ports.Select((_, i) => $"node-{i + 1}"))}}] }
+              consensus { data-dir = "{{DataOf(index)}}", {{RestartWatch.Patient}}, {{Key}}, {{settings}} }
             }
             """).WithFallback(Consensus.ThreadsConfig()));
         _restarts[index] = new RestartWatch(system);

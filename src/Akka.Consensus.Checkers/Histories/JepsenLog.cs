@@ -59,6 +59,7 @@ public static partial class JepsenLog
             : throw new HistoryFormatException(number, "the value is not a pair of a key and a value");
     }
 
-    [GeneratedRegex(@"(?:^|jepsen\.util\s+(?:-\s+)?)(?<process>\d+)\s+:(?<type>[^\s]*)(?:\s+:(?<f>\S*)\s*(?<value>.*))?$", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"(?:^|jepsen\.util\s+(?:-\s+)?)(?<process>\d+)\s+:(?<type>[^\s]*)(?:\s+:(?<f>\S*)\s*(?<value>.*))?$",
+        RegexOptions.ExplicitCapture)]
     private static partial Regex OperationLine();
 }

@@ -13,12 +13,12 @@ internal static class Breakdown
     /// <summary>Call this right after a measurement: the leader reports its last commands.</summary>
     public static async Task<IReadOnlyList<StageJson>> MeasureAsync(ClusterConnection connection, CancellationToken stop)
     {
-        var status = await connection.Locks.GetStatusAsync(Inquiry.Patience, stop);
+        var status = await connection.Locks.GetStatusAsync(ClusterQuery.Patience, stop);
         var leader = status.Members.FirstOrDefault(m => m.Id == status.Leader)?.Address ?? throw NoLeader();
         var door = new NodeDoor(connection.System, Address.Parse(leader));
         try
         {
-            var report = await door.GetLatencyAsync(Inquiry.Patience, stop);
+            var report = await door.GetLatencyAsync(ClusterQuery.Patience, stop);
             return
             [
                 await RoundTripAsync(door, stop),
@@ -45,7 +45,7 @@ internal static class Breakdown
         for (var i = 0; i < times.Length; i++)
         {
             var begun = Stopwatch.GetTimestamp();
-            _ = await door.TryAskAsync<StatusAnswer>((client, id) => new StatusQuery(client, id), Inquiry.Patience, stop)
+            _ = await door.TryAskAsync<StatusAnswer>((client, id) => new StatusQuery(client, id), ClusterQuery.Patience, stop)
                 ?? throw NoLeader();
             times[i] = Stopwatch.GetElapsedTime(begun).TotalMilliseconds;
         }

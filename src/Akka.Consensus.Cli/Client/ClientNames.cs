@@ -23,12 +23,12 @@ internal sealed class ClientNames(IReplicatedLocks locks)
     {
         if (_names.Count > MostNames)
             _names.Clear();
-        Note(events);
+        Update(events);
         if (Missing(events) is { Count: > 0 } missing)
             await LearnFromHistoryAsync(missing, stop);
         if (Missing(events) is not { Count: > 0 } still)
             return;
-        foreach (var open in await locks.ListSessionsAsync(Inquiry.Patience, stop))
+        foreach (var open in await locks.ListSessionsAsync(ClusterQuery.Patience, stop))
             _names[new SessionId(open.Session)] = open.Client;
         foreach (var unknown in still)
             _names.TryAdd(unknown, null);
@@ -41,13 +41,13 @@ internal sealed class ClientNames(IReplicatedLocks locks)
         while (missing.Count > 0)
         {
             var first = missing.MinBy(s => s.Value);
-            Note((await reader.NextAsync(EventPosition.After(new LogIndex(first.Value - 1)), stop)).Events);
+            Update((await reader.NextAsync(EventPosition.After(new LogIndex(first.Value - 1)), stop)).Events);
             missing.ExceptWith(_names.Keys);
             missing.Remove(first);
         }
     }
 
-    private void Note(IReadOnlyList<LockEvent> events)
+    private void Update(IReadOnlyList<LockEvent> events)
     {
         foreach (var happened in events.Where(e => e.Kind is LockEventKind.Opened or LockEventKind.Closed or LockEventKind.Expired))
             _names[happened.Owner.Session] = happened.Text;

@@ -16,7 +16,7 @@ internal sealed class EventReader(IReplicatedLocks locks, string? name)
 {
     /// <summary>Returns the next page.</summary>
     public Task<EventPage> NextAsync(EventPosition? after, CancellationToken stop) =>
-        locks.ListEventsAsync(after, name, Consistency.Linearizable, Inquiry.Patience, stop);
+        locks.ListEventsAsync(after, name, Consistency.Linearizable, ClusterQuery.Patience, stop);
 
     /// <summary>Returns the position after the latest event.</summary>
     public async Task<EventPosition> EndAsync(CancellationToken stop) => (await NextAsync(EventPosition.End, stop)).UpTo;

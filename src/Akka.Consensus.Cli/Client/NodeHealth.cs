@@ -31,7 +31,7 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         var door = new NodeDoor(system, contact);
         var found = Silent(contact, hasTls);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(Inquiry.Patience);
+        limit.CancelAfter(ClusterQuery.Patience);
         try
         {
             while (true)

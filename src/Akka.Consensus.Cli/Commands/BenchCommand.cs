@@ -17,7 +17,7 @@ internal static class BenchCommand
             int.MaxValue);
         var hot = new Option<bool>("--hot") { Description = "All on one lock, instead of each on its own." };
         var breakdown = new Option<bool>("--breakdown") { Description = "Also show where one command spends its time." };
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var locks = new Command("locks", "Measure pairs of acquire and release against a running cluster.")
         {
             clients, seconds, pairs, hot, breakdown, json
@@ -44,10 +44,10 @@ internal static class BenchCommand
     }
 
     private static Task<BenchJson> MeasureAsync(int clients, BenchExtent extent, bool hot, bool breakdown, Access access) =>
-        Inquiry.AskAsync(access, async (ClusterConnection connection, CancellationToken stop) =>
+        ClusterQuery.AskAsync(access, async (ClusterConnection connection, CancellationToken stop) =>
         {
             // The first query shows whether there is a cluster at all.
-            await connection.Locks.ListAsync("bench", timeout: Inquiry.Patience, cancellationToken: stop);
+            await connection.Locks.ListAsync("bench", timeout: ClusterQuery.Patience, cancellationToken: stop);
             var figures = await PairBench.MeasureAsync(connection.Locks, clients, extent, hot, stop);
             return breakdown ? figures with { Breakdown = await Breakdown.MeasureAsync(connection, stop) } : figures;
         });
@@ -61,7 +61,7 @@ internal static class BenchCommand
             Description = "The nodes' folder [default: a temporary one, removed afterwards]",
             HelpName = "DIR"
         };
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var capacity = new Command("capacity",
             "Start three nodes, have very many locks held, and compare with none: takes minutes.") { locks, sessions, data, json };
         capacity.SetAction(async parsed =>
@@ -94,7 +94,7 @@ internal static class BenchCommand
     {
         var seconds = Numbers.Option("--seconds", "How long each is measured, after one second of warming up.", 5, 1, 600);
         var clients = Numbers.Option("--clients", "How many transactions are under way at a time.", 1, 1, 64);
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var transactions = new Command("transactions",
             "Start three nodes with banks, and measure transactions by each protocol.") { seconds, clients, json };
         transactions.SetAction(async parsed =>

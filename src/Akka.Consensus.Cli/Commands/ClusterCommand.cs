@@ -10,7 +10,7 @@ internal static class ClusterCommand
 
     public static Command Create()
     {
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var show = new Command("show", "Show the members: id, address, status, role.") { json };
         var access = AccessOptions.Of(show);
         show.SetAction(parsed => ShowAsync(access.From(parsed), parsed.GetValue(json)));
@@ -19,7 +19,7 @@ internal static class ClusterCommand
 
     private static async Task<int> ShowAsync(Access access, bool json)
     {
-        var status = await Inquiry.AskAsync(access, (locks, stop) => locks.GetStatusAsync(Inquiry.Patience, stop));
+        var status = await ClusterQuery.AskAsync(access, (locks, stop) => locks.GetStatusAsync(ClusterQuery.Patience, stop));
         if (json)
             Terminal.Out.Line(Json.Text(ToJson(status)));
         else

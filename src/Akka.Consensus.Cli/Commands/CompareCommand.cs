@@ -17,7 +17,7 @@ internal static class CompareCommand
             Description = "The killed node loses its folder, too, and comes back without it.",
         };
         var report = new Option<string>("--report") { Description = "Write a page with the table and charts.", HelpName = "FILE" };
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var command = new Command("compare", "Measure ways to keep copies in agreement, and compare with what is said of them.")
         {
             seconds, copies, strategies, losesDisk, report, json,

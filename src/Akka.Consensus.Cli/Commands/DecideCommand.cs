@@ -13,7 +13,7 @@ internal static class DecideCommand
             Description = "What to decide on, if nothing is decided yet.",
             Arity = ArgumentArity.ZeroOrOne
         };
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var command = new Command("decide", "Decide on a value once, for ever, and print what was decided.") { name, value, json };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed =>
@@ -23,7 +23,7 @@ internal static class DecideCommand
 
     private static async Task<int> RunAsync(Access access, string name, string? value, bool json)
     {
-        var decided = await Inquiry.AskAsync(access,
+        var decided = await ClusterQuery.AskAsync(access,
             (connection, stop) => AskAsync(ConsensusRegister.Get(connection.System), name, value, stop));
         if (json)
             Terminal.Out.Line(Json.Text(new DecidedJson(name, decided)));

@@ -18,7 +18,7 @@ internal static class DemoCommand
             HelpName = "DIR",
         };
         var basePort = new Option<int?>("--base-port") { Description = "The first node's port [default: free ports]", HelpName = "N" };
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var command = new Command("demo", "See it work: real nodes, workers that take turns, the leader killed under them, and a verdict.")
         {
             nodes, workers, seconds, data, basePort, json, DemoTransferCommand.Create(),

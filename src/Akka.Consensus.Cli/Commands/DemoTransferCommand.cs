@@ -32,7 +32,7 @@ internal static class DemoTransferCommand
             HelpName = "DIR",
         };
         var basePort = new Option<int?>("--base-port") { Description = "The first node's port [default: free ports]", HelpName = "N" };
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var command = new Command("transfer",
             "Move money between accounts on three nodes while they are killed, and check that none is lost.")
         {

@@ -7,7 +7,7 @@ internal static class HealthCommand
 {
     public static Command Create()
     {
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var command = new Command("health", "Say whether a node votes and reaches a quorum: each --contact is asked for itself.") { json };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => RunAsync(access.From(parsed), parsed.GetValue(json)));
@@ -16,7 +16,7 @@ internal static class HealthCommand
 
     private static async Task<int> RunAsync(Access access, bool json)
     {
-        var nodes = await Inquiry.AskAsync(access, (connection, stop) =>
+        var nodes = await ClusterQuery.AskAsync(access, (connection, stop) =>
             Task.WhenAll(access.Contacts.Select(contact => NodeHealth.OfAsync(connection.System, contact, !access.Tls.IsEmpty, stop))));
         if (json)
         {

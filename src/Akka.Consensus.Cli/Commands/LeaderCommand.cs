@@ -7,7 +7,7 @@ internal static class LeaderCommand
 {
     public static Command Create()
     {
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var command = new Command("leader", "Say which node leads.") { json };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => RunAsync(access.From(parsed), parsed.GetValue(json)));
@@ -16,7 +16,7 @@ internal static class LeaderCommand
 
     private static async Task<int> RunAsync(Access access, bool json)
     {
-        var status = await Inquiry.AskAsync(access, (locks, stop) => locks.GetStatusAsync(Inquiry.Patience, stop));
+        var status = await ClusterQuery.AskAsync(access, (locks, stop) => locks.GetStatusAsync(ClusterQuery.Patience, stop));
         if (status.Leader is not { } leader)
         {
             throw new CliException(

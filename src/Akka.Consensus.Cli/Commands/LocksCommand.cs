@@ -13,7 +13,7 @@ internal static class LocksCommand
             Description = "Only this lock: all who hold it, and all who wait, in order.",
             Arity = ArgumentArity.ZeroOrOne
         };
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var command = new Command("locks", "List the locks that are held, and by whom.") { name, json };
         var options = AccessOptions.Of(command);
         command.SetAction(parsed =>
@@ -28,8 +28,8 @@ internal static class LocksCommand
 
     private static async Task<int> ListAsync(Access access, bool json)
     {
-        var held = await Inquiry.AskAsync(access, (locks, stop) =>
-            locks.ListAsync(null, Consistency.Linearizable, Inquiry.Patience, stop));
+        var held = await ClusterQuery.AskAsync(access, (locks, stop) =>
+            locks.ListAsync(null, Consistency.Linearizable, ClusterQuery.Patience, stop));
         if (json)
             Terminal.Out.Line(Json.Text(new LocksJson(held.Count, [.. held.Select(ToJson)])));
         else
@@ -41,7 +41,7 @@ internal static class LocksCommand
     private static async Task<int> DescribeAsync(string name, Access access, bool json)
     {
         LockNames.CheckKnown(name);
-        var details = await Inquiry.AskAsync(access, (locks, stop) => locks.DescribeAsync(name, Inquiry.Patience, stop));
+        var details = await ClusterQuery.AskAsync(access, (locks, stop) => locks.DescribeAsync(name, ClusterQuery.Patience, stop));
         if (json)
             Terminal.Out.Line(Json.Text(ToJson(details)));
         else

@@ -20,7 +20,7 @@ internal static class LogCommand
     {
         var last = Numbers.Option("--last", "How many events; all of them with --after, if it is not said.", Usual, 1, int.MaxValue);
         var after = AfterOption();
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var command = new Command(word, description) { last, after, json };
         if (name is not null)
             command.Arguments.Add(name);
@@ -51,7 +51,7 @@ internal static class LogCommand
     private static Task<int> RunAsync(string? name, int last, EventPosition? after, Access access, bool json)
     {
         LockNames.CheckKnown(name);
-        return Inquiry.AskAsync(access, async (locks, stop) =>
+        return ClusterQuery.AskAsync(access, async (locks, stop) =>
         {
             var reader = new EventReader(locks, name);
             var found = after is null ? await reader.LastAsync(last, stop) : await reader.AllAsync(after, stop);

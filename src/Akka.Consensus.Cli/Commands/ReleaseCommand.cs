@@ -14,7 +14,7 @@ internal static class ReleaseCommand
         var force = new Option<bool>("--force") { Description = "Say that you mean it: the holder may be at work under the lock." };
         var by = OperatorOption.Create("Who takes it, for its holder and for the history.");
         var token = TokenOption();
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var command = new Command("release",
             "Take a lock away from whoever holds it; one that is kept back after a loss is free from then on.") { name, force, by, token,
                 json };
@@ -50,14 +50,14 @@ internal static class ReleaseCommand
     };
 
     private static Task<int> RunAsync(string name, string by, FencingToken? token, Access access, bool json) =>
-        Inquiry.AskAsync(access, async (locks, stop) =>
+        ClusterQuery.AskAsync(access, async (locks, stop) =>
         {
-            var details = await locks.DescribeAsync(name, Inquiry.Patience, stop);
+            var details = await locks.DescribeAsync(name, ClusterQuery.Patience, stop);
             var (holders, keptBack) = Wanted(details, token);
             var taken = new List<ClaimStatus>();
             foreach (var holder in holders)
             {
-                if (await locks.ForceReleaseAsync(name, holder.Token!.Value, by, Inquiry.Patience, stop))
+                if (await locks.ForceReleaseAsync(name, holder.Token!.Value, by, ClusterQuery.Patience, stop))
                     taken.Add(holder);
                 else
                     Failures.Warn($"release {name}: {holder.Client} has given it back by itself.");
@@ -66,16 +66,16 @@ internal static class ReleaseCommand
             var freed = new List<KeptBackStatus>();
             foreach (var kept in keptBack)
             {
-                if (await locks.ForceReleaseAsync(name, kept.Token, by, Inquiry.Patience, stop))
+                if (await locks.ForceReleaseAsync(name, kept.Token, by, ClusterQuery.Patience, stop))
                     freed.Add(kept);
             }
 
             if (token is null && details.Holding > details.Holders.Count)
                 Failures.Warn($"release {name}: {details.Holding - details.Holders.Count} more hold it; run the command again.");
-            var still = taken.Count > 0 ? (await locks.DescribeAsync(name, Inquiry.Patience, stop)).KeptBack : [];
+            var still = taken.Count > 0 ? (await locks.DescribeAsync(name, ClusterQuery.Patience, stop)).KeptBack : [];
             if (still.Count > 0)
-                Failures.Warn($"release {name}: it is kept back for up to {Words.Of(still.Max(k => k.Delay))}, as who held it wished; run "
-                    + "the command again to end that.");
+                Failures.Warn($"release {name}: it is kept back for up to {Words.Of(still.Max(k => k.Delay))}, as its holder requested; "
+                    + "run the command again to end that.");
             if (json)
                 Terminal.Out.Line(Json.Text(ToJson(name, by, taken, freed)));
             else

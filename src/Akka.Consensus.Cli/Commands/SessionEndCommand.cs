@@ -21,7 +21,7 @@ internal static class SessionEndCommand
             HelpName = "TEXT",
         };
         var by = OperatorOption.Create("Who ends it, for its client and for the history.");
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var command = new Command("end",
             "End sessions: what they hold passes to those who wait, while their processes may still be at work.")
         {
@@ -64,16 +64,16 @@ internal static class SessionEndCommand
     };
 
     private static Task<int> RunAsync(long[] ids, string? client, string by, Access access, bool json) =>
-        Inquiry.AskAsync(access, async (locks, stop) =>
+        ClusterQuery.AskAsync(access, async (locks, stop) =>
         {
-            var open = await locks.ListSessionsAsync(Inquiry.Patience, stop);
+            var open = await locks.ListSessionsAsync(ClusterQuery.Patience, stop);
             var wanted = client is null
                 ? [.. open.Where(s => ids.Contains(s.Session))]
                 : open.Where(s => s.Client.Contains(client, StringComparison.Ordinal)).ToList();
             var ended = new List<SessionStatus>();
             foreach (var some in wanted.Chunk(MostAtOnce))
             {
-                var wereOpen = await Task.WhenAll(some.Select(s => locks.EndSessionAsync(s.Session, by, Inquiry.Patience, stop)));
+                var wereOpen = await Task.WhenAll(some.Select(s => locks.EndSessionAsync(s.Session, by, ClusterQuery.Patience, stop)));
                 ended.AddRange(some.Where((_, i) => wereOpen[i]));
             }
 

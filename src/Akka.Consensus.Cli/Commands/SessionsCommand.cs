@@ -8,7 +8,7 @@ internal static class SessionsCommand
 {
     public static Command Create()
     {
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var command = new Command("sessions",
             "List the open sessions: one for each process that uses locks.") { json, SessionEndCommand.Create() };
         var access = AccessOptions.Of(command);
@@ -18,7 +18,7 @@ internal static class SessionsCommand
 
     private static async Task<int> RunAsync(Access access, bool json)
     {
-        var open = await Inquiry.AskAsync(access, (locks, stop) => locks.ListSessionsAsync(Inquiry.Patience, stop));
+        var open = await ClusterQuery.AskAsync(access, (locks, stop) => locks.ListSessionsAsync(ClusterQuery.Patience, stop));
         if (json)
             Terminal.Out.Line(Json.Text(ToJson(open)));
         else

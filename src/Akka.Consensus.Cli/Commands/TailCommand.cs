@@ -26,7 +26,7 @@ internal static class TailCommand
     private static Task<int> RunAsync(string? name, Access access, bool json)
     {
         LockNames.CheckKnown(name);
-        return Inquiry.AskAsync(access, async (locks, stop) =>
+        return ClusterQuery.AskAsync(access, async (locks, stop) =>
         {
             // Writes directly to the pipe. The console ignores the error when the reader has ended, but `tail | head` should end.
             using var pipe = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);

@@ -14,7 +14,7 @@ internal static class TransactionsCommand
 
     public static Command Create()
     {
-        var json = Inquiry.JsonOption();
+        var json = ClusterQuery.JsonOption();
         var command = new Command("transactions",
             "List the transactions under way: their state, since when, and who is waited for.") { json };
         var access = AccessOptions.Of(command);
@@ -32,7 +32,7 @@ internal static class TransactionsCommand
 
     private static async Task<int> RunAsync(Access access, bool json)
     {
-        var lists = await Inquiry.AskAsync(access, (connection, _) => AskAsync(connection.System));
+        var lists = await ClusterQuery.AskAsync(access, (connection, _) => AskAsync(connection.System));
         var items = lists.SelectMany(l => l.Items.Select(t => (l.Process, Transaction: t))).OrderByDescending(t => t.Transaction.Age)
             .ToList();
         if (json)
@@ -60,7 +60,7 @@ internal static class TransactionsCommand
 
     private static async Task<IReadOnlyList<TransactionList>> AskAsync(ActorSystem system)
     {
-        var lists = await TransactionLists.AskAsync(system, Wait, Inquiry.Patience);
+        var lists = await TransactionLists.AskAsync(system, Wait, ClusterQuery.Patience);
         return lists.Count > 0 ? lists : throw new ConsensusUnavailableException("no node answered within 5 s");
     }
 }

@@ -82,7 +82,7 @@ internal sealed class FaultPhase(CopySet copies, bool losesDisk, Action<Func<Mea
         await Task.Delay(Calm, stop);
         await over.CancelAsync();
         await recording;
-        var isSettled = await SettleAsync(left, stop);
+        var isSettled = await ConvergeAsync(left, stop);
         var loss = await kept.CountAsync(left[0], killedAt, stop);
         var operations = history.History;
         var consistency = new ConsistencyFigures(ConsistencyCheck.Judge(operations), operations.Count,
@@ -126,7 +126,7 @@ internal sealed class FaultPhase(CopySet copies, bool losesDisk, Action<Func<Mea
     }
 
     /// <summary>Whether all copies that answer give the same answers soon after the last write.</summary>
-    private static async Task<bool> SettleAsync(IReadOnlyList<MapClient> left, CancellationToken stop)
+    private static async Task<bool> ConvergeAsync(IReadOnlyList<MapClient> left, CancellationToken stop)
     {
         var begun = Clock.Now;
         do

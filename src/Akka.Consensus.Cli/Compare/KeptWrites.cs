@@ -13,6 +13,9 @@ internal readonly record struct AcknowledgedWrite(string Key, TimeSpan At);
 /// <summary>A client that writes new keys at one copy, a few at a time, and finds out later which of them are gone.</summary>
 internal sealed class KeptWrites(MapClient client)
 {
+    /// <summary>What its keys begin with.</summary>
+    public const string Prefix = "kept-";
+
     private const int Writers = 4;
     private const int Readers = 16;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
@@ -64,7 +67,7 @@ internal sealed class KeptWrites(MapClient client)
     {
         for (var number = 1; !over.IsCancellationRequested; number++)
         {
-            var key = string.Create(CultureInfo.InvariantCulture, $"kept-{writer}-{number}");
+            var key = string.Create(CultureInfo.InvariantCulture, $"{Prefix}{writer}-{number}");
             if ((await client.WriteAsync(key, number, Patience, CancellationToken.None)).Outcome == MapOutcome.Done)
                 _acknowledged.Enqueue(new AcknowledgedWrite(key, Clock.Now));
             await Task.Delay(Pause, over).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

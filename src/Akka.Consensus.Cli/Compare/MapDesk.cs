@@ -9,6 +9,11 @@ namespace Akka.Consensus.Cli;
 /// <summary>Makes the calls of <c>compare</c>'s clients at this node's copy of the map.</summary>
 internal sealed class MapDesk(IReplicatedMap map) : UntypedActor
 {
+    /// <summary>With this environment variable writes are acknowledged early, on purpose: a test sees that the table shows it.</summary>
+    public const string BrokenVariable = "AKKA_CONSENSUS_COMPARE_BROKEN";
+
+    private static readonly bool IsBroken = Environment.GetEnvironmentVariable(BrokenVariable) is not null;
+
     /// <summary>
     /// What an application reads when the node that serves alone may be lost: if only reads go on then, they are those of the copies.
     /// </summary>
@@ -32,6 +37,8 @@ internal sealed class MapDesk(IReplicatedMap map) : UntypedActor
         {
             MapOperation.Read => ReadAsync(call.Key, _usual, timeout),
             MapOperation.ReadLatest => ReadAsync(call.Key, map.Guarantees.Consistency, timeout),
+            MapOperation.Write when IsBroken && call.Key.StartsWith(KeptWrites.Prefix, StringComparison.Ordinal) =>
+                AcknowledgeEarlyAsync(WriteAsync(call, timeout)),
             MapOperation.Write => WriteAsync(call, timeout),
             MapOperation.Transact => TransactAsync(call, timeout),
             MapOperation.Find => FindAsync(timeout),
@@ -51,6 +58,12 @@ internal sealed class MapDesk(IReplicatedMap map) : UntypedActor
         Version = await map.PutAsync(call.Key, call.Value.Memory, timeout: timeout),
         Outcome = MapOutcome.Done,
     };
+
+    private static async Task<MapReply> AcknowledgeEarlyAsync(Task write)
+    {
+        await Task.WhenAny(write, Task.Delay(TimeSpan.FromMilliseconds(20)));
+        return new MapReply { Outcome = MapOutcome.Done };
+    }
 
     private async Task<MapReply> TransactAsync(MapCall call, TimeSpan timeout)
     {

@@ -30,6 +30,8 @@ internal sealed class RunningNode
         var system = ActorSystem.Create(LocalCluster.SystemName, settings.Config.WithFallback(Consensus.DefaultConfig()));
         try
         {
+            if (system.Settings.Config.GetConfig("akka.consensus.maps").AsEnumerable().Any())
+                Replication.ReplicatedMaps.Get(system);
             return new RunningNode(settings.Id, system, Consensus.Get(system));
         }
         catch

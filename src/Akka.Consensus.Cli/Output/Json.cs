@@ -80,6 +80,14 @@ internal sealed record TransactionJson(string Id, string Protocol, string Proces
 
 internal sealed record TransactionsJson(int Count, IReadOnlyList<string> Answered, IReadOnlyList<TransactionJson> Transactions);
 
+internal sealed record CopyJson(string Node, string State, long? Position);
+
+internal sealed record CopiesJson(IReadOnlyList<CopyJson> Copies);
+
+internal sealed record DiscardedJson(string Key, long Version, string Node, byte[] Value);
+
+internal sealed record DiscardedListJson(int Count, IReadOnlyList<DiscardedJson> Writes);
+
 internal sealed record BenchJson(
     int Clients, bool Hot, double Seconds, long Pairs, double PairsPerSecond, double P50Ms, double P99Ms, long Errors)
 {
@@ -128,6 +136,8 @@ internal sealed record CompareJson(
 [JsonSerializable(typeof(ReleaseJson))]
 [JsonSerializable(typeof(DecidedJson))]
 [JsonSerializable(typeof(TransactionsJson))]
+[JsonSerializable(typeof(CopiesJson))]
+[JsonSerializable(typeof(DiscardedListJson))]
 [JsonSerializable(typeof(BenchJson))]
 [JsonSerializable(typeof(TransactionsBenchJson))]
 [JsonSerializable(typeof(CapacityJson))]

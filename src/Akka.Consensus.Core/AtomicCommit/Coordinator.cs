@@ -8,7 +8,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     private const int LongestBackoff = 32;
 
     private TimeSpan _sentAt;
-    private int _backoff = 1;
+    private int _repeats;
     private string? _reason;
 
     /// <summary>The transaction.</summary>
@@ -62,11 +62,11 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// <summary>Handles the passage of time: deadlines and resends.</summary>
     public virtual void Tick(TimeSpan now, Effects effects)
     {
-        if (now - _sentAt < settings.RetryInterval * _backoff)
+        if (now - _sentAt < ExponentialBackoff.After(_repeats, settings.RetryInterval, LongestBackoff * settings.RetryInterval))
             return;
         SendNow(now, effects);
         if (Decision is not null)
-            _backoff = Math.Min(2 * _backoff, LongestBackoff);
+            _repeats++;
     }
 
     /// <summary>Handles a message about the transaction.</summary>

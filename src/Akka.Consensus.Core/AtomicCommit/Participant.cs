@@ -28,7 +28,7 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     private const int LongestBackoff = 32;
 
     private int _unanswered;
-    private int _backoff = 1;
+    private int _repeats;
 
     /// <summary>The participant's name.</summary>
     public string Name => name;
@@ -133,7 +133,7 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     /// <summary>Handles the passage of time: resends.</summary>
     public void Tick(TimeSpan now, Effects effects)
     {
-        if (now - AskedAt < settings.RetryInterval * _backoff)
+        if (now - AskedAt < ExponentialBackoff.After(_repeats, settings.RetryInterval, LongestBackoff * settings.RetryInterval))
             return;
         AskedAt = now;
         if (IsInDoubt)
@@ -143,7 +143,7 @@ internal abstract class Participant(string name, Transaction transaction, Operat
         else if (State == BranchState.Done)
         {
             SendAcknowledgement(effects);
-            _backoff = Math.Min(2 * _backoff, LongestBackoff);
+            _repeats++;
         }
     }
 

@@ -139,7 +139,10 @@ internal class ParticipantRole : IRole
     }
 
     /// <summary>The application has prepared its operation, or cannot.</summary>
-    public void Answer(TimeSpan now, TransactionId id, Vote vote, string? reason, Effects effects)
+    /// <remarks>
+    /// With <c>holdsReads</c>, a read-only participant stays until the decision, even if the protocol would let it leave.
+    /// </remarks>
+    public void Answer(TimeSpan now, TransactionId id, Vote vote, string? reason, Effects effects, bool holdsReads = false)
     {
         if (Find(id) is not { State: BranchState.Voting } branch)
         {
@@ -149,7 +152,7 @@ internal class ParticipantRole : IRole
 
         (branch.HeardAt, branch.AskedAt) = (now, now);
         reason = reason is null ? null : PlainText.Shorten(reason, Transaction.MaxReasonLength);
-        if (vote == Vote.ReadOnly && !branch.MayVoteReadOnly)
+        if (vote == Vote.ReadOnly && (holdsReads || !branch.MayVoteReadOnly))
             (vote, branch.IsReadOnly) = (Vote.Yes, true);
         switch (vote)
         {

@@ -89,7 +89,7 @@ internal class LockClient(ClientId self, ClientSecret secret, ClientSettings set
     /// <param name="request">A <see cref="ForceRelease"/> or an <see cref="Core.Sessions.EndSession"/>.</param>
     /// <param name="timeout">How long to wait for the answer.</param>
     /// <param name="effects">Receives the effects.</param>
-    public void TakeAway(TimeSpan now, long operation, Request request, TimeSpan timeout, Effects effects)
+    public void Revoke(TimeSpan now, long operation, Request request, TimeSpan timeout, Effects effects)
     {
         CheckDeadline(now, effects);
         Ask(new ClientOperation(operation, request, Core.Deadline.After(now, timeout), answerBy: now), effects);

@@ -17,7 +17,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     private Ballot _latest = Ballot.Zero;
     private bool _hasResigned;
 
-    // The last tick found that the leader, but not the quorum, has fallen silent. The answers to its heartbeats decide at once.
+    // The last tick found that a suspected leader, but not the quorum, is silent. The answers to its heartbeats decide at once.
     private bool _hasJustLostLeader;
 
     /// <summary>The ballot that this node leads, or led last.</summary>
@@ -93,13 +93,13 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
 
         var wasContent = IsContent;
         var ballot = Decide(now, isStalled);
-        _hasJustLostLeader = wasContent && !isStalled && !Hears(now, Leader.Node) && Heard(now).Count + 1 >= quorum.Phase1;
+        _hasJustLostLeader = wasContent && !IsContent && !isStalled && SuspectsLeader && Heard(now).Count + 1 >= quorum.Phase1;
         return ballot;
     }
 
-    /// <summary>Call this after an answer to a heartbeat. A node that has just lost its leader does not wait for the next tick.</summary>
+    /// <summary>Call this after an answer to a heartbeat. A suspicion that has come true does not wait for the next tick.</summary>
     /// <returns>The ballot with which this node takes over; null if it does not.</returns>
-    public Ballot? Reconsider(TimeSpan now) => _hasJustLostLeader && !Hears(now, Leader.Node) ? Decide(now, isStalled: false) : null;
+    public Ballot? Reconsider(TimeSpan now) => _hasJustLostLeader && SuspectsLeader ? Decide(now, isStalled: false) : null;
 
     /// <summary>The leader of a ballot hands over to this node, which takes over even if other nodes are content.</summary>
     /// <returns>The ballot with which this node takes over; null if it does not, because it knows a later leader or hears from no

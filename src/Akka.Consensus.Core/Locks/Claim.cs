@@ -43,7 +43,7 @@ internal sealed class Claim(RequestId owner, OwnerId ownerId, Place[] places)
     public bool IsHeld { get; set; }
 
     /// <summary>Its node among the claims of its owner, if the owner may have several.</summary>
-    public LinkedListNode<Claim>? InParty { get; set; }
+    public LinkedListNode<Claim>? OwnerNode { get; set; }
 
     /// <summary>The lock delay: how long the locks are not granted to others if this claim is lost.</summary>
     public TimeSpan Delay { get; init; }

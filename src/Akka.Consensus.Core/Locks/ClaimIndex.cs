@@ -48,7 +48,7 @@ internal sealed class ClaimIndex
         var before = claims.Last;
         while (before is not null && before.Value.Owner.Sequence > claim.Owner.Sequence)
             before = before.Previous;
-        claim.InParty = before is null ? claims.AddFirst(claim) : claims.AddAfter(before, claim);
+        claim.OwnerNode = before is null ? claims.AddFirst(claim) : claims.AddAfter(before, claim);
     }
 
     /// <returns>Whether the claim was there.</returns>
@@ -60,7 +60,7 @@ internal sealed class ClaimIndex
         Count--;
         if (own.Count == 0)
             _bySession.Remove(session);
-        if (claim.InParty is not { } place)
+        if (claim.OwnerNode is not { } place)
             return true;
         var ofOwner = _byOwner[claim.OwnerId];
         ofOwner.Remove(place);

@@ -318,7 +318,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         var knowsLeader = leader != self && election.Leader > Ballot.Zero && election.Hears(now, leader) && !election.SuspectsLeader;
         if (knowsLeader)
             _waiting.Clear();
-        else
+        else if (election.SuspectsLeader)
             _waiting.Add(ask.Client);
         if (knowsLeader && !ask.IsForwarded)
             effects.Send(RoleAddress.Proposer(leader), ask with { IsForwarded = true });

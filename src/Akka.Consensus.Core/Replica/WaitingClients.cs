@@ -1,6 +1,8 @@
 namespace Akka.Consensus.Core.Replica;
 
-/// <summary>The clients that a node has told that there is no leader. If the node is elected, it calls them back. Not thread-safe.</summary>
+/// <summary>
+/// The clients that a node has turned away because it suspects the leader. If the node is elected, it calls them back. Not thread-safe.
+/// </summary>
 internal sealed class WaitingClients
 {
     // Further clients find the leader with their next attempt.

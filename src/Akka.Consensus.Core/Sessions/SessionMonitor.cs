@@ -15,7 +15,7 @@ namespace Akka.Consensus.Core.Sessions;
 internal class SessionMonitor : ILeaderWatch
 {
     // In election timeouts: after this much silence a record is written, even if the time to live is long.
-    private const int LongestUnnoted = 5;
+    private const int LongestUnreported = 5;
 
     private readonly SortedDictionary<SessionId, Watch> _sessions = [];
     private bool _hasWhole;
@@ -38,7 +38,7 @@ internal class SessionMonitor : ILeaderWatch
         public TimeSpan LoggedDeadline { get; set; }
 
         /// <summary>Whether a record of silence was proposed in this ballot, and is not in the log yet.</summary>
-        public bool IsNoting { get; set; }
+        public bool IsReporting { get; set; }
 
         /// <summary>Whether the end of the silence was proposed in this ballot, and is not in the log yet.</summary>
         public bool IsClearing { get; set; }
@@ -82,7 +82,7 @@ internal class SessionMonitor : ILeaderWatch
         {
             watch.SilentFrom = now;
             watch.Deadline = watch.Idleness.Lasts ? watch.LoggedDeadline : Deadline.After(now, watch.TimeToLive);
-            watch.IsNoting = watch.IsClearing = watch.IsExpiring = false;
+            watch.IsReporting = watch.IsClearing = watch.IsExpiring = false;
         }
     }
 
@@ -90,7 +90,7 @@ internal class SessionMonitor : ILeaderWatch
     public void Propose(TimeSpan now, TimeSpan electionTimeout, Func<Command, bool> propose)
     {
         Expire(now, session => propose(new ExpireSession(session)));
-        Note(now, LongestUnnoted * electionTimeout, (session, length) => propose(new ReportSessionIdle(session, length)));
+        ReportIdle(now, LongestUnreported * electionTimeout, (session, length) => propose(new ReportSessionIdle(session, length)));
     }
 
     /// <inheritdoc/>
@@ -149,7 +149,7 @@ internal class SessionMonitor : ILeaderWatch
     /// contains that the silence is over.
     /// </summary>
     public virtual bool IsSilent(SessionId session) =>
-        _sessions.TryGetValue(session, out var watch) && (watch.IsNoting || watch.Idleness.Lasts);
+        _sessions.TryGetValue(session, out var watch) && (watch.IsReporting || watch.Idleness.Lasts);
 
     /// <summary>Whether the end of the session is proposed. Then no keep-alive is acknowledged any more.</summary>
     public virtual bool IsExpiring(SessionId session) => _sessions.TryGetValue(session, out var watch) && watch.IsExpiring;
@@ -158,16 +158,16 @@ internal class SessionMonitor : ILeaderWatch
     /// Calls <paramref name="note"/> for each session that has been silent for half its time to live, or for <paramref name="longest"/> if
     /// that is shorter, and has no record of it in the log. Stops when that returns false.
     /// </summary>
-    public virtual void Note(TimeSpan now, TimeSpan longest, Func<SessionId, TimeSpan, bool> note)
+    public virtual void ReportIdle(TimeSpan now, TimeSpan longest, Func<SessionId, TimeSpan, bool> note)
     {
         foreach (var (session, watch) in _sessions)
         {
             var length = now - watch.SilentFrom;
-            if (watch.IsNoting || watch.Idleness.Lasts || watch.IsExpiring || length < longest && length < watch.TimeToLive / 2)
+            if (watch.IsReporting || watch.Idleness.Lasts || watch.IsExpiring || length < longest && length < watch.TimeToLive / 2)
                 continue;
             if (!note(session, length))
                 return;
-            watch.IsNoting = true;
+            watch.IsReporting = true;
         }
     }
 
@@ -194,9 +194,9 @@ internal class SessionMonitor : ILeaderWatch
         watch.LoggedDeadline = Deadline.After(now, watch.TimeToLive - silence.Length);
         if (!silence.Lasts)
             watch.Deadline = Deadline.After(now, watch.TimeToLive);
-        else if (!watch.IsNoting && watch.LoggedDeadline < watch.Deadline)
+        else if (!watch.IsReporting && watch.LoggedDeadline < watch.Deadline)
             watch.Deadline = watch.LoggedDeadline;
-        watch.IsNoting = false;
+        watch.IsReporting = false;
         watch.IsClearing &= silence.Lasts;
     }
 }

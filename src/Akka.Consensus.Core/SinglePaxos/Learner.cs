@@ -63,8 +63,8 @@ internal class Learner(NodeId self, RegisterLimits limits) : IRole
     /// </summary>
     protected virtual bool HasRoom(InstanceId instance, Value value)
     {
-        var (wished, wish) = (_waiters.WishedIn(instance), RegisterSpace.Of(instance, value));
-        return wish.Bytes <= wished.Bytes || (_used + _waiters.Wished - wished + wish).FitsInto(limits);
+        var (proposed, pending) = (_waiters.ProposedIn(instance), RegisterSpace.Of(instance, value));
+        return pending.Bytes <= proposed.Bytes || (_used + _waiters.Proposed - proposed + pending).FitsInto(limits);
     }
 
     private RoleAddress Proposer => new(Role.RegisterProposer, self.Value);

@@ -15,11 +15,11 @@ namespace Akka.Consensus.Core.SinglePaxos;
 internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, BallotGenerator rounds, ulong seed) : IRole
 {
     private readonly SeededRandom _random = new(seed);
-    private readonly SortedDictionary<InstanceId, PendingProposal> _wishes = [];
+    private readonly SortedDictionary<InstanceId, PendingProposal> _proposals = [];
     private readonly List<PendingProposal> _waiting = [];
     private readonly List<Attempt> _attempts = [];
     private readonly SortedDictionary<InstanceId, long> _questions = [];
-    private QuorumRead? _inquiry;
+    private QuorumRead? _read;
     private long _inquiries;
     private Ballot _seen = Ballot.Zero;
     private bool _isAdmitted;
@@ -31,7 +31,7 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
     }
 
     /// <summary>The number of instances with a pending proposal.</summary>
-    public int Wishes => _wishes.Count;
+    public int PendingProposals => _proposals.Count;
 
     /// <summary>The number of instances that wait for a quorum read.</summary>
     public int Questions => _questions.Count;
@@ -52,7 +52,7 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
 
     /// <inheritdoc/>
     public virtual Pace Pace =>
-        _isAdmitted && _attempts.Count == 0 && _inquiry is null && _wishes.Count == 0 && _questions.Count == 0 ? Pace.Idle : Pace.Busy;
+        _isAdmitted && _attempts.Count == 0 && _read is null && _proposals.Count == 0 && _questions.Count == 0 ? Pace.Idle : Pace.Busy;
 
     /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
@@ -61,8 +61,8 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
             GetVotingStatus(effects);
         foreach (var attempt in _attempts.Where(a => now - a.SentAt >= limits.RetryInterval))
             Send(now, attempt, effects);
-        if (_inquiry is not null && now - _inquiry.SentAt >= limits.RetryInterval)
-            SendInquiry(now, _inquiry, effects);
+        if (_read is not null && now - _read.SentAt >= limits.RetryInterval)
+            SendRead(now, _read, effects);
         Begin(now, effects);
     }
 
@@ -74,8 +74,8 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
             case VotingStatus standing when from == RoleAddress.Acceptor(self):
                 _isAdmitted = standing.IsAdmitted;
                 break;
-            case Propose propose when from == LearnerOf(self) && MayPropose && HasRoom(_wishes, propose.Instance):
-                Wish(propose.Instance).Own ??= propose.Value;
+            case Propose propose when from == LearnerOf(self) && MayPropose && HasRoom(_proposals, propose.Instance):
+                GetOrAddProposal(propose.Instance).Own ??= propose.Value;
                 break;
             case Find find when from == LearnerOf(self) && HasRoom(_questions, find.Instance):
                 _questions[find.Instance] = Math.Max(find.Number, _questions.GetValueOrDefault(find.Instance));
@@ -90,7 +90,7 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
             case Reject reject when AttemptOf(reject.Ballot) is { } attempt:
                 OnReject(now, attempt, reject, effects);
                 break;
-            case Report report when _inquiry is not null:
+            case Report report when _read is not null:
                 OnReport(now, from.Node, report, effects);
                 break;
         }
@@ -118,42 +118,42 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
     protected virtual bool HasRoom<T>(SortedDictionary<InstanceId, T> asked, InstanceId instance) =>
         asked.Count < limits.Waiting || asked.ContainsKey(instance);
 
-    private PendingProposal Wish(InstanceId instance)
+    private PendingProposal GetOrAddProposal(InstanceId instance)
     {
-        if (!_wishes.TryGetValue(instance, out var wish))
+        if (!_proposals.TryGetValue(instance, out var pending))
         {
-            wish = new PendingProposal(instance);
-            _wishes.Add(instance, wish);
-            Await(wish);
+            pending = new PendingProposal(instance);
+            _proposals.Add(instance, pending);
+            Await(pending);
         }
 
-        return wish;
+        return pending;
     }
 
     /// <summary>
     /// The pending proposal of an instance, if this attempt carries it. Another ballot may have completed it, and a newer proposal may have
     /// taken its place.
     /// </summary>
-    private PendingProposal? WishOf(InstanceId instance, Attempt attempt) =>
-        _wishes.TryGetValue(instance, out var wish) && wish.Attempt == attempt ? wish : null;
+    private PendingProposal? ProposalOf(InstanceId instance, Attempt attempt) =>
+        _proposals.TryGetValue(instance, out var pending) && pending.Attempt == attempt ? pending : null;
 
-    private void Await(PendingProposal wish)
+    private void Await(PendingProposal pending)
     {
-        wish.Attempt = null;
-        _waiting.Add(wish);
+        pending.Attempt = null;
+        _waiting.Add(pending);
     }
 
     /// <summary>Starts a quorum read and new ballots, as far as the limits allow.</summary>
     private void Begin(TimeSpan now, Effects effects)
     {
-        BeginInquiry(now, effects);
+        BeginRead(now, effects);
         while (_attempts.Count < limits.Attempts && TakeWaiting(now) is [_, ..] taken)
         {
             var attempt = NewAttempt(rounds.Next(_seen, effects));
-            foreach (var wish in taken)
+            foreach (var pending in taken)
             {
-                attempt.Add(wish.Instance, wish.Own);
-                wish.Attempt = attempt;
+                attempt.Add(pending.Instance, pending.Own);
+                pending.Attempt = attempt;
             }
 
             _waiting.RemoveAll(w => !w.IsWaiting);
@@ -166,30 +166,30 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
     {
         var taken = new List<PendingProposal>();
         var bytes = 0;
-        foreach (var wish in _waiting.Where(w => w.NotBefore <= now))
+        foreach (var pending in _waiting.Where(w => w.NotBefore <= now))
         {
-            bytes += wish.Size;
+            bytes += pending.Size;
             if (taken.Count == limits.BundleSize || (taken.Count > 0 && bytes > RegisterLimits.BundleBytes))
                 break;
-            taken.Add(wish);
+            taken.Add(pending);
         }
 
         return taken;
     }
 
     /// <summary>Starts a quorum read for the waiting questions. A read answers only questions that were asked before it began.</summary>
-    private void BeginInquiry(TimeSpan now, Effects effects)
+    private void BeginRead(TimeSpan now, Effects effects)
     {
-        if (_inquiry is not null || _questions.Count == 0)
+        if (_read is not null || _questions.Count == 0)
             return;
-        _inquiry = new QuorumRead(++_inquiries, quorum);
+        _read = new QuorumRead(++_inquiries, quorum);
         foreach (var (instance, question) in _questions.Take(limits.BundleSize).ToList())
         {
-            _inquiry.Add(instance, question);
+            _read.Add(instance, question);
             _questions.Remove(instance);
         }
 
-        SendInquiry(now, _inquiry, effects);
+        SendRead(now, _read, effects);
     }
 
     private void Send(TimeSpan now, Attempt attempt, Effects effects)
@@ -199,7 +199,7 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
             SendToAcceptors(message, effects);
     }
 
-    private void SendInquiry(TimeSpan now, QuorumRead inquiry, Effects effects)
+    private void SendRead(TimeSpan now, QuorumRead inquiry, Effects effects)
     {
         inquiry.SentAt = now;
         foreach (var message in inquiry.Messages())
@@ -229,10 +229,10 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
         foreach (var (instance, promised) in reject.Instances)
         {
             _seen = promised > _seen ? promised : _seen;
-            if (!attempt.Drop(instance) || WishOf(instance, attempt) is not { } wish)
+            if (!attempt.Drop(instance) || ProposalOf(instance, attempt) is not { } pending)
                 continue;
-            wish.NotBefore = now + Wait(wish.Refusals++);
-            Await(wish);
+            pending.NotBefore = now + Wait(pending.Refusals++);
+            Await(pending);
         }
 
         Continue(now, attempt, attempt.TryPropose(), effects);
@@ -243,22 +243,22 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
     /// </summary>
     private void OnOpen(InstanceId instance, Attempt attempt, Effects effects)
     {
-        if (WishOf(instance, attempt) is not { } wish)
+        if (ProposalOf(instance, attempt) is not { } pending)
             return;
-        if (wish.Own is not null)
+        if (pending.Own is not null)
         {
-            Await(wish);
+            Await(pending);
             return;
         }
 
-        _wishes.Remove(instance);
-        effects.Send(LearnerOf(self), new Open(instance, wish.Question));
+        _proposals.Remove(instance);
+        effects.Send(LearnerOf(self), new Open(instance, pending.Question));
     }
 
     private void OnReport(TimeSpan now, NodeId from, Report report, Effects effects)
     {
         var chosen = new List<Proposal>();
-        foreach (var finding in _inquiry!.Receive(from, report))
+        foreach (var finding in _read!.Receive(from, report))
         {
             switch (finding.Result)
             {
@@ -268,15 +268,15 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
                 case QuorumRead.Result.Chosen:
                     chosen.Add(new Proposal(finding.Instance, finding.Value!));
                     break;
-                case QuorumRead.Result.Unclear when MayPropose && HasRoom(_wishes, finding.Instance):
+                case QuorumRead.Result.Unclear when MayPropose && HasRoom(_proposals, finding.Instance):
                     BringToAnEnd(finding);
                     break;
             }
         }
 
         Tell(chosen, effects);
-        if (_inquiry.IsOver)
-            _inquiry = null;
+        if (_read.IsOver)
+            _read = null;
     }
 
     /// <summary>
@@ -285,17 +285,17 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
     /// </summary>
     private void BringToAnEnd(QuorumRead.Finding finding)
     {
-        var wish = Wish(finding.Instance);
-        if (wish.IsWaiting)
-            wish.Question = finding.Question;
+        var pending = GetOrAddProposal(finding.Instance);
+        if (pending.IsWaiting)
+            pending.Question = finding.Question;
     }
 
     private void Tell(IReadOnlyList<Proposal> chosen, Effects effects)
     {
         foreach (var (instance, _) in chosen)
         {
-            if (_wishes.Remove(instance, out var wish) && wish.IsWaiting)
-                _waiting.Remove(wish);
+            if (_proposals.Remove(instance, out var pending) && pending.IsWaiting)
+                _waiting.Remove(pending);
         }
 
         foreach (var part in MessageBatch.Split(chosen))

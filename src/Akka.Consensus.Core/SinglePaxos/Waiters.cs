@@ -16,7 +16,7 @@ internal sealed class Waiters(RegisterLimits limits)
     public int Count { get; private set; }
 
     /// <summary>The space that the registers will take in which clients wait for a value of their own.</summary>
-    public RegisterSpace Wished { get; private set; }
+    public RegisterSpace Proposed { get; private set; }
 
     /// <summary>Whether no further client may wait.</summary>
     public bool IsFull => Count >= limits.Waiting;
@@ -25,7 +25,7 @@ internal sealed class Waiters(RegisterLimits limits)
     public void Start(TimeSpan now) => _questions = now.Ticks;
 
     /// <summary>The space that a register will take in which clients wait for a value of their own; zero if none does.</summary>
-    public RegisterSpace WishedIn(InstanceId instance) => Measure(instance, _byInstance.GetValueOrDefault(instance) ?? []);
+    public RegisterSpace ProposedIn(InstanceId instance) => Measure(instance, _byInstance.GetValueOrDefault(instance) ?? []);
 
     /// <summary>Adds a waiting client. A retry replaces the earlier request.</summary>
     /// <param name="now">The time on the node's monotonic clock.</param>
@@ -41,9 +41,9 @@ internal sealed class Waiters(RegisterLimits limits)
         var waiter = new Waiter(client, request.Number, now, own, ifOpen, ++_questions);
         if (!_byInstance.TryGetValue(instance, out var waiters))
             _byInstance.Add(instance, waiters = []);
-        Wished -= Measure(instance, waiters);
+        Proposed -= Measure(instance, waiters);
         waiters.Add(waiter);
-        Wished += Measure(instance, waiters);
+        Proposed += Measure(instance, waiters);
         Count++;
         return Ask(instance, waiter);
     }
@@ -81,9 +81,9 @@ internal sealed class Waiters(RegisterLimits limits)
         if (!_byInstance.TryGetValue(instance, out var waiters))
             return [];
         var taken = waiters.FindAll(which);
-        Wished -= Measure(instance, waiters);
+        Proposed -= Measure(instance, waiters);
         Count -= waiters.RemoveAll(which);
-        Wished += Measure(instance, waiters);
+        Proposed += Measure(instance, waiters);
         if (waiters.Count == 0)
             _byInstance.Remove(instance);
         return taken;

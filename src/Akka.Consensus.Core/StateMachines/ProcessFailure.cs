@@ -6,8 +6,8 @@ namespace Akka.Consensus.Core.StateMachines;
 /// </summary>
 internal sealed class ProcessFailure(LogIndex index, string name, Exception cause) : Exception(
     $"the command at log index {index} for the state machine '{name}' cannot be applied in this process: {cause.Message} If every "
-        + $"voter logs this for {index}, set akka.consensus.skip-commands = [{index}] on all of them, and start them again: the command then "
-        + "counts as failed", cause)
+        + $"voter logs this for {index}, set akka.consensus.skip-commands = [{index}] on all of them, and start them again: "
+        + "the command then counts as failed", cause)
 {
     /// <summary>Whether an exception, or one that caused it, tells of the process and not of the command.</summary>
     public static bool Is(Exception? thrown) => thrown switch

@@ -11,19 +11,30 @@ namespace Akka.Consensus.Replication.Commit;
 /// A copy of a map that transactions over all copies change. While a transaction is undecided, its keys are held, and not read. So whatever
 /// one copy answers is the latest value.
 /// </summary>
+/// <remarks>
+/// An empty copy may have lost its disk. It neither answers nor votes until all others have said that they are empty too.
+/// </remarks>
 internal sealed class CommitCopy : TransactionalActor<MapState>
 {
     private readonly CopyPlaces _places;
+    private readonly string _self;
+    private readonly TimeSpan _retryInterval;
+    private readonly HashSet<string> _mayHaveData;
 
-    public CommitCopy(string map, string self, CopyPlaces places)
+    public CommitCopy(string map, string self, CopyPlaces places, TimeSpan retryInterval)
         : base(MapState.Empty)
     {
-        _places = places;
+        (_places, _self, _retryInterval) = (places, self, retryInterval);
+        _mayHaveData = [.. places.Nodes.Remove(self)];
         PersistenceId = $"consensus-map-{map}-{self}-commit";
         JournalPluginId = MapJournal.PluginId;
     }
 
     public override string PersistenceId { get; }
+
+    private bool IsWhole => State.Position > 0 || _mayHaveData.Count == 0;
+
+    protected override void Recovered(IReadOnlySet<TransactionId> known) => AskOthers();
 
     protected override IEnumerable<string> KeysOf(object operation)
     {
@@ -35,7 +46,10 @@ internal sealed class CommitCopy : TransactionalActor<MapState>
     {
         var command = (MapCommand)operation;
         MapLimits.Check(command);
-        reason = state.FindConflict(command) is { } conflict ? $"'{conflict.Conflict}' has the version {conflict.Version}" : null;
+        reason = !IsWhole ? $"the copy of {_self} is empty, and others may not be: it may have lost its disk"
+            : command.Copies != _places.Nodes.Length ? $"the writer knows {command.Copies} of the {_places.Nodes.Length} copies"
+            : state.FindConflict(command) is { } conflict ? $"'{conflict.Conflict}' has the version {conflict.Version}"
+            : null;
         return reason is not null ? Vote.No : command.Writes.Count == 0 ? Vote.ReadOnly : Vote.Yes;
     }
 
@@ -44,10 +58,37 @@ internal sealed class CommitCopy : TransactionalActor<MapState>
 
     protected override void OnMessage(object message)
     {
-        if (message is not MapLetter { ContentCase: MapLetter.ContentOneofCase.Get } letter || !_places.IsFrom(letter, Sender))
-            return;
-        Sender.Tell(letter.Get.IsLatest && HolderOf(letter.Get.Key) is not null
-            ? new MapLetter { Refusal = new Refusal { Reason = Refusal.Types.Reason.Held } }
-            : new MapLetter { Answer = State.Find(letter.Get.Key) });
+        switch (message)
+        {
+            case AskAgain:
+                AskOthers();
+                break;
+            case MapMessage letter when !_places.IsFrom(letter, Sender):
+                break;
+            case MapMessage { Status: not null }:
+                Sender.Tell(new MapMessage { From = _self, Copy = new CopyStatus { Position = State.Position } });
+                break;
+            case MapMessage { Copy.Position: 0 } empty:
+                _mayHaveData.Remove(empty.From);
+                break;
+            case MapMessage { Get: { } get }:
+                Sender.Tell(!IsWhole ? Refuse(Refusal.Types.Reason.Empty)
+                    : get.IsLatest && HolderOf(get.Key) is not null ? Refuse(Refusal.Types.Reason.Held)
+                    : new MapMessage { Answer = State.Find(get.Key) });
+                break;
+        }
     }
+
+    private static MapMessage Refuse(Refusal.Types.Reason reason) => new() { Refusal = new Refusal { Reason = reason } };
+
+    private void AskOthers()
+    {
+        if (IsWhole)
+            return;
+        foreach (var node in _mayHaveData)
+            _places.Find(node)?.Tell(new MapMessage { From = _self, Status = new StatusRequest() }, Self);
+        Timers.StartSingleTimer(nameof(AskAgain), new AskAgain(), _retryInterval);
+    }
+
+    private sealed record AskAgain;
 }

@@ -3,6 +3,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication.Copies;
+using Akka.Consensus.Replication.State;
 using Akka.Consensus.Replication.Wire;
 using Akka.Consensus.Transactions;
 using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
@@ -20,7 +21,8 @@ internal sealed class CommitMap(ActorSystem system, MapSettings settings, Consen
     private readonly CopyClient _client = new(places, consensus.Client.RetryInterval);
     private readonly string? _near = settings.Nearest(consensus)?.Value;
 
-    protected override async Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit, CancellationToken cancellationToken) =>
+    protected override async Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit,
+        CancellationToken cancellationToken) =>
         await FindAsync(key, consistency != Consistency.Eventual, limit, cancellationToken).ConfigureAwait(false)
             ?? throw new ConsensusUnavailableException($"no copy of '{Name}' answered within {Durations.Text(limit)}, or '{key}' is "
                 + "held by a transaction that is undecided");
@@ -75,7 +77,7 @@ internal sealed class CommitMap(ActorSystem system, MapSettings settings, Consen
 
     private async Task<MapAnswer?> FindAsync(string key, bool isLatest, TimeSpan limit, CancellationToken cancellationToken)
     {
-        var question = new MapLetter { Get = new GetRequest { Key = key, IsLatest = isLatest } };
+        var question = new MapMessage { Get = new GetRequest { Key = key, IsLatest = isLatest } };
         return (await _client.AskAnyAsync(_near, question, limit, cancellationToken).ConfigureAwait(false))?.Answer;
     }
 
@@ -99,13 +101,16 @@ internal sealed class CommitMap(ActorSystem system, MapSettings settings, Consen
         }
 
         complete.Version = complete.Reads.Max(r => r.Version) + (complete.Writes.Count == 0 ? 0 : 1);
+        MapLimits.Check(complete);
         return (complete, null);
     }
 
     private async Task<TransactionOutcome> CommitAsync(MapCommand command, TimeSpan limit, CancellationToken cancellationToken)
     {
         var transaction = _commit.Begin(new TransactionOptions { Protocol = ProtocolOf(Settings.Strategy) });
-        foreach (var node in places.Nodes)
+        var nodes = places.Nodes;
+        command.Copies = nodes.Length;
+        foreach (var node in nodes)
         {
             if (places.Find(node) is not { } copy)
                 return new Aborted($"nobody knows where {node} is");

@@ -14,7 +14,7 @@ internal sealed class CopyClient(CopyPlaces places, TimeSpan retryInterval)
 
     /// <summary>Asks a copy once.</summary>
     /// <returns>Its answer; null if there is none in time.</returns>
-    public async Task<MapLetter?> AskAsync(string node, MapLetter question, TimeSpan limit, CancellationToken cancellationToken)
+    public async Task<MapMessage?> AskAsync(string node, MapMessage question, TimeSpan limit, CancellationToken cancellationToken)
     {
         if (places.Find(node) is not { } copy)
         {
@@ -24,7 +24,7 @@ internal sealed class CopyClient(CopyPlaces places, TimeSpan retryInterval)
 
         try
         {
-            return await copy.Ask<MapLetter>(question, limit == TimeSpan.MaxValue ? null : limit, cancellationToken).ConfigureAwait(false);
+            return await copy.Ask<MapMessage>(question, limit == TimeSpan.MaxValue ? null : limit, cancellationToken).ConfigureAwait(false);
         }
         catch (AskTimeoutException)
         {
@@ -34,7 +34,7 @@ internal sealed class CopyClient(CopyPlaces places, TimeSpan retryInterval)
 
     /// <summary>Asks all copies.</summary>
     /// <returns>The answers by node; null for those that are silent.</returns>
-    public async Task<IReadOnlyList<(string Node, MapLetter? Answer)>> AskAllAsync(MapLetter question, TimeSpan limit,
+    public async Task<IReadOnlyList<(string Node, MapMessage? Answer)>> AskAllAsync(MapMessage question, TimeSpan limit,
         CancellationToken cancellationToken)
     {
         var nodes = places.Nodes;
@@ -48,7 +48,7 @@ internal sealed class CopyClient(CopyPlaces places, TimeSpan retryInterval)
     /// <param name="limit">How long to go on.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The answer; null if there is none in time.</returns>
-    public async Task<MapLetter?> AskAnyAsync(string? first, MapLetter question, TimeSpan limit, CancellationToken cancellationToken)
+    public async Task<MapMessage?> AskAnyAsync(string? first, MapMessage question, TimeSpan limit, CancellationToken cancellationToken)
     {
         var begun = Clock.Now;
         for (var i = 0; Clock.Now - begun < limit; i++)
@@ -60,7 +60,7 @@ internal sealed class CopyClient(CopyPlaces places, TimeSpan retryInterval)
                 var left = limit - (Clock.Now - begun);
                 var answer = await AskAsync(nodes[(from + i) % nodes.Length], question, left < retryInterval ? left : retryInterval,
                     cancellationToken).ConfigureAwait(false);
-                if (answer is not null and not { ContentCase: MapLetter.ContentOneofCase.Refusal })
+                if (answer is not null and not { ContentCase: MapMessage.ContentOneofCase.Refusal })
                     return answer;
             }
 

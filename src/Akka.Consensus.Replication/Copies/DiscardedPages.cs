@@ -51,7 +51,7 @@ internal static class DiscardedPages
         var (found, request) = (new List<DiscardedWrite>(), new DiscardedRequest());
         while (true)
         {
-            var answer = await client.AskAsync(node, new MapLetter { ListDiscarded = request }, limit, cancellationToken)
+            var answer = await client.AskAsync(node, new MapMessage { ListDiscarded = request }, limit, cancellationToken)
                 .ConfigureAwait(false);
             if (answer?.Discarded is not { } page)
                 return null;

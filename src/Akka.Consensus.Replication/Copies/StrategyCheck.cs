@@ -21,11 +21,11 @@ internal sealed class StrategyCheck : UntypedActor, IWithTimers
     private readonly Dictionary<(string Map, string Node), string> _different = [];
     private readonly ImmutableSortedDictionary<string, ReplicatedMap> _maps;
     private readonly CopyPlaces _places;
-    private readonly MapLetter _own;
+    private readonly MapMessage _own;
 
     public StrategyCheck(string self, CopyPlaces places, ImmutableSortedDictionary<string, ReplicatedMap> maps)
     {
-        (_places, _maps, _own) = (places, maps, new MapLetter { Configured = new Configured() });
+        (_places, _maps, _own) = (places, maps, new MapMessage { Configured = new Configured() });
         _own.Configured.Maps.AddRange(maps.Values.Select(m => new MapStrategy { Map = m.Name, Strategy = m.Guarantees.Strategy }));
         _same.Add(self);
     }
@@ -40,14 +40,14 @@ internal sealed class StrategyCheck : UntypedActor, IWithTimers
         {
             case Tick:
                 foreach (var node in _places.Nodes.Where(n => !_same.Contains(n)))
-                    _places.Find(node)?.Tell(new MapLetter { Status = new StatusRequest() }, Self);
+                    _places.Find(node)?.Tell(new MapMessage { Status = new StatusRequest() }, Self);
                 break;
-            case MapLetter letter when !_places.IsFrom(letter, Sender):
+            case MapMessage letter when !_places.IsFrom(letter, Sender):
                 break;
-            case MapLetter { ContentCase: MapLetter.ContentOneofCase.Status }:
+            case MapMessage { ContentCase: MapMessage.ContentOneofCase.Status }:
                 Sender.Tell(_own);
                 break;
-            case MapLetter { ContentCase: MapLetter.ContentOneofCase.Configured } letter
+            case MapMessage { ContentCase: MapMessage.ContentOneofCase.Configured } letter
                 when _places.Nodes.FirstOrDefault(n => _places.Find(n)?.Path.Address == Sender.Path.Address) is { } node:
                 Compare(node, letter.Configured);
                 break;

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Consensus.Actors;
 using Akka.Consensus.Replication.Copies;
 using Akka.Consensus.Replication.Wire;
 using Akka.Event;
@@ -20,6 +21,7 @@ internal sealed class MasterCopy : UntypedPersistentActor
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<string, MergedEntry> _recovered = new(StringComparer.Ordinal);
+    private readonly WriteOrder<Action> _writes = new(action => action());
     private readonly MasterStore _store;
     private readonly CopyPlaces _places;
     private readonly Resending _resending;
@@ -52,7 +54,11 @@ internal sealed class MasterCopy : UntypedPersistentActor
         if (message is MapEvent { Merged: { } entry })
         {
             _events++;
-            _recovered[entry.Key] = entry;
+
+            // A checkpoint may store an entry after a newer one.
+            _recovered[entry.Key] = _recovered.TryGetValue(entry.Key, out var before)
+                ? new MergedValue(before).Merge(new MergedValue(entry)).Entry
+                : entry;
         }
         else if (message is RecoveryCompleted)
         {
@@ -73,10 +79,10 @@ internal sealed class MasterCopy : UntypedPersistentActor
                 break;
             case Status.Failure failure:
                 throw new InvalidOperationException($"the map {_map} cannot be read or stored", failure.Cause);
-            case MapLetter when !_isLoaded:
+            case MapMessage when !_isLoaded:
                 Stash.Stash();
                 break;
-            case MapLetter letter when _places.IsFrom(letter, Sender):
+            case MapMessage letter when _places.IsFrom(letter, Sender):
                 _ = AnswerAsync(letter, Sender).PipeTo(Self);
                 break;
             case Answer answer:
@@ -108,34 +114,34 @@ internal sealed class MasterCopy : UntypedPersistentActor
         return new Loaded();
     }
 
-    private async Task<Answer> AnswerAsync(MapLetter letter, IActorRef sender)
+    private async Task<Answer> AnswerAsync(MapMessage letter, IActorRef sender)
     {
         switch (letter.ContentCase)
         {
-            case MapLetter.ContentOneofCase.Get:
+            case MapMessage.ContentOneofCase.Get:
                 var found = (await _store.GetAsync(letter.Get.Key).ConfigureAwait(false)).Latest;
                 var value = new MapAnswer { Value = Bytes.Wrap(found.Value), Version = found.Version };
-                return new Answer(sender, new MapLetter { Answer = value }, []);
-            case MapLetter.ContentOneofCase.Run:
+                return new Answer(sender, new MapMessage { Answer = value }, []);
+            case MapMessage.ContentOneofCase.Run:
                 var write = letter.Run.Writes[0];
-                var (written, _) = await _store.UpdateAsync(write.Key, before => before.Write(write.Value, _index, DateTimeOffset.UtcNow))
+                var written = await _store.UpdateAsync(write.Key, before => before.Write(write.Value, _index, DateTimeOffset.UtcNow))
                     .ConfigureAwait(false);
                 var result = new MapResult { IsWritten = true, Version = written.Latest.Version };
-                return new Answer(sender, new MapLetter { Result = result }, [written.Entry], IsToBeSent: true);
-            case MapLetter.ContentOneofCase.Merge:
+                return new Answer(sender, new MapMessage { Result = result }, [written.Entry], IsToBeSent: true);
+            case MapMessage.ContentOneofCase.Merge:
                 var changed = new List<MergedEntry>();
                 foreach (var entry in letter.Merge.Entries)
                 {
-                    var (merged, isNew) = await _store.UpdateAsync(entry.Key, before => before.Merge(new MergedValue(entry)))
+                    // Stored even if it changes nothing here: what gossip has brought is only in memory.
+                    var merged = await _store.UpdateAsync(entry.Key, before => before.Merge(new MergedValue(entry)))
                         .ConfigureAwait(false);
-                    if (isNew)
-                        changed.Add(merged.Entry);
+                    changed.Add(merged.Entry);
                 }
 
-                return new Answer(sender, new MapLetter { Merged = new Merged() }, changed);
-            case MapLetter.ContentOneofCase.ListDiscarded:
+                return new Answer(sender, new MapMessage { Merged = new Merged() }, changed);
+            case MapMessage.ContentOneofCase.ListDiscarded:
                 var discarded = await _resending.ListDiscardedAsync(_places.Nodes).ConfigureAwait(false);
-                return new Answer(sender, new MapLetter { Discarded = DiscardedPages.Next(discarded, letter.ListDiscarded) }, []);
+                return new Answer(sender, new MapMessage { Discarded = DiscardedPages.Next(discarded, letter.ListDiscarded) }, []);
             default:
                 return new Answer(sender, null, []);
         }
@@ -146,7 +152,7 @@ internal sealed class MasterCopy : UntypedPersistentActor
     {
         _events += answer.Changed.Count;
         Persist(answer.Changed);
-        DeferAsync(answer, Tell);
+        _writes.Run(() => Tell(answer));
         if (_events < Math.Max(CheckpointInterval, _entries))
             return;
         _events = 0;
@@ -160,7 +166,7 @@ internal sealed class MasterCopy : UntypedPersistentActor
         if (!answer.IsToBeSent)
             return;
         foreach (var node in _places.Nodes.Where(n => n != _self))
-            _places.Find(node)?.Tell(new MapLetter { From = _self, Merge = new MergedEntries { Entries = { answer.Changed } } }, Self);
+            _places.Find(node)?.Tell(new MapMessage { From = _self, Merge = new MergedEntries { Entries = { answer.Changed } } }, Self);
     }
 
     /// <summary>Collects everything. It includes what the events so far say: an entry changes before its event is stored.</summary>
@@ -177,13 +183,15 @@ internal sealed class MasterCopy : UntypedPersistentActor
         _entries = checkpoint.Entries.Count;
         foreach (var some in checkpoint.Entries.Chunk(EntriesAtOnce))
             Persist(some);
-        DeferAsync(checkpoint, c => DeleteMessages(c.UpTo));
+        _writes.Run(() => DeleteMessages(checkpoint.UpTo));
     }
 
     private void Persist(IReadOnlyCollection<MergedEntry> entries)
     {
+        for (var i = 0; i < entries.Count; i++)
+            _writes.Begin();
         if (entries.Count > 0)
-            PersistAllAsync(entries.Select(e => new MapEvent { Merged = e }), _ => { });
+            PersistAllAsync(entries.Select(e => new MapEvent { Merged = e }), _ => _writes.Written());
     }
 
     private void Resend(Address address)
@@ -194,7 +202,7 @@ internal sealed class MasterCopy : UntypedPersistentActor
 
     private sealed record Loaded;
 
-    private sealed record Answer(IActorRef Client, MapLetter? Letter, IReadOnlyList<MergedEntry> Changed, bool IsToBeSent = false);
+    private sealed record Answer(IActorRef Client, MapMessage? Letter, IReadOnlyList<MergedEntry> Changed, bool IsToBeSent = false);
 
     private sealed record Checkpoint(long UpTo, IReadOnlyList<MergedEntry> Entries);
 }

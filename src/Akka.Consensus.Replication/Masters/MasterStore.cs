@@ -13,17 +13,12 @@ internal sealed class MasterStore(ActorSystem system, string map)
     public Task<MergedValue> GetAsync(string key) => ReadAsync(_prefix + key);
 
     /// <summary>Changes what is written to a key.</summary>
-    /// <returns>The result, and whether it is another one than before.</returns>
-    public async Task<(MergedValue Value, bool IsNew)> UpdateAsync(string key, Func<MergedValue, MergedValue> change)
+    /// <returns>The result.</returns>
+    public async Task<MergedValue> UpdateAsync(string key, Func<MergedValue, MergedValue> change)
     {
-        var result = (Value: MergedValue.Of(key), IsNew: false);
+        var result = MergedValue.Of(key);
         var answer = await _data.Replicator.Ask<IUpdateResponse>(Dsl.Update(new MergedKey(_prefix + key), MergedValue.Of(key),
-            Dsl.WriteLocal, before =>
-            {
-                var after = change(before);
-                result = (after, after != before);
-                return after;
-            })).ConfigureAwait(false);
+            Dsl.WriteLocal, before => result = change(before))).ConfigureAwait(false);
         answer.ThrowOnFailure();
         return result;
     }

@@ -28,8 +28,9 @@ internal sealed class MultiMasterMap(MapSettings settings, ConsensusSettings con
         CancellationToken cancellationToken = default) =>
         DiscardedPages.ReadAllAsync(Name, _client, places, LimitOf(timeout), cancellationToken);
 
-    protected override async Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit, CancellationToken cancellationToken) =>
-        (await _client.AskAnyAsync(_near, new MapLetter { Get = new GetRequest { Key = key } }, limit, cancellationToken)
+    protected override async Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit,
+        CancellationToken cancellationToken) =>
+        (await _client.AskAnyAsync(_near, new MapMessage { Get = new GetRequest { Key = key } }, limit, cancellationToken)
             .ConfigureAwait(false))?.Answer
             ?? throw new ConsensusUnavailableException($"no copy of '{Name}' answered within {Durations.Text(limit)}");
 
@@ -44,7 +45,7 @@ internal sealed class MultiMasterMap(MapSettings settings, ConsensusSettings con
             throw new ConsensusUnavailableException($"nobody knows yet where a copy of '{Name}' is");
         var silences = Volatile.Read(ref _silences);
         var node = nodes[(Math.Max(0, nodes.IndexOf(_near ?? "")) + silences) % nodes.Count];
-        var answer = await _client.AskAsync(node, new MapLetter { Run = command }, limit, cancellationToken).ConfigureAwait(false);
+        var answer = await _client.AskAsync(node, new MapMessage { Run = command }, limit, cancellationToken).ConfigureAwait(false);
         if (answer?.Result is { } result)
             return result;
         Interlocked.CompareExchange(ref _silences, (silences + 1) % nodes.Count, silences);

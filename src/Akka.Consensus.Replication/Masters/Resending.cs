@@ -58,7 +58,7 @@ internal sealed class Resending(MasterStore store, CopyClient client)
     {
         for (var i = 0; i < MaxAttempts; i++)
         {
-            var answer = await client.AskAsync(node, new MapLetter { Merge = entries }, Patience, default).ConfigureAwait(false);
+            var answer = await client.AskAsync(node, new MapMessage { Merge = entries }, Patience, default).ConfigureAwait(false);
             if (answer is not null)
                 return true;
         }

@@ -14,6 +14,7 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
     private const int CheckpointInterval = 10_000;
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly WriteOrder<Action> _writes = new(action => action());
     private readonly CopyPlaces _places;
     private readonly CopyRole _role;
     private readonly TimeSpan _tick;
@@ -37,14 +38,16 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
     public void Store(MapEvent stored, Action durable)
     {
         _events++;
-        PersistAsync(stored, _ => durable());
+        _writes.Begin();
+        _writes.Run(durable);
+        PersistAsync(stored, _ => _writes.Written());
     }
 
     /// <inheritdoc/>
-    public void WhenDurable(Action then) => DeferAsync(then, static action => action());
+    public void WhenDurable(Action then) => _writes.Run(then);
 
     /// <inheritdoc/>
-    public void Send(string node, MapLetter letter) => _places.Find(node)?.Tell(letter, Self);
+    public void Send(string node, MapMessage letter) => _places.Find(node)?.Tell(letter, Self);
 
     /// <inheritdoc/>
     public void Warn(string text) => _log.Warning("the map {0}: {1}", _map, text);
@@ -70,14 +73,14 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
             case Tick:
                 _role.Tick(Clock.Now);
                 break;
-            case MapLetter letter when !_places.IsFrom(letter, Sender):
+            case MapMessage letter when !_places.IsFrom(letter, Sender):
                 _log.Warning("the map {0}: a message in the name of {1} came from {2}, and was refused", _map,
                     letter.From.Length == 0 ? "a member" : letter.From, Sender.Path.Address);
                 break;
-            case MapLetter { From: "" } letter:
+            case MapMessage { From: "" } letter:
                 Answer(letter, Sender);
                 break;
-            case MapLetter letter:
+            case MapMessage letter:
                 _role.Receive(Clock.Now, letter);
                 break;
             case DeleteMessagesSuccess:
@@ -99,9 +102,9 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
         Context.Stop(Self);
     }
 
-    private void Answer(MapLetter letter, IActorRef client)
+    private void Answer(MapMessage letter, IActorRef client)
     {
-        void Reply(MapLetter answer)
+        void Reply(MapMessage answer)
         {
             client.Tell(answer, Self);
             _role.Ship(Clock.Now);
@@ -109,20 +112,20 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
 
         switch (letter.ContentCase)
         {
-            case MapLetter.ContentOneofCase.Run:
+            case MapMessage.ContentOneofCase.Run:
                 _role.Run(letter.Run, Reply);
                 break;
-            case MapLetter.ContentOneofCase.Get:
+            case MapMessage.ContentOneofCase.Get:
                 client.Tell(_role.Get(letter.Get), Self);
                 break;
-            case MapLetter.ContentOneofCase.Promote:
+            case MapMessage.ContentOneofCase.Promote:
                 _role.Promote(Reply);
                 break;
-            case MapLetter.ContentOneofCase.Status:
-                client.Tell(new MapLetter { Copy = new CopyStatus { Serves = _role.Serves, Position = _role.Data.Map.Position } }, Self);
+            case MapMessage.ContentOneofCase.Status:
+                client.Tell(new MapMessage { Copy = new CopyStatus { Serves = _role.Serves, Position = _role.Data.Map.Position } }, Self);
                 break;
-            case MapLetter.ContentOneofCase.ListDiscarded:
-                client.Tell(new MapLetter { Discarded = DiscardedPages.Next(_role.Data.Discarded.Values, letter.ListDiscarded) }, Self);
+            case MapMessage.ContentOneofCase.ListDiscarded:
+                client.Tell(new MapMessage { Discarded = DiscardedPages.Next(_role.Data.Discarded.Values, letter.ListDiscarded) }, Self);
                 break;
         }
     }

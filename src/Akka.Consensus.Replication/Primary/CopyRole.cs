@@ -43,7 +43,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
     }
 
     /// <summary>Carries out a command, or refuses it.</summary>
-    public void Run(MapCommand command, Action<MapLetter> reply)
+    public void Run(MapCommand command, Action<MapMessage> reply)
     {
         if (!Serves || _coming.Count >= MaxUnstored)
         {
@@ -59,17 +59,17 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
             result = new MapResult { IsWritten = true, Version = version };
         }
 
-        shell.WhenDurable(() => reply(new MapLetter { Result = result }));
+        shell.WhenDurable(() => reply(new MapMessage { Result = result }));
     }
 
     /// <summary>Reads a value, if this copy may answer.</summary>
-    public MapLetter Get(GetRequest request) =>
+    public MapMessage Get(GetRequest request) =>
         request.IsLatest || backupInterval is not null ? (Serves ? Find(request) : Refuse(Refusal.Types.Reason.NotServing))
         : Data.IsFormed && Data.Map.Position >= request.Floor ? Find(request)
         : Refuse(Refusal.Types.Reason.NotServing);
 
     /// <summary>Serves from now on.</summary>
-    public void Promote(Action<MapLetter> reply)
+    public void Promote(Action<MapMessage> reply)
     {
         if (!_next.IsFormed)
         {
@@ -91,23 +91,23 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
             Write([]); // its version is higher than whatever the node before has written
         }
 
-        shell.WhenDurable(() => reply(new MapLetter { Copy = new CopyStatus { Serves = Serves, Position = Data.Map.Position } }));
+        shell.WhenDurable(() => reply(new MapMessage { Copy = new CopyStatus { Serves = Serves, Position = Data.Map.Position } }));
     }
 
     /// <summary>Handles a message of another node's copy.</summary>
-    public void Receive(TimeSpan now, MapLetter letter)
+    public void Receive(TimeSpan now, MapMessage letter)
     {
         if (!_followers.ContainsKey(letter.From))
             return;
         switch (letter.ContentCase)
         {
-            case MapLetter.ContentOneofCase.Ship:
+            case MapMessage.ContentOneofCase.Ship:
                 Take(letter, letter.Ship);
                 break;
-            case MapLetter.ContentOneofCase.Piece:
+            case MapMessage.ContentOneofCase.Piece:
                 Take(letter, letter.Piece);
                 break;
-            case MapLetter.ContentOneofCase.Have:
+            case MapMessage.ContentOneofCase.Have:
                 Learn(now, letter, letter.Have);
                 break;
         }
@@ -152,9 +152,9 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
     /// <summary>Whether this copy serves, and its durable part is of the present epoch.</summary>
     private bool Ships => Serves && Data.IsFormed && Data.Epochs[^1].Number == _next.Latest.Number;
 
-    private MapLetter Find(GetRequest request) => new() { Answer = Data.Map.Find(request.Key) };
+    private MapMessage Find(GetRequest request) => new() { Answer = Data.Map.Find(request.Key) };
 
-    private static MapLetter Refuse(Refusal.Types.Reason reason) => new() { Refusal = new Refusal { Reason = reason } };
+    private static MapMessage Refuse(Refusal.Types.Reason reason) => new() { Refusal = new Refusal { Reason = reason } };
 
     private long Write(IEnumerable<MapWrite> writes)
     {
@@ -207,7 +207,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         return true;
     }
 
-    private void Take(MapLetter letter, Ship ship)
+    private void Take(MapMessage letter, Ship ship)
     {
         if (Follows(letter.From, ship.Epochs) && ship.Previous == _next.Map.Position
             && Positions.Contains([.. ship.Epochs], ship.Previous, _next.Map.Position))
@@ -221,7 +221,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         shell.WhenDurable(() => Answer(letter));
     }
 
-    private void Take(MapLetter letter, Piece piece)
+    private void Take(MapMessage letter, Piece piece)
     {
         if (!Follows(letter.From, piece.Epochs))
         {
@@ -246,7 +246,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         shell.WhenDurable(() => Answer(letter));
     }
 
-    private void Answer(MapLetter letter) => shell.Send(letter.From, new MapLetter
+    private void Answer(MapMessage letter) => shell.Send(letter.From, new MapMessage
     {
         From = self,
         Number = letter.Number,
@@ -260,7 +260,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         },
     });
 
-    private void Learn(TimeSpan now, MapLetter letter, Have have)
+    private void Learn(TimeSpan now, MapMessage letter, Have have)
     {
         var (from, follower) = (letter.From, _followers[letter.From]);
         var isLast = follower.IsAsked && follower.Number == letter.Number;
@@ -308,7 +308,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         if (follower.Pieces.Count > 0)
         {
             var isGoingOn = have.Incoming == follower.Pieces[0].Position && have.Pieces > 0 && have.Pieces < follower.Pieces.Count;
-            Send(now, node, follower, new MapLetter { From = self, Piece = follower.Pieces[isGoingOn ? have.Pieces : 0] });
+            Send(now, node, follower, new MapMessage { From = self, Piece = follower.Pieces[isGoingOn ? have.Pieces : 0] });
         }
         else if (have.Position != Data.Map.Position && IsDue(now, follower))
         {
@@ -318,7 +318,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
 
     private void Ship(TimeSpan now, string node, Follower follower)
     {
-        var letter = new MapLetter { From = self, Ship = new Ship { Previous = Data.Map.Position } };
+        var letter = new MapMessage { From = self, Ship = new Ship { Previous = Data.Map.Position } };
         letter.Ship.Epochs.AddRange(Data.Epochs);
         if (Ships && follower.Pieces.Count == 0 && follower.Position is { } position && position != Data.Map.Position)
             Fill(now, letter, follower, position);
@@ -326,7 +326,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
     }
 
     /// <summary>Adds what the follower lacks: the last writes or, if it lacks more than those, the first part of the whole map.</summary>
-    private void Fill(TimeSpan now, MapLetter letter, Follower follower, long position)
+    private void Fill(TimeSpan now, MapMessage letter, Follower follower, long position)
     {
         if (backupInterval is null && Data.Contains(position) && _recent.After(position).ToList() is { Count: > 0 } entries)
         {
@@ -346,7 +346,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
     private static Dictionary<string, Follower> FollowersOf(string self, ImmutableArray<string> nodes) =>
         nodes.Where(n => n != self).ToDictionary(n => n, _ => new Follower());
 
-    private void Send(TimeSpan now, string node, Follower follower, MapLetter letter)
+    private void Send(TimeSpan now, string node, Follower follower, MapMessage letter)
     {
         if (!follower.IsAsked)
             follower.Number++; // otherwise this repeats a question, and the answer to either counts

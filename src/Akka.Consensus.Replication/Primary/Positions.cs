@@ -39,7 +39,7 @@ internal static class Positions
         for (var i = 0; i < epochs.Length; i++)
         {
             if (epochs[i].Number == EpochOf(version))
-                return version <= (i + 1 < epochs.Length ? epochs[i + 1].After : end);
+                return version <= end && epochs.Skip(i + 1).All(later => version <= later.After);
         }
 
         return false;

@@ -50,7 +50,7 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
         while (true)
         {
             var server = await FindServerAsync(begun, limit, cancellationToken).ConfigureAwait(false);
-            var answer = await _client.AskAsync(server, new MapLetter { Run = command }, Left(begun, limit), cancellationToken)
+            var answer = await _client.AskAsync(server, new MapMessage { Run = command }, Left(begun, limit), cancellationToken)
                 .ConfigureAwait(false);
             if (answer?.Result is { } result)
             {
@@ -70,9 +70,10 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
         }
     }
 
-    protected override async Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit, CancellationToken cancellationToken)
+    protected override async Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit,
+        CancellationToken cancellationToken)
     {
-        var question = new MapLetter
+        var question = new MapMessage
         {
             Get = new GetRequest { Key = key, IsLatest = consistency.IsLinearizable, Floor = consistency.AtLeast(Seen.Index).Value },
         };
@@ -86,7 +87,7 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
     public override async Task<IReadOnlyList<MapCopy>> ListCopiesAsync(TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
-        var answers = await _client.AskAllAsync(new MapLetter { Status = new StatusRequest() }, LimitOf(timeout ?? StatusLimit),
+        var answers = await _client.AskAllAsync(new MapMessage { Status = new StatusRequest() }, LimitOf(timeout ?? StatusLimit),
             cancellationToken).ConfigureAwait(false);
         return [.. from answer in answers
                    let copy = answer.Answer?.Copy
@@ -99,7 +100,7 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
         if (!places.Nodes.Contains(node))
             throw new ArgumentException($"'{node}' has no copy: there are {string.Join(", ", places.Nodes)}", nameof(node));
         var limit = LimitOf(timeout);
-        var answer = await _client.AskAsync(node, new MapLetter { Promote = new PromoteRequest() }, limit, cancellationToken)
+        var answer = await _client.AskAsync(node, new MapMessage { Promote = new PromoteRequest() }, limit, cancellationToken)
             .ConfigureAwait(false);
         if (answer is null)
             throw new ConsensusUnavailableException($"{node} did not answer within {Durations.Text(limit)}");
@@ -125,7 +126,7 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
         while (Left(begun, limit) is var left && left > TimeSpan.Zero)
         {
             var patience = left < consensus.Client.RetryInterval ? left : consensus.Client.RetryInterval;
-            var answers = await _client.AskAllAsync(new MapLetter { Status = new StatusRequest() }, patience, cancellationToken)
+            var answers = await _client.AskAllAsync(new MapMessage { Status = new StatusRequest() }, patience, cancellationToken)
                 .ConfigureAwait(false);
 
             // A former master that has not heard of the promotion says so, too. The position of the new one is higher.

@@ -11,7 +11,7 @@ namespace Akka.Consensus.Replication.Serialization;
 
 /// <summary>
 /// The Protobuf serializer for everything that the copies of maps send and store. With <c>akka.consensus.group-key</c>, messages are
-/// encrypted, and others are refused.
+/// encrypted, and others are refused. Operators have no key: they show <c>akka.consensus.operator-secret</c>.
 /// </summary>
 internal sealed class ReplicationSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
@@ -21,6 +21,8 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
     private const string Command = "C1";
     private const string State = "S1";
     private const string Merged = "V1";
+    private const string Request = "A1";
+    private const string Reply = "R1";
 
     private readonly GroupKey? _key = GroupKey.TextOf(system.Settings.Config) is { Length: > 0 } text ? new GroupKey(text) : null;
 
@@ -30,18 +32,20 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
     /// <inheritdoc/>
     public override string Manifest(object o) => o switch
     {
-        MapLetter => _key is null ? Letter : SealedLetter,
+        MapMessage => _key is null ? Letter : SealedLetter,
         MapEvent => Event,
         MapCommand => Command,
         MapState => State,
         MergedValue => Merged,
+        AdminRequest => Request,
+        AdminReply => Reply,
         _ => throw Unknown(o.GetType().ToString()),
     };
 
     /// <inheritdoc/>
     public override byte[] ToBinary(object obj) => obj switch
     {
-        MapLetter letter => _key is null ? letter.ToByteArray() : _key.Seal(letter.ToByteArray()),
+        MapMessage letter => _key is null ? letter.ToByteArray() : _key.Seal(letter.ToByteArray()),
         MapState state => state.Save().ToByteArray(),
         MergedValue merged => merged.Entry.ToByteArray(),
         IMessage message => message.ToByteArray(),
@@ -55,14 +59,16 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
         {
             return manifest switch
             {
-                Letter when _key is null => MapLetter.Parser.ParseFrom(bytes),
-                SealedLetter when _key?.Open(bytes) is { } opened => MapLetter.Parser.ParseFrom(opened),
+                Letter when _key is null => MapMessage.Parser.ParseFrom(bytes),
+                SealedLetter when _key?.Open(bytes) is { } opened => MapMessage.Parser.ParseFrom(opened),
                 Letter or SealedLetter => throw new SerializationException(
                     "a message for a map was not sealed with the akka.consensus.group-key of this process: every member needs the same"),
                 Event => MapEvent.Parser.ParseFrom(bytes),
                 Command => MapCommand.Parser.ParseFrom(bytes),
                 State => MapState.Restore(SavedMap.Parser.ParseFrom(bytes)),
                 Merged => new MergedValue(MergedEntry.Parser.ParseFrom(bytes)),
+                Request => AdminRequest.Parser.ParseFrom(bytes),
+                Reply => AdminReply.Parser.ParseFrom(bytes),
                 _ => throw Unknown(manifest),
             };
         }

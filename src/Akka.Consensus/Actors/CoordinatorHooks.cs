@@ -8,7 +8,7 @@ internal sealed class CoordinatorHooks(CoordinatorRole coordinator, NodeId self,
 {
     private readonly string _name = $"coordinator {self}";
 
-    public override void Ticked(TimeSpan now) => board.Note(_name, coordinator.Active);
+    public override void Ticked(TimeSpan now) => board.Update(_name, coordinator.Active);
 
     public override void Stopped() => board.Forget(_name);
 }

@@ -51,7 +51,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     /// <summary>Remembers the client that sent a message, so that it can be answered.</summary>
     /// <returns>False if the client is new and the limit is reached: it could not be answered.</returns>
     public bool Learn(Packet packet, IActorRef sender) =>
-        packet.Message is not ClientMessage message || NoteClient(message.Client.Value, sender);
+        packet.Message is not ClientMessage message || AddClient(message.Client.Value, sender);
 
     /// <summary>Sends a message from a core of this node. A forwarded client message keeps the client as its sender.</summary>
     public void Send(RoleAddress from, IActorRef fromReference, RoleAddress to, IMessage message)
@@ -76,7 +76,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
         }
     }
 
-    private bool NoteClient(string name, IActorRef sender)
+    private bool AddClient(string name, IActorRef sender)
     {
         if (!_clients.ContainsKey(name) && _clients.Count >= MaxClients)
             return false;

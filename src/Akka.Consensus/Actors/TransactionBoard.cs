@@ -26,8 +26,8 @@ internal sealed class TransactionBoard : IExtension
     /// <summary>
     /// Replaces the entries of a participant. The cost grows with the number of transactions, so do not call this for each message.
     /// </summary>
-    public void Note(string name, IReadOnlyCollection<Participant> branches) =>
-        Note(name, [.. branches.Where(b => b.State != BranchState.Done)
+    public void Update(string name, IReadOnlyCollection<Participant> branches) =>
+        Update(name, [.. branches.Where(b => b.State != BranchState.Done)
         .OrderBy(b => b.Since).Take(MaxItems)
         .Select(b => new Entry(b.Transaction.Id, b.Transaction.Protocol, WordOf(b.State), b.Since,
             Shorten(b.IsInDoubt ? b.Awaited : "the application")))]);
@@ -35,8 +35,8 @@ internal sealed class TransactionBoard : IExtension
     /// <summary>
     /// Replaces the entries of a node's coordinators. The cost grows with the number of transactions, so do not call this for each message.
     /// </summary>
-    public void Note(string name, IReadOnlyCollection<Coordinator> coordinators) =>
-        Note(name, [.. coordinators.OrderBy(c => c.BegunAt).Take(MaxItems)
+    public void Update(string name, IReadOnlyCollection<Coordinator> coordinators) =>
+        Update(name, [.. coordinators.OrderBy(c => c.BegunAt).Take(MaxItems)
         .Select(c => new Entry(c.Transaction.Id, c.Transaction.Protocol, WordOf(c.Decision), c.BegunAt,
             Shorten(string.Join(", ", c.Awaited))))]);
 
@@ -48,7 +48,7 @@ internal sealed class TransactionBoard : IExtension
         [.. _entries.OrderBy(e => e.Key, StringComparer.Ordinal).SelectMany(e => e.Value.Select(t =>
         new TransactionStatus(t.Id, t.Protocol, e.Key, t.State, Clock.Now - t.Since, t.Awaited)))];
 
-    private void Note(string name, IReadOnlyList<Entry> entries)
+    private void Update(string name, IReadOnlyList<Entry> entries)
     {
         if (entries.Count > 0)
             _entries[name] = entries;

@@ -102,7 +102,7 @@ public sealed class ConsensusLease : Coordination.Lease
                 running.IsWanted = false;
                 _ending = running.Ended;
             }
-            else if (_grant?.TryGiveBack() == true)
+            else if (_grant?.TryRelease() == true)
             {
                 _ending = _grant.Handle.ReleaseAsync();
             }

@@ -32,7 +32,7 @@ internal sealed class LeaseGrant(LockHandle handle, Action<Exception>? onLost)
 
     /// <summary>Ends the grant because the holder releases it.</summary>
     /// <returns>False if the lease is already lost. The callback is then called now or soon.</returns>
-    public bool TryGiveBack() => handle.State != LockState.Lost && TryEnd(out _);
+    public bool TryRelease() => handle.State != LockState.Lost && TryEnd(out _);
 
     /// <summary>
     /// Calls the callback once when the lock is lost. Its exceptions go to <paramref name="onCallbackFailed"/> and affect nothing else.

@@ -48,7 +48,7 @@ internal sealed class BrokerActor(ReplicatedLocks locks) : UntypedActor
                 Change(changed.Claim, changed.State);
                 break;
             case Released back when IsCurrent(back.Claim):
-                GiveBack(back.Claim);
+                Release(back.Claim);
                 break;
             case Terminated stopped when _owners.Remove(stopped.ActorRef, out var claims):
                 foreach (var claim in claims.Values)
@@ -197,7 +197,7 @@ internal sealed class BrokerActor(ReplicatedLocks locks) : UntypedActor
         }
     }
 
-    private void GiveBack(BrokerClaim claim)
+    private void Release(BrokerClaim claim)
     {
         Forget(claim);
         for (var i = 0; i < claim.Releases; i++)

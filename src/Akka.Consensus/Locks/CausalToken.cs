@@ -5,8 +5,9 @@ using Akka.Consensus.Core;
 namespace Akka.Consensus.Locks;
 
 /// <summary>
-/// What a process has seen of a group, or of a replicated map, for another process that must not see less: see <see cref="Consistency.Causal"/>. Send it, as text,
-/// with the message after which the other process reads. It is valid there only. The default value stands for nothing seen.
+/// What a process has seen of a group, or of a replicated map, for another process that must not see less: see
+/// <see cref="Consistency.Causal"/>. Send it, as text, with the message after which the other process reads. It is valid there only. The
+/// default value stands for nothing seen.
 /// </summary>
 public readonly record struct CausalToken
 {

@@ -172,7 +172,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
                 break;
             case ForceReleaseCall call:
                 _calls.Add(call);
-                _core.TakeAway(now, call.Operation, call.Request, call.Timeout, _effects);
+                _core.Revoke(now, call.Operation, call.Request, call.Timeout, _effects);
                 break;
             case ApplyCall apply:
                 _calls.Add(apply);
@@ -276,7 +276,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
                 Grant(call, acquired);
                 break;
             case Acquired unwanted:
-                GiveBack(unwanted.Operation);
+                Release(unwanted.Operation);
                 break;
             case AcquireQueued line when _calls.Find<AcquireCall>(line.Operation) is { } call:
                 call.Queued?.Invoke(line.Position);
@@ -344,7 +344,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
         if (call.Owner.HasLost)
         {
             call.Result.TrySetResult(AcquireResult.Failed(AcquireFailure.OwnerLost));
-            GiveBack(call.Operation);
+            Release(call.Operation);
             return;
         }
 
@@ -356,7 +356,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
         catch (Exception broken)
         {
             call.Result.TrySetException(broken);
-            GiveBack(call.Operation);
+            Release(call.Operation);
             return;
         }
 
@@ -366,11 +366,11 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
             return;
         _lease.Remove(handle);
         call.Owner.Remove(handle);
-        GiveBack(call.Operation);
+        Release(call.Operation);
     }
 
     /// <summary>Releases a lock that was granted but that no caller wants.</summary>
-    private void GiveBack(long operation)
+    private void Release(long operation)
     {
         _core.Cancel(Clock.Now, operation, _effects);
         FlushSoon();

@@ -20,7 +20,7 @@ internal sealed class TcpConnection : AssociationHandle
     private const int MaxAtOnce = 8 * 1024;
     private const int StackSize = 256 * 1024;
     private static readonly TimeSpan Burst = TimeSpan.FromMicroseconds(100);
-    private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
     private readonly object _gate = new();
     private readonly Socket _socket;
@@ -62,7 +62,8 @@ internal sealed class TcpConnection : AssociationHandle
         catch (Exception broken) when (broken is IOException or SocketException or ObjectDisposedException)
         {
             // The peer has gone, or nothing got through for too long. Akka opens a new connection when it needs one.
-            if (broken is SocketException { SocketErrorCode: SocketError.ConnectionReset } or IOException { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionReset } })
+            if (broken is SocketException { SocketErrorCode: SocketError.ConnectionReset }
+                or IOException { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionReset } })
                 reason = DisassociateInfo.Shutdown;
         }
         catch (InvalidDataException nonsense)
@@ -123,7 +124,7 @@ internal sealed class TcpConnection : AssociationHandle
                 EndOutput();
         }
 
-        if (!_transport.Alarm.Set(Farewell, End))
+        if (!_transport.Alarm.Set(CloseTimeout, End))
             End();
     }
 

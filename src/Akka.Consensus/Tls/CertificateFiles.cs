@@ -72,7 +72,8 @@ internal static class CertificateFiles
         {
             return read();
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        catch (Exception failure)
+            when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
             throw Unusable(path, name, $"cannot be read: {failure.Message.TrimEnd('.')}");
         }

@@ -82,7 +82,8 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
                 .ConfigureAwait(false);
             return OutcomeOf(transaction, reply);
         }
-        catch (Exception unanswered) when (unanswered is ConsensusOverloadedException or ConsensusUnavailableException or ObjectDisposedException)
+        catch (Exception unanswered)
+            when (unanswered is ConsensusOverloadedException or ConsensusUnavailableException or ObjectDisposedException)
         {
             // The coordinator may still have received the request, or an earlier copy of it.
             return new InDoubt(transaction);

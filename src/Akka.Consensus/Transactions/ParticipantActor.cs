@@ -76,6 +76,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers
 
     private protected ParticipantRole Role { get; }
 
+    /// <summary>Whether what a read-only operation has read must stay unchanged until the decision.</summary>
+    private protected virtual bool HoldsReads => false;
+
     /// <summary>Decisions whose events are not yet durable, in the order in which they will be applied.</summary>
     private protected IEnumerable<FinishBranch> Unfinished => _untold.OfType<FinishBranch>();
 
@@ -112,7 +115,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers
     /// <summary>Answers <see cref="Prepare"/>. Call it only while this actor processes a message.</summary>
     protected void CastVote(TransactionId id, Vote vote, string? reason = null)
     {
-        Role.Answer(Clock.Now, id, vote, reason, _effects);
+        Role.Answer(Clock.Now, id, vote, reason, _effects, HoldsReads);
         CarryOut();
     }
 
@@ -152,7 +155,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers
                 break;
             case Tick:
                 Role.Tick(Clock.Now, _effects);
-                _wiring.Board.Note(_wiring.Name, Role.Branches);
+                _wiring.Board.Update(_wiring.Name, Role.Branches);
                 break;
             case SaveSnapshotSuccess saved:
                 _snapshots.Saved(saved.Metadata);

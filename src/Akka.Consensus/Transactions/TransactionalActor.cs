@@ -26,6 +26,9 @@ public abstract class TransactionalActor<TState>(TState initial) : ParticipantAc
     /// <summary>The state with all durable changes. A crash cannot undo any of them.</summary>
     protected TState State { get; private set; } = initial;
 
+    // Otherwise two transactions could each change what the other has read, and both commit (write skew).
+    private protected sealed override bool HoldsReads => true;
+
     /// <summary>
     /// Returns the keys of the parts of the state that an operation reads or changes, such as an account number. They are held from the
     /// vote until the decision.
@@ -85,9 +88,6 @@ public abstract class TransactionalActor<TState>(TState initial) : ParticipantAc
         if (vote == Vote.Yes)
             _ = Apply(_next, operation); // if it fails, it would also fail in each replay after a commit
         CastVote(id, vote, reason);
-
-        // With two-phase commit, a read-only participant can leave at once. With the other protocols it stays in doubt until the decision,
-        // and the data that it has read must not change.
         if (Role.Find(id) is { IsInDoubt: true })
             _held.Hold(id, keys, isShared: vote == Vote.ReadOnly);
     }

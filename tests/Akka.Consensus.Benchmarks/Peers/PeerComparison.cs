@@ -35,7 +35,8 @@ internal static class PeerComparison
         }
 
         Print(figures);
-        Terminal.Out.Line($"one sync: {Spread(floors.Select(f => f.Sync))} ms; one round trip: {Spread(floors.Select(f => f.RoundTrip))} ms");
+        Terminal.Out.Line(
+            $"one sync: {Spread(floors.Select(f => f.Sync))} ms; one round trip: {Spread(floors.Select(f => f.RoundTrip))} ms");
 
         void AddPeer(string name, bool isInstalled, string packages, Func<LockService> create)
         {

@@ -351,7 +351,7 @@ public sealed class LockClientSpec
     public void Who_is_no_operator_should_be_told_so()
     {
         Open();
-        _client.TakeAway(_now, 1, new EndSession(new SessionId(3), "me"), TimeSpan.FromSeconds(1), _effects);
+        _client.Revoke(_now, 1, new EndSession(new SessionId(3), "me"), TimeSpan.FromSeconds(1), _effects);
         _client.Flush(_now, _effects);
         var sent = Requests().Last();
         Clear();
@@ -366,7 +366,7 @@ public sealed class LockClientSpec
     [Fact(DisplayName = "Who takes something away should open a session as an operator, and nobody else")]
     public void Who_takes_something_away_should_open_a_session_as_an_operator()
     {
-        _client.TakeAway(_now, 1, new EndSession(new SessionId(3), "me"), TimeSpan.FromSeconds(1), _effects);
+        _client.Revoke(_now, 1, new EndSession(new SessionId(3), "me"), TimeSpan.FromSeconds(1), _effects);
         Flush();
         Assert.True(Commands().OfType<OpenSession>().Single().IsOperators);
         Pass(2);
@@ -381,8 +381,8 @@ public sealed class LockClientSpec
     public void Who_ends_a_session_should_be_told_whether_it_was_open()
     {
         Open();
-        _client.TakeAway(_now, 1, new EndSession(new SessionId(3), "on-call"), TimeSpan.FromSeconds(1), _effects);
-        _client.TakeAway(_now, 2, new EndSession(new SessionId(4), "on-call"), TimeSpan.FromSeconds(1), _effects);
+        _client.Revoke(_now, 1, new EndSession(new SessionId(3), "on-call"), TimeSpan.FromSeconds(1), _effects);
+        _client.Revoke(_now, 2, new EndSession(new SessionId(4), "on-call"), TimeSpan.FromSeconds(1), _effects);
         Clear();
 
         Receive(Answer(1, new EndSessionAnswer(true)));

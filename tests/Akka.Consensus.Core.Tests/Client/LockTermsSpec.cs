@@ -107,7 +107,7 @@ public sealed class LockTermsSpec
     public void The_longest_durations_should_be_no_limits()
     {
         Hold(new AcquireTerms { Timeout = TimeSpan.MaxValue, MaxHold = TimeSpan.MaxValue });
-        _client.TakeAway(_now, 2, new ForceRelease("y", new FencingToken(1), "ops"), TimeSpan.MaxValue, _effects);
+        _client.Revoke(_now, 2, new ForceRelease("y", new FencingToken(1), "ops"), TimeSpan.MaxValue, _effects);
         _client.Ask(_now, new RequestQuery(default, 3, default), TimeSpan.MaxValue, _effects);
         _client.QueryStatus(_now, 4, TimeSpan.MaxValue, _effects);
 
@@ -124,7 +124,7 @@ public sealed class LockTermsSpec
         var client = new LockClient(new ClientId("c"), default, settings, new Backoff(settings, seed: 1));
         for (var operation = 1; operation <= 100; operation++)
         {
-            client.TakeAway(_now, operation, new ForceRelease("x", new FencingToken(1), "ops"), TimeSpan.FromMilliseconds(1), _effects);
+            client.Revoke(_now, operation, new ForceRelease("x", new FencingToken(1), "ops"), TimeSpan.FromMilliseconds(1), _effects);
             client.Flush(_now, _effects);
             foreach (var open in _effects.Items.Select(e => e.Message).OfType<ClientCommands>().SelectMany(c => c.Commands)
                 .OfType<OpenSession>().ToList())

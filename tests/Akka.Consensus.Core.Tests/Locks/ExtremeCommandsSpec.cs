@@ -204,7 +204,7 @@ public sealed class ExtremeCommandsSpec
             }
 
             _sessions.Expire(_now, _ => true);
-            _sessions.Note(_now, TimeSpan.FromSeconds(5), (_, _) => true);
+            _sessions.ReportIdle(_now, TimeSpan.FromSeconds(5), (_, _) => true);
             _delays.End(_now, _ => true);
             foreach (var session in _table.WatchedSessions)
                 _sessions.Hear(_now, session.View.Session, session.Secret);

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.MultiPaxos;
 using Xunit;
 using static Akka.Consensus.Core.Tests.Replica.LeaderRoleOfThree;
@@ -10,9 +11,12 @@ public sealed class WaitingClientsSpec
     public void A_new_leader_should_call_back_a_client_that_found_no_leader()
     {
         var node = new LeaderRoleOfThree();
+        var former = new Ballot(1, Members[1]);
+        node.Tick(1, () => node.Hear(former));
+        node.Role.Suspect(node.Now, former.Node, new Effects());
         node.Ask(Request(1));
-        node.Hear(Ballot.Zero, isContent: false);
-        node.Tick();
+        node.Tick(2);
+        node.Receive(RoleAddress.Proposer(Members[2]), new HeartbeatReply(Ballot.Zero, former, IsContent: false));
         var promise = new Promise(node.Ballot, Ballot.Zero, LogIndex.Zero, LogIndex.Zero, Fingerprint.Empty, default);
         foreach (var member in Members)
             node.Receive(RoleAddress.Acceptor(member), promise);

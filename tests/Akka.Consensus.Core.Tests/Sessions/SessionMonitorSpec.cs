@@ -37,25 +37,25 @@ public sealed class SessionMonitorSpec
     [Fact]
     public void Half_a_time_to_live_of_silence_should_be_noted_once()
     {
-        Assert.Empty(Note(4.9));
-        Assert.Equal([(Session, TimeSpan.FromSeconds(5))], Note(5));
-        Assert.Empty(Note(6));
+        Assert.Empty(ReportIdle(4.9));
+        Assert.Equal([(Session, TimeSpan.FromSeconds(5))], ReportIdle(5));
+        Assert.Empty(ReportIdle(6));
         Assert.True(_monitor.IsSilent(Session));
     }
 
     [Fact]
     public void A_long_time_to_live_should_not_put_off_the_note()
     {
-        Assert.Equal([(Session, TimeSpan.FromSeconds(3))], Note(3, longest: 3));
+        Assert.Equal([(Session, TimeSpan.FromSeconds(3))], ReportIdle(3, longest: 3));
     }
 
     [Fact]
     public void A_note_that_could_not_be_proposed_should_be_tried_again()
     {
-        _monitor.Note(At(5), TimeSpan.MaxValue, (_, _) => false);
+        _monitor.ReportIdle(At(5), TimeSpan.MaxValue, (_, _) => false);
 
         Assert.False(_monitor.IsSilent(Session));
-        Assert.Single(Note(5));
+        Assert.Single(ReportIdle(5));
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class SessionMonitorSpec
     [Fact]
     public void The_leader_that_noted_a_silence_should_count_on_by_its_own_clock()
     {
-        Note(5);
+        ReportIdle(5);
         Learn(5.5, at: 6, silence: 5);
 
         Assert.Empty(Expire(9.9));
@@ -104,7 +104,7 @@ public sealed class SessionMonitorSpec
     [Fact]
     public void Whoever_is_heard_between_the_note_and_its_entry_should_have_its_whole_time()
     {
-        Note(5);
+        ReportIdle(5);
         _monitor.Hear(At(5.1), Session, Secret);
         Learn(5.5, at: 6, silence: 5);
 
@@ -120,14 +120,14 @@ public sealed class SessionMonitorSpec
         void KeepAlive() =>
             _monitor.Answer(new KeepAlive(new ClientId("c"), Session, 1, []) { Secret = Secret }, _ => ++proposed > 0, new Effects());
 
-        Note(5);
+        ReportIdle(5);
         KeepAlive();
         Learn(5.5, at: 6, silence: 5);
         KeepAlive();
         Assert.Equal(1, proposed);
 
         Learn(6, at: 7, silence: 0);
-        Note(12);
+        ReportIdle(12);
         KeepAlive();
         Assert.Equal(2, proposed);
     }
@@ -183,10 +183,10 @@ public sealed class SessionMonitorSpec
         return _expired;
     }
 
-    private List<(SessionId, TimeSpan)> Note(double seconds, double longest = 1000)
+    private List<(SessionId, TimeSpan)> ReportIdle(double seconds, double longest = 1000)
     {
         var noted = new List<(SessionId, TimeSpan)>();
-        _monitor.Note(At(seconds), TimeSpan.FromSeconds(longest), (session, length) =>
+        _monitor.ReportIdle(At(seconds), TimeSpan.FromSeconds(longest), (session, length) =>
         {
             noted.Add((session, length));
             return true;

@@ -29,7 +29,8 @@ internal sealed class TraceClient
             if (Process.Session is not { } session)
                 return "has no session";
             var held = Process.Holds.Select(h => $", holds {_names[h.Operation]} (token {h.Parts[0].Token})");
-            return $"has session s{session} until {TraceReport.Seconds(Process.Deadline!.Value - Process.Now + _report.Now)}{string.Concat(held)}";
+            return $"has session s{session} until {TraceReport.Seconds(Process.Deadline!.Value - Process.Now + _report.Now)}"
+                + string.Concat(held);
         }
     }
 

@@ -81,7 +81,8 @@ internal sealed class TraceFilter
 
     /// <summary>What the roles of one node say to one another all the time.</summary>
     private static bool IsRoutine(IMessage message) =>
-        message is Subscribe or LearnerStarted or LearnerDone or Applied or Chosen or VotingStatus or SnapshotSaved or Fetch { UpTo.Value: 0 };
+        message is Subscribe or LearnerStarted or LearnerDone or Applied or Chosen or VotingStatus or SnapshotSaved
+            or Fetch { UpTo.Value: 0 };
 
     private bool SaysSomethingNew(string from, string to, IMessage message, string text, Fate fate)
     {

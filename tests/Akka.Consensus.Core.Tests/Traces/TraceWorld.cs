@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
@@ -146,7 +147,7 @@ internal sealed class TraceWorld
 
     /// <summary>
     /// A node stands for election. The failure detectors of those who take part say that the leader is gone, so nobody waits for a timeout,
-    /// and the candidate's turn comes first. The heartbeats by which it learns that the others are not content are not told.
+    /// and the candidate's turn comes first. Of the heartbeats, only an answer that makes it take over is told.
     /// </summary>
     public void Stand(Voter candidate, IReadOnlyList<Voter> others)
     {
@@ -159,8 +160,14 @@ internal sealed class TraceWorld
                 voter.ProposerCore.Suspect(longAgo, absent, new Effects());
         }
 
-        Quietly(() => TakeTurns([.. doubting.Where(v => v != candidate), candidate], all));
-        TakeTurn(candidate.Node);
+        var before = candidate.ProposerCore!.Proposer.Ballot;
+        Quietly(() => TakeTurns([.. doubting.Where(v => v != candidate)], all));
+        Quietly(() => TakeTurn(candidate.Node));
+        var among = Among(all.Select(v => v.Node.Name));
+        Quietly(() => Network.Stabilise(m => among(m) && m.Message is not HeartbeatReply));
+        Network.Stabilise(m => among(m) && m.Message is HeartbeatReply);
+        if (candidate.ProposerCore.Proposer.Ballot == before)
+            TakeTurn(candidate.Node);
     }
 
     /// <summary>A node stands for election, and wins if the others let it: they follow it then.</summary>

@@ -150,7 +150,8 @@ public sealed class SizeSpec
         var ids = all.Select(p => p.Instance).ToList();
         List<IMessage> messages =
         [
-            .. MessageBatch.Split(all).SelectMany(p => new IMessage[] { new Core.SinglePaxos.Accept(ballot, p), new Core.SinglePaxos.Chosen(p) }),
+            .. MessageBatch.Split(all)
+                .SelectMany(p => new IMessage[] { new Core.SinglePaxos.Accept(ballot, p), new Core.SinglePaxos.Chosen(p) }),
             .. MessageBatch.Split(ids).SelectMany(i => new IMessage[]
             {
                 new Core.SinglePaxos.Prepare(ballot, i), new Core.SinglePaxos.Accepted(ballot, i), new Inquire(1L << 60, i),

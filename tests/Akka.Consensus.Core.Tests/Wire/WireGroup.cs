@@ -85,7 +85,8 @@ internal sealed class WireGroup
     }
 
     /// <summary>
-    /// The group leads, applies, takes snapshots, decides registers, commits transactions, and goes on after a restart of each of its nodes.
+    /// The group leads, applies, takes snapshots, decides registers, commits transactions, and goes on after a restart of each of its
+    /// nodes.
     /// </summary>
     public void RequireHealthy()
     {

@@ -133,7 +133,9 @@ internal sealed class ReferenceLines(int upgrades)
         return false;
     }
 
-    /// <summary>Who is in the way of somebody who does not want to wait: a holder, or else whoever is first in line; null for nobody.</summary>
+    /// <summary>
+    /// Who is in the way of somebody who does not want to wait: a holder, or else whoever is first in line; null for nobody.
+    /// </summary>
     public ReferenceClaim? BlockerOf(ReferenceClaim claim) =>
         claim.Request.Demands.Select(d => Holders(d.Name).FirstOrDefault(h => IsInTheWay(h, claim, d))).FirstOrDefault(h => h is not null)
         ?? claim.Request.Demands.SelectMany(d => Waiting(d.Name).Take(1).Concat(Holders(d.Name)).Take(1)).FirstOrDefault();

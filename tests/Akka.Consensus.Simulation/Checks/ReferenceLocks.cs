@@ -257,7 +257,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
             case ApplyCommand { Command.Bytes: var command }:
                 return (command.Span[0] & 7) == 0 ? new CommandFailed() : typeof(CommandResult);
             case ForceRelease force:
-                return TakeAway(force, tokens);
+                return Revoke(force, tokens);
             default:
                 throw new InvalidOperationException($"the reference does not know {request.Body}");
         }
@@ -329,7 +329,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
         };
     }
 
-    private Said TakeAway(ForceRelease force, Func<string, RequestId, FencingToken?> tokens)
+    private Said Revoke(ForceRelease force, Func<string, RequestId, FencingToken?> tokens)
     {
         if (_lines.Holders(force.Name).FirstOrDefault(h => tokens(force.Name, h.Owner) == force.Token) is not { } found)
         {

@@ -26,7 +26,8 @@ internal sealed class CheckReport(IReadOnlyList<RecordedOperation> recorded, Tex
             Verdict.Illegal => "illegal",
             _ => $"unknown: the {(found.Result.Reached == Limit.Memory ? "memory" : "time")} limit was reached",
         }}");
-        Print($"operations {recorded.Count}, of unknown outcome {unknown}, failed {failed}; keys {found.Keys}; {watch.Elapsed.TotalSeconds:F2} s");
+        var seconds = watch.Elapsed.TotalSeconds;
+        Print($"operations {recorded.Count}, of unknown outcome {unknown}, failed {failed}; keys {found.Keys}; {seconds:F2} s");
         if (found.Verdict != Verdict.Legal && found.Keys > 1)
             Print($"key {found.Key}");
         if (found.Result.Counterexample is { } why)
@@ -93,7 +94,8 @@ internal sealed class CheckReport(IReadOnlyList<RecordedOperation> recorded, Tex
     }
 
     private string Named<TOp>(Operation<TOp> operation) =>
-        $"{Text(_byCall[operation.Call])} of process {_byCall[operation.Call].Process} ({Line(operation.Call)} to {Line(operation.Return)})";
+        $"{Text(_byCall[operation.Call])} of process {_byCall[operation.Call].Process} "
+        + $"({Line(operation.Call)} to {Line(operation.Return)})";
 
     private static string Line(long line) => line == Operation.Never ? "unknown" : $"line {line}";
 

@@ -6,8 +6,8 @@ namespace Akka.Consensus.Simulation.Commands;
 /// <summary><c>mutants</c>: a table of the known-wrong variants, with the seed that caught each.</summary>
 internal sealed class MutantsReport(TextWriter output, CancellationToken cancelled)
 {
-    /// <summary>Judges those whose name has a text in it.</summary>
-    public int Run(IReadOnlyList<Mutant> all, string only)
+    /// <summary>Judges those whose name has a text in it, each in its known seed first if there is one.</summary>
+    public int Run(IReadOnlyList<Mutant> all, string only, Func<Mutant, ulong>? known = null)
     {
         var mutants = all.Where(m => m.Name.Contains(only, StringComparison.OrdinalIgnoreCase)).ToList();
         if (mutants.Count == 0)
@@ -26,7 +26,7 @@ internal sealed class MutantsReport(TextWriter output, CancellationToken cancell
             if (cancelled.IsCancellationRequested)
                 return ExitCodes.Interrupted;
             var watch = Stopwatch.StartNew();
-            var run = mutant.Catch();
+            var run = mutant.Catch(known?.Invoke(mutant));
             caught += run is null ? 0 : 1;
             var (seed, by) = run is null ? ("-", "NOT CAUGHT") : ($"{run.Seed}", run.Failure!.Id);
             var expected = mutant.By is [var one] && one == by ? "" : $", of {string.Join(" ", mutant.By)}";

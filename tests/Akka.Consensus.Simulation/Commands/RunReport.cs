@@ -17,7 +17,8 @@ internal sealed class RunReport(Subject subject, TextWriter output, Cancellation
             {
                 if (run.Failure is not null)
                     PrintFailure(run);
-                progress.Say(() => $"{soFar.Seeds:N0} of {options.Seeds:N0} seeds, {soFar.Steps / progress.Elapsed.TotalSeconds:N0} steps/s");
+                progress.Say(() =>
+                    $"{soFar.Seeds:N0} of {options.Seeds:N0} seeds, {soFar.Steps / progress.Elapsed.TotalSeconds:N0} steps/s");
             },
         };
         var result = campaign.Run();
@@ -40,7 +41,8 @@ internal sealed class RunReport(Subject subject, TextWriter output, Cancellation
         output.Line($"{result.Failures.Count} violations");
         if (result.Slowest is not { } slowest)
             return;
-        output.Line($"{result.Took.TotalSeconds:N1} s with {options.Parallel} threads: {result.Steps / result.Took.TotalSeconds:N0} steps/s");
+        var seconds = result.Took.TotalSeconds;
+        output.Line($"{seconds:N1} s with {options.Parallel} threads: {result.Steps / seconds:N0} steps/s");
         output.Line($"the slowest was seed {slowest.Run.Seed}: {slowest.Took.TotalSeconds:N2} s for {slowest.Run.Steps:N0} steps");
     }
 

@@ -5,8 +5,8 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Commands;
 
 /// <summary>
-/// The commands of a <see cref="Subject"/>: a campaign, <c>replay</c> for one seed, <c>shrink</c>, <c>verify</c>, and <c>mutants</c> for its
-/// known-wrong variants.
+/// The commands of a <see cref="Subject"/>: a campaign, <c>replay</c> for one seed, <c>shrink</c>, <c>verify</c>, and <c>mutants</c> for
+/// its known-wrong variants.
 /// </summary>
 /// <param name="subject">The subject.</param>
 /// <param name="output">Where the reports go.</param>
@@ -117,12 +117,14 @@ internal sealed class SubjectCommands(Subject subject, TextWriter output, IReadO
     private Command Mutants()
     {
         var only = new Option<string?>("--only") { Description = "Only mutants with this in their name." };
+        var known = new Option<bool>("--known") { Description = "Try the seed of KnownSeeds.txt first, as the tests do." };
         var command = new Command("mutants",
-            "Runs every known-wrong variant; fails if one is not caught within its number of seeds") { only };
+            "Runs every known-wrong variant; fails if one is not caught within its number of seeds") { only, known };
         command.SetAction(parsed =>
         {
             using var interruption = new Interruption();
-            return new MutantsReport(output, interruption.Token).Run(subject.Mutants, parsed.GetValue(only) ?? "");
+            return new MutantsReport(output, interruption.Token).Run(subject.Mutants, parsed.GetValue(only) ?? "",
+                parsed.GetValue(known) ? mutant => KnownSeeds.Of(subject, mutant) : null);
         });
         return command;
     }

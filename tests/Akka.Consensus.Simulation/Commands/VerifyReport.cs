@@ -60,7 +60,8 @@ internal sealed class VerifyReport(TextWriter output, CancellationToken cancelle
         var start = new ProcessStartInfo(Host()) { RedirectStandardOutput = true };
         start.ArgumentList.Add(Assembly.GetExecutingAssembly().Location);
         var parallel = (ulong)Math.Max(1, Environment.ProcessorCount / 2);
-        foreach (var word in $"{subject.Name} hashes --from {Text(from)} --seeds {Text(seeds)} --parallel {Text(parallel)}{subject.Options}".Trim().Split(' '))
+        var line = $"{subject.Name} hashes --from {Text(from)} --seeds {Text(seeds)} --parallel {Text(parallel)}{subject.Options}";
+        foreach (var word in line.Trim().Split(' '))
             start.ArgumentList.Add(word);
         return Process.Start(start)!;
     }

@@ -4,8 +4,8 @@ namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
 /// Sees everything that happens to the roles of a <see cref="Group"/>: what a checker of one rule derives from, or what counts the branches
-/// that were visited. A rule that is broken is told by a <see cref="ViolationException"/>. What is seen is messages, disks and outcomes, not
-/// what cores say of themselves.
+/// that were visited. A rule that is broken is told by a <see cref="ViolationException"/>. What is seen is messages, disks and outcomes,
+/// not what cores say of themselves.
 /// </summary>
 internal abstract class Observer
 {

@@ -1,8 +1,8 @@
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// Branches that are worth visiting, of the nodes themselves. Each subject has others besides, in an enumeration of its own. A campaign that
-/// never hits one of them is too tame, and fails.
+/// Branches that are worth visiting, of the nodes themselves. Each subject has others besides, in an enumeration of its own. A campaign
+/// that never hits one of them is too tame, and fails.
 /// </summary>
 internal enum Probe
 {

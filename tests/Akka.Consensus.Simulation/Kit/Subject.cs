@@ -13,8 +13,8 @@ internal abstract class Subject
     public abstract IReadOnlyList<Enum> Probes { get; }
 
     /// <summary>
-    /// The names of all that is judged here, as violations have them. Each is the only one that counts for some of <see cref="Mutants"/>: so
-    /// whoever deletes one, or blinds it, is told.
+    /// The names of all that is judged here, as violations have them. Each is the only one that counts for some of <see cref="Mutants"/>:
+    /// so whoever deletes one, or blinds it, is told.
     /// </summary>
     public abstract IReadOnlyList<string> Oracles { get; }
 
@@ -38,8 +38,8 @@ internal abstract class Subject
 /// <param name="Name">What is wrong with it.</param>
 /// <param name="Run">Runs a seed, as <see cref="Subject.Run(RunRequest)"/> does.</param>
 /// <param name="Seeds">Within so many seeds, from 1, it must be caught.</param>
-/// <param name="By">The oracle that must catch it, or the few of which one must: they alone judge, and nothing else counts. So an oracle that
-/// was deleted, or sees nothing any more, is noticed.</param>
+/// <param name="By">The oracle that must catch it, or the few of which one must: they alone judge, and nothing else counts. So an oracle
+/// that was deleted, or sees nothing any more, is noticed.</param>
 internal sealed record Mutant(string Name, Func<RunRequest, RunResult> Run, int Seeds, params IReadOnlyList<string> By)
 {
     /// <summary>Looks for a seed in which one of its oracles catches it; null if there is none.</summary>

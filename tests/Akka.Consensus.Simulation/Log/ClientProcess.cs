@@ -168,9 +168,9 @@ internal sealed class ClientProcess : Process, IRecipient
     public TimeSpan? LongestHold(long operation) => _longest.TryGetValue(operation, out var longest) ? longest : null;
 
     /// <summary>Takes a lock away from its holder, or ends a session.</summary>
-    public void TakeAway(long operation, Request request)
+    public void Revoke(long operation, Request request)
     {
-        _core.TakeAway(Now, operation, request, TimeSpan.FromSeconds(3), _effects);
+        _core.Revoke(Now, operation, request, TimeSpan.FromSeconds(3), _effects);
         Flush();
     }
 

@@ -41,7 +41,7 @@ internal sealed class MemoryIsBounded(RegisterLimits limits, RegisterFacts facts
     {
         var most = role.Core switch
         {
-            Proposer proposer => Math.Max(proposer.Wishes, proposer.Questions),
+            Proposer proposer => Math.Max(proposer.PendingProposals, proposer.Questions),
             Learner learner => learner.Waiting,
             _ => 0,
         };

@@ -1,6 +1,9 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Replication.Paxos;
+using Akka.Consensus.Replication.Wire;
+using Google.Protobuf;
 
 namespace Akka.Consensus.Simulation.Tables;
 
@@ -17,14 +20,17 @@ internal readonly record struct Link(long Place, long Number)
 
 /// <summary>
 /// A state machine of an application: each command adds its number to a chain, and is told which came before it. So answers alone show
-/// whether one was carried out twice, or not at all.
+/// whether one was carried out twice, or not at all. The chain is kept in the state machine of the Paxos map: each link is a
+/// compare-and-set, and its place is the version.
 /// </summary>
 internal sealed class Chain : IApplicationStateMachine
 {
     /// <summary>What it is called: as all that samples of messages name.</summary>
     public const string Name = "n1";
 
-    private Link _last;
+    private static readonly byte[] Get = new MapQuery { Key = Name }.ToByteArray();
+
+    private readonly MapStateMachine _map = new();
 
     /// <summary>As a node registers it.</summary>
     public static IReadOnlyList<RegisteredStateMachine> Registered { get; } = [new(Name, Name, () => new Chain())];
@@ -40,16 +46,24 @@ internal sealed class Chain : IApplicationStateMachine
 
     public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command)
     {
-        var (before, number) = (_last, BitConverter.ToInt64(command.Span));
+        var (before, number) = (Last(), BitConverter.ToInt64(command.Span));
         if (IsRefused(number))
             throw new ArgumentException("a number that is refused");
-        _last = new Link(before.Place + 1, number);
+        _map.Apply(new MapCommand
+        {
+            Reads = { new MapRead { Key = Name, Version = before.Place } },
+            Writes = { new MapWrite { Key = Name, Value = ByteString.CopyFrom(BitConverter.GetBytes(number)) } },
+        }.ToByteArray());
         return before.Write();
     }
 
-    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => _last.Write();
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => Last().Write();
 
-    public ReadOnlyMemory<byte> Save() => _last.Write();
+    public ReadOnlyMemory<byte> Save() => _map.Save();
 
-    public void Restore(ReadOnlyMemory<byte> saved) => _last = Link.Read(saved);
+    public void Restore(ReadOnlyMemory<byte> saved) => _map.Restore(saved);
+
+    private Link Last() => MapAnswer.Parser.ParseFrom(_map.Query(Get).Span) is { Version: > 0 } found
+        ? new Link(found.Version, BitConverter.ToInt64(found.Value.Span))
+        : default;
 }

@@ -16,7 +16,9 @@ internal sealed class OnlyTheCoordinatorAsked : TransactionCores
     }
 }
 
-/// <summary>A node that finds out for a client what became of a transaction asks the participants, though the coordinator is at it.</summary>
+/// <summary>
+/// A node that finds out for a client what became of a transaction asks the participants, though the coordinator is at it.
+/// </summary>
 internal sealed class ParticipantsAskedAtOnce : TransactionCores
 {
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>

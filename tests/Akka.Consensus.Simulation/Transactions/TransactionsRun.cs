@@ -47,8 +47,8 @@ internal sealed class TransactionsRun
     }
 
     /// <summary>
-    /// Paxos Commit bears the loss of some acceptors, though not of their memory where whoever has forgotten a transaction takes no part in it
-    /// either. The other protocols bear none.
+    /// Paxos Commit bears the loss of some acceptors, though not of their memory where whoever has forgotten a transaction takes no part in
+    /// it either. The other protocols bear none.
     /// </summary>
     private sealed class Model(Bank bank) : FaultModel(bank.World)
     {

@@ -21,6 +21,14 @@ internal sealed class RestartWatch
     /// <summary>Whether there are faults in the test that make roles fail.</summary>
     public bool AreExpected { get; set; }
 
+    /// <summary>Waits for the first error of a role, which is expected.</summary>
+    public async Task<string> ExpectAsync()
+    {
+        AreExpected = true;
+        await Transactions.TransactionNode.WaitUntilAsync(() => !_failures.IsEmpty);
+        return _failures.First();
+    }
+
     /// <summary>Fails if a role has failed.</summary>
     public void AssertNone()
     {

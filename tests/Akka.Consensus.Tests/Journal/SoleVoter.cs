@@ -17,7 +17,8 @@ internal sealed class SoleVoter : IAsyncDisposable
               remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
               cluster { roles = ["consensus", "consensus-node.node-1"], log-info = off, downing-provider-class = "", {{TestCluster.Swift}} }
               coordinated-shutdown.run-by-clr-shutdown-hook = off
-              consensus { node-id = node-1, members = [node-1], data-dir = "{{folder}}", restart.max-backoff = 200ms, client.session-ttl = 10m, {{RestartWatch.Patient}}, {{settings}} }
+              consensus { node-id = node-1, members = [node-1], data-dir = "{{folder}}", restart.max-backoff = 200ms
+                client.session-ttl = 10m, {{RestartWatch.Patient}}, {{settings}} }
             }
             """));
         Restarts = new RestartWatch(System);

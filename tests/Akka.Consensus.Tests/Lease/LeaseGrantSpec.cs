@@ -33,7 +33,7 @@ public sealed class LeaseGrantSpec : IDisposable
         _session.Extend(Clock.Now - Hour, Clock.Now - Hour);
 
         Assert.False(_grant.IsHeld);
-        Assert.False(_grant.TryGiveBack());
+        Assert.False(_grant.TryRelease());
     }
 
     [Fact(DisplayName = "A loss before anybody watches should be told when somebody does, once, and with the reason")]
@@ -52,8 +52,8 @@ public sealed class LeaseGrantSpec : IDisposable
     [Fact(DisplayName = "What was given back should not be told as lost, nor be given back twice")]
     public void What_was_given_back_should_not_be_told_as_lost()
     {
-        Assert.True(_grant.TryGiveBack());
-        Assert.False(_grant.TryGiveBack());
+        Assert.True(_grant.TryRelease());
+        Assert.False(_grant.TryRelease());
         Assert.False(_grant.IsHeld);
 
         _session.Lose();

@@ -10,7 +10,7 @@ internal sealed class CopyNetwork
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(1);
 
-    private readonly List<(int To, MapLetter Letter)> _letters = [];
+    private readonly List<(int To, MapMessage Letter)> _letters = [];
     private readonly TimeSpan? _backupInterval;
     private readonly Random _random;
     private readonly Node[] _nodes;
@@ -105,7 +105,7 @@ internal sealed class CopyNetwork
         if (_random.Next(10) > 0)
             _letters.RemoveAt(next);
         if (!isLost)
-            _nodes[to].Role.Receive(_now, MapLetter.Parser.ParseFrom(Google.Protobuf.MessageExtensions.ToByteArray(letter)));
+            _nodes[to].Role.Receive(_now, MapMessage.Parser.ParseFrom(Google.Protobuf.MessageExtensions.ToByteArray(letter)));
     }
 
     private sealed class Node : ICopyShell
@@ -168,7 +168,7 @@ internal sealed class CopyNetwork
                 _unstored.Enqueue((null, then));
         }
 
-        public void Send(string node, MapLetter letter) => _network._letters.Add((node[^1] - '1', letter));
+        public void Send(string node, MapMessage letter) => _network._letters.Add((node[^1] - '1', letter));
 
         public void Warn(string text)
         {

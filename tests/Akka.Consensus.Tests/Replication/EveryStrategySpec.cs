@@ -41,6 +41,12 @@ public sealed class EveryStrategySpec
             Assert.Equal("60", (await map.GetAsync("ada", consistency, patience)).Text());
         for (var node = 0; node < 3; node++)
             await MapCluster.UntilReadAsync(cluster[node], "bob", "40");
+
+        var numbers = new TypedMap<int>(map);
+        Assert.Equal((0, 0), await numbers.GetAsync("dora", timeout: patience));
+        var set = await numbers.CompareAndSetAsync("dora", 2, await numbers.PutAsync("dora", 1, patience), patience);
+        var last = await numbers.TransactAsync([new("dora", set.Version)], [("dora", 3)], patience);
+        Assert.Equal((3, last.Version), await numbers.GetAsync("dora", timeout: patience));
     }
 
     [Theory(DisplayName = "What a process has written, or was told of, it should find at any copy")]

@@ -1,5 +1,9 @@
+using Akka.Actor;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
+using Akka.Consensus.Replication.Primary;
+using Akka.Consensus.Replication.Wire;
+using Akka.Consensus.Transactions;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Replication;
@@ -155,6 +159,56 @@ public sealed class FailoverSpec
         cluster.StartAgain(2);
         await cluster[1].PutAsync("ada", "60");
         Assert.Equal("60", (await cluster[2].GetAsync("ada", timeout: TestCluster.Patience)).Text());
+    }
+
+    [Fact(DisplayName = "With atomic commit, a copy that has lost its disk should not answer from an empty map")]
+    public async Task A_copy_without_memory_should_not_answer()
+    {
+        await using var cluster = await MapCluster.StartAsync("strategy = two-phase");
+        await cluster[0].PutAsync("ada", "100");
+        await cluster.StopAsync(2, losesMaps: true);
+        cluster.StartAgain(2);
+        var copy = cluster.System(2).ActorSelection("/system/consensus-map-accounts");
+
+        var answer = await copy.Ask<MapMessage>(new MapMessage { Get = new GetRequest { Key = "ada" } }, TestCluster.Patience);
+
+        Assert.Equal(Refusal.Types.Reason.Empty, answer.Refusal?.Reason);
+        Assert.Equal("100", (await cluster[2].GetAsync("ada", timeout: TestCluster.Patience)).Text());
+    }
+
+    [Fact(DisplayName = "With atomic commit, a write that leaves out a copy should be refused")]
+    public async Task A_write_to_some_copies_should_be_refused()
+    {
+        await using var cluster = await MapCluster.StartAsync("strategy = two-phase");
+        await cluster[0].PutAsync("ada", "100");
+        var copy = await cluster.System(0).ActorSelection("/system/consensus-map-accounts").ResolveOne(TestCluster.Patience);
+        var transaction = AtomicCommit.Get(cluster.System(0)).Begin();
+        transaction.Enlist(copy, new MapCommand { Writes = { new MapWrite { Key = "bob" } }, Version = 1, Copies = 1 });
+
+        Assert.Matches("knows 1 of the 3 copies", Assert.IsType<Aborted>(await transaction.CommitAsync(TestCluster.Patience)).Reason);
+    }
+
+    [Fact(DisplayName = "A copy that was promoted while it was behind should not claim the writes that it lacks")]
+    public void A_copy_should_not_claim_writes_that_it_lacks()
+    {
+        Epoch[] epochs = [new(), new() { Number = 65, After = 100 }, new() { Number = 130, After = 70 }];
+
+        Assert.True(Positions.Contains([.. epochs], Positions.Next(130, 70), 70));
+        Assert.False(Positions.Contains([.. epochs], Positions.Next(130, 70), 71));
+    }
+
+    [Fact(DisplayName = "With several masters, an old value that a checkpoint has stored late should not undo a write")]
+    public async Task An_old_value_should_not_undo_a_write()
+    {
+        await using var cluster = await MapCluster.StartAsync("strategy = multi-master", voters: 1);
+        await cluster[0].PutAsync("ada", "old");
+        await cluster[0].PutAsync("ada", "new");
+        await cluster.StopAsync(0);
+
+        cluster.Execute(0, "UPDATE journal SET sequence_number = 3, ordering = 3 WHERE sequence_number = 1");
+        cluster.StartAgain(0);
+
+        Assert.Equal("new", (await cluster[0].GetAsync("ada", Consistency.Eventual, TestCluster.Patience)).Text());
     }
 
     [Theory(DisplayName = "The journal should not grow with the number of writes")]

@@ -22,11 +22,12 @@ public sealed class MapCluster : IAsyncDisposable
     /// <summary>Starts a cluster.</summary>
     /// <param name="map">The settings of the map.</param>
     /// <param name="canBeCut">Whether nodes can be cut off.</param>
-    public static async Task<MapCluster> StartAsync(string map, bool canBeCut = false)
+    /// <param name="voters">How many voters, if they cannot be cut off.</param>
+    public static async Task<MapCluster> StartAsync(string map, bool canBeCut = false, int voters = 3)
     {
         var settings = SettingsOf(map);
-        var cluster = new MapCluster(canBeCut ? TestCluster.ThatCanBeCut(settings) : TestCluster.With(settings));
-        for (var i = 0; i < 3; i++)
+        var cluster = new MapCluster(canBeCut ? TestCluster.ThatCanBeCut(settings) : TestCluster.With(settings, voters: voters));
+        for (var i = 0; i < voters; i++)
             _ = cluster[i];
         await cluster._cluster.InitializeAsync();
         return cluster;
@@ -59,13 +60,16 @@ public sealed class MapCluster : IAsyncDisposable
     }
 
     /// <summary>How many events the journal of a node's maps has.</summary>
-    public long CountEvents(int node)
+    public long CountEvents(int node) => (long)Execute(node, "SELECT count(*) FROM journal WHERE deleted = 0")!;
+
+    /// <summary>Runs a statement on the journal of a node's maps.</summary>
+    public object? Execute(int node, string sql)
     {
         using var connection = new SqliteConnection($"Data Source={Path.Combine(_cluster.DataOf(node), "maps.db")}");
         connection.Open();
         using var command = connection.CreateCommand();
-        command.CommandText = "SELECT count(*) FROM journal WHERE deleted = 0";
-        return (long)command.ExecuteScalar()!;
+        command.CommandText = sql;
+        return command.ExecuteScalar();
     }
 
     /// <summary>Cuts a node off from the others.</summary>

@@ -50,22 +50,22 @@ public sealed class MapFormatsSpec : IDisposable
 
     private static readonly object[] Samples =
     [
-        new MapLetter { From = "node-1", Number = 2, Ship = new Ship { Epochs = { Epoch }, Previous = 1, Entries = { Log } } },
-        new MapLetter { Piece = Piece },
-        new MapLetter { Have = new Have { Position = 1, IsFormed = true, Latest = Epoch, Incoming = 2, Pieces = 3 } },
-        new MapLetter { Get = new GetRequest { Key = "a", IsLatest = true, Floor = 1 } },
-        new MapLetter { Run = Command },
-        new MapLetter { Status = new StatusRequest() },
-        new MapLetter { Promote = new PromoteRequest() },
-        new MapLetter { ListDiscarded = new DiscardedRequest { AfterKey = "a", AfterVersion = 1 } },
-        new MapLetter { Answer = new MapAnswer { Value = Value, Version = 1, Position = 2 } },
-        new MapLetter { Result = new MapResult { IsWritten = true, Version = 1, Conflict = "a" } },
-        new MapLetter { Copy = new CopyStatus { Serves = true, Position = 1 } },
-        new MapLetter { Refusal = new Refusal { Reason = Refusal.Types.Reason.Held } },
-        new MapLetter { Discarded = new DiscardedPage { Discarded = { Discarded }, IsLast = true } },
-        new MapLetter { Merge = new MergedEntries { Entries = { Merged } } },
-        new MapLetter { Merged = new Merged() },
-        new MapLetter { Configured = new Configured { Maps = { new MapStrategy { Map = "a", Strategy = "paxos" } } } },
+        new MapMessage { From = "node-1", Number = 2, Ship = new Ship { Epochs = { Epoch }, Previous = 1, Entries = { Log } } },
+        new MapMessage { Piece = Piece },
+        new MapMessage { Have = new Have { Position = 1, IsFormed = true, Latest = Epoch, Incoming = 2, Pieces = 3 } },
+        new MapMessage { Get = new GetRequest { Key = "a", IsLatest = true, Floor = 1 } },
+        new MapMessage { Run = Command },
+        new MapMessage { Status = new StatusRequest() },
+        new MapMessage { Promote = new PromoteRequest() },
+        new MapMessage { ListDiscarded = new DiscardedRequest { AfterKey = "a", AfterVersion = 1 } },
+        new MapMessage { Answer = new MapAnswer { Value = Value, Version = 1, Position = 2 } },
+        new MapMessage { Result = new MapResult { IsWritten = true, Version = 1, Conflict = "a" } },
+        new MapMessage { Copy = new CopyStatus { Serves = true, Position = 1 } },
+        new MapMessage { Refusal = new Refusal { Reason = Refusal.Types.Reason.Held } },
+        new MapMessage { Discarded = new DiscardedPage { Discarded = { Discarded }, IsLast = true } },
+        new MapMessage { Merge = new MergedEntries { Entries = { Merged } } },
+        new MapMessage { Merged = new Merged() },
+        new MapMessage { Configured = new Configured { Maps = { new MapStrategy { Map = "a", Strategy = "paxos" } } } },
         new MapEvent { Written = Log },
         new MapEvent { Lineage = new Lineage { Epochs = { Epoch } } },
         new MapEvent { Seen = Epoch },
@@ -84,7 +84,7 @@ public sealed class MapFormatsSpec : IDisposable
     [Fact(DisplayName = "What copies of maps send and store should be the bytes that are written down, and come back")]
     public void Formats_should_be_the_bytes_that_are_written_down()
     {
-        var serializer = (SerializerWithStringManifest)_system.Serialization.FindSerializerForType(typeof(MapLetter));
+        var serializer = (SerializerWithStringManifest)_system.Serialization.FindSerializerForType(typeof(MapMessage));
         string Describe(object sample) =>
             $"{serializer.Manifest(sample)} {sample.GetType().Name} {Convert.ToHexStringLower(serializer.ToBinary(sample))}";
         var now = Samples.Select(Describe).ToList();
@@ -104,8 +104,8 @@ public sealed class MapFormatsSpec : IDisposable
     [Fact(DisplayName = "Every kind of letter and event should be among the samples")]
     public void Every_kind_should_be_among_the_samples()
     {
-        Assert.Equal(Enum.GetValues<MapLetter.ContentOneofCase>().Where(c => c != default),
-            Samples.OfType<MapLetter>().Select(l => l.ContentCase).Distinct().Order());
+        Assert.Equal(Enum.GetValues<MapMessage.ContentOneofCase>().Where(c => c != default),
+            Samples.OfType<MapMessage>().Select(l => l.ContentCase).Distinct().Order());
         Assert.Equal(Enum.GetValues<MapEvent.ContentOneofCase>().Where(c => c != default),
             Samples.OfType<MapEvent>().Select(l => l.ContentCase).Distinct().Order());
     }

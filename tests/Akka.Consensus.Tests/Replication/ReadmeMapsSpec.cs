@@ -3,14 +3,17 @@ using Xunit;
 namespace Akka.Consensus.Tests.Replication;
 
 /// <summary>The README's code about maps runs.</summary>
-public sealed class ReadmeMapsSpec
+public abstract class ReadmeMapsSpec(int voters)
 {
     [Theory(DisplayName = "The README's transfer should happen")]
     [InlineData("paxos")]
     [InlineData("two-phase")]
+    [InlineData("three-phase")]
+    [InlineData("paxos-commit")]
     public async Task The_transfer_should_happen(string strategy)
     {
-        await using var cluster = await MapCluster.StartAsync($"strategy = {strategy}");
+        await using var cluster = await MapCluster.StartAsync($"strategy = {strategy}", voters: voters);
+        await cluster[0].PutAsync("all copies", "have started");
 
         Assert.True(await ReadmeMaps.TransferAsync(cluster.System(0), default));
         Assert.True(await ReadmeMaps.TransferAsync(cluster.System(1), default));
@@ -23,7 +26,7 @@ public sealed class ReadmeMapsSpec
     [InlineData("strategy = backups, backup-interval = 100ms")]
     public async Task The_failover_should_let_another_copy_serve(string map)
     {
-        await using var cluster = await MapCluster.StartAsync(map);
+        await using var cluster = await MapCluster.StartAsync(map, voters: voters);
         var last = await cluster[0].PutAsync("ada", "100");
         await MapCluster.UntilAsync(async () => (await cluster[1].ListCopiesAsync()).All(c => c.Position == last));
         await cluster.StopAsync(0);
@@ -36,8 +39,13 @@ public sealed class ReadmeMapsSpec
     [Fact(DisplayName = "The README's cart should be filled")]
     public async Task The_cart_should_be_filled()
     {
-        await using var cluster = await MapCluster.StartAsync("strategy = multi-master");
+        await using var cluster = await MapCluster.StartAsync("strategy = multi-master", voters: voters);
 
         Assert.Equal("2 apples".Length, await ReadmeMaps.FillCartAsync(cluster.System(2), default));
     }
+
+    public sealed class OnThreeNodes() : ReadmeMapsSpec(3);
+
+    [Trait("Campaign", "yes")]
+    public sealed class OnFiveNodes() : ReadmeMapsSpec(5);
 }

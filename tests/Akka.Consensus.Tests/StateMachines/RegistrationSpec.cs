@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Tests.Journal;
-using Akka.Event;
 using Xunit;
 
 namespace Akka.Consensus.Tests.StateMachines;
@@ -26,10 +25,7 @@ public sealed class RegistrationSpec : IDisposable
 
         await using (var lacking = new SoleVoter(_folder))
         {
-            var said = new TaskCompletionSource<string>();
-            var listener = lacking.System.ActorOf(Props.Create(() => new Listener("as 'counter'", said)));
-            lacking.System.EventStream.Subscribe(listener, typeof(Error));
-            Assert.Contains(nameof(ReadmeStateMachine.Counter), await said.Task.WaitAsync(TestCluster.Patience), StringComparison.Ordinal);
+            Assert.Matches("register .*Counter as 'counter'", await lacking.Restarts.ExpectAsync());
             Assert.False(lacking.Consensus.Failed.IsCompleted);
         }
 
@@ -70,14 +66,5 @@ public sealed class RegistrationSpec : IDisposable
 
         Assert.Contains($"akka.consensus.state-machines.counter: ", refused.Message, StringComparison.Ordinal);
         Assert.Contains(why, refused.Message, StringComparison.Ordinal);
-    }
-
-    private sealed class Listener : ReceiveActor
-    {
-        public Listener(string word, TaskCompletionSource<string> said) => Receive<Error>(e =>
-        {
-            if ($"{e.Message} {e.Cause}" is var text && text.Contains(word, StringComparison.Ordinal))
-                said.TrySetResult(text);
-        });
     }
 }

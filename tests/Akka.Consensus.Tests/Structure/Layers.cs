@@ -54,7 +54,9 @@ internal sealed class Layers(string project, params string[][] folders)
             : type.ToString()[(project.Length + 1)..];
     }
 
-    /// <summary>Which folder each type is part of. Those outside the project's namespace, such as a program's own type, are left out.</summary>
+    /// <summary>
+    /// Which folder each type is part of. Those outside the project's namespace, such as a program's own type, are left out.
+    /// </summary>
     private Dictionary<TypeName, string> Place(IReadOnlySet<Arrow> arrows)
     {
         var folderOf = arrows.SelectMany(arrow => new[] { arrow.From, arrow.To }).Distinct()

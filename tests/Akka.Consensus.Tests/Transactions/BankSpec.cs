@@ -49,6 +49,20 @@ public sealed class BankSpec(TransactionNode node) : IClassFixture<TransactionNo
         Assert.Equal(101L, await Start(name, withGate: false).Bank.Ask<long>(new GetBalance("ada"), Patience));
     }
 
+    [Fact(DisplayName = "With two-phase commit too, what an operation has only read should be held until the decision")]
+    public async Task What_was_only_read_should_be_held_until_the_decision()
+    {
+        var (bank, gate) = Start("skew");
+        var committing = node.Begin(new() { Protocol = CommitProtocol.TwoPhase }, (bank, new Move("ada", 0)), (gate, new Move("", 0)))
+            .CommitAsync(Patience);
+        await bank.Ask<long>(new GetBalance("ada"), Patience);
+        await TransactionNode.WaitUntilAsync(() => node.CountEvents("bank-skew") == 1);
+
+        Assert.Contains("is held by transaction", await bank.Ask<string>(new PayIn("ada", 1), Patience), StringComparison.Ordinal);
+        gate.Tell(Vote.Yes);
+        Assert.Equal(new Committed(), await committing);
+    }
+
     [Fact(DisplayName = "The state should show nothing that a crash could take back")]
     public async Task The_state_should_show_nothing_that_a_crash_could_take_back()
     {

@@ -7,7 +7,9 @@ using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>A voter that is lost for good takes no transaction with it, neither those that it coordinates nor those that begin later.</summary>
+/// <summary>
+/// A voter that is lost for good takes no transaction with it, neither those that it coordinates nor those that begin later.
+/// </summary>
 public sealed class LostCoordinatorSpec
 {
     private static readonly TimeSpan Patience = TestCluster.Patience;

@@ -22,11 +22,18 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
 
         // All at once: the state is ahead of the journal when a snapshot is taken.
         await Task.WhenAll(Enumerable.Range(0, 500).Select(_ => bank.Ask<string>(new PayIn("ada", 1), TransactionNode.Patience)));
-        for (var i = 0; i < 40; i++)
-            await bank.Ask<string>(new PayIn("bob", 1), TransactionNode.Patience);
-        await TransactionNode.WaitUntilAsync(() => CountSnapshots() is 1 or 2 && node.CountEvents(Id) <= 50);
 
-        await AssertBalancesAsync(await RestartAsync(bank), ("ada", 500), ("bob", 40));
+        // Those events go with the second snapshot after them, and a slow store takes fewer snapshots.
+        var paid = 0;
+        await TransactionNode.WaitUntilAsync(() =>
+        {
+            if (CountSnapshots() is 1 or 2 && node.CountEvents(Id) <= 50)
+                return true;
+            paid += bank.Ask<string>(new PayIn("bob", 1), TransactionNode.Patience).Result == "paid in" ? 1 : 0;
+            return false;
+        });
+
+        await AssertBalancesAsync(await RestartAsync(bank), ("ada", 500), ("bob", paid));
     }
 
     [Fact(DisplayName = "A participant should recover many transactions at once from a snapshot taken in their midst")]

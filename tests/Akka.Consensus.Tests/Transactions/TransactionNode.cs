@@ -47,8 +47,10 @@ public sealed class TransactionNode : IAsyncLifetime
                 serialization-bindings { "{{typeof(ImmutableDictionary<string, long>).AssemblyQualifiedName}}" = bank }
               }
               persistence {
-                journal { plugin = "akka.persistence.journal.sql", sql { connection-string = "{{ApplicationStore}}", provider-name = "SQLite.MS" } }
-                snapshot-store { plugin = "akka.persistence.snapshot-store.sql", sql { connection-string = "{{ApplicationStore}}", provider-name = "SQLite.MS" } }
+                journal { plugin = "akka.persistence.journal.sql", sql { connection-string = "{{ApplicationStore}}"
+                  provider-name = "SQLite.MS" } }
+                snapshot-store { plugin = "akka.persistence.snapshot-store.sql", sql { connection-string = "{{ApplicationStore}}"
+                  provider-name = "SQLite.MS" } }
               }
             }
             """).WithFallback(SqlPersistence.DefaultConfiguration));

@@ -31,7 +31,7 @@ internal sealed class DoubtWatch(ActorSystem system, int processes)
 
     /// <summary>Waits until every process answers and reports no undecided transaction.</summary>
     /// <returns>The number of transactions that remain when the time is up.</returns>
-    public async Task<int> SettleAsync(CancellationToken patience)
+    public async Task<int> WaitUntilDecidedAsync(CancellationToken patience)
     {
         while (true)
         {

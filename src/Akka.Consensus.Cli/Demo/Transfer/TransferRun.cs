@@ -46,7 +46,7 @@ internal sealed class TransferRun(LocalCluster cluster, TransferPlan plan, Actio
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
         patience.CancelAfter(SettlePatience);
         say("enough is ordered: waiting until nothing is in doubt");
-        var inDoubt = await watch.SettleAsync(patience.Token);
+        var inDoubt = await watch.WaitUntilDecidedAsync(patience.Token);
         List<(long, IReadOnlyList<Posting>)> books = [.. await Task.WhenAll(cluster.Nodes.Select(n => banks.ReadBooksAsync(n, stop)))];
         if (postgres is not null)
             books.Add(await postgres.ReadBooksAsync(stop));

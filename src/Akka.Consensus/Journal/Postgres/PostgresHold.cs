@@ -91,7 +91,7 @@ internal sealed class PostgresHold : IDisposable
         _timer.Dispose();
         _watching.Wait();
         if (_isOurs && !State.Taken.IsCompleted)
-            Try(() => PostgresSchema.GiveBack(Connection, _self));
+            Try(() => PostgresSchema.Release(Connection, _self));
         Try(() => Connection.Query("SELECT pg_advisory_unlock_all()")); // after Dispose the session ends only when the server notices
         Connection.Dispose();
     }

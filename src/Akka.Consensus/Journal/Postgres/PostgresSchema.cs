@@ -35,7 +35,8 @@ internal static class PostgresSchema
     private const string UniqueRows = """
         SELECT count(*) FROM pg_index i
         WHERE i.indrelid = to_regclass('journal') AND i.indisunique AND i.indisvalid AND i.indpred IS NULL AND i.indexprs IS NULL
-          AND ARRAY(SELECT a.attname::text FROM pg_attribute a WHERE a.attrelid = i.indrelid AND a.attnum = ANY (i.indkey::int2[]) ORDER BY 1)
+          AND ARRAY(SELECT a.attname::text FROM pg_attribute a WHERE a.attrelid = i.indrelid
+            AND a.attnum = ANY (i.indkey::int2[]) ORDER BY 1)
             = ARRAY['persistence_id', 'sequence_number']
         """;
 
@@ -112,7 +113,7 @@ internal static class PostgresSchema
     public static string? Holder(DbConnection connection) => connection.Query("SELECT holder FROM akka_consensus_voter") as string;
 
     /// <summary>Releases the database, if this process still holds it.</summary>
-    public static void GiveBack(DbConnection connection, string holder) =>
+    public static void Release(DbConnection connection, string holder) =>
         connection.Query("UPDATE akka_consensus_voter SET holder = NULL WHERE holder = $1", holder);
 
     private static bool IsMissing(DbConnection connection) => !Exists(connection, "akka_consensus_voter");

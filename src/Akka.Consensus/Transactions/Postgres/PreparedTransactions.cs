@@ -85,7 +85,8 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
             {
                 // Sessions of an earlier incarnation, perhaps on a machine that no longer exists. Their work will get no vote.
                 await ScalarAsync(connection, $"""
-                    SELECT count(pg_terminate_backend(pid)) FROM pg_locks WHERE locktype = 'advisory' AND granted AND pid <> pg_backend_pid()
+                    SELECT count(pg_terminate_backend(pid)) FROM pg_locks WHERE locktype = 'advisory' AND granted
+                      AND pid <> pg_backend_pid()
                       AND classid = {(uint)(_lock >> 32)} AND objid = {(uint)_lock} AND objsubid = 1
                       AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
                     """, cancellation).ConfigureAwait(false);

@@ -103,7 +103,8 @@ internal static class Structure
         var fields = new List<Func<object, object?>>();
         for (var level = type; level is not null; level = level.BaseType)
         {
-            fields.AddRange(level.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly)
+            fields.AddRange(
+                level.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly)
                 .Where(f => f.FieldType != typeof(Quorum) && f.FieldType != typeof(GroupSettings))
                 .Select(ReaderOf));
         }

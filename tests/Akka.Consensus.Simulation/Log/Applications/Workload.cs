@@ -68,7 +68,7 @@ internal sealed class Workload
         else if (dice == 87 && _random.Percent(40))
             _client.Close();
         else if (dice is 88 or 89)
-            TakeAway();
+            Revoke();
         Later(_random.Between(1, _cluster.Plan.ThinkMax), Act);
     }
 
@@ -108,14 +108,14 @@ internal sealed class Workload
     }
 
     /// <summary>As an operator does: from whoever holds it, or held it a moment ago.</summary>
-    private void TakeAway()
+    private void Revoke()
     {
         var last = _cluster.Watch.Chosen.Last.Value;
         var locks = _cluster.Watch.Locks.At(new LogIndex(Math.Max(0, last - _random.Below(5))));
         if (_random.Percent(15) && _cluster.Clients.LastOrDefault(c => c.IsUp && c.Session is not null) is { } victim)
-            _client.TakeAway(++_last, new EndSession(victim.Session!.Value, "operator"));
+            _client.Revoke(++_last, new EndSession(victim.Session!.Value, "operator"));
         else if (locks.TryGetValue(ResourceName(), out var state))
-            _client.TakeAway(++_last, new ForceRelease(ResourceName(), _random.Pick(state.Holders).Token, "operator"));
+            _client.Revoke(++_last, new ForceRelease(ResourceName(), _random.Pick(state.Holders).Token, "operator"));
     }
 
     private void Told(IOutcome outcome)

@@ -72,7 +72,8 @@ internal sealed class ClientsNeverGoBack(Watch watch) : ChainReads(watch)
     public override void Received(ClientProcess to, RoleAddress from, IMessage message)
     {
         if (message is SessionAnswers answers)
-            _heard[to] = answers.Items.Select(a => Watch.Locks.AnsweredAt(a) ?? default).Aggregate(_heard.GetValueOrDefault(to), LogIndex.Max);
+            _heard[to] = answers.Items.Select(a => Watch.Locks.AnsweredAt(a) ?? default)
+                .Aggregate(_heard.GetValueOrDefault(to), LogIndex.Max);
     }
 
     public override void Telling(ClientProcess client, IOutcome outcome)

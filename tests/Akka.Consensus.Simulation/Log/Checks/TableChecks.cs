@@ -124,9 +124,9 @@ internal sealed partial class TableIsExact(Watch watch) : LogChecker(watch)
     });
 
     /// <summary>
-    /// Whether each owner in the cycle waits for the next one, from the refused request back to it. The request may stand before others: its
-    /// owner may hold part of a lock. Only the beginning of a long cycle is told. Two sessions of one client may have requests with the same
-    /// number: either may be meant.
+    /// Whether each owner in the cycle waits for the next one, from the refused request back to it. The request may stand before others:
+    /// its owner may hold part of a lock. Only the beginning of a long cycle is told. Two sessions of one client may have requests with the
+    /// same number: either may be meant.
     /// </summary>
     private bool IsCycle(LockStep step, RequestId refused, string told)
     {

@@ -31,7 +31,7 @@ internal sealed class Warden(LogCluster cluster)
         if (locks.Count > 0)
             _client ??= cluster.AddClient();
         foreach (var session in locks)
-            _client!.TakeAway(++_operation, new EndSession(session, "warden"));
+            _client!.Revoke(++_operation, new EndSession(session, "warden"));
         cluster.World.Schedule.After(Pause, Act);
     }
 }

@@ -88,7 +88,7 @@ internal sealed class SilenceNotNoted : LogCores
 
     private sealed class Wrong : SessionMonitor
     {
-        public override void Note(TimeSpan now, TimeSpan longest, Func<SessionId, TimeSpan, bool> note)
+        public override void ReportIdle(TimeSpan now, TimeSpan longest, Func<SessionId, TimeSpan, bool> note)
         {
             // forgets to
         }

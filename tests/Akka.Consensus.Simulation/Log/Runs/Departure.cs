@@ -87,7 +87,7 @@ internal sealed class Departure
 
     private void DemandALoss(ClientProcess taker, FencingToken token)
     {
-        TakeAway(taker, new ForceRelease(LostName, token, "operator"), 1);
+        Revoke(taker, new ForceRelease(LostName, token, "operator"), 1);
         _recovery.Demand("an operator takes it away within TTL + 6E", _settled, IsLostEverywhere, () =>
         {
             var free = _cluster.World.Schedule.Now + Recovery.BySlowestClock(TimeSpan.FromMicroseconds(Delay),
@@ -137,12 +137,12 @@ internal sealed class Departure
     }
 
     /// <summary>Asks until it is done: a leader with little room may refuse.</summary>
-    private void TakeAway(ClientProcess client, ForceRelease request, long operation)
+    private void Revoke(ClientProcess client, ForceRelease request, long operation)
     {
         if (IsLostEverywhere())
             return;
-        client.TakeAway(operation, request);
-        _cluster.World.Schedule.After(4 * Schedule.Second, () => TakeAway(client, request, operation + 1));
+        client.Revoke(operation, request);
+        _cluster.World.Schedule.After(4 * Schedule.Second, () => Revoke(client, request, operation + 1));
     }
 
     /// <summary>

@@ -3,7 +3,7 @@ using System.CommandLine;
 namespace Akka.Consensus.Cli;
 
 /// <summary>The common part of the commands that send queries: the connection, the timeout, and the message if no node answers.</summary>
-internal static class Inquiry
+internal static class ClusterQuery
 {
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
