@@ -17,7 +17,6 @@ public sealed class MapsSpec : IAsyncLifetime
     private const string Settings = """
 
         akka.consensus {
-          group-key = "what only members know"
           election-timeout = 3s
           maps { news.strategy = paxos, stock.strategy = master-slave, archive { strategy = backups, backup-interval = 200ms } }
         }

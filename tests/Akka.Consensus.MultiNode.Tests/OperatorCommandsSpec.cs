@@ -107,14 +107,17 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
     public async Task All_sessions_of_a_client_should_be_ended_by_a_part_of_its_name()
     {
         const int Sessions = 40;
-        using var other = _cluster.Start("lock", "of-another", "--", "sh", "-c", UntilTold);
+
+        // Other specs have sessions of this process in the shared cluster.
+        await using var cluster = await RealCluster.StartNodesAsync(nodes: 1);
+        using var other = cluster.Start("lock", "of-another", "--", "sh", "-c", UntilTold);
         await other.StandardOutput.ReadLineAsync();
-        await using var connection = ClusterConnection.Open(_cluster.Access);
+        await using var connection = ClusterConnection.Open(cluster.Access);
         await Task.WhenAll(connection.OpenSessions(Sessions).Select((l, i) => l.Get($"of-many/{i}").AcquireAsync(Tool.Patience)));
 
-        var none = await _cluster.RunAsync("sessions", "end", "--client", "nobody is called so");
-        var both = await _cluster.RunAsync("sessions", "end", "7", "--client", "x");
-        var ended = await _cluster.RunAsync("sessions", "end", "--client", $"/{Environment.ProcessId}#", "--json");
+        var none = await cluster.RunAsync("sessions", "end", "--client", "nobody is called so");
+        var both = await cluster.RunAsync("sessions", "end", "7", "--client", "x");
+        var ended = await cluster.RunAsync("sessions", "end", "--client", $"/{Environment.ProcessId}#", "--json");
 
         Assert.Equal((1, 64), (none.ExitCode, both.ExitCode));
         Assert.Equal(Sessions, Parsed(ended).GetProperty("count").GetInt32());

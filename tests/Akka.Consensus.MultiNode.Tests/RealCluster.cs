@@ -113,11 +113,13 @@ public sealed class RealCluster : IAsyncDisposable
     /// <summary>Starts a member in this process, and waits until it is up. The caller ends it.</summary>
     public async Task<Actor.ActorSystem> JoinAsync(Config further)
     {
+        var voter = HoconFiles.Read(Path.Combine(FolderOf(Nodes[0]), NodeSettings.ConfigFileName));
         var member = Actor.ActorSystem.Create(LocalCluster.SystemName, ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = OFF
               stdout-loglevel = OFF
               actor.provider = cluster
+              consensus.group-key = "{{voter.GetString("akka.consensus.group-key")}}"
               remote { retry-gate-closed-for = 200ms, dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
               cluster {
                 seed-nodes = [{{string.Join(", ", Nodes.Select(n => $"\"{ContactOf(n)}\""))}}]

@@ -1,5 +1,9 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Client;
+using Akka.Consensus.Core;
+using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
 using Akka.Remote;
 using Akka.Remote.Transport;
@@ -44,24 +48,35 @@ public sealed class TestCluster : IAsyncLifetime
     }
 
     /// <summary>
-    /// Waits until a node leads: a new group votes when all its voters have been started, and a busy machine takes its time.
+    /// Waits until the first election is over. It may have several candidates, and the first one to lead need not be the last.
     /// </summary>
-    public async Task InitializeAsync()
+    public Task InitializeAsync() => AgreedBallotAsync();
+
+    /// <summary>Waits until all nodes are content with the same leader.</summary>
+    internal async Task<Ballot> AgreedBallotAsync()
     {
         using var patience = new CancellationTokenSource(Patience);
         while (true)
         {
-            try
-            {
-                if (await ReplicatedLocks.Get(_nodes[0]).GetStatusAsync(TimeSpan.FromSeconds(1), patience.Token) is { Leader: not null })
-                    return;
-            }
-            catch (ConsensusUnavailableException)
-            {
-                // nobody leads yet
-            }
-
+            if ((await Task.WhenAll(_nodes.Select(LeaderOfAsync))).Distinct().ToList() is [{ } agreed])
+                return agreed;
             await Task.Delay(50, patience.Token);
+        }
+    }
+
+    private static async Task<Ballot?> LeaderOfAsync(ActorSystem node)
+    {
+        var (name, secret) = ClientName.New();
+        var query = new Packet(RoleAddress.Client(name), new StatusQuery(name, 1) { Secret = secret });
+        try
+        {
+            var door = node.ActorSelection(Peers.DoorOf(Consensus.Get(node).Settings.Group));
+            var answer = await door.Ask<Packet>(query, TimeSpan.FromMilliseconds(500));
+            return answer.Message is StatusAnswer(_, _, var leader, true, _) ? leader : null;
+        }
+        catch (AskTimeoutException)
+        {
+            return null; // its roles have not started yet
         }
     }
 

@@ -35,11 +35,11 @@ public sealed class StarvedPoolSpec : IAsyncLifetime
         + "told")]
     public async Task A_process_whose_pool_is_used_up_should_keep_its_locks()
     {
+        var ballot = await _cluster.AgreedBallotAsync();
         var client = _cluster.Outsider($"akka.consensus.client.session-ttl = {TimeToLive.TotalSeconds}s");
         var (locks, blocking) = (ReplicatedLocks.Get(client), new ConsensusDistributedSynchronizationProvider(client));
         var held = await locks.Get("starved").AcquireAsync();
         var overheld = await locks.Get("overheld", new LockOptions { MaxHold = 2 * TimeToLive }).AcquireAsync();
-        var ballot = (await locks.GetStatusAsync(Patience)).Ballot;
         using var told = new ManualResetEventSlim();
         overheld.Lost.Register(told.Set);
         Exception? failure = null;
@@ -71,7 +71,7 @@ public sealed class StarvedPoolSpec : IAsyncLifetime
 
         Assert.Null(failure);
         Assert.Equal(LockState.Held, held.State);
-        Assert.Equal(ballot, (await locks.GetStatusAsync(Patience)).Ballot);
+        Assert.Equal(ballot, await _cluster.AgreedBallotAsync());
         await held.ReleaseAsync();
     }
 
