@@ -43,6 +43,8 @@ internal static class HelpTexts
           74 lock lost while the command ran   75 cluster not reachable, or no quorum
           `lock` ends with the code of the command it ran.
 
+        Commands that inspect the cluster wait 5 s for an answer, or as long as AKKA_CONSENSUS_TIMEOUT says, such as 30s.
+
         A cluster with TLS is reached with --certificate, --key and --authority, or AKKA_CONSENSUS_CERTIFICATE, AKKA_CONSENSUS_KEY and
         AKKA_CONSENSUS_AUTHORITY; AKKA_CONSENSUS_CERTIFICATE_PASSWORD if the file has one. Its contacts begin with akka.ssl.tcp://.
         With --check-name, or AKKA_CONSENSUS_CHECK_NAME=on, a node's certificate must be for the name by which it is reached.

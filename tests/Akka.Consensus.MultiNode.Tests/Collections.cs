@@ -1,7 +1,7 @@
 using Xunit;
 
 // Most of these tests wait for most of their time: for processes to start, for a time to live to pass. Some at a time wait together.
-[assembly: CollectionBehavior(MaxParallelThreads = 3)]
+[assembly: CollectionBehavior(MaxParallelThreads = 2)]
 
 namespace Akka.Consensus.MultiNode.Tests;
 

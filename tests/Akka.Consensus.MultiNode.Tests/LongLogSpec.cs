@@ -4,6 +4,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>A log that grows and grows: what a node keeps of it does not. The bounds hold for any number of commands.</summary>
+[Collection(Alone.Name)]
 public sealed class LongLogSpec
 {
     private const long Megabyte = 1024 * 1024;

@@ -108,7 +108,12 @@ public sealed class RealCluster : IAsyncDisposable
     public Task<Ended> RunAsync(params string[] arguments) => Tool.EndAsync(Start(arguments));
 
     /// <summary>Starts the tool against this cluster.</summary>
-    public Process Start(params string[] arguments) => Tool.Start(WithPatience(arguments), Folder, Contacts);
+    /// <remarks>It waits long for answers, too, except in the commands whose tests see that there is none.</remarks>
+    public Process Start(params string[] arguments) => Tool.Start("env",
+    [
+        $"{ClusterQuery.TimeoutVariable}={(arguments is ["health" or "tail", ..] ? "" : "2m")}",
+        Tool.Executable, .. WithPatience(arguments),
+    ], Folder, Contacts);
 
     /// <summary>Starts a member in this process, and waits until it is up. The caller ends it.</summary>
     public async Task<Actor.ActorSystem> JoinAsync(Config further)

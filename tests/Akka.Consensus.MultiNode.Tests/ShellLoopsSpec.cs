@@ -3,6 +3,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>The main job: scripts that share a lock, while nodes are killed.</summary>
+[Collection(Alone.Name)]
 public sealed class ShellLoopsSpec
 {
     [Fact(DisplayName = "Eight loops should lose nothing, and tokens rise, while the leader is asked to stop, its successor is killed, "

@@ -89,6 +89,7 @@ public sealed class SplitApplication : IAsyncLifetime
 
 /// <summary>Cluster Singleton, Cluster Sharding and lease-majority downing with our lease, as processes, in a partition.</summary>
 [Trait("Campaign", "yes")]
+[Collection(Alone.Name)]
 public sealed class SplitApplicationSpec(SplitApplication application) : IClassFixture<SplitApplication>
 {
     [Fact(DisplayName = "The side with the majority of the voters should live though it has fewer members, and the other side end by "

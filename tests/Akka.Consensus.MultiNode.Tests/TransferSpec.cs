@@ -6,6 +6,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary><c>akka-consensus demo transfer</c>: no money is lost or made while nodes are killed, by any of the protocols.</summary>
 [Trait("Campaign", "yes")]
+[Collection(Alone.Name)]
 public sealed class TransferSpec(PostgresServer server) : IClassFixture<PostgresServer>
 {
     [Theory(DisplayName = "Money moved between nodes that are killed should keep its total, with no transfer half done and nothing in "

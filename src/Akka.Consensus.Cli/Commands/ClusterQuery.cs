@@ -5,7 +5,15 @@ namespace Akka.Consensus.Cli;
 /// <summary>The common part of the commands that send queries: the connection, the timeout, and the message if no node answers.</summary>
 internal static class ClusterQuery
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    public const string TimeoutVariable = "AKKA_CONSENSUS_TIMEOUT";
+
+    /// <summary>How long a command waits for an answer.</summary>
+    public static TimeSpan Patience => Environment.GetEnvironmentVariable(TimeoutVariable) switch
+    {
+        null or "" => TimeSpan.FromSeconds(5),
+        var text when Duration.TryParse(text, out var given) && given.Length.TotalSeconds is >= 1 and <= 3600 => given.Length,
+        var text => throw new CliException($"{TimeoutVariable}={text}: must be a time from 1s to 1h, such as 30s.", ExitCodes.Usage),
+    };
 
     public static Option<bool> JsonOption() => new("--json") { Description = "Print one JSON object." };
 

@@ -10,7 +10,7 @@ namespace Akka.Consensus.Cli;
 internal static class MapCommands
 {
     // The voter itself waits for silent copies.
-    private static readonly TimeSpan Patience = 3 * ClusterQuery.Patience;
+    private static TimeSpan Patience => 3 * ClusterQuery.Patience;
 
     private delegate Task<AdminReply> Ask(AdminRequest request);
 
