@@ -21,12 +21,12 @@ public sealed class IdleSpec(SteadyCluster steady)
         // Many election timeouts long: the time is what is tested, nothing is waited for.
         await Task.Delay(TimeSpan.FromSeconds(Seconds));
 
-        // A node that has nothing to do wakes up some 400 times a second. Other work on the machine interrupts it more often, yet hardly
+        // A node that has nothing to do wakes up some 130 times a second. Other work on the machine interrupts it more often, yet hardly
         // more than once for each time that it wakes up; threads that spin came to 20,000.
         Assert.All(threads, node =>
         {
             var now = ThreadsOf(cluster.ProcessOf(node.Key));
-            Assert.InRange(PerSecond(node.Value, now, t => t.WokenUp), 0, 600);
+            Assert.InRange(PerSecond(node.Value, now, t => t.WokenUp), 0, 300);
             Assert.InRange(PerSecond(node.Value, now, t => t.Interrupted), 0, 2_000);
         });
         Assert.Equal(before, Journals(cluster));

@@ -16,9 +16,10 @@ internal sealed class MapDesk(IReplicatedMap map) : UntypedActor
 
     /// <summary>
     /// What an application reads when the node that serves alone may be lost: if only reads go on then, they are those of the copies.
+    /// A sequential read would wait for ever for a write of its process that the lost node had not shipped.
     /// </summary>
     private readonly Consistency _usual = map.Guarantees is { NeedsPromotion: true, AfterLoss: Availability.ReadOnly }
-        ? Consistency.Sequential
+        ? Consistency.Eventual
         : map.Guarantees.Consistency;
 
     /// <summary>The name of the actor for a strategy's map.</summary>

@@ -36,14 +36,14 @@ internal sealed class MultiMasterMap(MapSettings settings, ConsensusSettings con
 
     /// <summary>
     /// Asks one copy, once: a second one would write the value again, perhaps over a later one. If it is silent, the next call asks
-    /// another.
+    /// another, unless it is this node's own copy: no partition cuts that one off.
     /// </summary>
     protected override async Task<MapResult> WriteAsync(MapCommand command, TimeSpan limit, CancellationToken cancellationToken)
     {
         var nodes = places.Nodes.Where(n => places.Find(n) is not null).ToList();
         if (nodes.Count == 0)
             throw new ConsensusUnavailableException($"nobody knows yet where a copy of '{Name}' is");
-        var silences = Volatile.Read(ref _silences);
+        var silences = _near == consensus.NodeId.Value ? 0 : Volatile.Read(ref _silences);
         var node = nodes[(Math.Max(0, nodes.IndexOf(_near ?? "")) + silences) % nodes.Count];
         var answer = await _client.AskAsync(node, new MapMessage { Run = command }, limit, cancellationToken).ConfigureAwait(false);
         if (answer?.Result is { } result)

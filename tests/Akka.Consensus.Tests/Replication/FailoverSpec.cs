@@ -102,6 +102,10 @@ public sealed class FailoverSpec
         for (var node = 1; node < 3; node++)
             await MapCluster.UntilReadAsync(cluster[node], "ada", "before");
 
+        // A write that has timed out must not lead the node away from its own copy.
+        using (cluster.HoldJournal(0))
+            await Assert.ThrowsAsync<OutcomeUnknownException>(() => cluster[0].PutAsync("slow", default, Short / 10));
+
         await cluster.CutAsync(0);
         await cluster[0].PutAsync("ada", "alone");
         await cluster[0].PutAsync("bob", "alone");

@@ -72,6 +72,15 @@ public sealed class MapCluster : IAsyncDisposable
         return command.ExecuteScalar();
     }
 
+    /// <summary>Nothing can be written to the journal of a node's maps until this is disposed of.</summary>
+    public IDisposable HoldJournal(int node)
+    {
+        var connection = new SqliteConnection($"Data Source={Path.Combine(_cluster.DataOf(node), "maps.db")};Pooling=false");
+        connection.Open();
+        _ = connection.BeginTransaction(deferred: false);
+        return connection;
+    }
+
     /// <summary>Cuts a node off from the others.</summary>
     public Task CutAsync(int node) =>
         _cluster.SetThrottleAsync(System(node), ThrottleTransportAdapter.Direction.Both, Blackhole.Instance);
