@@ -8,7 +8,8 @@ namespace Akka.Consensus.DistributedLock;
 /// <summary>Implements the blocking methods on top of the asynchronous ones.</summary>
 internal static class Blocking
 {
-    // Akka.TestKit gives the cell of its test actor to the threads of the tests, on which no actor runs.
+    // Akka.TestKit gives the cell of its test actor to the threads of the tests, on which no actor runs. It stays there when that
+    // actor has ended, and then no longer says whose it was.
     private const string TestKit = "Akka.TestKit";
 
     /// <summary>
@@ -17,8 +18,8 @@ internal static class Blocking
     /// </summary>
     public static bool IsOnActor => Actor is not null;
 
-    private static ActorCell? Actor =>
-        InternalCurrentActorCellKeeper.Current is { } cell && cell.Props.Type.Assembly.GetName().Name != TestKit ? cell : null;
+    private static ActorCell? Actor => InternalCurrentActorCellKeeper.Current is { IsTerminated: false } cell
+        && cell.Props.Type.Assembly.GetName().Name != TestKit ? cell : null;
 
     /// <summary>Blocks until a call returns its result.</summary>
     /// <exception cref="InvalidOperationException">This thread is processing an actor's message. No request was sent.</exception>
