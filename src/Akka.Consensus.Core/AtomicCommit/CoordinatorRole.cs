@@ -307,7 +307,10 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         var room = from.Role == Role.CommitAcceptor ? RoomForLeftovers : settings.MaxActive;
         if (from.Role == Role.CommitAcceptor && Load >= room)
             effects.Send(from, new Waiting(message.Transaction.Id));
-        if (message is not (Inquire or Acknowledged) || Load >= room || _active.ContainsKey(message.Transaction.Id))
+
+        // Participants acknowledge only commits. An abort would end at once, and leave nothing to finish.
+        var needsLeader = message is Inquire or Acknowledged { Decision: Decision.Commit };
+        if (!needsLeader || Load >= room || _active.ContainsKey(message.Transaction.Id))
             return;
         var coordinator = Add(message.Transaction);
         coordinator.Begin(now, [], TimeSpan.Zero, effects);

@@ -123,6 +123,20 @@ public sealed class ForgedTransactionSpec
         Assert.False(role.Votes.MayHaveForgotten(New(CommitProtocol.PaxosCommit)));
     }
 
+    [Theory(DisplayName = "An acknowledgement of an unknown transaction should not be answered with a decision to acknowledge: ")]
+    [InlineData(Decision.Commit, 1)]
+    [InlineData(Decision.Abort, 0)]
+    public void An_acknowledgement_should_not_cause_the_next(Decision decision, int othersTold)
+    {
+        var role = new CoordinatorRole(Node, [Node], Settings, new CoordinatorState(Node, Settings), seed: 1);
+        Receive(role, RoleAddress.Acceptor(Node), new VotingStatus(IsAdmitted: true));
+        var unknown = New(CommitProtocol.PaxosCommit) with { Coordinator = new NodeId("n2"), Participants = ["a", "stranger"] };
+
+        Receive(role, Stranger, new Acknowledged(unknown, decision));
+
+        Assert.Equal(Enumerable.Repeat("a", othersTold), _effects.Items.Where(e => e.Message is Decide).Select(e => e.To.Name));
+    }
+
     private static Transaction New(CommitProtocol protocol) =>
         new(new("t"), 7, protocol, Node, ["a", "b"], protocol == CommitProtocol.PaxosCommit ? [Node] : [], Serial: 1);
 

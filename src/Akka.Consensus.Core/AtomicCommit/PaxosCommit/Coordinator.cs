@@ -247,13 +247,16 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
 
     private void OnAcknowledged(TimeSpan now, string participant, Acknowledged acknowledged, Effects effects)
     {
+        // Removed before the decision is sent. Otherwise the participant would acknowledge it again, and if this node does not remember
+        // the outcome, each acknowledgement would cause the next.
+        var wasAwaited = _unacknowledged.Remove(participant);
         if (Decision is null)
         {
             // Another node has made the decision.
             Decide(now, acknowledged.Decision, reason: null, effects);
         }
 
-        if (Decision == AtomicCommit.Decision.Abort || !_unacknowledged.Remove(participant) || _unacknowledged.Count > 0)
+        if (Decision == AtomicCommit.Decision.Abort || !wasAwaited || _unacknowledged.Count > 0)
             return;
         Clear(AtomicCommit.Decision.Commit, effects);
         foreach (var each in Transaction.Participants)
