@@ -14,6 +14,9 @@ public sealed class HostileSpec() : SubjectSpec(new HostileSubject(), seeds: 25)
     [MemberData(nameof(Mutants))]
     public void The_simulator_should_catch_each_known_wrong_variant(string name) => Catch(name);
 
+    [Fact(DisplayName = "The reference should expect that a command for a state machine with an unknown name is refused")]
+    public void A_command_for_an_unknown_state_machine_should_be_no_violation() => Assert.Null(new HostileSubject().Run(39).Failure);
+
     [Fact(DisplayName = "What clients that mean ill say should be written down")]
     public void What_strangers_say_should_be_written_down()
     {

@@ -30,7 +30,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
     private readonly SortedDictionary<SessionId, Session> _sessions = [];
     private readonly ReferenceLines _lines = new(limits.Upgrades);
     private readonly List<ExpectedAnswer> _answers = [];
-    private bool _hasStateMachine;
+    private readonly HashSet<string> _stateMachines = [];
     private LogIndex _index;
 
     private ByteRefusal _refusal;
@@ -122,8 +122,8 @@ internal sealed class ReferenceLocks(TableLimits limits)
                 _lines.EndDelay(end.Token, end.At);
                 Serve();
                 break;
-            case InstallStateMachine:
-                _hasStateMachine = true;
+            case InstallStateMachine install:
+                _stateMachines.Add(install.Name);
                 break;
             case SessionRequest request:
                 Carry(request, tokens);
@@ -252,10 +252,10 @@ internal sealed class ReferenceLocks(TableLimits limits)
                 if (session.IsInWindow(cancel.Sequence, limits.Window))
                     session.Answers.TryAdd(cancel.Sequence, new Cancelled());
                 return new Cancelled();
-            case ApplyCommand when !_hasStateMachine:
+            case ApplyCommand apply when !_stateMachines.Contains(apply.StateMachine):
                 return new NoSuchStateMachine();
             case ApplyCommand { Command.Bytes: var command }:
-                return (command.Span[0] & 7) == 0 ? new CommandFailed() : typeof(CommandResult);
+                return command.Length < sizeof(long) || (command.Span[0] & 7) == 0 ? new CommandFailed() : typeof(CommandResult);
             case ForceRelease force:
                 return Revoke(force, tokens);
             default:
