@@ -34,6 +34,17 @@ public sealed class FreshSeedsSpec
         Assert.Contains("choose one", error.ToString(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("run --seeds 1", ExitCodes.Wrong)]
+    [InlineData("run --seeds 1 --time 600", ExitCodes.Fine)]
+    public void A_missed_probe_should_be_reported_and_fail_only_a_campaign_without_a_time_limit(string typed, int exitCode)
+    {
+        var output = new StringWriter();
+
+        Assert.Equal(exitCode, CommandTree.Run(typed.Split(' '), output, new StringWriter()));
+        Assert.Contains("NEVER HIT", output.ToString(), StringComparison.Ordinal);
+    }
+
     private static string[] Run(string typed)
     {
         var output = new StringWriter();

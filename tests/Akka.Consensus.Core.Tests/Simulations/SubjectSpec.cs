@@ -17,23 +17,24 @@ public abstract class SubjectSpec
     private readonly ulong _seeds;
 
     /// <param name="subject">The subject.</param>
-    /// <param name="seeds">How many seeds are run.</param>
+    /// <param name="seeds">How many seeds the whole campaign has: enough to hit every probe.</param>
     private protected SubjectSpec(Subject subject, ulong seeds) => (_subject, _seeds) = (subject, seeds);
 
-    private CampaignResult Result => Campaigns.GetOrAdd(_subject.GetType(),
-        _ => new Lazy<CampaignResult>(() => new Campaign(_subject, new CampaignOptions { Seeds = _seeds }).Run())).Value;
+    private CampaignResult Result => Campaigns.GetOrAdd(_subject.GetType(), _ => new Lazy<CampaignResult>(() => Run(_seeds))).Value;
 
     [Fact(DisplayName = "Whatever goes wrong, every rule should be kept, and all that is demanded come about when the faults are over")]
-    public void Every_rule_should_be_kept()
-    {
-        Assert.Empty(Result.Failures.Select(f => $"{f.Failure!.Message}; see it with: {new AskedRun(_subject, f.Seed).Command} --trace"));
-        Assert.Equal((long)_seeds, Result.Seeds);
-    }
+    public void Every_rule_should_be_kept() => AssertKept(Run(_seeds / 10), _seeds / 10);
+
+    [Fact(DisplayName = "Every rule should be kept in ten times as many runs")]
+    [Trait("Campaign", "yes")]
+    public void Every_rule_should_be_kept_in_the_whole_campaign() => AssertKept(Result, _seeds);
 
     [Fact(DisplayName = "The faults should be wild enough to reach every branch worth visiting")]
+    [Trait("Campaign", "yes")]
     public void The_faults_should_reach_every_branch_worth_visiting() => Assert.Empty(Result.Missed);
 
     [Fact(DisplayName = "One step in thirty at least should be a fault")]
+    [Trait("Campaign", "yes")]
     public void One_step_in_thirty_at_least_should_be_a_fault() =>
         Assert.False(Result.IsTooTame, $"{Result.Faults.Total} faults in {Result.Steps} steps");
 
@@ -64,6 +65,14 @@ public abstract class SubjectSpec
         var mutant = _subject.Mutants.Single(m => m.Name == name);
 
         Assert.True(mutant.Catch(KnownSeeds.Of(_subject, mutant)) is not null, KnownSeeds.Missed(_subject, mutant));
+    }
+
+    private CampaignResult Run(ulong seeds) => new Campaign(_subject, new CampaignOptions { Seeds = seeds }).Run();
+
+    private void AssertKept(CampaignResult result, ulong seeds)
+    {
+        Assert.Empty(result.Failures.Select(f => $"{f.Failure!.Message}; see it with: {new AskedRun(_subject, f.Seed).Command} --trace"));
+        Assert.Equal((long)seeds, result.Seeds);
     }
 
     private async Task<string> Replay(ulong seed)

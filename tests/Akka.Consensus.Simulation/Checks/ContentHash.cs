@@ -1,6 +1,8 @@
+using System.Buffers.Binary;
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Runtime.InteropServices;
 using Akka.Consensus.Core;
 
 namespace Akka.Consensus.Simulation.Checks;
@@ -18,25 +20,40 @@ internal static class ContentHash
     public static ulong Of(object? content) => content switch
     {
         null => 1,
-        string text => text.Aggregate(Mix(2, (ulong)text.Length), (hash, c) => Mix(hash, c)),
+        string text => OfBytes(2, MemoryMarshal.AsBytes(text.AsSpan())),
         bool flag => Mix(3, flag ? 1UL : 0),
         int number => Mix(4, (ulong)(long)number),
         long number => Mix(4, (ulong)number),
         ulong number => Mix(4, number),
         TimeSpan time => Mix(5, (ulong)time.Ticks),
-        ReadOnlyMemory<byte> bytes => Of(Convert.ToHexString(bytes.Span)),
+        ReadOnlyMemory<byte> bytes => OfBytes(9, bytes.Span),
         LogIndex index => Mix(8, (ulong)index.Value),
         Enum member => Mix(6, (ulong)Convert.ToInt64(member, null)),
         IEnumerable items => items.Cast<object?>().Aggregate(7UL, (hash, item) => Mix(hash, Of(item))),
-        _ => Known.GetOrAdd(content.GetType(), PropertiesOf)
-            .Aggregate(OfName(content.GetType()), (hash, p) => Mix(hash, Of(p.GetValue(content)))),
+        _ => OfProperties(content),
     };
 
     private static PropertyInfo[] PropertiesOf(Type type) =>
         [.. type.GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(p => p.GetIndexParameters().Length == 0)
             .OrderBy(p => p.Name, StringComparer.Ordinal)];
 
-    private static ulong OfName(Type type) => Of(type.Name);
+    private static ulong OfProperties(object content)
+    {
+        var hash = Of(content.GetType().Name);
+        foreach (var property in Known.GetOrAdd(content.GetType(), PropertiesOf))
+            hash = Mix(hash, Of(property.GetValue(content)));
+        return hash;
+    }
+
+    private static ulong OfBytes(ulong kind, ReadOnlySpan<byte> bytes)
+    {
+        var hash = Mix(kind, (ulong)bytes.Length);
+        for (; bytes.Length >= sizeof(ulong); bytes = bytes[sizeof(ulong)..])
+            hash = Mix(hash, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
+        foreach (var rest in bytes)
+            hash = Mix(hash, rest);
+        return hash;
+    }
 
     private static ulong Mix(ulong hash, ulong number)
     {

@@ -8,6 +8,8 @@ internal sealed class RunReport(Subject subject, TextWriter output, Cancellation
 {
     private const int ShrinkEffort = 30;
 
+    private static readonly TimeSpan ShrinkTime = TimeSpan.FromSeconds(30);
+
     public int Run(CampaignOptions options)
     {
         var progress = new Progress();
@@ -26,8 +28,19 @@ internal sealed class RunReport(Subject subject, TextWriter output, Cancellation
         if (cancelled.IsCancellationRequested)
             return result.Failures.Count > 0 ? ExitCodes.Wrong : ExitCodes.Interrupted;
         if (result.Failures is [var first, ..])
-            new ShrinkReport(output, cancelled).Shrink(new AskedRun(subject, first.Seed), ShrinkEffort);
-        return result.IsFine ? ExitCodes.Fine : ExitCodes.Wrong;
+            Shrink(first);
+
+        // With a time limit, the speed of the machine decides how many seeds run, and so which probes are hit.
+        var isFine = options.Limit == TimeSpan.MaxValue ? result.IsFine : result.Failures.Count == 0;
+        return isFine ? ExitCodes.Fine : ExitCodes.Wrong;
+    }
+
+    /// <summary>Begins no try after <see cref="ShrinkTime"/>: the command <c>shrink</c> is for a longer search.</summary>
+    private void Shrink(RunResult failed)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancelled);
+        limit.CancelAfter(ShrinkTime);
+        new ShrinkReport(output, limit.Token).Shrink(new AskedRun(subject, failed.Seed), ShrinkEffort);
     }
 
     private void Print(CampaignResult result, CampaignOptions options)

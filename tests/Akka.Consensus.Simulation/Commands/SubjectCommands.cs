@@ -35,7 +35,10 @@ internal sealed class SubjectCommands(Subject subject, TextWriter output, IReadO
     public Command Run(string name, string description)
     {
         var (seeds, from, parallel) = (Seeds(), new FirstSeed(), Parallel());
-        var time = new Option<int>("--time") { Description = "Begin no seed after so many seconds; 0 for no limit." };
+        var time = new Option<int>("--time")
+        {
+            Description = "Begin no seed after so many seconds; 0 for no limit. With a limit, only a violation fails the campaign.",
+        };
         var command = New(name, description, seeds, parallel, time);
         from.AddTo(command);
         command.SetAction(parsed =>
