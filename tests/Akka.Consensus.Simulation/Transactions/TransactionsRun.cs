@@ -18,9 +18,13 @@ internal sealed class TransactionsRun
     /// <param name="request">Which run is meant.</param>
     /// <param name="protocol">The protocol; null for one that is drawn.</param>
     /// <param name="cores">Which cores take part.</param>
-    public TransactionsRun(RunRequest request, CommitProtocol? protocol, TransactionCores cores)
+    /// <param name="suits">Plans are drawn until one suits; null for any. Some mutants do harm only in rare plans.</param>
+    public TransactionsRun(RunRequest request, CommitProtocol? protocol, TransactionCores cores, Predicate<TransactionsPlan>? suits = null)
     {
-        var plan = TransactionsPlan.Draw(new Prng(request.Seed, Dice.Plan), protocol);
+        var random = new Prng(request.Seed, Dice.Plan);
+        var plan = TransactionsPlan.Draw(random, protocol);
+        while (suits?.Invoke(plan) == false)
+            plan = TransactionsPlan.Draw(random, protocol);
         _plan = plan with { Faults = request.Changes.Apply(plan.Faults) };
         _bank = new Bank(new World(request, _plan.Faults), _plan, cores);
         _transfers = new Transfers(_bank);

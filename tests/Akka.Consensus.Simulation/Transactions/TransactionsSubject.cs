@@ -65,8 +65,8 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
         New("an abort waits for all", CommitProtocol.PaxosCommit, new AbortWaitsForAll(), 50, Liveness.Rule(Bank.Leftovers)),
         New("commits that wait for one that is lost leave no room, in two phases", CommitProtocol.TwoPhase, new CountsWhatIsDecided(), 1000,
             Liveness.Rule(Bank.Answered)),
-        New("commits that wait for one that is lost leave no room, by Paxos", CommitProtocol.PaxosCommit, new CountsWhatIsDecided(), 1000,
-            Liveness.Rule(Bank.Answered)),
+        New("commits that wait for one that is lost leave no room, by Paxos", CommitProtocol.PaxosCommit, new CountsWhatIsDecided(), 200,
+            Liveness.Rule(Bank.Answered), plan => plan is { LossAt: not null, Nodes: 1, Clients: 1 }),
         New("what is done leaves no room", CommitProtocol.PaxosCommit, new CountsWhatIsDone(), 1000, "AC3"),
         New("who only reads holds nothing", CommitProtocol.PaxosCommit, new ReadersHoldNothing(), 50, "isolation"),
         New("who only reads holds nothing, in three phases", CommitProtocol.ThreePhase, new ReadersHoldNothing(), 50, "isolation"),
@@ -95,8 +95,9 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
     /// <inheritdoc/>
     public override RunResult Run(RunRequest request) => new TransactionsRun(request, protocol, TransactionCores.Sound).Run(request.Seed);
 
-    private static Mutant New(string name, CommitProtocol protocol, TransactionCores cores, int seeds, string oracle) =>
-        new(name, request => new TransactionsRun(request, protocol, cores).Run(request.Seed), seeds, oracle);
+    private static Mutant New(string name, CommitProtocol protocol, TransactionCores cores, int seeds, string oracle,
+        Predicate<TransactionsPlan>? suits = null) =>
+        new(name, request => new TransactionsRun(request, protocol, cores, suits).Run(request.Seed), seeds, oracle);
 
     private static Mutant New(string name, CommitProtocol protocol, Shell shell, int seeds, string oracle) => new(name,
         request => new TransactionsRun(request with { Shell = shell }, protocol, TransactionCores.Sound).Run(request.Seed), seeds, oracle);
