@@ -100,7 +100,7 @@ public sealed class ComparisonSpec
     [Fact(DisplayName = "Latency and throughput should be judged by the best strategy of the run")]
     public void Latency_and_throughput_should_be_judged_by_the_best()
     {
-        Measurement[] all = [Speed(Backups, 1.0, 1000), Speed(Paxos, 6.0, 250)];
+        Measurement[] all = [Speed(Backups, 1.0, 1000), Speed(Paxos, 4.8, 200)];
 
         var cells = Judgement.Of(all, Copies).Where(c => c.Property is Property.Latency or Property.Throughput);
 

@@ -11,10 +11,11 @@ namespace Akka.Consensus.Cli;
 /// <param name="IsOfOne">Whether only one strategy was measured, so that there is nothing to compare it with.</param>
 internal sealed record Bands(double LowestMs, double HighestPerSecond, bool IsOfOne)
 {
-    // Wide enough that strategies which differ little, and change places from run to run, are in the same band.
-    private const double LowLatency = 5;
-    private const double HighThroughput = 1.0 / 3;
-    private const double MediumThroughput = 1.0 / 5;
+    // Wide enough that strategies which differ little, and change places from run to run, are in the same band. On two cores, 2PC
+    // had at least 4.8 times the lowest latency and at most 0.12 of the highest throughput; the others at most 2.3 and at least 0.41.
+    private const double LowLatency = 3.5;
+    private const double HighThroughput = 1.0 / 4;
+    private const double MediumThroughput = 1.0 / 6;
 
     public static Bands Of(IReadOnlyCollection<Measurement> all, int copies) => new(
         all.Select(m => m.Latency?.P50).Min() ?? 0,
@@ -36,9 +37,9 @@ internal sealed record Bands(double LowestMs, double HighestPerSecond, bool IsOf
     public IReadOnlyList<string> Describe() => IsOfOne ? [$"\"{Verdicts.Alone}\" has no other strategy to be compared with"] :
     [
         string.Create(CultureInfo.InvariantCulture,
-            $"latency is low below {LowLatency * LowestMs:0.0} ms, five times the lowest median, and else high"),
+            $"latency is low below {LowLatency * LowestMs:0.0} ms, {LowLatency} times the lowest median, and else high"),
         string.Create(CultureInfo.InvariantCulture,
-            $"throughput is high from {HighThroughput * HighestPerSecond:0} writes/s, a third of the highest, medium from "
-            + $"{MediumThroughput * HighestPerSecond:0}, a fifth of it, and else low"),
+            $"throughput is high from {HighThroughput * HighestPerSecond:0} writes/s, a quarter of the highest, medium from "
+            + $"{MediumThroughput * HighestPerSecond:0}, a sixth of it, and else low"),
     ];
 }
