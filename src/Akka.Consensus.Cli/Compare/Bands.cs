@@ -12,7 +12,7 @@ namespace Akka.Consensus.Cli;
 internal sealed record Bands(double LowestMs, double HighestPerSecond, bool IsOfOne)
 {
     // Wide enough that strategies which differ little, and change places from run to run, are in the same band. On two cores, 2PC
-    // had at least 4.8 times the lowest latency and at most 0.12 of the highest throughput; the others at most 2.3 and at least 0.41.
+    // had at least 4.8 times the lowest latency and at most 0.12 of the highest throughput; the others at most 2.5 and at least 0.41.
     private const double LowLatency = 3.5;
     private const double HighThroughput = 1.0 / 4;
     private const double MediumThroughput = 1.0 / 6;
