@@ -160,6 +160,9 @@ public sealed class PostgresParticipantSpec(PostgresServer server, TransactionNo
 
         // One that has not reached its database yet would wait for it.
         Assert.Equal(new Committed(), await node.CommitAsync((participant, new Move("ada", 1))));
+
+        // A transaction that is still prepared would keep its row locked beyond the restart.
+        await AssertAsync(bank, 101);
         server.Stop();
         try
         {
