@@ -44,9 +44,9 @@ public sealed class ParallelCampaignSpec
     private static List<(ulong Seed, ulong Hash)> Told(int parallel)
     {
         var told = new List<(ulong, ulong)>();
-        new Campaign(new LogSubject(), new CampaignOptions { From = 100, Seeds = Seeds, Parallel = parallel })
+        new Campaign(new LogSubject(), new CampaignOptions { From = 100, Seeds = Seeds, Parallel = parallel, IsHashed = true })
         {
-            Told = (run, _) => told.Add((run.Seed, run.Hash)),
+            Told = (run, _) => told.Add((run.Seed, run.Hash!.Value)),
         }.Run();
         return told;
     }

@@ -18,6 +18,9 @@ internal sealed record CampaignOptions
 
     /// <summary>No seed is begun after so many have failed.</summary>
     public int MaxFailures { get; init; } = 10;
+
+    /// <inheritdoc cref="RunRequest.IsHashed"/>
+    public bool IsHashed { get; init; }
 }
 
 /// <summary>Many runs of a subject, at the same time and yet told in the order of the seeds.</summary>
@@ -57,7 +60,7 @@ internal sealed class Campaign(Subject subject, CampaignOptions options, Cancell
             while (Begin() is { } seed)
             {
                 var started = _watch.Elapsed;
-                var run = subject.Run(seed);
+                var run = subject.Run(new RunRequest(seed) { IsHashed = options.IsHashed });
                 End(seed, new Timed(run, _watch.Elapsed - started));
             }
         }

@@ -8,14 +8,14 @@ using Akka.Consensus.Core;
 namespace Akka.Consensus.Simulation.Checks;
 
 /// <summary>
-/// A hash of all that an object says, by its public properties, whatever they are: by code that neither the product's fingerprints nor its
+/// A hash of all that an object says, by its fields, whatever they are: by code that neither the product's fingerprints nor its
 /// equality have a part in. A field that is added to a message is seen without anybody's doing.
 /// </summary>
 internal static class ContentHash
 {
     private const ulong Prime = 0x9E3779B97F4A7C15;
 
-    private static readonly ConcurrentDictionary<Type, PropertyInfo[]> Known = [];
+    private static readonly ConcurrentDictionary<Type, (ulong Name, FieldInfo[] Fields)> Known = [];
 
     public static ulong Of(object? content) => content switch
     {
@@ -27,21 +27,23 @@ internal static class ContentHash
         ulong number => Mix(4, number),
         TimeSpan time => Mix(5, (ulong)time.Ticks),
         ReadOnlyMemory<byte> bytes => OfBytes(9, bytes.Span),
+        byte[] bytes => OfBytes(9, bytes),
         LogIndex index => Mix(8, (ulong)index.Value),
         Enum member => Mix(6, (ulong)Convert.ToInt64(member, null)),
         IEnumerable items => items.Cast<object?>().Aggregate(7UL, (hash, item) => Mix(hash, Of(item))),
-        _ => OfProperties(content),
+        _ => OfFields(content),
     };
 
-    private static PropertyInfo[] PropertiesOf(Type type) =>
-        [.. type.GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(p => p.GetIndexParameters().Length == 0)
-            .OrderBy(p => p.Name, StringComparer.Ordinal)];
+    private static IEnumerable<FieldInfo> FieldsOf(Type? type) => type is null
+        ? []
+        : type.GetFields(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly)
+            .OrderBy(f => f.Name, StringComparer.Ordinal).Concat(FieldsOf(type.BaseType));
 
-    private static ulong OfProperties(object content)
+    private static ulong OfFields(object content)
     {
-        var hash = Of(content.GetType().Name);
-        foreach (var property in Known.GetOrAdd(content.GetType(), PropertiesOf))
-            hash = Mix(hash, Of(property.GetValue(content)));
+        var (hash, fields) = Known.GetOrAdd(content.GetType(), static type => (Of(type.Name), [.. FieldsOf(type)]));
+        foreach (var field in fields)
+            hash = Mix(hash, Of(field.GetValue(content)));
         return hash;
     }
 

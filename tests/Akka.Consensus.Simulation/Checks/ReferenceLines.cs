@@ -31,7 +31,9 @@ internal sealed class ReferenceLines(int upgrades)
     private readonly Dictionary<FencingToken, (string Name, LogIndex LostAt)> _keptBack = [];
     private readonly Dictionary<string, int> _formerPermits = [];
 
-    public IEnumerable<string> Names => _holders.Keys.Union(_waiting.Keys).Order(StringComparer.Ordinal);
+    public IEnumerable<string> Held => [.. _holders.Keys];
+
+    public IEnumerable<string> Awaited => [.. _waiting.Keys];
 
     public IReadOnlyList<ReferenceClaim> All => [.. _holders.Values.Concat(_waiting.Values).SelectMany(c => c).Distinct()];
 
@@ -70,8 +72,7 @@ internal sealed class ReferenceLines(int upgrades)
         claim.IsHeld = true;
         foreach (var demand in claim.Request.Demands)
         {
-            if (_waiting.TryGetValue(demand.Name, out var waiting))
-                waiting.Remove(claim);
+            Remove(_waiting, demand.Name, claim);
             ListOf(_holders, demand.Name).Add(claim);
             _formerPermits[demand.Name] = demand.Permits;
         }
@@ -90,8 +91,11 @@ internal sealed class ReferenceLines(int upgrades)
 
     public void Remove(ReferenceClaim claim)
     {
-        foreach (var list in _holders.Values.Concat(_waiting.Values))
-            list.Remove(claim);
+        foreach (var demand in claim.Request.Demands)
+        {
+            Remove(_holders, demand.Name, claim);
+            Remove(_waiting, demand.Name, claim);
+        }
     }
 
     /// <summary>Somebody who waits, is first wherever he waits, and could have all of it.</summary>
@@ -150,6 +154,12 @@ internal sealed class ReferenceLines(int upgrades)
     private static bool IsInTheWay(ReferenceClaim holder, ReferenceClaim claim, LockDemand demand) => demand.Permits > 0
         ? (long)holder.Demand(demand.Name).Count + demand.Count > demand.Permits
         : !holder.IsOf(claim) && !AreCompatible(holder.Demand(demand.Name).Mode, demand.Mode);
+
+    private static void Remove(SortedDictionary<string, List<ReferenceClaim>> lists, string name, ReferenceClaim claim)
+    {
+        if (lists.TryGetValue(name, out var list) && list.Remove(claim) && list.Count == 0)
+            lists.Remove(name);
+    }
 
     private static List<ReferenceClaim> ListOf(SortedDictionary<string, List<ReferenceClaim>> lists, string name)
     {

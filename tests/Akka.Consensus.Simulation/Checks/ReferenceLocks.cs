@@ -61,10 +61,10 @@ internal sealed class ReferenceLocks(TableLimits limits)
     }
 
     /// <summary>The locks that somebody holds.</summary>
-    public IEnumerable<string> Held => _lines.Names.Where(n => _lines.Holders(n).Count > 0);
+    public IEnumerable<string> Held => _lines.Held;
 
     /// <summary>The locks that somebody waits for.</summary>
-    public IEnumerable<string> Awaited => _lines.Names.Where(n => _lines.Waiting(n).Count > 0);
+    public IEnumerable<string> Awaited => _lines.Awaited;
 
     /// <summary>
     /// For the loss of which token the last command ended, as an operator wanted, that a lock is kept back; null for none.

@@ -50,7 +50,10 @@ internal sealed class VerifyReport(TextWriter output, CancellationToken cancelle
     /// <summary>What each of the processes does: a line for each seed, with its number and the hash of its trace.</summary>
     public static int PrintHashes(Subject subject, CampaignOptions options, TextWriter output, CancellationToken cancelled)
     {
-        var campaign = new Campaign(subject, options, cancelled) { Told = (run, _) => output.Line($"{run.Seed} {run.Hash:x16}") };
+        var campaign = new Campaign(subject, options with { IsHashed = true }, cancelled)
+        {
+            Told = (run, _) => output.Line($"{run.Seed} {run.Hash!.Value:x16}"),
+        };
         campaign.Run();
         return ExitCodes.Fine;
     }

@@ -137,7 +137,7 @@ internal sealed class Group(World world, string name = "")
 
     internal void Telling(RoleHost role, IOutcome outcome)
     {
-        world.Trace.Note(role.Name, $"tells {Wording.Of(outcome)}");
+        world.Trace.Note(role.Name, "tells", outcome);
         Observers.Telling(role, outcome);
     }
 

@@ -18,6 +18,9 @@ internal sealed record RunRequest(ulong Seed)
     /// <summary>Where the trace is written; null for nowhere.</summary>
     public TextWriter? Output { get; init; }
 
+    /// <summary>Whether the trace is hashed, so that runs can be compared. It takes time, and no oracle needs it.</summary>
+    public bool IsHashed { get; init; } = true;
+
     /// <summary>What all luck of the run but its plan comes from.</summary>
     public ulong Luck => Prng.Reseeded(Seed, Changes.Luck);
 }
@@ -31,11 +34,11 @@ internal readonly record struct RunSize(int Nodes, int Clients, int Locks);
 /// <param name="Steps">How many things happened.</param>
 /// <param name="Time">How much virtual time passed, in microseconds.</param>
 /// <param name="Done">How much work was done.</param>
-/// <param name="Hash">The hash of all that happened.</param>
+/// <param name="Hash">The hash of all that happened; null if it was not asked for.</param>
 /// <param name="Probes">What was visited.</param>
 /// <param name="Faults">What struck.</param>
 /// <param name="Failure">What did not hold; null if everything did.</param>
-internal sealed record RunResult(ulong Seed, FaultPlan Plan, long Steps, long Time, long Done, ulong Hash, Probes Probes,
+internal sealed record RunResult(ulong Seed, FaultPlan Plan, long Steps, long Time, long Done, ulong? Hash, Probes Probes,
     FaultCounts Faults, ViolationException? Failure)
 {
     /// <summary>How large it was.</summary>

@@ -50,7 +50,7 @@ internal sealed record Mutant(string Name, Func<RunRequest, RunResult> Run, int 
         string[] judges = [.. By.Where(o => o != deleted)];
         var seeds = Enumerable.Range(1, Seeds).Select(s => (ulong)s);
         return (known is { } first ? seeds.Except([first]).Prepend(first) : seeds)
-            .Select(s => Run(new RunRequest(s) { Oracles = Oracles.Only(judges) }))
+            .Select(s => Run(new RunRequest(s) { Oracles = Oracles.Only(judges), IsHashed = false }))
             .FirstOrDefault(r => r.Failure is { } failure && judges.Contains(failure.Id));
     }
 

@@ -7,22 +7,31 @@ namespace Akka.Consensus.Simulation.Kit;
 /// Everything that happens, as a hash: two runs with the same hash were the same. Written out only when a run is replayed: a line for each
 /// event, with the time in milliseconds, the one that it happens to, and what; faults are marked with <c>!!</c>.
 /// </summary>
-internal sealed class Trace(TextWriter? output = null)
+/// <param name="output">Where it is written; null for nowhere.</param>
+/// <param name="isHashed">See <see cref="RunRequest.IsHashed"/>.</param>
+internal sealed class Trace(TextWriter? output = null, bool isHashed = true)
 {
     private const string FaultMark = "!!";
 
-    private readonly Digest _digest = new();
+    private readonly Digest? _digest = isHashed ? new() : null;
 
     public Schedule? Schedule { get; set; }
 
-    public ulong Hash => _digest.Value;
+    public ulong? Hash => _digest?.Value;
 
     /// <summary>Something that only a person needs to know.</summary>
     public void Note(string who, string what)
     {
         Add(2);
-        _digest.Add(what);
+        _digest?.Add(what);
         Write("", who, what);
+    }
+
+    /// <summary>As <see cref="Note(string, string)"/>, followed by a message or an outcome.</summary>
+    public void Note(string who, string what, object content)
+    {
+        if (isHashed || output is not null)
+            Note(who, $"{what} {Wording.Of(content)}");
     }
 
     /// <summary>A message was struck.</summary>
@@ -38,8 +47,8 @@ internal sealed class Trace(TextWriter? output = null)
     public void Struck(Fault fault, string who, string what)
     {
         Add(17 + (long)fault);
-        _digest.Add(who);
-        _digest.Add(what);
+        _digest?.Add(who);
+        _digest?.Add(what);
         Write(FaultMark, who, $"{what} ({FaultTable.Name(fault)})");
     }
 
@@ -51,7 +60,7 @@ internal sealed class Trace(TextWriter? output = null)
     public void Sent(RoleAddress from, RoleAddress to, IMessage message, string group = "")
     {
         Add(3, from, to);
-        _digest.Add(message);
+        _digest?.Add(message);
         if (output is not null)
             Write("", Name(from, group), $"-> {Name(to)}: {Wording.Of(message)}");
     }
@@ -67,7 +76,7 @@ internal sealed class Trace(TextWriter? output = null)
     public void Stored(RoleAddress by, IEvent change, string group = "")
     {
         Add(7, by, by);
-        _digest.Add(change);
+        _digest?.Add(change);
         if (output is not null)
             Write("", Name(by, group), $"has stored {Wording.Of(change)}");
     }
@@ -75,8 +84,8 @@ internal sealed class Trace(TextWriter? output = null)
     public void Delivered(RoleAddress by, LogIndex index, Command command, string group = "")
     {
         Add(11, by, by);
-        _digest.Add(index.Value);
-        _digest.Add(command);
+        _digest?.Add(index.Value);
+        _digest?.Add(command);
         if (output is not null)
             Write("", Name(by, group), $"applies {index}: {Wording.Of(command)}");
     }
@@ -84,14 +93,14 @@ internal sealed class Trace(TextWriter? output = null)
     public void Told(ClientId client, IOutcome outcome)
     {
         Add(13);
-        _digest.Add(client.Value);
-        _digest.Add(outcome);
+        _digest?.Add(client.Value);
+        _digest?.Add(outcome);
         if (output is not null)
             Write("", client.Value, $"is told {Wording.Of(outcome)}");
     }
 
     /// <summary>A number that two runs have in common if they were the same.</summary>
-    public void Mix(ulong number) => _digest.Add(number);
+    public void Mix(ulong number) => _digest?.Add(number);
 
     private static string Name(RoleAddress address, string group) => $"{group} {Name(address)}".TrimStart();
 
@@ -105,15 +114,15 @@ internal sealed class Trace(TextWriter? output = null)
     private void Add(long kind, RoleAddress from, RoleAddress to)
     {
         Add(kind);
-        _digest.Add(from);
-        _digest.Add(to);
+        _digest?.Add(from);
+        _digest?.Add(to);
     }
 
     private void Add(long kind, long first = 0, long second = 0)
     {
-        _digest.Add(kind);
-        _digest.Add(Schedule?.Now ?? 0);
-        _digest.Add(first);
-        _digest.Add(second);
+        _digest?.Add(kind);
+        _digest?.Add(Schedule?.Now ?? 0);
+        _digest?.Add(first);
+        _digest?.Add(second);
     }
 }

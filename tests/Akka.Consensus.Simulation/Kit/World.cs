@@ -52,7 +52,8 @@ internal sealed class World
 
     /// <summary>One of the run that was asked for.</summary>
     public World(RunRequest request, FaultPlan plan, int maxNodes = 16)
-        : this(request.Luck, plan, new Trace(request.Output), maxNodes) => (Shell, Oracles) = (request.Shell, request.Oracles);
+        : this(request.Luck, plan, new Trace(request.Output, request.IsHashed), maxNodes) =>
+        (Shell, Oracles) = (request.Shell, request.Oracles);
 
     public ulong Luck { get; }
 

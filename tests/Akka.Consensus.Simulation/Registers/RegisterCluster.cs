@@ -120,7 +120,7 @@ internal sealed class RegisterCluster
     {
         var asked = request(++_requests);
         if (client.Call<RegisterClient>((core, now, effects) => core.Ask(now, asked, effects)))
-            _world.Trace.Note(client.Address.Name, $"has asked {Wording.Of(asked)}");
+            _world.Trace.Note(client.Address.Name, "has asked", asked);
     }
 
     private void AddRoles(Group group, Node node, RegisterCores cores)

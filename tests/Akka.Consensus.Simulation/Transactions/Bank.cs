@@ -118,7 +118,7 @@ internal sealed class Bank
     {
         var ask = new Ask(new ClientId(client.Address.Name), ++_requests, transaction);
         if (client.Call<TransactionClient>((core, now, effects) => core.Ask(now, Questions(node, ask), effects)))
-            World.Trace.Note(client.Address.Name, $"has asked {node} to {Wording.Of(ask)}");
+            World.Trace.Note(client.Address.Name, $"has asked {node} to", ask);
     }
 
     /// <summary>As the API asks: one node, and while it is silent the others what became of the transaction.</summary>
@@ -139,7 +139,7 @@ internal sealed class Bank
                 var whole = transaction with { Coordinator = taken.Coordinator, Serial = taken.Serial };
                 begun?.Invoke(whole);
                 var asked = request(id, asking, whole);
-                World.Trace.Note(client.Address.Name, $"asks {taken.Coordinator} to {Wording.Of(asked)}");
+                World.Trace.Note(client.Address.Name, $"asks {taken.Coordinator} to", asked);
                 return [.. Questions(taken.Coordinator, asked).Take(nodes.Count)];
             }));
         return isAsked ? asking : null;
