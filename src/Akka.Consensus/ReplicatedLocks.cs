@@ -233,18 +233,18 @@ public sealed partial class ReplicatedLocks : IReplicatedLocks, IExtension
     internal Task<AcquireResult> AcquireAsync(Acquire request, LockOptions options, TimeSpan? timeout, Action<int>? queued,
         CancellationToken cancellationToken) => AcquireMeasurement.IsWanted
             ? MeasuredAcquireAsync(request, options, timeout, queued, cancellationToken)
-            : InsistAsync(request, options, timeout, queued, cancellationToken);
+            : AcquireAcrossSessionsAsync(request, options, timeout, queued, cancellationToken);
 
     private Task<AcquireResult> MeasuredAcquireAsync(Acquire request, LockOptions options, TimeSpan? timeout, Action<int>? queued,
         CancellationToken cancellationToken) => AcquireMeasurement.MeasureAsync(request, _settings.Group,
-            () => InsistAsync(request, options, timeout, queued, cancellationToken));
+            () => AcquireAcrossSessionsAsync(request, options, timeout, queued, cancellationToken));
 
     /// <summary>
     /// Acquires a lock and keeps waiting in a new session if its session ends, because of an outage or an operator. A grant in the old
     /// session is lost with it. No handle was returned, so no work was done under it, and its outcome need not be resolved.
     /// </summary>
-    private async Task<AcquireResult> InsistAsync(Acquire request, LockOptions options, TimeSpan? timeout, Action<int>? queued,
-        CancellationToken cancellationToken)
+    private async Task<AcquireResult> AcquireAcrossSessionsAsync(Acquire request, LockOptions options, TimeSpan? timeout,
+        Action<int>? queued, CancellationToken cancellationToken)
     {
         var begun = Clock.Now;
         while (true)

@@ -177,11 +177,11 @@ public sealed class RealCluster : IAsyncDisposable
     /// <summary>Waits until a node itself, and no other in its place, tells something of a lock's history.</summary>
     public async Task UntilToldAsync(string node, string name, Func<IReadOnlyList<LockEvent>, bool> isSo)
     {
-        var door = new NodeDoor(Connection.System, Actor.Address.Parse(ContactOf(node)));
+        var gateway = new NodeGateway(Connection.System, Actor.Address.Parse(ContactOf(node)));
         EventQueryAnswer? told = null;
         await Wait.UntilAsync(async () =>
         {
-            told = await door.TryAskAsync<EventQueryAnswer>(
+            told = await gateway.TryAskAsync<EventQueryAnswer>(
                 (client, id) => new EventQuery(client, id, null, name, IsLinearizable: false), Step, CancellationToken.None);
             return told is not null && isSo(told.Events);
         }, () => $"{node}: {string.Join('\n', told?.Events ?? [])}");

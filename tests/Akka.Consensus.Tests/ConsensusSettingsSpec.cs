@@ -48,7 +48,7 @@ public sealed partial class ConsensusSettingsSpec
         Assert.Contains(key, refusal.Message, StringComparison.Ordinal);
     }
 
-    // What others read: Akka.Persistence's plugins, the threads, and the door of the process.
+    // What others read: Akka.Persistence's plugins, the threads, and the transport.
     private static readonly string[] OfOthers = ["journal.", "snapshot-store.", "dispatcher.", "state-dispatcher.",
         "tls.", "allow-plaintext"];
 

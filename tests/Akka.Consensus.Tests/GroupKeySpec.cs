@@ -26,13 +26,13 @@ public sealed class GroupKeySpec : IDisposable
     [Fact(DisplayName = "What is sealed should be read by those who know the key, as from a member, and by nobody else")]
     public void What_is_sealed_should_be_read_by_those_who_know_the_key()
     {
-        var letter = Said.For(Receiver);
+        var payload = Said.For(Receiver);
 
-        var read = Pass(letter, _one, _same);
+        var read = Pass(payload, _one, _same);
         Assert.Equal((Said.From, Said.Message, true), (read.From, read.Message, read.IsSealed));
-        Assert.All([Pass(letter, _other, _one), Pass(letter, _one, _other), Pass(letter, _one, _none)],
+        Assert.All([Pass(payload, _other, _one), Pass(payload, _one, _other), Pass(payload, _one, _none)],
             unread => Assert.Equal((typeof(Unreadable), false), (unread.Message.GetType(), unread.IsSealed)));
-        Assert.False(Pass(letter, _none, _one).IsSealed);
+        Assert.False(Pass(payload, _none, _one).IsSealed);
     }
 
     [Fact(DisplayName = "What is sealed should tell nothing to whoever has got it in another's place")]
@@ -48,9 +48,9 @@ public sealed class GroupKeySpec : IDisposable
     [Fact(DisplayName = "What was changed on its way should not be read, wherever that was")]
     public void What_was_changed_on_its_way_should_not_be_read()
     {
-        var letter = Said.For(Receiver);
-        var bytes = SerializerOf(_one).ToBinary(letter);
-        var manifest = SerializerOf(_one).Manifest(letter);
+        var payload = Said.For(Receiver);
+        var bytes = SerializerOf(_one).ToBinary(payload);
+        var manifest = SerializerOf(_one).Manifest(payload);
         for (var i = 0; i < bytes.Length; i++)
         {
             bytes[i] ^= 1;
@@ -88,11 +88,12 @@ public sealed class GroupKeySpec : IDisposable
         const int Each = 500;
         var (from, to) = (new GroupKey("a key"), new GroupKey("a key"));
 
-        var letters = (await Task.WhenAll(Enumerable.Range(0, 8).Select(i => Task.Run(() =>
-            Enumerable.Range(0, Each).Select(_ => (Number: (byte)i, Letter: from.Seal([(byte)i]))).ToList())))).SelectMany(l => l).ToList();
+        var payloads = (await Task.WhenAll(Enumerable.Range(0, 8).Select(i => Task.Run(() =>
+            Enumerable.Range(0, Each).Select(_ => (Number: (byte)i, Payload: from.Seal([(byte)i]))).ToList()))))
+            .SelectMany(l => l).ToList();
 
-        Assert.Equal(8 * Each, letters.Select(l => Convert.ToHexString(l.Letter.AsSpan(0, 24))).Distinct().Count());
-        Assert.All(letters.AsParallel().Select(l => (l.Number, Message: to.Open(l.Letter))).ToList(), l =>
+        Assert.Equal(8 * Each, payloads.Select(l => Convert.ToHexString(l.Payload.AsSpan(0, 24))).Distinct().Count());
+        Assert.All(payloads.AsParallel().Select(l => (l.Number, Message: to.Open(l.Payload))).ToList(), l =>
             Assert.Equal<byte>([l.Number], l.Message!));
     }
 

@@ -203,25 +203,25 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         await using var got = await next;
     }
 
-    [Fact(DisplayName = "What was wished for a part of a lock should be so for all of it too: its longest hold, the delay after a loss, "
+    [Fact(DisplayName = "What was requested a part of a lock should be so for all of it too: its longest hold, the delay after a loss, "
         + "its value")]
-    public async Task What_was_wished_for_a_part_should_be_so_for_all_of_it()
+    public async Task What_was_requested_a_part_should_be_so_for_all_of_it()
     {
-        var wished = new LockOptions
+        var requested = new LockOptions
         {
             Mode = LockMode.Upgradeable,
             MaxHold = TimeSpan.FromHours(1),
             Delay = TimeSpan.FromDays(1),
             Value = "index",
         };
-        await using var part = await First.Get("wished", wished).AcquireAsync();
+        await using var part = await First.Get("requested", requested).AcquireAsync();
         await using var all = await part.TryUpgradeAsync();
 
         Assert.Equal(part.HoldUntil, all!.HoldUntil);
-        Assert.Equal(["index", "index"], (await Second.DescribeAsync("wished")).Holders.Select(h => h.Value));
-        Assert.True(await Second.ForceReleaseAsync("wished", all.Token, "ops"));
-        var keptBack = (await Second.DescribeAsync("wished")).KeptBack;
-        Assert.Equal([(part.Token, wished.Delay), (all.Token, wished.Delay)], keptBack.Select(k => (k.Token, k.Delay)));
+        Assert.Equal(["index", "index"], (await Second.DescribeAsync("requested")).Holders.Select(h => h.Value));
+        Assert.True(await Second.ForceReleaseAsync("requested", all.Token, "ops"));
+        var keptBack = (await Second.DescribeAsync("requested")).KeptBack;
+        Assert.Equal([(part.Token, requested.Delay), (all.Token, requested.Delay)], keptBack.Select(k => (k.Token, k.Delay)));
     }
 
     [Fact(DisplayName = "An owner that loses its part of a lock while it waits for all of it should not get it, and those in line should")]

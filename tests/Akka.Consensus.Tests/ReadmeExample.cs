@@ -26,13 +26,13 @@ internal static class ReadmeExample
     public static async Task ShareAsync(IReplicatedLocks locks, CancellationToken cancellationToken)
     {
         // README begin
-        IReplicatedLock part = locks.Get("catalogue", new LockOptions { Mode = LockMode.Shared });              // many readers, or one writer
-        IReplicatedLock printer = locks.GetSemaphore("printers", permits: 3);                                   // as many as there are permits
+        IReplicatedLock part = locks.Get("catalogue", new LockOptions { Mode = LockMode.Shared });              // many readers, one writer
+        IReplicatedLock printer = locks.GetSemaphore("printers", permits: 3);                                   // three holders at a time
         IReplicatedLock both = locks.GetAll([new LockDemand("account/1"), new LockDemand("account/2")]);        // all at once, or none
 
         LockOptions mine = new() { Owner = new LockOwner(), MaxHold = TimeSpan.FromMinutes(5), Delay = TimeSpan.FromSeconds(30) };
         await using LockHandle outer = await locks.Get("orders/43", mine).AcquireAsync(cancellationToken: cancellationToken);
-        await using LockHandle inner = await locks.Get("orders/43", mine).AcquireAsync(cancellationToken: cancellationToken);   // the same owner
+        await using LockHandle inner = await locks.Get("orders/43", mine).AcquireAsync(cancellationToken: cancellationToken); // same owner
         // README end
         foreach (IReplicatedLock wanted in (IReplicatedLock[])[part, printer, both])
             await using (await wanted.AcquireAsync(cancellationToken: cancellationToken))

@@ -58,7 +58,7 @@ internal static class ReadmeMaps
         // README begin
         IReplicatedMap carts = ReplicatedMaps.Get(system).Get("accounts");
 
-        await carts.PutAsync("cart/ada", "2 apples"u8.ToArray(), cancellationToken: cancellationToken);         // on any side of a partition
+        await carts.PutAsync("cart/ada", "2 apples"u8.ToArray(), cancellationToken: cancellationToken);         // even during a partition
         MapValue cart = await carts.GetAsync("cart/ada", Consistency.Eventual, cancellationToken: cancellationToken);
 
         foreach (DiscardedWrite lost in await carts.ListDiscardedAsync(cancellationToken: cancellationToken))

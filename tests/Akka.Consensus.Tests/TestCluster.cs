@@ -70,8 +70,8 @@ public sealed class TestCluster : IAsyncLifetime
         var query = new Packet(RoleAddress.Client(name), new StatusQuery(name, 1) { Secret = secret });
         try
         {
-            var door = node.ActorSelection(Peers.DoorOf(Consensus.Get(node).Settings.Group));
-            var answer = await door.Ask<Packet>(query, TimeSpan.FromMilliseconds(500));
+            var gateway = node.ActorSelection(Peers.GatewayOf(Consensus.Get(node).Settings.Group));
+            var answer = await gateway.Ask<Packet>(query, TimeSpan.FromMilliseconds(500));
             return answer.Message is StatusAnswer(_, _, var leader, true, _) ? leader : null;
         }
         catch (AskTimeoutException)

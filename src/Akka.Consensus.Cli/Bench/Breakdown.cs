@@ -15,13 +15,13 @@ internal static class Breakdown
     {
         var status = await connection.Locks.GetStatusAsync(ClusterQuery.Patience, stop);
         var leader = status.Members.FirstOrDefault(m => m.Id == status.Leader)?.Address ?? throw NoLeader();
-        var door = new NodeDoor(connection.System, Address.Parse(leader));
+        var gateway = new NodeGateway(connection.System, Address.Parse(leader));
         try
         {
-            var report = await door.GetLatencyAsync(ClusterQuery.Patience, stop);
+            var report = await gateway.GetLatencyAsync(ClusterQuery.Patience, stop);
             return
             [
-                await RoundTripAsync(door, stop),
+                await RoundTripAsync(gateway, stop),
                 .. report.Stages.Select(s =>
                     new StageJson(s.Stage.ToString().ToLowerInvariant(), s.P50.TotalMilliseconds, s.P99.TotalMilliseconds, s.WakeUps)),
             ];
@@ -39,13 +39,13 @@ internal static class Breakdown
     ]);
 
     // Both ways together, because the two processes share no clock. The proposer answers a status query at once.
-    private static async Task<StageJson> RoundTripAsync(NodeDoor door, CancellationToken stop)
+    private static async Task<StageJson> RoundTripAsync(NodeGateway gateway, CancellationToken stop)
     {
         var (times, wakeUps) = (new double[RoundTrips], WakeUps.Count);
         for (var i = 0; i < times.Length; i++)
         {
             var begun = Stopwatch.GetTimestamp();
-            _ = await door.TryAskAsync<StatusAnswer>((client, id) => new StatusQuery(client, id), ClusterQuery.Patience, stop)
+            _ = await gateway.TryAskAsync<StatusAnswer>((client, id) => new StatusQuery(client, id), ClusterQuery.Patience, stop)
                 ?? throw NoLeader();
             times[i] = Stopwatch.GetElapsedTime(begun).TotalMilliseconds;
         }

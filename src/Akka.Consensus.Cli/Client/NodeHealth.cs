@@ -28,7 +28,7 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
     /// </summary>
     public static async Task<NodeHealth> OfAsync(ActorSystem system, NodeAddress contact, bool hasTls, CancellationToken stop)
     {
-        var door = new NodeDoor(system, contact);
+        var gateway = new NodeGateway(system, contact);
         var found = Silent(contact, hasTls);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(ClusterQuery.Patience);
@@ -36,7 +36,7 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         {
             while (true)
             {
-                found = await LookAsync(door, contact, limit.Token) ?? Silent(contact, hasTls);
+                found = await LookAsync(gateway, contact, limit.Token) ?? Silent(contact, hasTls);
                 if (found.IsHealthy)
                     return found;
                 await Task.Delay(Pause, limit.Token);
@@ -48,9 +48,9 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         }
     }
 
-    private static async Task<NodeHealth?> LookAsync(NodeDoor door, NodeAddress contact, CancellationToken stop)
+    private static async Task<NodeHealth?> LookAsync(NodeGateway gateway, NodeAddress contact, CancellationToken stop)
     {
-        if (await door.TryAskAsync<StatusAnswer>((client, id) => new StatusQuery(client, id), Step, stop) is not { } status)
+        if (await gateway.TryAskAsync<StatusAnswer>((client, id) => new StatusQuery(client, id), Step, stop) is not { } status)
             return null;
         var (node, leader) = (status.Node.Value, status.IsLeaderHeard ? status.Leader.Node.Value : null);
         if (status.Voters.FirstOrDefault(v => v.Node == status.Node) is not { IsHeard: true })
@@ -67,7 +67,7 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
             return Ill("it hears a majority, and of no leader; if that lasts, the nodes' logs say why");
 
         // What a node has heard may be slightly old. A read through it that a quorum confirms is up to date.
-        var read = await door.TryAskAsync<LockQueryAnswer>(
+        var read = await gateway.TryAskAsync<LockQueryAnswer>(
             (client, id) => new LockQuery(client, id, Probe, After: "", IsLinearizable: true), Step, stop);
         if (read is null)
             return Ill($"it hears a majority, led by {leader}, but no quorum confirmed a read; if that lasts, the nodes' logs say why");

@@ -122,7 +122,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
             case ITransactionMessage { Transaction.IsSound: true } about when MayExist(about.Transaction):
                 Pass(now, from, about, effects);
                 break;
-            case Inquire { Transaction: { IsSound: true } invented }:
+            case NeedDecision { Transaction: { IsSound: true } invented }:
                 effects.Send(from, new NeverBegun(invented));
                 break;
             case TransactionRequest or ITransactionMessage:
@@ -264,7 +264,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
             Adopt(now, from, message, effects);
         else if (transaction.Coordinator == self && message is Acknowledged)
             effects.SendWhenDurable(from, new Forget(transaction.Id));
-        else if (transaction.Coordinator == self && message is Voted or Inquire)
+        else if (transaction.Coordinator == self && message is Voted or NeedDecision)
             AnswerAsUnknown(now, from, transaction, effects);
     }
 
@@ -274,7 +274,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
             effects.Send(from, new PaxosCommit.ForgetVotes(message.Transaction, ended.Decision, ended.Reason));
         else if (message is Acknowledged)
             effects.SendWhenDurable(from, new Forget(ended.Id));
-        else if (message is Voted or Inquire)
+        else if (message is Voted or NeedDecision)
             effects.SendWhenDurable(from, new Decide(message.Transaction, ended.Decision));
     }
 
@@ -309,7 +309,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
             effects.Send(from, new Waiting(message.Transaction.Id));
 
         // Participants acknowledge only commits. An abort would end at once, and leave nothing to finish.
-        var needsLeader = message is Inquire or Acknowledged { Decision: Decision.Commit };
+        var needsLeader = message is NeedDecision or Acknowledged { Decision: Decision.Commit };
         if (!needsLeader || Load >= room || _active.ContainsKey(message.Transaction.Id))
             return;
         var coordinator = Add(message.Transaction);

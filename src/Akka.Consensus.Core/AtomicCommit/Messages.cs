@@ -7,11 +7,11 @@ namespace Akka.Consensus.Core.AtomicCommit;
 //   phase 1   coordinator --Prepare--> participants --Voted--> coordinator      Paxos Commit: the vote goes to the acceptors
 //   phase 2   coordinator --Decide--> participants --Acknowledged--> coordinator
 //   the end   coordinator --Forget--> participants                              all have acknowledged, so nobody will ask again
-//   doubt     participant --Inquire--> coordinator --Decide, Waiting--> participant
-//             participant --Inquire--> other participants --Decide, Waiting--> participant      two-phase commit only
+//   doubt     participant --NeedDecision--> coordinator --Decide, Waiting--> participant
+//             participant --NeedDecision--> other participants --Decide, Waiting--> participant      two-phase commit only
 //   asking    client --Ask--> coordinator --Outcome--> client                       or any other voter, if the coordinator is silent
 //   waiting   client --Run or Ask, resent--> coordinator --UnderWay--> client
-//   made up   node with a transaction that its coordinator never numbered --Inquire--> coordinator --NeverBegun--> node
+//   made up   node with a transaction that its coordinator never numbered --NeedDecision--> coordinator --NeverBegun--> node
 //   too old   a node that may have forgotten a transaction answers Unknown, and OutcomeForgotten to a client: never a guess
 
 /// <summary>
@@ -110,7 +110,7 @@ internal sealed record Acknowledged(Transaction Transaction, Decision Decision) 
 internal sealed record Forget(TransactionId Id) : IMessage;
 
 /// <summary>A participant that voted yes does not know the decision.</summary>
-internal sealed record Inquire(Transaction Transaction) : ITransactionMessage;
+internal sealed record NeedDecision(Transaction Transaction) : ITransactionMessage;
 
 /// <summary>
 /// The sender does not know the decision and never will: it may have forgotten the transaction, or left it as read-only. This alone does

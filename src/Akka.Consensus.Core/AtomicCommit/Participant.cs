@@ -154,7 +154,7 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     protected virtual void Doubt(TimeSpan now, Effects effects)
     {
         _unanswered++;
-        effects.Send(Coordinator, new Inquire(transaction));
+        effects.Send(Coordinator, new NeedDecision(transaction));
     }
 
     /// <summary>

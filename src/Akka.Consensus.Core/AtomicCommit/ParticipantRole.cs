@@ -115,8 +115,8 @@ internal class ParticipantRole : IRole
             case Decide { Transaction.IsSound: true } decide:
                 OnDecide(now, from, decide, effects);
                 break;
-            case Inquire { Transaction.IsSound: true } inquire:
-                OnInquire(from, inquire, effects);
+            case NeedDecision { Transaction.IsSound: true } need:
+                OnNeedDecision(from, need, effects);
                 break;
             case Unknown unknown:
                 if (BranchOf(unknown.Transaction) is { } doubtful)
@@ -344,9 +344,9 @@ internal class ParticipantRole : IRole
     /// Another participant, or a coordinator, is in doubt. If this participant has not voted, it refuses for good, which aborts the
     /// transaction. If it may have forgotten the transaction, it says that it does not know.
     /// </summary>
-    private void OnInquire(RoleAddress from, Inquire inquire, Effects effects)
+    private void OnNeedDecision(RoleAddress from, NeedDecision need, Effects effects)
     {
-        var transaction = inquire.Transaction;
+        var transaction = need.Transaction;
         var branch = BranchOf(transaction);
         if (branch is { State: not BranchState.Voting })
         {

@@ -49,11 +49,11 @@ internal class Resolver : Coordinator
     protected override void Send(TimeSpan now, Effects effects)
     {
         if (!_isCoordinatorHeard)
-            effects.Send(new RoleAddress(Role.Coordinator, Transaction.Coordinator.Value), new Inquire(Transaction));
+            effects.Send(new RoleAddress(Role.Coordinator, Transaction.Coordinator.Value), new NeedDecision(Transaction));
         if (!MayAskParticipants(now))
             return;
         foreach (var participant in Transaction.Participants)
-            effects.Send(At(participant), new Inquire(Transaction));
+            effects.Send(At(participant), new NeedDecision(Transaction));
     }
 
     /// <summary>Whether the coordinator is silent, or has said that it does not know.</summary>

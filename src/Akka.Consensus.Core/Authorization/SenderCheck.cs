@@ -55,7 +55,7 @@ internal static class SenderCheck
     /// </summary>
     private static bool IsOfParticipant(string name, IMessage message) => message switch
     {
-        Voted or ProposeVote or Acknowledged or Inquire or Decide or Unknown or PreCommit or PreCommitAcknowledged or StateReport =>
+        Voted or ProposeVote or Acknowledged or NeedDecision or Decide or Unknown or PreCommit or PreCommitAcknowledged or StateReport =>
             ((ITransactionMessage)message).Transaction.Participants.Contains(name),
         Waiting => true,
         _ => false,

@@ -19,19 +19,19 @@ internal partial class LockTable
     private readonly DelayIndex _delays;
     private readonly List<Notice> _notices = [];
     private readonly List<LockEvent> _events = [];
-    private readonly ClaimRoom _room;
+    private readonly ClaimQuota _quota;
     private long _lastNumber;
-    private Word? _word;
+    private ReleaseNote? _note;
 
     /// <summary>The note of a release for the next holder of one of the released locks.</summary>
-    private readonly record struct Word(string Text, HashSet<NamedLock> Locks);
+    private readonly record struct ReleaseNote(string Text, HashSet<NamedLock> Locks);
 
     /// <summary>An empty table.</summary>
     /// <param name="limits">The limits of the table.</param>
     public LockTable(TableLimits limits)
     {
         Limits = limits;
-        _room = new ClaimRoom(limits, Usage, _claims);
+        _quota = new ClaimQuota(limits, Usage, _claims);
         _delays = new DelayIndex(_locks, Usage);
         _revoked = new RevokedGrants(Usage);
     }
@@ -72,7 +72,7 @@ internal partial class LockTable
         var isFree = claim.Places.All(p => (p.Lock.First is null || MayPass(p.Lock, ownerId)) && HasRoomFor(p.Lock, claim, p));
         if (!isFree && !request.Waits)
             return new Denied(BlockerOf(claim) is { } blocker ? describe(blocker) : "");
-        if (_room.Exceeded(claim) is { } limit)
+        if (_quota.Exceeded(claim) is { } limit)
             return new TooManyRequests(limit);
         Remember(claim);
         if (isFree)
@@ -103,10 +103,10 @@ internal partial class LockTable
             || !MayRelease(claim.Token, request.Token))
             return new NotHeld();
         Record(index, request.IsLost ? LockEventKind.Lost : LockEventKind.Released, claim, request.Note);
-        _word = request.Note is { } text ? new Word(text, [.. claim.Places.Select(p => p.Lock)]) : null;
+        _note = request.Note is { } text ? new ReleaseNote(text, [.. claim.Places.Select(p => p.Lock)]) : null;
         Dismiss(index, claim, request.IsLost);
         Serve(index, claim.Places);
-        _word = null;
+        _note = null;
         return new Released();
     }
 
@@ -375,13 +375,13 @@ internal partial class LockTable
         {
             var own = place.Lock.OwnOf(claim.OwnerId);
             place.Token = own.Best is { } best && NamedLock.Covers(best, place.Mode) ? own.Token : NextToken(index);
-            place.Lock.LeaveLine(claim);
+            place.Lock.LeaveQueue(claim);
             place.Lock.Admit(claim);
         }
 
         claim.IsHeld = true;
-        if (_word is { } word && IsFor(claim.Places.Any(p => word.Locks.Contains(p.Lock))) && _room.HasRoomFor(claim, word.Text))
-            Record(claim, word.Text);
+        if (_note is { } note && IsFor(claim.Places.Any(p => note.Locks.Contains(p.Lock))) && _quota.HasRoomFor(claim, note.Text))
+            Record(claim, note.Text);
         claim.Since = Now;
         Record(index, LockEventKind.Granted, claim);
     }
@@ -407,7 +407,7 @@ internal partial class LockTable
     private void Leave(Claim claim)
     {
         foreach (var place in claim.Places)
-            place.Lock.LeaveLine(claim);
+            place.Lock.LeaveQueue(claim);
         Remove(claim);
     }
 

@@ -210,7 +210,7 @@ internal sealed class NamedLock(string name, int permits)
             claim.At(this).QueueNode = (_line ??= new LinkedList<Claim>()).AddLast(claim);
     }
 
-    public void LeaveLine(Claim claim)
+    public void LeaveQueue(Claim claim)
     {
         ref var own = ref claim.At(this);
         if (own.QueueNode is not { } place)

@@ -58,7 +58,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
     {
         memory.Begin(effects);
         Admission.Ask(effects);
-        TellStanding(effects);
+        SendVotingStatus(effects);
     }
 
     /// <inheritdoc/>
@@ -69,7 +69,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
     {
         _transfer.Tick();
         Admission.Ask(effects);
-        TellStanding(effects);
+        SendVotingStatus(effects);
     }
 
     /// <inheritdoc/>
@@ -109,7 +109,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
                 OnSnapshotted(snapshotted, effects);
                 break;
             case JournalRegistered introduced when memory.Register(from.Node, introduced, effects):
-                TellStanding(effects);
+                SendVotingStatus(effects);
                 break;
             case GetVotingStatus:
                 effects.SendWhenDurable(from, new VotingStatus(MayOthersVote));
@@ -143,7 +143,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
 
     private bool IsTooLong => !Admission.IsAlone && Log.BytesBetween(Log.Start, Last) > settings.MaxLogBytes;
 
-    private void TellStanding(Effects effects) =>
+    private void SendVotingStatus(Effects effects) =>
         effects.SendWhenDurable(RoleAddress.Proposer(self), new VotingStatus(MayVote));
 
     private void OnPrepare(RoleAddress from, Prepare prepare, Effects effects)

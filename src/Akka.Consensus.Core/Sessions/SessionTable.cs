@@ -103,7 +103,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
                 End(index, expire.Session, SessionEnd.Expired, effects);
                 break;
             case SessionRequest request:
-                CarryOut(index, request, effects);
+                Execute(index, request, effects);
                 break;
             default:
                 inner.Apply(index, command);
@@ -271,7 +271,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         return true;
     }
 
-    private void CarryOut(LogIndex index, SessionRequest request, Effects effects)
+    private void Execute(LogIndex index, SessionRequest request, Effects effects)
     {
         if (!_sessions.TryGetValue(request.Session, out var session) || !MayUse(session.Secret, request.Secret))
             return;

@@ -54,9 +54,9 @@ internal class Acceptor(NodeId self, AcceptorState memory) : IRole
             case Accept accept when IsAdmitted:
                 OnAccept(from, accept, effects);
                 break;
-            case Inquire inquire when IsAdmitted:
-                foreach (var part in MessageBatch.Split(memory.Standpoints(inquire.Instances)))
-                    effects.SendWhenDurable(from, new Report(inquire.Number, part));
+            case GetVotes get when IsAdmitted:
+                foreach (var part in MessageBatch.Split(memory.AcceptedStates(get.Instances)))
+                    effects.SendWhenDurable(from, new Report(get.Number, part));
                 break;
         }
     }
@@ -97,7 +97,7 @@ internal class Acceptor(NodeId self, AcceptorState memory) : IRole
         var fresh = promised.Where(i => memory.PromisedIn(i) < prepare.Ballot).ToList();
         if (fresh.Count > 0)
             Promise(prepare.Ballot, fresh, effects);
-        foreach (var part in MessageBatch.Split(memory.Standpoints(promised)))
+        foreach (var part in MessageBatch.Split(memory.AcceptedStates(promised)))
             effects.SendWhenDurable(from, new Promise(prepare.Ballot, part));
     }
 

@@ -19,7 +19,7 @@ internal class AcceptorState
     public Vote? AcceptedIn(InstanceId instance) => _instances.TryGetValue(instance, out var known) ? known.Accepted : null;
 
     /// <summary>The last votes in these instances.</summary>
-    public IReadOnlyList<AcceptedState> Standpoints(IReadOnlyList<InstanceId> instances) =>
+    public IReadOnlyList<AcceptedState> AcceptedStates(IReadOnlyList<InstanceId> instances) =>
         [.. instances.Select(i => new AcceptedState(i, AcceptedIn(i)))];
 
     /// <summary>Restores a stored event.</summary>

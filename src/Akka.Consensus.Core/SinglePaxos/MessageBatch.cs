@@ -28,5 +28,5 @@ internal static class MessageBatch
     public static int SizeOf(InstanceId instance) => WireSize.Nesting + WireSize.Of(0, instance.Name, instance.Part);
 
     private static IEnumerable<IReadOnlyList<T>> Split<T>(IEnumerable<T> items, Func<T, int> sizeOf) =>
-        Pieces.Of(items, sizeOf, RegisterLimits.BundleBytes);
+        Pieces.Of(items, sizeOf, RegisterLimits.BatchBytes);
 }

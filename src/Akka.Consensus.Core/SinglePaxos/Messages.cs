@@ -10,7 +10,7 @@ namespace Akka.Consensus.Core.SinglePaxos;
 //   phase 2   proposer --Accept--> acceptors --Accepted--> proposer        chosen when a quorum has accepted
 //   learning  proposer --Chosen--> every learner
 //   refusal   acceptor --Reject--> proposer                                a higher ballot is promised: the proposer retries above it
-//   reading   proposer --Inquire--> acceptors --Report--> proposer         whether a value may be chosen, without a ballot
+//   reading   proposer --GetVotes--> acceptors --Report--> proposer        whether a value may be chosen, without a ballot
 
 /// <summary>Phase 1a: asks for a promise to refuse every lower ballot in these instances.</summary>
 internal sealed record Prepare(Ballot Ballot, IReadOnlyList<InstanceId> Instances) : IMessage;
@@ -44,9 +44,9 @@ internal sealed record Reject(Ballot Ballot, IReadOnlyList<Refusal> Instances) :
 /// <summary>A quorum read: asks for the last votes, without a ballot.</summary>
 /// <param name="Number">Identifies the read. The reports repeat it.</param>
 /// <param name="Instances">The instances.</param>
-internal sealed record Inquire(long Number, IReadOnlyList<InstanceId> Instances) : IMessage;
+internal sealed record GetVotes(long Number, IReadOnlyList<InstanceId> Instances) : IMessage;
 
-/// <summary>The answer to <see cref="Inquire"/>: the last votes, which are durable.</summary>
+/// <summary>The answer to <see cref="GetVotes"/>: the last votes, which are durable.</summary>
 internal sealed record Report(long Number, IReadOnlyList<AcceptedState> Instances) : IMessage;
 
 /// <summary>These values are chosen, for ever.</summary>

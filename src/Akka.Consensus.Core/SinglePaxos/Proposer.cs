@@ -20,7 +20,7 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
     private readonly List<Attempt> _attempts = [];
     private readonly SortedDictionary<InstanceId, long> _questions = [];
     private QuorumRead? _read;
-    private long _inquiries;
+    private long _reads;
     private Ballot _seen = Ballot.Zero;
     private bool _isAdmitted;
 
@@ -46,7 +46,7 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
     public void Start(TimeSpan now, Effects effects)
     {
         // Reports to a quorum read from before the restart must not match a new one.
-        _inquiries = now.Ticks;
+        _reads = now.Ticks;
         GetVotingStatus(effects);
     }
 
@@ -169,7 +169,7 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
         foreach (var pending in _waiting.Where(w => w.NotBefore <= now))
         {
             bytes += pending.Size;
-            if (taken.Count == limits.BundleSize || (taken.Count > 0 && bytes > RegisterLimits.BundleBytes))
+            if (taken.Count == limits.BatchSize || (taken.Count > 0 && bytes > RegisterLimits.BatchBytes))
                 break;
             taken.Add(pending);
         }
@@ -182,8 +182,8 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
     {
         if (_read is not null || _questions.Count == 0)
             return;
-        _read = new QuorumRead(++_inquiries, quorum);
-        foreach (var (instance, question) in _questions.Take(limits.BundleSize).ToList())
+        _read = new QuorumRead(++_reads, quorum);
+        foreach (var (instance, question) in _questions.Take(limits.BatchSize).ToList())
         {
             _read.Add(instance, question);
             _questions.Remove(instance);
@@ -199,10 +199,10 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
             SendToAcceptors(message, effects);
     }
 
-    private void SendRead(TimeSpan now, QuorumRead inquiry, Effects effects)
+    private void SendRead(TimeSpan now, QuorumRead read, Effects effects)
     {
-        inquiry.SentAt = now;
-        foreach (var message in inquiry.Messages())
+        read.SentAt = now;
+        foreach (var message in read.Messages())
             SendToAcceptors(message, effects);
     }
 

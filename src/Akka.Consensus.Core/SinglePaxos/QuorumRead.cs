@@ -45,7 +45,7 @@ internal class QuorumRead(long number, Quorum quorum)
     public TimeSpan SentAt { get; set; }
 
     /// <summary>The messages to send to every acceptor.</summary>
-    public IEnumerable<Inquire> Messages() => MessageBatch.Split(_items.Keys).Select(i => new Inquire(number, i));
+    public IEnumerable<GetVotes> Messages() => MessageBatch.Split(_items.Keys).Select(i => new GetVotes(number, i));
 
     /// <summary>Adds an instance. Call this before the first message is sent.</summary>
     public void Add(InstanceId instance, long question) => _items.Add(instance, new Item(question));

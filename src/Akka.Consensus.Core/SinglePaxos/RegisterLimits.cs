@@ -12,7 +12,7 @@ internal sealed record RegisterLimits
     public const int MaxValueBytes = 16 * 1024;
 
     /// <summary>The largest total size of instances and values in one message, in bytes.</summary>
-    public const int BundleBytes = Pieces.MaxBytes;
+    public const int BatchBytes = Pieces.MaxBytes;
 
     /// <summary>The default limits.</summary>
     public static RegisterLimits Standard { get; } = new();
@@ -27,7 +27,7 @@ internal sealed record RegisterLimits
     public int Waiting { get; init; } = 16_384;
 
     /// <summary>The largest number of instances in one ballot.</summary>
-    public int BundleSize { get; init; } = 256;
+    public int BatchSize { get; init; } = 256;
 
     /// <summary>How many ballots a proposer may have in progress at once.</summary>
     public int Attempts { get; init; } = 4;

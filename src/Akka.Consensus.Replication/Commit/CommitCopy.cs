@@ -63,7 +63,7 @@ internal sealed class CommitCopy : TransactionalActor<MapState>
             case AskAgain:
                 AskOthers();
                 break;
-            case MapMessage letter when !_places.IsFrom(letter, Sender):
+            case MapMessage payload when !_places.IsFrom(payload, Sender):
                 break;
             case MapMessage { Status: not null }:
                 Sender.Tell(new MapMessage { From = _self, Copy = new CopyStatus { Position = State.Position } });

@@ -42,14 +42,14 @@ internal sealed class StrategyCheck : UntypedActor, IWithTimers
                 foreach (var node in _places.Nodes.Where(n => !_same.Contains(n)))
                     _places.Find(node)?.Tell(new MapMessage { Status = new StatusRequest() }, Self);
                 break;
-            case MapMessage letter when !_places.IsFrom(letter, Sender):
+            case MapMessage payload when !_places.IsFrom(payload, Sender):
                 break;
             case MapMessage { ContentCase: MapMessage.ContentOneofCase.Status }:
                 Sender.Tell(_own);
                 break;
-            case MapMessage { ContentCase: MapMessage.ContentOneofCase.Configured } letter
+            case MapMessage { ContentCase: MapMessage.ContentOneofCase.Configured } payload
                 when _places.Nodes.FirstOrDefault(n => _places.Find(n)?.Path.Address == Sender.Path.Address) is { } node:
-                Compare(node, letter.Configured);
+                Compare(node, payload.Configured);
                 break;
         }
     }

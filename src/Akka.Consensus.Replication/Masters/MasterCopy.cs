@@ -82,8 +82,8 @@ internal sealed class MasterCopy : UntypedPersistentActor
             case MapMessage when !_isLoaded:
                 Stash.Stash();
                 break;
-            case MapMessage letter when _places.IsFrom(letter, Sender):
-                _ = AnswerAsync(letter, Sender).PipeTo(Self);
+            case MapMessage payload when _places.IsFrom(payload, Sender):
+                _ = AnswerAsync(payload, Sender).PipeTo(Self);
                 break;
             case Answer answer:
                 Store(answer);
@@ -114,23 +114,23 @@ internal sealed class MasterCopy : UntypedPersistentActor
         return new Loaded();
     }
 
-    private async Task<Answer> AnswerAsync(MapMessage letter, IActorRef sender)
+    private async Task<Answer> AnswerAsync(MapMessage payload, IActorRef sender)
     {
-        switch (letter.ContentCase)
+        switch (payload.ContentCase)
         {
             case MapMessage.ContentOneofCase.Get:
-                var found = (await _store.GetAsync(letter.Get.Key).ConfigureAwait(false)).Latest;
+                var found = (await _store.GetAsync(payload.Get.Key).ConfigureAwait(false)).Latest;
                 var value = new MapAnswer { Value = Bytes.Wrap(found.Value), Version = found.Version };
                 return new Answer(sender, new MapMessage { Answer = value }, []);
             case MapMessage.ContentOneofCase.Run:
-                var write = letter.Run.Writes[0];
+                var write = payload.Run.Writes[0];
                 var written = await _store.UpdateAsync(write.Key, before => before.Write(write.Value, _index, DateTimeOffset.UtcNow))
                     .ConfigureAwait(false);
                 var result = new MapResult { IsWritten = true, Version = written.Latest.Version };
                 return new Answer(sender, new MapMessage { Result = result }, [written.Entry], IsToBeSent: true);
             case MapMessage.ContentOneofCase.Merge:
                 var changed = new List<MergedEntry>();
-                foreach (var entry in letter.Merge.Entries)
+                foreach (var entry in payload.Merge.Entries)
                 {
                     // Stored even if it changes nothing here: what gossip has brought is only in memory.
                     var merged = await _store.UpdateAsync(entry.Key, before => before.Merge(new MergedValue(entry)))
@@ -141,7 +141,7 @@ internal sealed class MasterCopy : UntypedPersistentActor
                 return new Answer(sender, new MapMessage { Merged = new Merged() }, changed);
             case MapMessage.ContentOneofCase.ListDiscarded:
                 var discarded = await _resending.ListDiscardedAsync(_places.Nodes).ConfigureAwait(false);
-                return new Answer(sender, new MapMessage { Discarded = DiscardedPages.Next(discarded, letter.ListDiscarded) }, []);
+                return new Answer(sender, new MapMessage { Discarded = DiscardedPages.Next(discarded, payload.ListDiscarded) }, []);
             default:
                 return new Answer(sender, null, []);
         }
@@ -161,8 +161,8 @@ internal sealed class MasterCopy : UntypedPersistentActor
 
     private void Tell(Answer answer)
     {
-        if (answer.Letter is { } letter)
-            answer.Client.Tell(letter, Self);
+        if (answer.Payload is { } payload)
+            answer.Client.Tell(payload, Self);
         if (!answer.IsToBeSent)
             return;
         foreach (var node in _places.Nodes.Where(n => n != _self))
@@ -202,7 +202,7 @@ internal sealed class MasterCopy : UntypedPersistentActor
 
     private sealed record Loaded;
 
-    private sealed record Answer(IActorRef Client, MapMessage? Letter, IReadOnlyList<MergedEntry> Changed, bool IsToBeSent = false);
+    private sealed record Answer(IActorRef Client, MapMessage? Payload, IReadOnlyList<MergedEntry> Changed, bool IsToBeSent = false);
 
     private sealed record Checkpoint(long UpTo, IReadOnlyList<MergedEntry> Entries);
 }

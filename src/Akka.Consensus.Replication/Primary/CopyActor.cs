@@ -47,7 +47,7 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
     public void WhenDurable(Action then) => _writes.Run(then);
 
     /// <inheritdoc/>
-    public void Send(string node, MapMessage letter) => _places.Find(node)?.Tell(letter, Self);
+    public void Send(string node, MapMessage payload) => _places.Find(node)?.Tell(payload, Self);
 
     /// <inheritdoc/>
     public void Warn(string text) => _log.Warning("the map {0}: {1}", _map, text);
@@ -73,15 +73,15 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
             case Tick:
                 _role.Tick(Clock.Now);
                 break;
-            case MapMessage letter when !_places.IsFrom(letter, Sender):
+            case MapMessage payload when !_places.IsFrom(payload, Sender):
                 _log.Warning("the map {0}: a message in the name of {1} came from {2}, and was refused", _map,
-                    letter.From.Length == 0 ? "a member" : letter.From, Sender.Path.Address);
+                    payload.From.Length == 0 ? "a member" : payload.From, Sender.Path.Address);
                 break;
-            case MapMessage { From: "" } letter:
-                Answer(letter, Sender);
+            case MapMessage { From: "" } payload:
+                Answer(payload, Sender);
                 break;
-            case MapMessage letter:
-                _role.Receive(Clock.Now, letter);
+            case MapMessage payload:
+                _role.Receive(Clock.Now, payload);
                 break;
             case DeleteMessagesSuccess:
                 break;
@@ -102,7 +102,7 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
         Context.Stop(Self);
     }
 
-    private void Answer(MapMessage letter, IActorRef client)
+    private void Answer(MapMessage payload, IActorRef client)
     {
         void Reply(MapMessage answer)
         {
@@ -110,13 +110,13 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
             _role.Ship(Clock.Now);
         }
 
-        switch (letter.ContentCase)
+        switch (payload.ContentCase)
         {
             case MapMessage.ContentOneofCase.Run:
-                _role.Run(letter.Run, Reply);
+                _role.Run(payload.Run, Reply);
                 break;
             case MapMessage.ContentOneofCase.Get:
-                client.Tell(_role.Get(letter.Get), Self);
+                client.Tell(_role.Get(payload.Get), Self);
                 break;
             case MapMessage.ContentOneofCase.Promote:
                 _role.Promote(Reply);
@@ -125,7 +125,7 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
                 client.Tell(new MapMessage { Copy = new CopyStatus { Serves = _role.Serves, Position = _role.Data.Map.Position } }, Self);
                 break;
             case MapMessage.ContentOneofCase.ListDiscarded:
-                client.Tell(new MapMessage { Discarded = DiscardedPages.Next(_role.Data.Discarded.Values, letter.ListDiscarded) }, Self);
+                client.Tell(new MapMessage { Discarded = DiscardedPages.Next(_role.Data.Discarded.Values, payload.ListDiscarded) }, Self);
                 break;
         }
     }

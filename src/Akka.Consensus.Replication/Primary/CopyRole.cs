@@ -95,20 +95,20 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
     }
 
     /// <summary>Handles a message of another node's copy.</summary>
-    public void Receive(TimeSpan now, MapMessage letter)
+    public void Receive(TimeSpan now, MapMessage payload)
     {
-        if (!_followers.ContainsKey(letter.From))
+        if (!_followers.ContainsKey(payload.From))
             return;
-        switch (letter.ContentCase)
+        switch (payload.ContentCase)
         {
             case MapMessage.ContentOneofCase.Ship:
-                Take(letter, letter.Ship);
+                Take(payload, payload.Ship);
                 break;
             case MapMessage.ContentOneofCase.Piece:
-                Take(letter, letter.Piece);
+                Take(payload, payload.Piece);
                 break;
             case MapMessage.ContentOneofCase.Have:
-                Learn(now, letter, letter.Have);
+                Learn(now, payload, payload.Have);
                 break;
         }
     }
@@ -207,9 +207,9 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         return true;
     }
 
-    private void Take(MapMessage letter, Ship ship)
+    private void Take(MapMessage payload, Ship ship)
     {
-        if (Follows(letter.From, ship.Epochs) && ship.Previous == _next.Map.Position
+        if (Follows(payload.From, ship.Epochs) && ship.Previous == _next.Map.Position
             && Positions.Contains([.. ship.Epochs], ship.Previous, _next.Map.Position))
         {
             if (!_next.Epochs.SequenceEqual(ship.Epochs))
@@ -218,14 +218,14 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
                 Store(new MapEvent { Written = entry });
         }
 
-        shell.WhenDurable(() => Answer(letter));
+        shell.WhenDurable(() => Answer(payload));
     }
 
-    private void Take(MapMessage letter, Piece piece)
+    private void Take(MapMessage payload, Piece piece)
     {
-        if (!Follows(letter.From, piece.Epochs))
+        if (!Follows(payload.From, piece.Epochs))
         {
-            Answer(letter);
+            Answer(payload);
             return;
         }
 
@@ -240,16 +240,16 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
                 Store(new MapEvent { Piece = part });
             _incoming.Clear();
             if (_next.Discarded.Count - discarded is var further and > 0)
-                shell.Warn($"{further} keys had writes here that {letter.From} does not have: they are set aside");
+                shell.Warn($"{further} keys had writes here that {payload.From} does not have: they are set aside");
         }
 
-        shell.WhenDurable(() => Answer(letter));
+        shell.WhenDurable(() => Answer(payload));
     }
 
-    private void Answer(MapMessage letter) => shell.Send(letter.From, new MapMessage
+    private void Answer(MapMessage payload) => shell.Send(payload.From, new MapMessage
     {
         From = self,
-        Number = letter.Number,
+        Number = payload.Number,
         Have = new Have
         {
             Position = Data.Map.Position,
@@ -260,10 +260,10 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         },
     });
 
-    private void Learn(TimeSpan now, MapMessage letter, Have have)
+    private void Learn(TimeSpan now, MapMessage payload, Have have)
     {
-        var (from, follower) = (letter.From, _followers[letter.From]);
-        var isLast = follower.IsAsked && follower.Number == letter.Number;
+        var (from, follower) = (payload.From, _followers[payload.From]);
+        var isLast = follower.IsAsked && follower.Number == payload.Number;
         if (isLast)
             (follower.IsAsked, follower.Position) = (false, have.Position);
         if (have.IsFormed && have.Latest.Number > _next.Latest.Number)
@@ -318,25 +318,25 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
 
     private void Ship(TimeSpan now, string node, Follower follower)
     {
-        var letter = new MapMessage { From = self, Ship = new Ship { Previous = Data.Map.Position } };
-        letter.Ship.Epochs.AddRange(Data.Epochs);
+        var payload = new MapMessage { From = self, Ship = new Ship { Previous = Data.Map.Position } };
+        payload.Ship.Epochs.AddRange(Data.Epochs);
         if (Ships && follower.Pieces.Count == 0 && follower.Position is { } position && position != Data.Map.Position)
-            Fill(now, letter, follower, position);
-        Send(now, node, follower, letter);
+            Fill(now, payload, follower, position);
+        Send(now, node, follower, payload);
     }
 
     /// <summary>Adds what the follower lacks: the last writes or, if it lacks more than those, the first part of the whole map.</summary>
-    private void Fill(TimeSpan now, MapMessage letter, Follower follower, long position)
+    private void Fill(TimeSpan now, MapMessage payload, Follower follower, long position)
     {
         if (backupInterval is null && Data.Contains(position) && _recent.After(position).ToList() is { Count: > 0 } entries)
         {
-            letter.Ship.Previous = position;
-            letter.Ship.Entries.AddRange(entries);
+            payload.Ship.Previous = position;
+            payload.Ship.Entries.AddRange(entries);
         }
         else if (IsDue(now, follower))
         {
             follower.Pieces = Pieces.Of(Data, hasDiscarded: false);
-            letter.Piece = follower.Pieces[0];
+            payload.Piece = follower.Pieces[0];
         }
     }
 
@@ -346,11 +346,11 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
     private static Dictionary<string, Follower> FollowersOf(string self, ImmutableArray<string> nodes) =>
         nodes.Where(n => n != self).ToDictionary(n => n, _ => new Follower());
 
-    private void Send(TimeSpan now, string node, Follower follower, MapMessage letter)
+    private void Send(TimeSpan now, string node, Follower follower, MapMessage payload)
     {
         if (!follower.IsAsked)
             follower.Number++; // otherwise this repeats a question, and the answer to either counts
-        (follower.IsAsked, follower.AskedAt, letter.Number) = (true, now, follower.Number);
-        shell.Send(node, letter);
+        (follower.IsAsked, follower.AskedAt, payload.Number) = (true, now, follower.Number);
+        shell.Send(node, payload);
     }
 }

@@ -15,8 +15,8 @@ namespace Akka.Consensus.Replication.Serialization;
 /// </summary>
 internal sealed class ReplicationSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
-    private const string Letter = "L1";
-    private const string SealedLetter = "L2";
+    private const string Payload = "L1";
+    private const string SealedPayload = "L2";
     private const string Event = "E1";
     private const string Command = "C1";
     private const string State = "S1";
@@ -32,7 +32,7 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
     /// <inheritdoc/>
     public override string Manifest(object o) => o switch
     {
-        MapMessage => _key is null ? Letter : SealedLetter,
+        MapMessage => _key is null ? Payload : SealedPayload,
         MapEvent => Event,
         MapCommand => Command,
         MapState => State,
@@ -45,7 +45,7 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
     /// <inheritdoc/>
     public override byte[] ToBinary(object obj) => obj switch
     {
-        MapMessage letter => _key is null ? letter.ToByteArray() : _key.Seal(letter.ToByteArray()),
+        MapMessage payload => _key is null ? payload.ToByteArray() : _key.Seal(payload.ToByteArray()),
         MapState state => state.Save().ToByteArray(),
         MergedValue merged => merged.Entry.ToByteArray(),
         IMessage message => message.ToByteArray(),
@@ -59,9 +59,9 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
         {
             return manifest switch
             {
-                Letter when _key is null => MapMessage.Parser.ParseFrom(bytes),
-                SealedLetter when _key?.Open(bytes) is { } opened => MapMessage.Parser.ParseFrom(opened),
-                Letter or SealedLetter => throw new SerializationException(
+                Payload when _key is null => MapMessage.Parser.ParseFrom(bytes),
+                SealedPayload when _key?.Open(bytes) is { } opened => MapMessage.Parser.ParseFrom(opened),
+                Payload or SealedPayload => throw new SerializationException(
                     "a message for a map was not sealed with the akka.consensus.group-key of this process: every member needs the same"),
                 Event => MapEvent.Parser.ParseFrom(bytes),
                 Command => MapCommand.Parser.ParseFrom(bytes),

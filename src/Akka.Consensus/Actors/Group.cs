@@ -45,30 +45,30 @@ internal sealed class Group : UntypedActor
         Supervise(Role.CommitAcceptor, () => new AcceptorRole(self, settings.Commit));
         var board = TransactionBoard.Get(Context.System);
         Supervise(Role.Coordinator, _ => NewCoordinator(self, quorum, settings.Commit, board));
-        OpenDoor();
+        OpenGateway();
     }
 
-    private RoleLife NewAcceptor(NodeId self, Quorum quorum, GroupSettings limits, ILoggingAdapter log)
+    private RoleIncarnation NewAcceptor(NodeId self, Quorum quorum, GroupSettings limits, ILoggingAdapter log)
     {
         var acceptor = new Acceptor(self, quorum, limits, Random.Shared.NextInt64());
-        return new RoleLife(acceptor, new AcceptorHooks(acceptor, _consensus, log));
+        return new RoleIncarnation(acceptor, new AcceptorHooks(acceptor, _consensus, log));
     }
 
-    private RoleLife NewProposer(NodeId self, Quorum quorum, GroupSettings limits, ILoggingAdapter log)
+    private RoleIncarnation NewProposer(NodeId self, Quorum quorum, GroupSettings limits, ILoggingAdapter log)
     {
         var proposer = new Proposer(self, quorum, limits);
         var role = new LeaderRole(self, quorum, limits, new BallotLeaderElection(self, quorum, limits.ElectionTimeout), proposer,
             new ProposalDeduplicator(proposer),
             [new SessionMonitor(), new DelayMonitor(), new StateMachineInstaller(_consensus.StateMachines)], new HandOver(limits),
                 new ReadIndexQueue(limits));
-        return new RoleLife(role, new LeaderHooks(role, _consensus, _router, log));
+        return new RoleIncarnation(role, new LeaderHooks(role, _consensus, _router, log));
     }
 
-    private static RoleLife NewCoordinator(NodeId self, Quorum quorum, CommitSettings settings, TransactionBoard board)
+    private static RoleIncarnation NewCoordinator(NodeId self, Quorum quorum, CommitSettings settings, TransactionBoard board)
     {
         var coordinator = new CoordinatorRole(self, quorum.Members, settings, new CoordinatorState(self, settings),
             (ulong)Random.Shared.NextInt64());
-        return new RoleLife(coordinator, new CoordinatorHooks(coordinator, self, board));
+        return new RoleIncarnation(coordinator, new CoordinatorHooks(coordinator, self, board));
     }
 
     protected override void OnReceive(object message)
@@ -110,7 +110,7 @@ internal sealed class Group : UntypedActor
             .Tell(new Packet(from, new Heartbeat()).Local().For(new Core.RoleAddress(Role.Proposer, "")), proposer);
     }
 
-    private RoleLife NewLearner(NodeId self, Quorum quorum, GroupSettings limits, ILoggingAdapter log)
+    private RoleIncarnation NewLearner(NodeId self, Quorum quorum, GroupSettings limits, ILoggingAdapter log)
     {
         var locks = new LockTable(TableLimits.Standard) { Queries = limits };
         var applications = Logging.GetLogger(Context.System, typeof(IReplicatedStateMachine));
@@ -119,13 +119,13 @@ internal sealed class Group : UntypedActor
             _consensus.Settings.SkippedCommands);
         var sessions = new SessionTable(machines);
         var learner = new ReplicaRole(self, limits, new Learner(self, quorum, limits, sessions, new SnapshotTransfer()), sessions);
-        return new RoleLife(learner, new ReplicaHooks(learner, locks.History, _consensus.View, log));
+        return new RoleIncarnation(learner, new ReplicaHooks(learner, locks.History, _consensus.View, log));
     }
 
-    private void Supervise(Role role, Func<IRole> core) => Supervise(role, _ => new RoleLife(core(), new RoleHooks()));
+    private void Supervise(Role role, Func<IRole> core) => Supervise(role, _ => new RoleIncarnation(core(), new RoleHooks()));
 
     /// <summary>Each incarnation of the actor gets a new core: any state that is not in the journal ends with the old one.</summary>
-    private void Supervise(Role role, Func<ILoggingAdapter, RoleLife> begin)
+    private void Supervise(Role role, Func<ILoggingAdapter, RoleIncarnation> begin)
     {
         var consensus = _consensus;
         var router = _router;
@@ -142,13 +142,13 @@ internal sealed class Group : UntypedActor
     }
 
     /// <summary>Starts the actor that serves clients outside the cluster.</summary>
-    private void OpenDoor()
+    private void OpenGateway()
     {
         var settings = _consensus.Settings;
         var router = _router;
         var latency = _consensus.View.Latency;
-        var props = Props.Create(() => new ClientDoor(router, settings.NodeId, settings.MaxBacklog, latency));
-        var door = Context.ActorOf(props.WithDispatcher("akka.consensus.dispatcher"), ClientDoor.Name);
-        _children.Add(Context.Watch(door), OpenDoor);
+        var props = Props.Create(() => new ClientGateway(router, settings.NodeId, settings.MaxBacklog, latency));
+        var gateway = Context.ActorOf(props.WithDispatcher("akka.consensus.dispatcher"), ClientGateway.Name);
+        _children.Add(Context.Watch(gateway), OpenGateway);
     }
 }

@@ -160,8 +160,8 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     /// <remarks>This is the role's actor, not its supervisor: that would add a mailbox to each message's way.</remarks>
     public static string PathOf(string group, Role role) => $"/system/consensus/{group}/{NameOf(role)}/{RoleActor.Name}";
 
-    /// <summary>The path of the <see cref="ClientDoor"/>, without the node's address.</summary>
-    public static string DoorOf(string group) => $"/system/consensus/{group}/{ClientDoor.Name}";
+    /// <summary>The path of the <see cref="ClientGateway"/>, without the node's address.</summary>
+    public static string GatewayOf(string group) => $"/system/consensus/{group}/{ClientGateway.Name}";
 
     /// <summary>The name of the supervisor of a role's actor.</summary>
     public static string NameOf(Role role) => role switch

@@ -34,7 +34,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     private readonly TimeSpan _calm;
     private Pace _pace;
 
-    public RoleActor(Role role, Func<ILoggingAdapter, RoleLife> begin, Consensus consensus, Router router)
+    public RoleActor(Role role, Func<ILoggingAdapter, RoleIncarnation> begin, Consensus consensus, Router router)
     {
         (_core, _hooks) = begin(_log);
         _consensus = consensus;
@@ -104,7 +104,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
 
             // Only now: the core's step may take long, and other actors must not wait behind it.
             using var scope = new InlineScope();
-            CarryOut();
+            Execute();
             SetTick();
             _hooks.Acted();
         }
@@ -169,7 +169,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
             _journal.Complete(LastSequenceNr);
             _sweeper.Start();
             _core.Start(Clock.Now, _effects);
-            CarryOut();
+            Execute();
             SetTick();
         }
         catch (Exception impossible) when (impossible is InvariantException or JournalException)
@@ -230,14 +230,14 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         Timers.StartSingleTimer(Tick.Instance, Tick.Instance, pace == Pace.Calm ? _calm : _consensus.Settings.HeartbeatInterval);
     }
 
-    private void CarryOut()
+    private void Execute()
     {
         foreach (var effect in _effects.Items)
-            CarryOut(effect);
+            Execute(effect);
         _effects.Clear();
     }
 
-    private void CarryOut(Effect effect)
+    private void Execute(Effect effect)
     {
         switch (effect.Kind)
         {
@@ -254,6 +254,8 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
                 _backlog.Defer();
                 _writes.Run(effect);
                 break;
+            default:
+                throw new InvariantException($"the {_self.Role} has no application, so it cannot {effect.Kind}");
         }
     }
 

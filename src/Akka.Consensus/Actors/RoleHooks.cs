@@ -29,4 +29,4 @@ internal class RoleHooks
 }
 
 /// <summary>One incarnation of a role: its core, and its hooks.</summary>
-internal sealed record RoleLife(IRole Core, RoleHooks Hooks);
+internal sealed record RoleIncarnation(IRole Core, RoleHooks Hooks);

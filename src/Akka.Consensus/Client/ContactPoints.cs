@@ -19,31 +19,31 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
     /// <summary>The time between two attempts to reach a silent node.</summary>
     public static readonly TimeSpan TrialInterval = TimeSpan.FromSeconds(2);
 
-    private readonly Dictionary<NodeAddress, Way> _ways = contacts.Distinct().ToDictionary(c => c, _ => new Way());
+    private readonly Dictionary<NodeAddress, ContactState> _states = contacts.Distinct().ToDictionary(c => c, _ => new ContactState());
     private readonly HashSet<NodeAddress> _contacts = [.. contacts];
     private readonly Dictionary<NodeId, NodeAddress> _voters = [];
     private int _next = first & int.MaxValue;
 
     /// <summary>Whether any node has answered and is not silent.</summary>
-    public bool IsInTouch(TimeSpan now) => _ways.Values.Any(w => IsGood(w, now));
+    public bool IsInTouch(TimeSpan now) => _states.Values.Any(w => IsGood(w, now));
 
     /// <summary>All known nodes.</summary>
-    public IReadOnlyCollection<NodeAddress> All => _ways.Keys;
+    public IReadOnlyCollection<NodeAddress> All => _states.Keys;
 
     /// <summary>Whether a node is known.</summary>
-    public bool Knows(NodeAddress node) => _ways.ContainsKey(node);
+    public bool Knows(NodeAddress node) => _states.ContainsKey(node);
 
     /// <summary>Chooses the node for a message: the target voter if it is answering, otherwise another node.</summary>
     /// <param name="now">The time on the client's monotonic clock.</param>
     /// <param name="target">The voter; null for any.</param>
     public NodeAddress Choose(TimeSpan now, NodeId? target)
     {
-        var living = _ways.Where(w => IsGood(w.Value, now)).ToList();
+        var living = _states.Where(w => IsGood(w.Value, now)).ToList();
         var led = living.Where(w => now >= w.Value.LeaderlessUntil).ToList();
         var good = (led.Count > 0 ? led : living).ConvertAll(w => w.Key);
         var chosen = target is { } voter && _voters.TryGetValue(voter, out var wanted) && good.Contains(wanted)
             ? wanted
-            : Next(good.Count > 0 ? good : [.. _ways.Keys]);
+            : Next(good.Count > 0 ? good : [.. _states.Keys]);
         Ask(now, chosen);
         return chosen;
     }
@@ -53,7 +53,7 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
     /// </summary>
     public IReadOnlyList<NodeAddress> Try(TimeSpan now)
     {
-        var due = _ways.Where(w => !IsGood(w.Value, now) && now - w.Value.AskedAt >= TrialInterval).Select(w => w.Key).ToList();
+        var due = _states.Where(w => !IsGood(w.Value, now) && now - w.Value.AskedAt >= TrialInterval).Select(w => w.Key).ToList();
         foreach (var node in due)
             Ask(now, node);
         return due;
@@ -62,32 +62,32 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
     /// <summary>A node has sent something.</summary>
     public void Hear(NodeAddress node)
     {
-        if (!_ways.TryGetValue(node, out var way))
+        if (!_states.TryGetValue(node, out var state))
             return;
-        way.HasAnswered = true;
-        way.UnansweredFrom = null;
+        state.HasAnswered = true;
+        state.UnansweredFrom = null;
     }
 
     /// <summary>A node has reported that it knows no leader.</summary>
     public void HearOfNoLeader(TimeSpan now, NodeAddress node)
     {
-        if (_ways.TryGetValue(node, out var way))
-            way.LeaderlessUntil = now + patience;
+        if (_states.TryGetValue(node, out var state))
+            state.LeaderlessUntil = now + patience;
     }
 
     /// <summary>A node has named a leader.</summary>
     public void HearOfLeader(NodeAddress node)
     {
-        if (_ways.TryGetValue(node, out var way))
-            way.LeaderlessUntil = TimeSpan.MinValue;
+        if (_states.TryGetValue(node, out var state))
+            state.LeaderlessUntil = TimeSpan.MinValue;
     }
 
     /// <summary>The connection to a node was closed. It counts as silent until it answers again.</summary>
     /// <returns>The voter at that address; null if none is known.</returns>
     public NodeId? Disconnected(NodeAddress node)
     {
-        if (_ways.TryGetValue(node, out var way))
-            way.HasAnswered = false;
+        if (_states.TryGetValue(node, out var state))
+            state.HasAnswered = false;
         return _voters.Where(v => v.Value == node).Select(v => (NodeId?)v.Key).FirstOrDefault();
     }
 
@@ -97,14 +97,15 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
         foreach (var (voter, place) in voters)
         {
             _voters[voter] = place;
-            _ways.TryAdd(place, new Way());
+            _states.TryAdd(place, new ContactState());
         }
 
-        foreach (var gone in _ways.Keys.Where(w => !_contacts.Contains(w) && !_voters.ContainsValue(w)).ToList())
-            _ways.Remove(gone);
+        foreach (var gone in _states.Keys.Where(w => !_contacts.Contains(w) && !_voters.ContainsValue(w)).ToList())
+            _states.Remove(gone);
     }
 
-    private bool IsGood(Way way, TimeSpan now) => way.HasAnswered && !(way.UnansweredFrom is { } since && now - since >= patience);
+    private bool IsGood(ContactState state, TimeSpan now) =>
+        state.HasAnswered && !(state.UnansweredFrom is { } since && now - since >= patience);
 
     private NodeAddress Next(List<NodeAddress> among)
     {
@@ -114,12 +115,12 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
 
     private void Ask(TimeSpan now, NodeAddress node)
     {
-        var way = _ways[node];
-        way.AskedAt = now;
-        way.UnansweredFrom ??= now;
+        var state = _states[node];
+        state.AskedAt = now;
+        state.UnansweredFrom ??= now;
     }
 
-    private sealed class Way
+    private sealed class ContactState
     {
         public bool HasAnswered { get; set; }
 

@@ -10,26 +10,26 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 namespace Akka.Consensus.Client;
 
 /// <summary>
-/// Used outside the cluster: sends to the <c>ClientDoor</c> actor of the target voter, or of another one. That actor forwards messages to
+/// Used outside the cluster: sends to the <c>ClientGateway</c> of the target voter, or of another one. That actor forwards messages to
 /// the leader and returns the answers. Works even if that voter has not joined the cluster. Thread-safe.
 /// </summary>
 internal sealed class OutsideTransport : IClientTransport
 {
     private readonly Lock _lock = new();
-    private readonly ConcurrentDictionary<NodeAddress, IActorRef> _doors = new();
+    private readonly ConcurrentDictionary<NodeAddress, IActorRef> _gateways = new();
     private readonly ExtendedActorSystem _system;
     private readonly string _group;
-    private readonly ContactPoints _ways;
+    private readonly ContactPoints _contactPoints;
 
     public OutsideTransport(ExtendedActorSystem system, ConsensusSettings settings)
     {
         _system = system;
         _group = settings.Group;
-        _ways = new ContactPoints(settings.ContactPoints.Select(NodeAddress.Parse), settings.Client.RetryInterval, Random.Shared.Next());
+        _contactPoints = new ContactPoints(settings.ContactPoints.Select(NodeAddress.Parse), settings.Client.RetryInterval, Random.Shared.Next());
     }
 
     public void Send(RoleAddress target, Packet packet, IActorRef sender) =>
-        DoorOf(Choose(target.Node == LockClient.AnyNode ? null : target.Node)).Tell(packet, sender);
+        GatewayOf(Choose(target.Node == LockClient.AnyNode ? null : target.Node)).Tell(packet, sender);
 
     /// <remarks>
     /// An answer comes through the node that was asked, which does not say who wrote it. So this trusts the configured contact points and
@@ -40,19 +40,19 @@ internal sealed class OutsideTransport : IClientTransport
         var node = sender.Path.Address;
         lock (_lock)
         {
-            _ways.Hear(node);
+            _contactPoints.Hear(node);
             if (packet.Message is Unavailable { Leader: null })
-                _ways.HearOfNoLeader(Clock.Now, node);
+                _contactPoints.HearOfNoLeader(Clock.Now, node);
             else if (packet.Message is Unavailable)
-                _ways.HearOfLeader(node);
-            return _ways.Knows(node);
+                _contactPoints.HearOfLeader(node);
+            return _contactPoints.Knows(node);
         }
     }
 
     public NodeId? Disconnected(NodeAddress address)
     {
         lock (_lock)
-            return _ways.Disconnected(address);
+            return _contactPoints.Disconnected(address);
     }
 
     /// <summary>Whether any node is answering.</summary>
@@ -61,7 +61,7 @@ internal sealed class OutsideTransport : IClientTransport
         get
         {
             lock (_lock)
-                return _ways.IsInTouch(Clock.Now);
+                return _contactPoints.IsInTouch(Clock.Now);
         }
     }
 
@@ -70,9 +70,9 @@ internal sealed class OutsideTransport : IClientTransport
     {
         IReadOnlyList<NodeAddress> all;
         lock (_lock)
-            all = [.. _ways.All];
+            all = [.. _contactPoints.All];
         foreach (var node in all)
-            DoorOf(node).Tell(packet, sender);
+            GatewayOf(node).Tell(packet, sender);
     }
 
     /// <summary>Sends to the nodes that are silent, or that nothing was sent to yet, if another attempt is due.</summary>
@@ -80,9 +80,9 @@ internal sealed class OutsideTransport : IClientTransport
     {
         IReadOnlyList<NodeAddress> silent;
         lock (_lock)
-            silent = _ways.Try(Clock.Now);
+            silent = _contactPoints.Try(Clock.Now);
         foreach (var node in silent)
-            DoorOf(node).Tell(packet, sender);
+            GatewayOf(node).Tell(packet, sender);
     }
 
     /// <summary>Sends to another actor on any node.</summary>
@@ -101,18 +101,18 @@ internal sealed class OutsideTransport : IClientTransport
 
         lock (_lock)
         {
-            _ways.Learn(voters);
-            foreach (var gone in _doors.Keys.Where(d => !_ways.Knows(d)).ToList())
-                _doors.TryRemove(gone, out _);
+            _contactPoints.Learn(voters);
+            foreach (var gone in _gateways.Keys.Where(d => !_contactPoints.Knows(d)).ToList())
+                _gateways.TryRemove(gone, out _);
         }
     }
 
     private NodeAddress Choose(NodeId? target)
     {
         lock (_lock)
-            return _ways.Choose(Clock.Now, target);
+            return _contactPoints.Choose(Clock.Now, target);
     }
 
-    private IActorRef DoorOf(NodeAddress node) =>
-        _doors.GetOrAdd(node, n => _system.Provider.ResolveActorRef(ActorPath.Parse(n + Peers.DoorOf(_group))));
+    private IActorRef GatewayOf(NodeAddress node) =>
+        _gateways.GetOrAdd(node, n => _system.Provider.ResolveActorRef(ActorPath.Parse(n + Peers.GatewayOf(_group))));
 }

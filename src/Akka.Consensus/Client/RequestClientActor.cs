@@ -64,7 +64,7 @@ internal sealed class RequestClientActor(ConsensusSettings settings, IClientTran
                 Fail(call, broken);
         }
 
-        CarryOut();
+        Execute();
     }
 
     private void Handle(object message)
@@ -113,13 +113,13 @@ internal sealed class RequestClientActor(ConsensusSettings settings, IClientTran
         limit.Leave();
     }
 
-    private void CarryOut()
+    private void Execute()
     {
         foreach (var effect in _effects.Items)
         {
             try
             {
-                CarryOut(effect);
+                Execute(effect);
             }
             catch (Exception broken) when (broken is not InvariantException)
             {
@@ -130,7 +130,7 @@ internal sealed class RequestClientActor(ConsensusSettings settings, IClientTran
         _effects.Clear();
     }
 
-    private void CarryOut(in Effect effect)
+    private void Execute(in Effect effect)
     {
         if (effect.Kind == EffectKind.Send)
             transport.Send(effect.To, new Packet(RoleAddress.Client(_id.Name), effect.Message!).Local(), Self);

@@ -29,10 +29,11 @@ internal static class LimitTexts
             $"the cluster lets one client have {Limits.SessionsOfClient} sessions; end some of them (akka-consensus sessions), "
             + "or wait until they expire",
         TableLimit.DelayBytesOfClient =>
-            $"the locks of one client that wish a delay, or are kept back since it lost them, may take {MiB(Limits.DelayBytesOfClient)} "
-            + "of memory; release some first, wish no delay, or wait until they are free again",
-        TableLimit.DelayBytes => $"all locks that wish a delay, or are kept back since they were lost, may take {MiB(Limits.DelayBytes)} "
-            + "of memory; wish no delay, "
+            $"the locks of one client that request a delay, or are kept back since it lost them, may take {MiB(Limits.DelayBytesOfClient)} "
+            + "of memory; release some first, request no delay, or wait until they are free again",
+        TableLimit.DelayBytes =>
+            $"all locks that request a delay, or are kept back since they were lost, may take {MiB(Limits.DelayBytes)} "
+            + "of memory; request no delay, "
             + "wait until they are free again, or end delays that nobody needs (akka-consensus release NAME --force)",
         _ => $"the cluster lets one session hold and await {Limits.RequestsOfSession:N0} locks; release some first",
     };

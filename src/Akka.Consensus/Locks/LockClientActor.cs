@@ -106,7 +106,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
             }
         }
 
-        CarryOut();
+        Execute();
         SetTick();
     }
 
@@ -204,7 +204,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
         Self.Tell(Flush.Instance);
     }
 
-    private void CarryOut()
+    private void Execute()
     {
         RenewLease();
         // by index, because releasing a lock that no caller wants adds effects
@@ -212,7 +212,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
         {
             try
             {
-                CarryOut(_effects.Items[i]);
+                Execute(_effects.Items[i]);
             }
             catch (Exception broken) when (broken is not InvariantException)
             {
@@ -223,7 +223,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
         _effects.Clear();
     }
 
-    private void CarryOut(in Effect effect)
+    private void Execute(in Effect effect)
     {
         if (effect.Message is ClientCommands)
             _sentSinceAnswer++;

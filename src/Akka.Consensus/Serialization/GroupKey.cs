@@ -56,32 +56,32 @@ internal sealed class GroupKey
     /// <summary>Encrypts a message. Decrypting it proves that the sender has the key.</summary>
     public byte[] Seal(ReadOnlySpan<byte> message)
     {
-        var letter = new byte[Overhead + message.Length];
-        _salt.CopyTo(letter, 0);
-        BinaryPrimitives.WriteInt64LittleEndian(letter.AsSpan(SaltSize), Interlocked.Increment(ref _count));
+        var payload = new byte[Overhead + message.Length];
+        _salt.CopyTo(payload, 0);
+        BinaryPrimitives.WriteInt64LittleEndian(payload.AsSpan(SaltSize), Interlocked.Increment(ref _count));
         Span<byte> nonce = stackalloc byte[NonceSize];
-        letter.AsSpan(SaltSize, CountSize).CopyTo(nonce);
+        payload.AsSpan(SaltSize, CountSize).CopyTo(nonce);
         lock (_own)
-            _own.Encrypt(nonce, message, letter.AsSpan(Overhead), letter.AsSpan(SaltSize + CountSize, TagSize));
-        return letter;
+            _own.Encrypt(nonce, message, payload.AsSpan(Overhead), payload.AsSpan(SaltSize + CountSize, TagSize));
+        return payload;
     }
 
     /// <summary>Decrypts a message. Null if it was sealed with another key or has been changed.</summary>
     /// <exception cref="SerializationException">The input is too short to be a sealed message.</exception>
-    public byte[]? Open(ReadOnlySpan<byte> letter)
+    public byte[]? Open(ReadOnlySpan<byte> payload)
     {
-        if (letter.Length < Overhead)
-            throw new SerializationException($"a sealed message has at least {Overhead} bytes, and this one {letter.Length}");
-        var salt = BinaryPrimitives.ReadUInt128LittleEndian(letter);
+        if (payload.Length < Overhead)
+            throw new SerializationException($"a sealed message has at least {Overhead} bytes, and this one {payload.Length}");
+        var salt = BinaryPrimitives.ReadUInt128LittleEndian(payload);
         var isKnown = _others.TryGetValue(salt, out var cipher);
-        cipher ??= CipherOf(letter[..SaltSize]);
-        var message = new byte[letter.Length - Overhead];
+        cipher ??= CipherOf(payload[..SaltSize]);
+        var message = new byte[payload.Length - Overhead];
         Span<byte> nonce = stackalloc byte[NonceSize];
-        letter.Slice(SaltSize, CountSize).CopyTo(nonce);
+        payload.Slice(SaltSize, CountSize).CopyTo(nonce);
         try
         {
             lock (cipher)
-                cipher.Decrypt(nonce, letter[Overhead..], letter.Slice(SaltSize + CountSize, TagSize), message);
+                cipher.Decrypt(nonce, payload[Overhead..], payload.Slice(SaltSize + CountSize, TagSize), message);
         }
         catch (AuthenticationTagMismatchException)
         {

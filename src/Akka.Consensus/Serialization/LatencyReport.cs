@@ -19,7 +19,7 @@ internal enum LatencyStage
 /// <summary>How long a stage took, and how many threads of the process were woken up meanwhile, on average.</summary>
 internal readonly record struct StageLatency(LatencyStage Stage, TimeSpan P50, TimeSpan P99, double WakeUps);
 
-/// <summary>Asks the door of a voter for its <see cref="LatencyReport"/>.</summary>
+/// <summary>Asks the gateway of a voter for its <see cref="LatencyReport"/>.</summary>
 internal sealed record GetLatencyReport;
 
 /// <summary>The stages of the last commands that a voter has sampled as the leader; empty if it has never led.</summary>

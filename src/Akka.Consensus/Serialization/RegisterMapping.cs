@@ -19,7 +19,7 @@ internal static class RegisterMapping
             Accept accept => new Proto.RegisterMessage { Accept = ToProto(accept.Ballot, accept.Proposals) },
             Accepted accepted => new Proto.RegisterMessage { Accepted = ToProto(accepted.Ballot, accepted.Instances) },
             Reject reject => new Proto.RegisterMessage { Reject = ToProto(reject) },
-            Inquire inquire => new Proto.RegisterMessage { Inquire = ToProto(inquire) },
+            GetVotes get => new Proto.RegisterMessage { GetVotes = ToProto(get) },
             Report report => new Proto.RegisterMessage { Report = ToProto(null, report.Number, report.Instances) },
             Chosen chosen => new Proto.RegisterMessage { Chosen = ToProto(null, chosen.Values) },
             Decide decide => new Proto.RegisterMessage { Decide = ToProto(decide, decide.Value) },
@@ -36,13 +36,13 @@ internal static class RegisterMapping
     public static IMessage Read(Proto.RegisterMessage from) => from.BodyCase switch
     {
         Body.Prepare => new Prepare(CommandMapping.FromProto(from.Prepare.Ballot), FromProto(from.Prepare.Instances_)),
-        Body.Promise => new Promise(CommandMapping.FromProto(from.Promise.Ballot), Standpoints(from.Promise)),
+        Body.Promise => new Promise(CommandMapping.FromProto(from.Promise.Ballot), AcceptedStates(from.Promise)),
         Body.Accept => new Accept(CommandMapping.FromProto(from.Accept.Ballot), Proposals(from.Accept)),
         Body.Accepted => new Accepted(CommandMapping.FromProto(from.Accepted.Ballot), FromProto(from.Accepted.Instances_)),
         Body.Reject => new Reject(CommandMapping.FromProto(from.Reject.Ballot),
             [.. from.Reject.Items.Select(i => new Refusal(FromProto(i.Instance), CommandMapping.FromProto(i.Ballot)))]),
-        Body.Inquire => new Inquire(from.Inquire.Number, FromProto(from.Inquire.Instances)),
-        Body.Report => new Report(from.Report.Number, Standpoints(from.Report)),
+        Body.GetVotes => new GetVotes(from.GetVotes.Number, FromProto(from.GetVotes.Instances)),
+        Body.Report => new Report(from.Report.Number, AcceptedStates(from.Report)),
         Body.Chosen => new Chosen(Proposals(from.Chosen)),
         Body.Decide =>
             new Decide(new ClientId(from.Decide.Client), from.Decide.Number, from.Decide.Name, new Value(from.Decide.Value.Span)),
@@ -102,7 +102,7 @@ internal static class RegisterMapping
         return proto;
     }
 
-    private static IReadOnlyList<AcceptedState> Standpoints(Proto.InstanceValues values) =>
+    private static IReadOnlyList<AcceptedState> AcceptedStates(Proto.InstanceValues values) =>
         [.. values.Items.Select(i => new AcceptedState(FromProto(i.Instance), VoteOf(i)))];
 
     private static Vote? VoteOf(Proto.InstanceValue value) =>
@@ -124,10 +124,10 @@ internal static class RegisterMapping
         return proto;
     }
 
-    private static Proto.InstanceInquiry ToProto(Inquire inquire)
+    private static Proto.GetInstanceVotes ToProto(GetVotes get)
     {
-        var proto = new Proto.InstanceInquiry { Number = inquire.Number };
-        proto.Instances.AddRange(inquire.Instances.Select(ToProto));
+        var proto = new Proto.GetInstanceVotes { Number = get.Number };
+        proto.Instances.AddRange(get.Instances.Select(ToProto));
         return proto;
     }
 

@@ -69,12 +69,12 @@ public sealed class LocksParticipant : ParticipantActor
             return;
         }
 
-        Carry(effects => _transactions.Prepare(id, effects), wanted);
+        Execute(effects => _transactions.Prepare(id, effects), wanted);
     }
 
     /// <inheritdoc/>
     protected override void Finish(TransactionId id, object operation, Decision decision) =>
-        Carry(effects => _transactions.Finish(id, effects));
+        Execute(effects => _transactions.Finish(id, effects));
 
     /// <inheritdoc/>
     protected override void OnMessage(object message) => Unhandled(message);
@@ -119,7 +119,7 @@ public sealed class LocksParticipant : ParticipantActor
     /// <summary>Makes a call and carries out its effects.</summary>
     /// <param name="call">The call.</param>
     /// <param name="wanted">The locks of the transaction, if it is about to acquire them.</param>
-    private void Carry(Action<Effects> call, IReplicatedLock? wanted = null)
+    private void Execute(Action<Effects> call, IReplicatedLock? wanted = null)
     {
         var effects = new Effects();
         call(effects);
@@ -138,7 +138,7 @@ public sealed class LocksParticipant : ParticipantActor
                 _ = _acquiring[due.Id].CancelAsync();
                 break;
             case LocksTask.Release:
-                InBackground(() => ReleaseAsync(due.Id), _ => Carry(effects => _transactions.Released(due.Id, effects)));
+                InBackground(() => ReleaseAsync(due.Id), _ => Execute(effects => _transactions.Released(due.Id, effects)));
                 break;
             case LocksTask.VoteYes or LocksTask.VoteNo:
                 CastVote(due.Id, due.Task == LocksTask.VoteYes ? Vote.Yes : Vote.No, due.Reason);
@@ -156,7 +156,7 @@ public sealed class LocksParticipant : ParticipantActor
         InBackground(() => AcquireAsync(id, wanted, abort.Token), refusal =>
         {
             _acquiring.Remove(id);
-            Carry(effects =>
+            Execute(effects =>
             {
                 if (refusal is null)
                     _transactions.Acquired(id, _held.IsHeld(id), effects);

@@ -116,14 +116,14 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers
     protected void CastVote(TransactionId id, Vote vote, string? reason = null)
     {
         Role.Answer(Clock.Now, id, vote, reason, _effects, HoldsReads);
-        CarryOut();
+        Execute();
     }
 
     /// <summary>Answers <see cref="Finish"/>. Call it only while this actor processes a message.</summary>
     protected void Finished(TransactionId id)
     {
         Role.Finish(id, _effects);
-        CarryOut();
+        Execute();
     }
 
     /// <summary>
@@ -183,7 +183,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers
                 break;
         }
 
-        CarryOut();
+        Execute();
     }
 
     /// <inheritdoc/>
@@ -301,13 +301,13 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers
     {
         Recovered(Role.Branches.Where(b => b.IsInDoubt || b.State == BranchState.Finishing).Select(b => b.Transaction.Id).ToHashSet());
         Role.Start(Clock.Now, _effects);
-        CarryOut();
+        Execute();
     }
 
     /// <summary>
     /// Carries out the effects of the role; by index, because an immediate answer of the application adds further effects.
     /// </summary>
-    private void CarryOut()
+    private void Execute()
     {
         if (_isCarryingOut)
             return;
@@ -315,7 +315,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers
         try
         {
             for (var i = 0; i < _effects.Items.Count; i++)
-                CarryOut(_effects.Items[i]);
+                Execute(_effects.Items[i]);
         }
         finally
         {
@@ -356,7 +356,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers
         }
     }
 
-    private void CarryOut(Effect effect)
+    private void Execute(Effect effect)
     {
         switch (effect.Kind)
         {

@@ -4,7 +4,7 @@ using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Simulation.Transactions;
 using Xunit;
 using Ask = Akka.Consensus.Core.AtomicCommit.Ask;
-using Inquire = Akka.Consensus.Core.AtomicCommit.Inquire;
+using NeedDecision = Akka.Consensus.Core.AtomicCommit.NeedDecision;
 using Prepare = Akka.Consensus.Core.AtomicCommit.Prepare;
 using Vote = Akka.Consensus.Core.AtomicCommit.Vote;
 
@@ -135,7 +135,7 @@ public sealed class AwayForEverSpec
         {
             _effects.Clear();
             role.Tick(now, _effects);
-            foreach (var asked in _effects.Items.Where(e => e.Message is Inquire or PrepareVotes && e.To != At("b")
+            foreach (var asked in _effects.Items.Where(e => e.Message is NeedDecision or PrepareVotes && e.To != At("b")
                 && e.To.Role != Role.Coordinator).ToList())
                 role.Receive(now, asked.To, new Unknown(transaction), _effects);
         }
@@ -151,7 +151,7 @@ public sealed class AwayForEverSpec
         var role = NewCoordinators(Settings with { MaxActive = room });
         var left = New(TakeSerial(role), CommitProtocol.PaxosCommit);
 
-        Receive(role, new RoleAddress(Role.CommitAcceptor, "n2"), new Inquire(left));
+        Receive(role, new RoleAddress(Role.CommitAcceptor, "n2"), new NeedDecision(left));
 
         Assert.Equal([left], role.Active.Select(c => c.Transaction));
     }

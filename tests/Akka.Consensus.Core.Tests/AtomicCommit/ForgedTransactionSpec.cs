@@ -3,7 +3,7 @@ using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.Configuration;
 using Xunit;
 using Ask = Akka.Consensus.Core.AtomicCommit.Ask;
-using Inquire = Akka.Consensus.Core.AtomicCommit.Inquire;
+using NeedDecision = Akka.Consensus.Core.AtomicCommit.NeedDecision;
 using Prepare = Akka.Consensus.Core.AtomicCommit.Prepare;
 using Vote = Akka.Consensus.Core.AtomicCommit.Vote;
 
@@ -36,7 +36,7 @@ public sealed class ForgedTransactionSpec
 
         Receive(role, Stranger, new Decide(Forged(protocol), Decision.Commit));
         Receive(role, Stranger, new Unknown(Forged(protocol)));
-        Receive(role, Stranger, new Inquire(Forged(protocol)));
+        Receive(role, Stranger, new NeedDecision(Forged(protocol)));
 
         Assert.True(role.Find(transaction.Id)!.IsInDoubt);
         Assert.Empty(_effects.Items);
@@ -86,7 +86,7 @@ public sealed class ForgedTransactionSpec
         var invented = Forged(protocol) with { Serial = 1L << 60 };
         foreach (var nonce in new[] { 8, 9 })
         {
-            Receive(role, Stranger, new Inquire(invented with { Nonce = nonce }));
+            Receive(role, Stranger, new NeedDecision(invented with { Nonce = nonce }));
             Receive(role, Stranger, new Voted(invented with { Nonce = nonce }, Vote.Yes, null));
             Receive(role, RoleAddress.Client(new ClientId("d")), new Ask(new ClientId("d"), nonce, invented with { Nonce = nonce }));
         }
@@ -113,7 +113,7 @@ public sealed class ForgedTransactionSpec
         _effects.Clear();
         role.Tick(Settings.MaxVoteAge, _effects);
         var asked = Assert.Single(_effects.Items);
-        Assert.Equal((Coordinator, new Inquire(invented)), (asked.To, asked.Message));
+        Assert.Equal((Coordinator, new NeedDecision(invented)), (asked.To, asked.Message));
         _effects.Clear();
 
         Receive(coordinators, new RoleAddress(Role.CommitAcceptor, "n1"), asked.Message!);

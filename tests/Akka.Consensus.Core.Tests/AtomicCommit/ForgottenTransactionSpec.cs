@@ -3,7 +3,7 @@ using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.Configuration;
 using Xunit;
 using Ask = Akka.Consensus.Core.AtomicCommit.Ask;
-using Inquire = Akka.Consensus.Core.AtomicCommit.Inquire;
+using NeedDecision = Akka.Consensus.Core.AtomicCommit.NeedDecision;
 using Prepare = Akka.Consensus.Core.AtomicCommit.Prepare;
 using Vote = Akka.Consensus.Core.AtomicCommit.Vote;
 
@@ -28,14 +28,14 @@ public sealed class ForgottenTransactionSpec
     {
         var role = new ParticipantRole("a", Settings, isOneJournal: true);
         for (var serial = 1; serial <= 4; serial++)
-            CarryOut(role, New(serial), vote);
+            Execute(role, New(serial), vote);
         var again = new ParticipantRole("a", Settings, isOneJournal: true);
         again.Recover(role.Keep());
 
         foreach (var participant in new[] { role, again })
         {
             Assert.IsType<Unknown>(AnswerTo(participant, new Prepare(New(1), Operation)));
-            Assert.IsType<Unknown>(AnswerTo(participant, new Inquire(New(1))));
+            Assert.IsType<Unknown>(AnswerTo(participant, new NeedDecision(New(1))));
         }
 
         Assert.DoesNotContain(_effects.Items, e => e.Kind is EffectKind.Persist or EffectKind.Tell);
@@ -45,9 +45,9 @@ public sealed class ForgottenTransactionSpec
     public void A_participant_that_has_left_should_not_be_taken_for_one_in_doubt()
     {
         var role = new ParticipantRole("a", Settings, isOneJournal: true);
-        CarryOut(role, New(1), Vote.ReadOnly);
+        Execute(role, New(1), Vote.ReadOnly);
 
-        Assert.IsType<Unknown>(AnswerTo(role, new Inquire(New(1))));
+        Assert.IsType<Unknown>(AnswerTo(role, new NeedDecision(New(1))));
     }
 
     [Fact(DisplayName = "A participant should take a transaction that is younger than all that it has forgotten")]
@@ -55,7 +55,7 @@ public sealed class ForgottenTransactionSpec
     {
         var role = new ParticipantRole("a", Settings, isOneJournal: true);
         for (var serial = 1; serial <= 4; serial++)
-            CarryOut(role, New(serial), Vote.Yes);
+            Execute(role, New(serial), Vote.Yes);
 
         role.Receive(TimeSpan.Zero, Coordinator, new Prepare(New(5), Operation), _effects);
 
@@ -151,7 +151,7 @@ public sealed class ForgottenTransactionSpec
         var role = new CoordinatorRole(Node, [Node], Settings, new CoordinatorState(Node, Settings), seed);
         Receive(role, RoleAddress.Acceptor(Node), new VotingStatus(IsAdmitted: true));
         var transaction = NewPaxos(TakeSerial(role));
-        Receive(role, At("a"), new Inquire(transaction));
+        Receive(role, At("a"), new NeedDecision(transaction));
         var ballot = _effects.Items.Select(e => e.Message).OfType<PrepareVotes>().Last().Prepare.Ballot;
         Receive(role, new RoleAddress(Role.CommitAcceptor, "n1"),
             new Core.SinglePaxos.Reject(ballot,
@@ -214,7 +214,8 @@ public sealed class ForgottenTransactionSpec
 
         role.Tick(Settings.MaxVoteAge, _effects);
 
-        Assert.Equal((Coordinator, new Inquire(NewPaxos(1))), Assert.Single(_effects.Items.Select(e => (e.To, e.Message as Inquire))));
+        Assert.Equal((Coordinator, new NeedDecision(NewPaxos(1))),
+            Assert.Single(_effects.Items.Select(e => (e.To, e.Message as NeedDecision))));
     }
 
     [Fact(DisplayName = "A participant of Paxos Commit in doubt should abort when a majority of acceptors does not know its transaction, "
@@ -264,7 +265,7 @@ public sealed class ForgottenTransactionSpec
         return _effects.Items.Select(e => e.Message).OfType<SerialTaken>().Last().Serial;
     }
 
-    private static void CarryOut(ParticipantRole role, Transaction transaction, Vote vote)
+    private static void Execute(ParticipantRole role, Transaction transaction, Vote vote)
     {
         var effects = new Effects();
         role.Receive(TimeSpan.Zero, Coordinator, new Prepare(transaction, Operation), effects);

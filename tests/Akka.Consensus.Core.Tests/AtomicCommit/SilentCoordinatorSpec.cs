@@ -45,6 +45,6 @@ public sealed class SilentCoordinatorSpec
         scene.Pass(10);
 
         Assert.Equal([Decision.Commit, Decision.Commit], scene.Bank.Answers.Select(a => a.Decision!.Value));
-        Assert.DoesNotContain(scene.Sent, s => s.Message is Inquire && s.To.Role == Role.Participant);
+        Assert.DoesNotContain(scene.Sent, s => s.Message is NeedDecision && s.To.Role == Role.Participant);
     }
 }

@@ -23,7 +23,7 @@ public sealed class ChangesOfLeaderSpec
     public void Changes_of_leader_should_not_prolong_a_dead_session() => Assert.All(Outcomes(LogCores.Sound), Assert.True);
 
     [Fact(DisplayName = "Without a word on silence in the log, changes of leader should let a dead session live for as long as they go on")]
-    public void Without_a_word_in_the_log_they_should() => Assert.All(Outcomes(new SilenceNotNoted()), Assert.False);
+    public void Without_a_word_in_the_log_they_should() => Assert.All(Outcomes(new IdlenessNotReported()), Assert.False);
 
     [Fact(DisplayName = "Changes of leader should cost no living session: its holder keeps the lock")]
     public void Changes_of_leader_should_cost_no_living_session()

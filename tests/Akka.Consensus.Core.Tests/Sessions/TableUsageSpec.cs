@@ -287,7 +287,7 @@ public sealed class TableUsageSpec
     }
 
     [Fact(DisplayName = "Locks that are kept back should have a limit of their own, held when they are acquired, and leave the room for "
-        + "others who wish no delay")]
+        + "others who request no delay")]
     public void Delays_should_have_a_limit_of_their_own()
     {
         var table = new SessionTable(new LockTable(new TableLimits { DelayBytesOfClient = 20 * KiB, DelayBytes = 50 * KiB }));

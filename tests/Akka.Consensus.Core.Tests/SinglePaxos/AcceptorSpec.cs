@@ -115,7 +115,7 @@ public sealed class AcceptorSpec
     {
         Receive(Accept(4, (Colour, "red")));
 
-        var effect = Assert.Single(Receive(new Inquire(17, [Colour, Shape])));
+        var effect = Assert.Single(Receive(new GetVotes(17, [Colour, Shape])));
 
         var report = Assert.IsType<Report>(effect.Message);
         Assert.Equal((EffectKind.SendWhenDurable, 17), (effect.Kind, report.Number));
@@ -129,7 +129,7 @@ public sealed class AcceptorSpec
         _acceptor = new Acceptor(Self);
         _acceptor.Start(default, _effects);
         Assert.IsType<GetVotingStatus>(Assert.Single(Take()).Message);
-        IMessage[] questions = [new Prepare(Ballot(1), [Colour]), Accept(1, (Colour, "red")), new Inquire(1, [Colour])];
+        IMessage[] questions = [new Prepare(Ballot(1), [Colour]), Accept(1, (Colour, "red")), new GetVotes(1, [Colour])];
 
         Assert.All(questions, q => Assert.Empty(Receive(q)));
         _acceptor.Receive(default, RoleAddress.Acceptor(new NodeId("another")), new VotingStatus(true), _effects);

@@ -16,8 +16,8 @@ public sealed class LearnerSpec
     private Learner _learner = new(Self, RegisterLimits.Standard);
     private TimeSpan _now = TimeSpan.FromSeconds(100);
 
-    [Fact(DisplayName = "A wish should be passed on to the proposer, and answered with what is chosen, whoever wished for that")]
-    public void A_wish_should_be_answered_with_what_is_chosen()
+    [Fact(DisplayName = "A proposal should be passed on to the proposer, and answered with what is chosen, whoever requested that")]
+    public void A_proposal_should_be_answered_with_what_is_chosen()
     {
         var passed = Assert.Single(Receive(Decide(1, "red")));
         Assert.Equal((Proposer, new Propose(Colour, Value.Of("red"))), (passed.To, passed.Message));
@@ -50,7 +50,7 @@ public sealed class LearnerSpec
         Assert.Throws<InvariantException>(() => Receive(Chosen("red")));
     }
 
-    [Fact(DisplayName = "That nothing is chosen should be told to those who asked before that was found out, and to no client with a wish")]
+    [Fact(DisplayName = "That nothing is chosen should be told to those who asked before that was found out, and to none that proposes")]
     public void An_open_register_should_be_told_to_earlier_readers_only()
     {
         var question = Assert.IsType<Find>(Receive(Read(1))[0].Message).Number;
@@ -114,18 +114,18 @@ public sealed class LearnerSpec
         Assert.Equal(new Decided(4, Value.Of("red")), Assert.Single(Receive(Read(4))).Message);
     }
 
-    [Fact(DisplayName = "With as many registers as there may be, a wish should be answered with what is chosen, or else refused; and a "
+    [Fact(DisplayName = "With as many registers as there may be, a proposal should be answered with what is chosen, or else refused; and a "
         + "read as ever")]
-    public void Without_room_a_wish_should_be_answered_with_what_is_chosen()
+    public void Without_room_a_proposal_should_be_answered_with_what_is_chosen()
     {
         _learner = new Learner(Self, RegisterLimits.Standard with { Registers = 1 });
         Receive(Chosen("red"));
         InstanceId shape = new("shape"), size = new("size");
-        var wish = Assert.IsType<Find>(Assert.Single(Receive(new Decide(Client, 1, shape.Name, Value.Of("round")))).Message);
+        var proposal = Assert.IsType<Find>(Assert.Single(Receive(new Decide(Client, 1, shape.Name, Value.Of("round")))).Message);
         var read = Assert.IsType<Find>(Assert.Single(Receive(new Read(Other, 2, size.Name))).Message);
         Receive(new Decide(Client, 3, size.Name, Value.Of("large")));
 
-        Assert.Equal(new NoMoreRegisters(1), Assert.Single(From(Proposer, new Open(shape, wish.Number))).Message);
+        Assert.Equal(new NoMoreRegisters(1), Assert.Single(From(Proposer, new Open(shape, proposal.Number))).Message);
         Assert.Equal(new Undecided(2), Assert.Single(From(Proposer, new Open(size, read.Number))).Message);
         Assert.Equal(new Decided(3, Value.Of("small")),
             Assert.Single(Receive(new Chosen([new Proposal(size, Value.Of("small"))])), e => e.Message is Decided).Message);

@@ -161,15 +161,15 @@ public sealed class ProposerSpec
     [Fact(DisplayName = "A question should be answered without a ballot where a majority has accepted nothing, or the same in one ballot")]
     public void A_question_should_need_no_ballot_where_it_is_clear()
     {
-        var inquire = Assert.IsType<Inquire>(Ask(Colour, 5)[0].Message);
-        Receive("a", Report(inquire, Colour, null));
-        var open = Assert.Single(Receive("b", Report(inquire, Colour, null)));
+        var get = Assert.IsType<GetVotes>(Ask(Colour, 5)[0].Message);
+        Receive("a", Report(get, Colour, null));
+        var open = Assert.Single(Receive("b", Report(get, Colour, null)));
         Assert.Equal((Learner, new Open(Colour, 5)), (open.To, open.Message));
 
-        inquire = Assert.IsType<Inquire>(Ask(Colour, 6)[0].Message);
+        get = Assert.IsType<GetVotes>(Ask(Colour, 6)[0].Message);
         var vote = new Vote(new Ballot(4, new NodeId("c")), Value.Of("blue"));
-        Receive("a", Report(inquire, Colour, vote));
-        Assert.All(Receive("c", Report(inquire, Colour, vote)),
+        Receive("a", Report(get, Colour, vote));
+        Assert.All(Receive("c", Report(get, Colour, vote)),
             e => Assert.Equal(Value.Of("blue"), Assert.Single(Assert.IsType<Chosen>(e.Message).Values).Value));
         Assert.Empty(_stored);
     }
@@ -177,10 +177,10 @@ public sealed class ProposerSpec
     [Fact(DisplayName = "A question should bring what is unclear to an end with a ballot that proposes nothing of its own")]
     public void A_question_should_bring_what_is_unclear_to_an_end()
     {
-        var inquire = Assert.IsType<Inquire>(Ask(Colour, 5)[0].Message);
-        Receive("a", Report(inquire, Colour, null));
+        var get = Assert.IsType<GetVotes>(Ask(Colour, 5)[0].Message);
+        Receive("a", Report(get, Colour, null));
         var vote = new Vote(new Ballot(4, new NodeId("c")), Value.Of("blue"));
-        var ballot = Prepared(Receive("c", Report(inquire, Colour, vote))).Ballot;
+        var ballot = Prepared(Receive("c", Report(get, Colour, vote))).Ballot;
 
         Receive("a", Promise(ballot, Colour));
         var open = Assert.Single(Receive("b", Promise(ballot, Colour)));
@@ -189,28 +189,28 @@ public sealed class ProposerSpec
         Assert.Empty(_proposer.Attempts);
     }
 
-    [Fact(DisplayName = "A question should be answered by an inquiry that began after it, not by one that is under way")]
+    [Fact(DisplayName = "A question should be answered by an read that began after it, not by one that is under way")]
     public void A_later_question_should_not_be_answered_by_an_earlier_inquiry()
     {
-        var inquire = Assert.IsType<Inquire>(Ask(Colour, 5)[0].Message);
+        var get = Assert.IsType<GetVotes>(Ask(Colour, 5)[0].Message);
         Assert.Empty(Ask(Colour, 6));
-        Receive("a", Report(inquire, Colour, null));
+        Receive("a", Report(get, Colour, null));
 
-        var effects = Receive("b", Report(inquire, Colour, null));
+        var effects = Receive("b", Report(get, Colour, null));
 
         Assert.Equal(new Open(Colour, 5), effects[0].Message);
-        Assert.True(Assert.IsType<Inquire>(effects[1].Message).Number > inquire.Number);
+        Assert.True(Assert.IsType<GetVotes>(effects[1].Message).Number > get.Number);
     }
 
-    [Fact(DisplayName = "A refusal of a ballot should leave a new wish alone that came when the old one was done")]
-    public void A_late_refusal_should_leave_a_new_wish_alone()
+    [Fact(DisplayName = "A refusal of a ballot should leave a new proposal alone that came when the old one was done")]
+    public void A_late_refusal_should_leave_a_new_proposal_alone()
     {
         Restart(Limits with { Attempts = 1 });
         var ballot = Prepared(Propose(Colour, "red")).Ballot;
-        var inquire = Assert.IsType<Inquire>(Ask(Colour, 5)[0].Message);
+        var get = Assert.IsType<GetVotes>(Ask(Colour, 5)[0].Message);
         var vote = new Vote(new Ballot(4, new NodeId("c")), Value.Of("blue"));
-        Receive("b", Report(inquire, Colour, vote));
-        Assert.Contains(Receive("c", Report(inquire, Colour, vote)), e => e.Message is Chosen);
+        Receive("b", Report(get, Colour, vote));
+        Assert.Contains(Receive("c", Report(get, Colour, vote)), e => e.Message is Chosen);
 
         Propose(Colour, "green");
         var prepare = Prepared(Receive("b", new Reject(ballot, [new Refusal(Colour, new Ballot(9, new NodeId("c")))])));
@@ -238,9 +238,9 @@ public sealed class ProposerSpec
         From(RoleAddress.Acceptor(new NodeId("b")), new VotingStatus(true));
         From(RoleAddress.Acceptor(Self), new VotingStatus(false));
         Assert.Empty(Propose(Colour, "red"));
-        var inquire = Assert.IsType<Inquire>(Ask(Colour, 5)[0].Message);
-        Receive("b", Report(inquire, Colour, null));
-        Assert.Empty(Receive("c", Report(inquire, Colour, new Vote(new Ballot(4, new NodeId("c")), Value.Of("blue")))));
+        var get = Assert.IsType<GetVotes>(Ask(Colour, 5)[0].Message);
+        Receive("b", Report(get, Colour, null));
+        Assert.Empty(Receive("c", Report(get, Colour, new Vote(new Ballot(4, new NodeId("c")), Value.Of("blue")))));
         Assert.IsType<GetVotingStatus>(Assert.Single(Tick()).Message);
 
         Assert.Empty(From(RoleAddress.Acceptor(Self), new VotingStatus(true)));
@@ -253,8 +253,8 @@ public sealed class ProposerSpec
 
     private static Accepted Accepted(Ballot ballot, InstanceId instance) => new(ballot, [instance]);
 
-    private static Report Report(Inquire inquire, InstanceId instance, Vote? accepted) =>
-        new(inquire.Number, [new AcceptedState(instance, accepted)]);
+    private static Report Report(GetVotes get, InstanceId instance, Vote? accepted) =>
+        new(get.Number, [new AcceptedState(instance, accepted)]);
 
     private static Prepare Prepared(List<Effect> effects) => effects.Select(e => e.Message).OfType<Prepare>().First();
 

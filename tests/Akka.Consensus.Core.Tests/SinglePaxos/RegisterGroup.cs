@@ -14,7 +14,7 @@ namespace Akka.Consensus.Core.Tests.SinglePaxos;
 internal sealed class RegisterGroup
 {
     private readonly Dictionary<RoleAddress, IRole> _roles = [];
-    private readonly List<Letter> _onTheirWay = [];
+    private readonly List<Delivery> _onTheirWay = [];
     private readonly Effects _effects = new();
 
     public RegisterGroup(Func<NodeId, Quorum, Proposer>? newProposer = null)
@@ -32,17 +32,17 @@ internal sealed class RegisterGroup
         }
     }
 
-    public sealed record Letter(RoleAddress From, RoleAddress To, IMessage Message);
+    public sealed record Delivery(RoleAddress From, RoleAddress To, IMessage Message);
 
     public Quorum Quorum { get; }
 
     public TimeSpan Now { get; private set; }
 
-    public IReadOnlyList<Letter> OnTheirWay => _onTheirWay;
+    public IReadOnlyList<Delivery> OnTheirWay => _onTheirWay;
 
     /// <summary>A client asks the learner of a node to have a value chosen. The answers go nowhere.</summary>
     public void Decide(string node, string name, string value) => Receive(
-        new Letter(RoleAddress.Client(new ClientId("c")), new RoleAddress(Role.RegisterLearner, node),
+        new Delivery(RoleAddress.Client(new ClientId("c")), new RoleAddress(Role.RegisterLearner, node),
             new Decide(new ClientId("c"), 1, name, Value.Of(value))));
 
     /// <summary>What the learner of a node knows.</summary>
@@ -55,23 +55,23 @@ internal sealed class RegisterGroup
 
     /// <summary>Delivers what is on its way now and is wanted, in the order in which it was sent, but not what comes of it.</summary>
     /// <returns>How many messages.</returns>
-    public int Deliver(Predicate<Letter> wanted)
+    public int Deliver(Predicate<Delivery> wanted)
     {
         var due = _onTheirWay.FindAll(wanted);
-        foreach (var letter in due)
+        foreach (var delivery in due)
         {
-            _onTheirWay.Remove(letter);
-            Receive(letter);
+            _onTheirWay.Remove(delivery);
+            Receive(delivery);
         }
 
         return due.Count;
     }
 
     /// <summary>Loses what is on its way now and is wanted.</summary>
-    public void Lose(Predicate<Letter> wanted) => _onTheirWay.RemoveAll(wanted);
+    public void Lose(Predicate<Delivery> wanted) => _onTheirWay.RemoveAll(wanted);
 
     /// <summary>Delivers, and what comes of it, until nothing is left that is wanted.</summary>
-    public void Settle(Predicate<Letter> wanted)
+    public void Settle(Predicate<Delivery> wanted)
     {
         while (Deliver(wanted) > 0)
         {
@@ -88,31 +88,31 @@ internal sealed class RegisterGroup
         Now += time;
         var due = _onTheirWay.OrderBy(l => l.Message is not Prepare).ToList();
         _onTheirWay.Clear();
-        foreach (var letter in due)
-            Receive(letter);
+        foreach (var delivery in due)
+            Receive(delivery);
         foreach (var id in Quorum.Members)
             Act(new RoleAddress(Role.RegisterProposer, id.Value), (role, effects) => role.Tick(Now, effects));
     }
 
     private void Add(RoleAddress address, IRole role) => _roles.Add(address, role);
 
-    private void Receive(Letter letter)
+    private void Receive(Delivery delivery)
     {
-        if (letter.To.Role != Role.Client)
-            Act(letter.To, (role, effects) => role.Receive(Now, letter.From, letter.Message, effects));
+        if (delivery.To.Role != Role.Client)
+            Act(delivery.To, (role, effects) => role.Receive(Now, delivery.From, delivery.Message, effects));
     }
 
     private void Act(RoleAddress address, Action<IRole, Effects> act)
     {
         act(_roles[address], _effects);
-        var sent = _effects.Items.Where(e => e.Message is not null).Select(e => new Letter(address, e.To, e.Message!)).ToList();
+        var sent = _effects.Items.Where(e => e.Message is not null).Select(e => new Delivery(address, e.To, e.Message!)).ToList();
         _effects.Clear();
-        foreach (var letter in sent)
+        foreach (var delivery in sent)
         {
-            if (letter.From.Name == letter.To.Name && letter.Message is Propose)
-                Receive(letter);
+            if (delivery.From.Name == delivery.To.Name && delivery.Message is Propose)
+                Receive(delivery);
             else
-                _onTheirWay.Add(letter);
+                _onTheirWay.Add(delivery);
         }
     }
 }

@@ -39,7 +39,7 @@ internal sealed class TraceRegisters : Observer
         group.Observers.AddRange([world.Teller, this]);
     }
 
-    /// <summary>The client wishes for a value.</summary>
+    /// <summary>The client proposes a value.</summary>
     public void Decide(Node node, string name, string value) =>
         Ask(node, name, number => new Decide(Client, number, name, Value.Of(value)));
 

@@ -11,7 +11,7 @@ using Xunit;
 using Accept = Akka.Consensus.Core.MultiPaxos.Accept;
 using Chosen = Akka.Consensus.Core.MultiPaxos.Chosen;
 using Decide = Akka.Consensus.Core.SinglePaxos.Decide;
-using Inquire = Akka.Consensus.Core.SinglePaxos.Inquire;
+using GetVotes = Akka.Consensus.Core.SinglePaxos.GetVotes;
 using Proto = Akka.Consensus.Serialization.Proto;
 using Vote = Akka.Consensus.Core.AtomicCommit.Vote;
 
@@ -144,7 +144,7 @@ public sealed class SizeSpec
     public void The_largest_messages_of_registers_should_fit()
     {
         var ballot = new Ballot(1L << 60, From.Node);
-        var all = Enumerable.Range(1000, RegisterLimits.Standard.BundleSize)
+        var all = Enumerable.Range(1000, RegisterLimits.Standard.BatchSize)
             .Select(i => new Proposal(new InstanceId($"{i}{Wide(169)}x"), new Value(new byte[RegisterLimits.MaxValueBytes]))).ToList();
         Assert.True(RegisterLimits.IsName(all[0].Instance.Name) && !RegisterLimits.IsName(all[0].Instance.Name + "x"));
         var ids = all.Select(p => p.Instance).ToList();
@@ -154,7 +154,7 @@ public sealed class SizeSpec
                 .SelectMany(p => new IMessage[] { new Core.SinglePaxos.Accept(ballot, p), new Core.SinglePaxos.Chosen(p) }),
             .. MessageBatch.Split(ids).SelectMany(i => new IMessage[]
             {
-                new Core.SinglePaxos.Prepare(ballot, i), new Core.SinglePaxos.Accepted(ballot, i), new Inquire(1L << 60, i),
+                new Core.SinglePaxos.Prepare(ballot, i), new Core.SinglePaxos.Accepted(ballot, i), new GetVotes(1L << 60, i),
             }),
             .. MessageBatch.Split(all.Select(p => new AcceptedState(p.Instance, new Core.SinglePaxos.Vote(ballot, p.Value))))
                 .SelectMany(s => new IMessage[] { new Core.SinglePaxos.Promise(ballot, s), new Report(1L << 60, s) }),

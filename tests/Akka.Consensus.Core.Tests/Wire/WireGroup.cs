@@ -208,10 +208,10 @@ internal sealed class WireGroup
 
     private void Deliver()
     {
-        for (var steps = 0; _onTheirWay.TryDequeue(out var letter); steps++)
+        for (var steps = 0; _onTheirWay.TryDequeue(out var delivery); steps++)
         {
-            Invariant.Require(steps < MostSteps, $"a message brings about no end of others: {letter}");
-            var (from, to, message) = letter;
+            Invariant.Require(steps < MostSteps, $"a message brings about no end of others: {delivery}");
+            var (from, to, message) = delivery;
             if (to.Role == Role.Client)
                 _told.Add(message);
             else if (_hosts.ContainsKey(to)

@@ -28,7 +28,7 @@ internal readonly record struct ExpectedAnswer(RequestId Request, Type Kind, Ans
 internal sealed class ReferenceLocks(TableLimits limits)
 {
     private readonly SortedDictionary<SessionId, Session> _sessions = [];
-    private readonly ReferenceLines _lines = new(limits.Upgrades);
+    private readonly ReferenceQueues _lines = new(limits.Upgrades);
     private readonly List<ExpectedAnswer> _answers = [];
     private readonly HashSet<string> _stateMachines = [];
     private LogIndex _index;
@@ -52,7 +52,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
         public Int128 Forgotten { get; set; }
 
         /// <summary>The acquires that were taken away by force and never released: the client may not know.</summary>
-        public HashSet<long> TakenAway { get; } = [];
+        public HashSet<long> RevokedLocks { get; } = [];
 
         public bool IsInWindow(long sequence, int window) => sequence > Forgotten && sequence <= Forgotten + window;
 
@@ -213,7 +213,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
     private long BytesOf(SessionId session) => 4_000 + _sessions[session].Answers.Count * 400
         + _lines.All.Where(c => c.Owner.Session == session).Sum(BytesOf);
 
-    /// <summary>Who wishes a delay takes the room for it from the beginning.</summary>
+    /// <summary>Who requests a delay takes the room for it from the beginning.</summary>
     private static long BytesOf(ReferenceClaim claim) => 400 + 2 * (claim.Request.Value?.Length ?? 0)
         + claim.Request.Demands.Sum(d => 300 + 2 * d.Name.Length + (claim.Request.Delay > TimeSpan.Zero ? 500 + 2 * d.Name.Length : 0));
 
@@ -231,7 +231,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
             case Acquire acquire:
                 return Acquire(new ReferenceClaim(new RequestId(request.Session, request.Sequence), acquire));
             case Release release:
-                session.TakenAway.Remove(release.Sequence);
+                session.RevokedLocks.Remove(release.Sequence);
                 var held = _lines.Find(new RequestId(request.Session, release.Sequence));
                 if (held is not { IsHeld: true } || held.Request.Name != release.Name || tokens(release.Name, held.Owner) != release.Token)
                     return new NotHeld();
@@ -301,10 +301,10 @@ internal sealed class ReferenceLocks(TableLimits limits)
     /// </summary>
     private TableLimit? WhyNoMore(SessionId id, Session session)
     {
-        var takenAway = _sessions.Values.Sum(s => s.TakenAway.Count);
+        var takenAway = _sessions.Values.Sum(s => s.RevokedLocks.Count);
         if (takenAway == 0)
             return null;
-        if (session.TakenAway.Count + _lines.All.Count(c => c.Owner.Session == id) >= limits.RequestsOfSession)
+        if (session.RevokedLocks.Count + _lines.All.Count(c => c.Owner.Session == id) >= limits.RequestsOfSession)
             return TableLimit.RequestsOfSession;
         return takenAway + _lines.All.Count >= limits.Requests ? TableLimit.Requests : null;
     }
@@ -345,7 +345,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
         foreach (var claim in _lines.Holders(force.Name).Where(h => h.IsOf(found)).Concat(waits).ToList())
         {
             Remove(claim, isLost: true, tokens);
-            _sessions[claim.Owner.Session].TakenAway.Add(claim.Owner.Sequence);
+            _sessions[claim.Owner.Session].RevokedLocks.Add(claim.Owner.Sequence);
             _answers.Add(new ExpectedAnswer(claim.Owner, typeof(Revoked)));
         }
 

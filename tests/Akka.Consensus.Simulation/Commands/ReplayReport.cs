@@ -1,6 +1,6 @@
 namespace Akka.Consensus.Simulation.Commands;
 
-/// <summary><c>replay</c>: one run, with its trace if that is wished.</summary>
+/// <summary><c>replay</c>: one run, with its trace if that is requested.</summary>
 internal sealed class ReplayReport(TextWriter output)
 {
     public int Replay(AskedRun asked, bool isTraced)

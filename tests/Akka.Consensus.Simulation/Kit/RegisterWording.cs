@@ -15,7 +15,7 @@ internal static class RegisterWording
         Accept m => $"{m.Ballot} {Of(m.Proposals)}",
         Accepted m => $"{m.Ballot} {Names(m.Instances)}",
         Reject m => $"{m.Ballot} {string.Join(", ", m.Instances.Select(r => $"{r.Instance} promised={r.Promised}"))}",
-        Inquire m => Names(m.Instances),
+        GetVotes m => Names(m.Instances),
         Report m => Of(m.Instances),
         Chosen m => Of(m.Values),
         Propose m => $"{m.Instance}={m.Value}",

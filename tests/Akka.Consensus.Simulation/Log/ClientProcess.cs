@@ -17,7 +17,7 @@ namespace Akka.Consensus.Simulation.Log;
 internal sealed record Hold(long Operation, SessionId Session, long Sequence, long OwnerId, IReadOnlyList<HeldPart> Parts)
 {
     /// <summary>Whether an operator has taken it away, and the application may not know yet.</summary>
-    public bool IsTakenAway { get; set; }
+    public bool IsRevoked { get; set; }
 }
 
 /// <summary>One lock of those that an application believes to hold.</summary>
@@ -129,7 +129,7 @@ internal sealed class ClientProcess : Process, IRecipient
     public Hold HoldOf(Acquired acquired)
     {
         var hold = new Hold(acquired.Operation, acquired.Session, acquired.Sequence, _open[acquired.Operation].OwnerId, PartsOf(acquired));
-        hold.IsTakenAway = _takenAway.Contains(new RequestId(hold.Session, hold.Sequence));
+        hold.IsRevoked = _takenAway.Contains(new RequestId(hold.Session, hold.Sequence));
         return hold;
     }
 
@@ -138,13 +138,13 @@ internal sealed class ClientProcess : Process, IRecipient
             new HeldPart(d.Name, d.Mode, d.Permits, token))];
 
     /// <summary>An operator has taken locks away: from now on nothing is wrong with not knowing it.</summary>
-    public void NoteTakenAway(IEnumerable<RequestId> owners)
+    public void RecordRevoked(IEnumerable<RequestId> owners)
     {
         foreach (var owner in owners)
         {
             _takenAway.Add(owner);
             foreach (var hold in _holds.Values.Where(h => h.Session == owner.Session && h.Sequence == owner.Sequence))
-                hold.IsTakenAway = true;
+                hold.IsRevoked = true;
         }
     }
 
@@ -164,7 +164,7 @@ internal sealed class ClientProcess : Process, IRecipient
         Asking = null;
     }
 
-    /// <summary>For how long an acquire wished to hold its locks at most; null for as long as it likes.</summary>
+    /// <summary>For how long an acquire asked to hold its locks at most; null for as long as it likes.</summary>
     public TimeSpan? LongestHold(long operation) => _longest.TryGetValue(operation, out var longest) ? longest : null;
 
     /// <summary>Takes a lock away from its holder, or ends a session.</summary>

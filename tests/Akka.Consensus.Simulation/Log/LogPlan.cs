@@ -59,7 +59,7 @@ internal sealed record LogPlan
     /// <summary>How long the values and words are at most that applications give along; 0 for none.</summary>
     public int LongestText { get; init; }
 
-    /// <summary>The longest time for which an acquire wishes to hold at most; 0 if none does.</summary>
+    /// <summary>The longest time for which an acquire asks to hold at most; 0 if none does.</summary>
     public long LongestHold { get; init; }
 
     /// <summary>
@@ -223,7 +223,7 @@ internal sealed record LogPlan
         },
     };
 
-    /// <summary>The same with what applications say and wish besides: values, words to the next holder, a longest time to hold.</summary>
+    /// <summary>The same with what applications request besides: values, notes to the next holder, a longest time to hold.</summary>
     private LogPlan WithTexts(Prng random) => this with
     {
         LongestText = random.Percent(50) ? (int)random.Pick([8L, 8L, 100L, 1000L]) : 0,

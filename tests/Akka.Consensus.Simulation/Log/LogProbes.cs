@@ -52,7 +52,7 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
             case SessionAnswers answers:
                 foreach (var answer in answers.Items.Where(a => a.Answer is Revoked
                     && !_revoked.Add((from.Node.Id, a.Session, a.Sequence))))
-                    _probes.Hit(LogProbe.TakenAwayWasToldAgain);
+                    _probes.Hit(LogProbe.RevocationWasRepeated);
                 break;
         }
     }
@@ -260,7 +260,7 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
                 _probes.Hit(LogProbe.TooManyReentriesWereRefused);
                 break;
             case Revoked:
-                _probes.Hit(LogProbe.LockWasTakenAway);
+                _probes.Hit(LogProbe.LockWasRevoked);
                 break;
             case Denied:
                 _probes.Hit(LogProbe.AcquireWasDenied);

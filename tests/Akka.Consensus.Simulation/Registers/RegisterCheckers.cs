@@ -98,14 +98,14 @@ internal sealed class NoMoreThanThereMayBe(RegisterLimits limits, RegisterFacts 
 /// <summary>P6: what is chosen was proposed, by a client.</summary>
 internal sealed class ChosenWasProposed : RegisterChecker
 {
-    private readonly HashSet<(string Name, Value Value)> _wished = [];
+    private readonly HashSet<(string Name, Value Value)> _requested = [];
 
     public ChosenWasProposed(RegisterFacts facts)
         : base(facts)
     {
         facts.OnChosen += (instance, choice) =>
         {
-            if (!_wished.Contains((instance.Name, choice.Value)))
+            if (!_requested.Contains((instance.Name, choice.Value)))
                 facts.World.Violate(Id, $"{choice.Value} is chosen in {instance}, and no client has asked for it");
         };
     }
@@ -115,7 +115,7 @@ internal sealed class ChosenWasProposed : RegisterChecker
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
         if (from.Address.Role == Role.Client && message is Decide decide)
-            _wished.Add((decide.Name, decide.Value));
+            _requested.Add((decide.Name, decide.Value));
     }
 }
 
@@ -208,7 +208,7 @@ internal sealed class ReadsAreCurrent(RegisterFacts facts) : RegisterChecker(fac
         if (outcome is not RegisterAnswer { Value: null, Request: var request, IsRefused: var isRefused })
             return;
         if (request is Decide && !isRefused)
-            throw Broken($"{role.Name} wished for a value in {request.Name}, and is told that there is none");
+            throw Broken($"{role.Name} requested a value in {request.Name}, and is told that there is none");
         if (Facts.Chosen(new InstanceId(request.Name)) is { } choice && choice.At < _askedAt[(role.Address.Name, request.Number)])
             throw Broken($"{role.Name} is told that {request.Name} is open; {choice.Value} was chosen "
                 + $"{Facts.World.Schedule.Now - choice.At} µs ago");

@@ -6,7 +6,7 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Registers;
 
 /// <summary>
-/// Registers on some nodes, each of which has an acceptor, a proposer and a learner; the clients that wish for values in a few registers at
+/// Registers on some nodes, each of which has an acceptor, a proposer and a learner; the clients that propose values in a few registers at
 /// a time, or read them, by several nodes at once, and turn to the next ones; and those who watch them.
 /// </summary>
 internal sealed class RegisterCluster

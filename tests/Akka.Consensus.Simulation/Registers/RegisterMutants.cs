@@ -153,7 +153,7 @@ internal sealed class VoteAfterAmnesia : RegisterCores
 }
 
 /// <summary>Takes up whatever it is asked for, though nothing comes to an end.</summary>
-internal sealed class WishesWithoutABound : RegisterCores
+internal sealed class ProposalsWithoutABound : RegisterCores
 {
     public override Proposer NewProposer(NodeId self, Quorum quorum, RegisterLimits limits, ulong seed) =>
         new Wrong(self, quorum, limits, NewRounds(self), seed);
@@ -220,13 +220,13 @@ internal abstract class WrongLearners : RegisterCores
 }
 
 /// <summary>Has another value proposed than the client's.</summary>
-internal sealed class WishAltered : WrongLearners
+internal sealed class ProposalAltered : WrongLearners
 {
     protected override IMessage Take(Learner learner, RegisterLimits limits, IMessage message, Effects effects) =>
         message is Decide decide ? decide with { Value = Value.Of($"{decide.Value}!") } : message;
 }
 
-/// <summary>When there are as many registers as there may be, refuses a wish without asking whether a value is chosen.</summary>
+/// <summary>When there are as many registers as there may be, refuses a proposal without asking whether a value is chosen.</summary>
 internal sealed class RefusesWithoutAsking : WrongLearners
 {
     protected override IMessage? Take(Learner learner, RegisterLimits limits, IMessage message, Effects effects)
@@ -267,7 +267,7 @@ internal sealed class RegistersWithoutABound : WrongLearners
 }
 
 /// <summary>Takes up nothing that it is asked for.</summary>
-internal sealed class NoRoomForWishes : RegisterCores
+internal sealed class NoRoomForProposals : RegisterCores
 {
     public override Proposer NewProposer(NodeId self, Quorum quorum, RegisterLimits limits, ulong seed) =>
         new Wrong(self, quorum, limits, NewRounds(self), seed);

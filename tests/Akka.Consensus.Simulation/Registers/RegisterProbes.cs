@@ -39,7 +39,7 @@ internal sealed class RegisterProbes(RegisterFacts facts) : Observer
     private readonly Probes _probes = facts.World.Probes;
     private readonly Dictionary<InstanceId, Value> _firstProposed = [];
     private readonly Dictionary<(string Node, InstanceId Instance), int> _refusals = [];
-    private readonly HashSet<(string Node, InstanceId Instance)> _wished = [];
+    private readonly HashSet<(string Node, InstanceId Instance)> _requested = [];
     private readonly HashSet<(Ballot Ballot, string From)> _promises = [];
     private readonly HashSet<(Ballot Ballot, InstanceId Instance, Value Value)> _adoptable = [];
     private readonly HashSet<(string Node, InstanceId Instance, int Life)> _heard = [];
@@ -51,7 +51,7 @@ internal sealed class RegisterProbes(RegisterFacts facts) : Observer
         switch (message)
         {
             case Propose propose:
-                _wished.Add((node, propose.Instance));
+                _requested.Add((node, propose.Instance));
                 break;
             case Prepare prepare:
                 if (prepare.Instances.Count > 1)
@@ -148,7 +148,7 @@ internal sealed class RegisterProbes(RegisterFacts facts) : Observer
     private void Proposed(string node, Ballot ballot, InstanceId instance, Value value)
     {
         _firstProposed.TryAdd(instance, value);
-        if (!_wished.Contains((node, instance)))
+        if (!_requested.Contains((node, instance)))
             _probes.Hit(RegisterProbe.ReadBroughtAValueToItsEnd);
         if (!_adoptable.Remove((ballot, instance, value)))
             return;

@@ -48,7 +48,7 @@ internal sealed record RegistersPlan
                 Registers = random.Percent(20) ? (int)random.Between(1, 20) : RegisterLimits.Standard.Registers,
                 Bytes = random.Percent(20) ? random.Between(100, 2000) : RegisterLimits.Standard.Bytes,
                 Waiting = random.Percent(20) ? (int)random.Between(1, 4) : RegisterLimits.Standard.Waiting,
-                BundleSize = random.Percent(30) ? (int)random.Between(1, 3) : RegisterLimits.Standard.BundleSize,
+                BatchSize = random.Percent(30) ? (int)random.Between(1, 3) : RegisterLimits.Standard.BatchSize,
                 Attempts = (int)random.Between(1, 4),
                 RetryInterval = TimeSpan.FromMilliseconds(random.Pick([100, 300, 300, 1000])),
                 MinBackoff = TimeSpan.FromMilliseconds(random.Pick([1, 10, 50, 50])),

@@ -65,6 +65,6 @@ internal sealed class Stranger(RoleAddress self, TransactionsPlan plan, Func<boo
         0 => new Voted(transaction, vote, "why not"),
         1 => new Acknowledged(transaction, luck.Pick([Decision.Commit, Decision.Abort])),
         2 => new Unknown(transaction),
-        _ => new Inquire(transaction),
+        _ => new NeedDecision(transaction),
     };
 }

@@ -119,7 +119,7 @@ internal sealed class TransactionProbes(World world) : Observer
             case Unknown:
                 world.Probes.Hit(TransactionProbe.AcceptorHadForgotten);
                 break;
-            case Core.AtomicCommit.Inquire when from.Address.Role == Role.CommitAcceptor:
+            case Core.AtomicCommit.NeedDecision when from.Address.Role == Role.CommitAcceptor:
                 world.Probes.Hit(TransactionProbe.VotesWereLeftOver);
                 break;
             case Concluded:

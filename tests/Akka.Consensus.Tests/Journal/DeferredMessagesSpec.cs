@@ -68,7 +68,7 @@ public sealed class DeferredMessagesSpec : IDisposable
         router.Add(Role.Proposer, system.ActorOf(Props.Create(() => new Collector(told))));
         CountingJournal.Batches.Clear();
         var role = system.ActorOf(Props.Create(() =>
-            new RoleActor(Role.Acceptor, _ => new RoleLife(new Talker(), new RoleHooks()), consensus, router)));
+            new RoleActor(Role.Acceptor, _ => new RoleIncarnation(new Talker(), new RoleHooks()), consensus, router)));
 
         for (var i = 1; i <= 20; i++)
         {

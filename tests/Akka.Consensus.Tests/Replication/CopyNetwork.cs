@@ -10,7 +10,7 @@ internal sealed class CopyNetwork
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(1);
 
-    private readonly List<(int To, MapMessage Letter)> _letters = [];
+    private readonly List<(int To, MapMessage Payload)> _letters = [];
     private readonly TimeSpan? _backupInterval;
     private readonly Random _random;
     private readonly Node[] _nodes;
@@ -101,11 +101,11 @@ internal sealed class CopyNetwork
         if (_letters.Count == 0)
             return;
         var next = _random.Next(Math.Min(3, _letters.Count));
-        var (to, letter) = _letters[next];
+        var (to, payload) = _letters[next];
         if (_random.Next(10) > 0)
             _letters.RemoveAt(next);
         if (!isLost)
-            _nodes[to].Role.Receive(_now, MapMessage.Parser.ParseFrom(Google.Protobuf.MessageExtensions.ToByteArray(letter)));
+            _nodes[to].Role.Receive(_now, MapMessage.Parser.ParseFrom(Google.Protobuf.MessageExtensions.ToByteArray(payload)));
     }
 
     private sealed class Node : ICopyShell
@@ -168,7 +168,7 @@ internal sealed class CopyNetwork
                 _unstored.Enqueue((null, then));
         }
 
-        public void Send(string node, MapMessage letter) => _network._letters.Add((node[^1] - '1', letter));
+        public void Send(string node, MapMessage payload) => _network._letters.Add((node[^1] - '1', payload));
 
         public void Warn(string text)
         {

@@ -101,7 +101,7 @@ public sealed class MapFormatsSpec : IDisposable
         }
     }
 
-    [Fact(DisplayName = "Every kind of letter and event should be among the samples")]
+    [Fact(DisplayName = "Every kind of message and event should be among the samples")]
     public void Every_kind_should_be_among_the_samples()
     {
         Assert.Equal(Enum.GetValues<MapMessage.ContentOneofCase>().Where(c => c != default),

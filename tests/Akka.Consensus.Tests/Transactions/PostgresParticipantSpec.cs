@@ -252,7 +252,7 @@ public sealed class PostgresParticipantSpec(PostgresServer server, TransactionNo
         var transaction = await commit.PlaceAsync(new("late-vote"), [path], new TransactionOptions(), default);
         var operation = Operations.Write((ExtendedActorSystem)node.System, new Move("ada", 1));
         var former = bank.Prepared;
-        await former.BeginLifeAsync(default);
+        await former.BeginIncarnationAsync(default);
         var preparation = await former.PrepareAsync(former.NameOf(transaction.Id),
             t => SqlBank.MoveAsync(t, new Move("ada", 1), default), default);
         Assert.Null(preparation.Refusal);

@@ -82,8 +82,8 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         var elsewhere = _server.CreateDatabase();
         await using var source = NpgsqlDataSource.Create(_server.ConnectionTo(elsewhere));
         var (others, away) = (new PreparedTransactions(_source, "stock"), new PreparedTransactions(source, "orders"));
-        await others.BeginLifeAsync(CancellationToken.None);
-        await away.BeginLifeAsync(CancellationToken.None);
+        await others.BeginIncarnationAsync(CancellationToken.None);
+        await away.BeginIncarnationAsync(CancellationToken.None);
         var (mine, theirs, far) = (_prepared.NameOf(new("1")), others.NameOf(new("1")), away.NameOf(new("2")));
         await PrepareAsync(mine);
         await PrepareAsync(theirs, others);
@@ -129,7 +129,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         await isAtIt.Task;
         var next = new PreparedTransactions(_source, "orders");
 
-        await next.BeginLifeAsync(CancellationToken.None);
+        await next.BeginIncarnationAsync(CancellationToken.None);
         var found = await next.ListAsync(CancellationToken.None);
         goOn.SetResult();
 
@@ -146,7 +146,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         var former = _prepared.NameOf(id);
         await PrepareAsync(former);
         var next = new PreparedTransactions(_source, "orders");
-        await next.BeginLifeAsync(CancellationToken.None);
+        await next.BeginIncarnationAsync(CancellationToken.None);
 
         Assert.Equal(former, next.FindLatest(await next.ListAsync(CancellationToken.None), id));
         Assert.Null(next.FindLatest(await next.ListAsync(CancellationToken.None), new("another")));
@@ -168,7 +168,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         Assert.Equal($"{prefix}x", _prepared.FindLatest([$"{prefix}x"], new("x")));
     }
 
-    public Task InitializeAsync() => _prepared.BeginLifeAsync(CancellationToken.None);
+    public Task InitializeAsync() => _prepared.BeginIncarnationAsync(CancellationToken.None);
 
     /// <summary>The server keeps 64 for all specs.</summary>
     public async Task DisposeAsync()

@@ -12,19 +12,19 @@ public sealed class RegisterWireSpec : IDisposable
     private static readonly ClientId Client = new("host/1/ab");
     private static readonly Value Value = new([0, 1, 255]);
     private static readonly InstanceId[] Instances = [new("ä"), new("b", "part")];
-    private static readonly AcceptedState[] Standpoints = [new(Instances[0], null), new(Instances[1], new Vote(Ballot, Value)),
+    private static readonly AcceptedState[] AcceptedStates = [new(Instances[0], null), new(Instances[1], new Vote(Ballot, Value)),
         new(Instances[1], new Vote(Ballot.Zero, new Value([])))];
     private static readonly Proposal[] Proposals = [new(Instances[0], Value), new(Instances[1], new Value([]))];
 
     private static readonly IMessage[] Sent =
     [
         new Prepare(Ballot, Instances),
-        new Promise(Ballot, Standpoints),
+        new Promise(Ballot, AcceptedStates),
         new Accept(Ballot, Proposals),
         new Accepted(Ballot, Instances),
         new Reject(Ballot, [new Refusal(Instances[0], Ballot.Zero), new Refusal(Instances[1], Ballot)]),
-        new Inquire(3, Instances),
-        new Report(3, Standpoints),
+        new GetVotes(3, Instances),
+        new Report(3, AcceptedStates),
         new Chosen(Proposals),
         new Decide(Client, 4, "ä", Value),
         new Read(Client, 5, "ä"),

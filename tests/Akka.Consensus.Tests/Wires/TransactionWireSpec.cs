@@ -7,7 +7,7 @@ using Akka.Consensus.Core.SinglePaxos;
 using Akka.Consensus.Serialization;
 using Xunit;
 using Decide = Akka.Consensus.Core.AtomicCommit.Decide;
-using Inquire = Akka.Consensus.Core.AtomicCommit.Inquire;
+using NeedDecision = Akka.Consensus.Core.AtomicCommit.NeedDecision;
 using Prepare = Akka.Consensus.Core.AtomicCommit.Prepare;
 using Vote = Akka.Consensus.Core.AtomicCommit.Vote;
 using Voted = Akka.Consensus.Core.AtomicCommit.Voted;
@@ -54,7 +54,7 @@ public sealed class TransactionWireSpec : IDisposable
         new Decide(Paxos, Decision.Abort),
         new Acknowledged(Paxos, Decision.Commit),
         new Forget(Id),
-        new Inquire(TwoPhase),
+        new NeedDecision(TwoPhase),
         new Waiting(Id),
         new Unknown(TwoPhase),
         new NeverBegun(Paxos),

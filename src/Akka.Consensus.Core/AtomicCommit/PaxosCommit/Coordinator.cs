@@ -115,15 +115,15 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
             case Acknowledged acknowledged:
                 OnAcknowledged(now, from.Name, acknowledged, effects);
                 break;
-            case Inquire when from.Role == Role.CommitAcceptor:
+            case NeedDecision when from.Role == Role.CommitAcceptor:
                 if (MayTakeOver(now))
                     TakeOver(now, effects);
                 effects.Send(from, new Waiting(Transaction.Id));
                 break;
-            case Inquire when Decision is { } decision:
+            case NeedDecision when Decision is { } decision:
                 effects.Send(from, new Decide(Transaction, decision));
                 break;
-            case Inquire:
+            case NeedDecision:
                 if (MayTakeOver(now))
                     TakeOver(now, effects);
                 if (from.Role == Role.Coordinator && !_askers.Contains(from))
@@ -145,7 +145,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
         {
             SendPrepare(Awaited, effects);
             if (Operations.Count == 0 && Deadline > now)
-                effects.Send(First, new Inquire(Transaction));
+                effects.Send(First, new NeedDecision(Transaction));
         }
         else
         {
@@ -155,7 +155,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
             if (_forgetfulAcceptors.Count == 0)
                 return;
             foreach (var participant in Transaction.Participants)
-                effects.Send(At(participant), new Inquire(Transaction));
+                effects.Send(At(participant), new NeedDecision(Transaction));
         }
     }
 

@@ -51,7 +51,7 @@ internal sealed class Leftovers(CommitSettings settings, VoteState votes)
             if (votes.Ended(name) is { } ended)
                 votes.End(transaction, ended, effects);
             else
-                effects.SendWhenDurable(new RoleAddress(Role.Coordinator, transaction.Coordinator.Value), new Inquire(transaction));
+                effects.SendWhenDurable(new RoleAddress(Role.Coordinator, transaction.Coordinator.Value), new NeedDecision(transaction));
         }
     }
 }

@@ -14,7 +14,7 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 //   the end   leader --ForgetVotes--> acceptors; leader --Forget--> participants        after an abort at once, without acknowledgements
 //   too late  leader --PrepareVotes, AcceptVotes--> acceptor --Concluded, Unknown--> leader
 //             participant --ProposeVote--> acceptor --Decide, Unknown--> participant
-//   leftovers acceptor that has kept votes for too long --Inquire--> the transaction's coordinator
+//   leftovers acceptor that has kept votes for too long --NeedDecision--> the transaction's coordinator
 //             which finishes it once more. Only this coordinator may tell acceptors to forget votes.
 
 /// <summary>Phase 2a of ballot 0: a participant proposes its own vote.</summary>

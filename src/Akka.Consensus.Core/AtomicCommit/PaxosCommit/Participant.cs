@@ -53,7 +53,7 @@ internal class Participant(string name, Transaction transaction, Operation opera
     {
         SendVote(Vote.Yes, reason: null, effects);
         if (IsCoordinatorSilent)
-            effects.Send(NextBut(Transaction.Coordinator), new Inquire(Transaction));
+            effects.Send(NextBut(Transaction.Coordinator), new NeedDecision(Transaction));
         else
             base.Doubt(now, effects);
     }

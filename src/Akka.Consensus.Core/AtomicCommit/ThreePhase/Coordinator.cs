@@ -92,13 +92,13 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
                 && _unacknowledged.Count == 0:
                 End(effects);
                 break;
-            case Inquire or Voted or PreCommitAcknowledged when Decision is { } decision:
+            case NeedDecision or Voted or PreCommitAcknowledged when Decision is { } decision:
                 effects.SendWhenDurable(from, new Decide(Transaction, decision));
                 break;
-            case Inquire when _hasRecovered:
+            case NeedDecision when _hasRecovered:
                 effects.Send(from, new NoDecision(Transaction));
                 break;
-            case Inquire:
+            case NeedDecision:
                 effects.Send(from, new Waiting(Transaction.Id));
                 break;
         }
@@ -114,7 +114,7 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
         else if (_hasRecovered)
         {
             foreach (var participant in Transaction.Participants)
-                effects.Send(At(participant), new Inquire(Transaction));
+                effects.Send(At(participant), new NeedDecision(Transaction));
         }
         else if (_preCommittingSince is not null)
         {

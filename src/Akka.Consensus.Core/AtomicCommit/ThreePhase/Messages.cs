@@ -6,8 +6,8 @@ namespace Akka.Consensus.Core.AtomicCommit.ThreePhase;
 //   phase 1      coordinator --Prepare--> participants --Voted--> coordinator
 //   phase 2      coordinator --PreCommit--> participants --PreCommitAcknowledged--> coordinator
 //   phase 3      coordinator --Decide--> participants --Acknowledged--> coordinator
-//   doubt        participant --Inquire--> coordinator --Waiting, NoDecision, Decide--> participant
-//   termination  participant --Inquire--> other participants --StateReport, Decide--> participant
+//   doubt        participant --NeedDecision--> coordinator --Waiting, NoDecision, Decide--> participant
+//   termination  participant --NeedDecision--> other participants --StateReport, Decide--> participant
 //                participant --PreCommit--> others --PreCommitAcknowledged--> participant --Decide--> others
 
 /// <summary>All participants have voted yes.</summary>

@@ -185,7 +185,7 @@ internal class Participant(string name, Transaction transaction, Operation opera
     private void AskFellows(Effects effects)
     {
         foreach (var fellow in Fellows)
-            effects.Send(At(fellow), new Inquire(Transaction));
+            effects.Send(At(fellow), new NeedDecision(Transaction));
     }
 
     private void Decide(Decision decision)

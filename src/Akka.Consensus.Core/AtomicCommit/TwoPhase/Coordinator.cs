@@ -56,10 +56,10 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
                 && _unacknowledged.Count == 0:
                 End(effects);
                 break;
-            case Inquire or Voted when Decision is { } decision:
+            case NeedDecision or Voted when Decision is { } decision:
                 effects.SendWhenDurable(from, new Decide(Transaction, decision));
                 break;
-            case Inquire:
+            case NeedDecision:
                 SendUndecided(from, effects);
                 break;
         }

@@ -19,6 +19,6 @@ internal sealed class Participant(string name, Transaction transaction, Operatio
         if (!asksFellows)
             return;
         foreach (var fellow in Transaction.Participants.Where(p => p != Name))
-            effects.Send(new RoleAddress(Role.Participant, fellow), new Inquire(Transaction));
+            effects.Send(new RoleAddress(Role.Participant, fellow), new NeedDecision(Transaction));
     }
 }

@@ -103,7 +103,7 @@ public sealed class PostgresParticipant : ParticipantActor
     public static async Task CheckAsync(DbDataSource database, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(database);
-        if (await PreparedTransactions.FindComplaintAsync(database, cancellationToken).ConfigureAwait(false) is { } complaint)
+        if (await PreparedTransactions.FindMisconfigurationAsync(database, cancellationToken).ConfigureAwait(false) is { } complaint)
             throw new ConsensusConfigurationException(complaint);
     }
 
@@ -115,8 +115,8 @@ public sealed class PostgresParticipant : ParticipantActor
         var inDoubt = Role.Branches.Where(b => b is { IsInDoubt: true, IsReadOnly: false }).Select(b => b.Transaction.Id).ToHashSet();
         InBackground(() => UntilDoneAsync("begin", async () =>
         {
-            await _prepared.BeginLifeAsync(_life.Token).ConfigureAwait(false);
-            return (Complaint: await PreparedTransactions.FindComplaintAsync(_database, _life.Token).ConfigureAwait(false),
+            await _prepared.BeginIncarnationAsync(_life.Token).ConfigureAwait(false);
+            return (Complaint: await PreparedTransactions.FindMisconfigurationAsync(_database, _life.Token).ConfigureAwait(false),
                 Found: await _prepared.ListAsync(_life.Token).ConfigureAwait(false));
         }), begun =>
         {

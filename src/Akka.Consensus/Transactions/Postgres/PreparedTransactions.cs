@@ -69,7 +69,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     /// <summary>Begins a new incarnation of the participant. From now on, no earlier incarnation can prepare anything.</summary>
     /// <exception cref="DbException">The database cannot be reached, or the table of incarnations cannot be created.</exception>
     /// <exception cref="InvalidOperationException">The connection does not keep its session.</exception>
-    public async Task BeginLifeAsync(CancellationToken cancellation)
+    public async Task BeginIncarnationAsync(CancellationToken cancellation)
     {
         var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
@@ -101,7 +101,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
 
     /// <summary>Returns why the server's configuration prevents prepared transactions; null if it allows them.</summary>
     /// <exception cref="DbException">The database cannot be reached.</exception>
-    public static async Task<string?> FindComplaintAsync(DbDataSource database, CancellationToken cancellation)
+    public static async Task<string?> FindMisconfigurationAsync(DbDataSource database, CancellationToken cancellation)
     {
         var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))

@@ -28,8 +28,8 @@ internal sealed class AcceptorStates : CoreStates<Acceptor>
     }
 
     /// <summary>The states of an acceptor that has just been let in.</summary>
-    public AcceptorStates(int role, CoreScope scope, Letters letters)
-        : base(role, scope, letters) => FindFirst(new Genesis(Self, scope.Members, scope.IncarnationOf(Self)), new Admitted());
+    public AcceptorStates(int role, CoreScope scope, Packets packets)
+        : base(role, scope, packets) => FindFirst(new Genesis(Self, scope.Members, scope.IncarnationOf(Self)), new Admitted());
 
     private NodeId Self => Scope.Members[Role];
 
@@ -41,8 +41,8 @@ internal sealed class AcceptorStates : CoreStates<Acceptor>
 
     protected override void Tell(Acceptor core, object what, Effects effects)
     {
-        if (what is Letter letter)
-            core.Receive(TimeSpan.Zero, Scope.AddressOf(letter.From), letter.Message, effects);
+        if (what is Packet packet)
+            core.Receive(TimeSpan.Zero, Scope.AddressOf(packet.From), packet.Message, effects);
         else
             core.Tick(TimeSpan.Zero, effects);
     }
@@ -69,54 +69,54 @@ internal sealed class AcceptorStates : CoreStates<Acceptor>
     protected override (Row Row, object Notes) Note(Acceptor core, object what, IEvent stored, object notes)
     {
         // Chosen entries that were fetched are no vote where they are stored under an old ballot.
-        if (stored is not Appended appended || (what is not Letter { Message: Accept } && appended.Ballot < core.Promised))
+        if (stored is not Appended appended || (what is not Packet { Message: Accept } && appended.Ballot < core.Promised))
             return (new Row(stored, null), notes);
         var vote = new Vote(CoreScope.NumberOf(appended.Ballot), FirstEntry(core));
         return (new Row(stored, vote), (AcceptorNotes)notes with { Last = vote });
     }
 
-    protected override Letter? Write(Acceptor core, RoleAddress to, IMessage message, object notes)
+    protected override Packet? Write(Acceptor core, RoleAddress to, IMessage message, object notes)
     {
         if (Scope.NumberOf(to) is not { } receiver)
             return null;
-        var letter = new Letter(Role, receiver, message);
+        var packet = new Packet(Role, receiver, message);
         return message switch
         {
-            Promise promise => Read(core, letter, promise, (AcceptorNotes)notes),
-            Accepted vote => letter with
+            Promise promise => Read(core, packet, promise, (AcceptorNotes)notes),
+            Accepted vote => packet with
             {
                 Message = vote with { Journal = Scope.MarkOf(Self) },
                 Tells = Told(new Vote(CoreScope.NumberOf(vote.Ballot), vote.UpTo > LogIndex.Zero ? FirstEntry(core) : Scope.NoEntry)),
             },
-            Fetched fetched => letter with { CallsChosen = Chosen(core, fetched.Committed) },
+            Fetched fetched => packet with { CallsChosen = Chosen(core, fetched.Committed) },
             VotingStatus => null, // for the shell of the proposer
-            _ => letter,
+            _ => packet,
         };
     }
 
-    protected override string? Refute(Acceptor restored, Letter letter)
+    protected override string? Refute(Acceptor restored, Packet packet)
     {
-        var (ballot, accepted, last) = letter.Message switch
+        var (ballot, accepted, last) = packet.Message switch
         {
             Promise promise => (promise.Ballot, promise.Accepted, promise.Last),
             Accepted vote => (vote.Ballot, vote.Ballot, vote.UpTo),
             _ => (Ballot.Zero, Ballot.Zero, LogIndex.Zero),
         };
         return restored.Promised < ballot || (restored.Accepted, restored.Last).CompareTo((accepted, last)) < 0
-            ? $"P8: {letter} leaves; the disk says: promised {restored.Promised}, accepted {restored.Accepted} up to {restored.Last}"
+            ? $"P8: {packet} leaves; the disk says: promised {restored.Promised}, accepted {restored.Accepted} up to {restored.Last}"
             : null;
     }
 
-    private Letter Read(Acceptor core, Letter letter, Promise promise, AcceptorNotes notes)
+    private Packet Read(Acceptor core, Packet packet, Promise promise, AcceptorNotes notes)
     {
         var (ballot, last) = (CoreScope.NumberOf(promise.Ballot), notes.Last);
-        letter = letter with { Message = promise with { Journal = Scope.MarkOf(Self) }, CallsChosen = Chosen(core, promise.Committed) };
+        packet = packet with { Message = promise with { Journal = Scope.MarkOf(Self) }, CallsChosen = Chosen(core, promise.Committed) };
         if (promise.Accepted == promise.Ballot)
-            return letter with { Tells = Told(last) };
+            return packet with { Tells = Told(last) };
         if (notes.Uncounted.Contains(ballot))
-            return letter with { IsUncounted = true };
+            return packet with { IsUncounted = true };
         var tells = last == NoVote ? default : Told(last);
-        return letter with { Tells = tells.With(Scope.Spec.Messages.Promise(Role, ballot, last.Ballot, last.Value)) };
+        return packet with { Tells = tells.With(Scope.Spec.Messages.Promise(Role, ballot, last.Ballot, last.Value)) };
     }
 
     private NumberSet Told(Vote vote) => default(NumberSet).With(Scope.Spec.Messages.Vote(Role, vote.Ballot, vote.Value));

@@ -131,9 +131,9 @@ internal sealed class Behaviour(RoleStates states)
     {
         foreach (var step in states.Go(state))
             yield return step;
-        foreach (var letter in inbox)
+        foreach (var packet in inbox)
         {
-            foreach (var step in states.Take(state, letter))
+            foreach (var step in states.Take(state, packet))
                 yield return step;
         }
     }

@@ -89,8 +89,8 @@ internal class CoreScope
         role < Members.Count ? RoleAddress.Acceptor(Members[role]) : RoleAddress.Proposer(Members[role - Members.Count]);
 
     /// <summary>The states of the role with a number.</summary>
-    public virtual RoleStates StatesOf(int role, Letters letters) =>
-        role < Members.Count ? new AcceptorStates(role, this, letters) : new ProposerStates(role, this, letters);
+    public virtual RoleStates StatesOf(int role, Packets packets) =>
+        role < Members.Count ? new AcceptorStates(role, this, packets) : new ProposerStates(role, this, packets);
 
     /// <summary>The ballot with a number.</summary>
     public Ballot BallotOf(int number) => new(number + 1, Members[number % Leaders]);

@@ -22,8 +22,8 @@ internal sealed class CoreSpec : ISpec
     {
         _scope = scope;
         _refinement = new Refinement(scope.Spec);
-        var letters = new Letters(scope.Roles);
-        _roles = [.. Enumerable.Range(0, scope.Roles).Select(r => scope.StatesOf(r, letters))];
+        var packets = new Packets(scope.Roles);
+        _roles = [.. Enumerable.Range(0, scope.Roles).Select(r => scope.StatesOf(r, packets))];
         _behaviours = [.. _roles.Select(r => new Behaviour(r))];
         var layout = new Layout();
         _numbers = [.. _roles.Select(_ => layout.Add(int.MaxValue))];

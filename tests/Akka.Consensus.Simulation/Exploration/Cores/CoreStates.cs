@@ -7,7 +7,7 @@ namespace Akka.Consensus.Simulation.Exploration.Cores;
 /// The states of one role with a shipping core in it. Events become durable one after the other, each by a step of its own. The role may
 /// crash at any time: then it keeps any number of the events that wait for the disk, and what waited for them to be durable is not sent.
 /// </summary>
-internal abstract class CoreStates<TCore>(int role, CoreScope scope, Letters letters) : RoleStates
+internal abstract class CoreStates<TCore>(int role, CoreScope scope, Packets packets) : RoleStates
 {
     private readonly Effects _effects = new();
 
@@ -26,14 +26,14 @@ internal abstract class CoreStates<TCore>(int role, CoreScope scope, Letters let
     /// <summary>Starts a core that has been given back all its events.</summary>
     protected abstract void Start(TCore core, Effects effects);
 
-    /// <summary>Has something happen to a core: a <see cref="Letter"/>, or one of <see cref="Chances"/>.</summary>
+    /// <summary>Has something happen to a core: a <see cref="Packet"/>, or one of <see cref="Chances"/>.</summary>
     protected abstract void Tell(TCore core, object what, Effects effects);
 
     /// <summary>What may happen to a core but for messages and its disk.</summary>
     protected abstract IEnumerable<object> Chances(TCore core, RoleState state);
 
     /// <summary>Whether a message may come now.</summary>
-    protected virtual bool MayCome(TCore core, Letter letter) => true;
+    protected virtual bool MayCome(TCore core, Packet packet) => true;
 
     /// <summary>The notes after a start.</summary>
     /// <param name="stored">The last note that a row of the journal has; null if none has one.</param>
@@ -47,11 +47,11 @@ internal abstract class CoreStates<TCore>(int role, CoreScope scope, Letters let
     /// <summary>The row for an event, and the notes then.</summary>
     protected virtual (Row Row, object Notes) Note(TCore core, object what, IEvent stored, object notes) => (new Row(stored, null), notes);
 
-    /// <summary>The letter for a message; null if it is lost, or for nobody here.</summary>
-    protected abstract Letter? Write(TCore core, RoleAddress to, IMessage message, object notes);
+    /// <summary>The packet for a message; null if it is lost, or for nobody here.</summary>
+    protected abstract Packet? Write(TCore core, RoleAddress to, IMessage message, object notes);
 
-    /// <summary>Why it is wrong that a letter leaves while the journal would restore this core (P8); null if it is right.</summary>
-    protected abstract string? Refute(TCore restored, Letter letter);
+    /// <summary>Why it is wrong that a packet leaves while the journal would restore this core (P8); null if it is right.</summary>
+    protected abstract string? Refute(TCore restored, Packet packet);
 
     /// <summary>Finds the state in which nothing has happened yet.</summary>
     protected void FindFirst(params IEnumerable<IEvent> journal) => Start(new RoleState
@@ -63,7 +63,7 @@ internal abstract class CoreStates<TCore>(int role, CoreScope scope, Letters let
         Sent = [.. new NumberSet[scope.Roles]],
     });
 
-    protected sealed override IEnumerable<RoleStep> FindTaking(RoleState state, int letter) => Tell(state, letters[role, letter]);
+    protected sealed override IEnumerable<RoleStep> FindTaking(RoleState state, int packet) => Tell(state, packets[role, packet]);
 
     protected sealed override IEnumerable<RoleStep> FindGoing(RoleState state)
     {
@@ -86,7 +86,7 @@ internal abstract class CoreStates<TCore>(int role, CoreScope scope, Letters let
     private IEnumerable<RoleStep> Tell(RoleState state, object what)
     {
         var core = Rebuild(state);
-        if (what is Letter letter && !MayCome(core, letter))
+        if (what is Packet packet && !MayCome(core, packet))
             yield break;
         var wrong = Try(() => Tell(core, what, _effects));
         var effects = _effects.Items.ToList();
@@ -112,23 +112,23 @@ internal abstract class CoreStates<TCore>(int role, CoreScope scope, Letters let
             throw new InvalidOperationException($"a role cannot {effect.Kind}");
         if (Write(core, effect.To, effect.Message!, state.Notes) is not { } written)
             return state;
-        var letter = letters.Find(written);
+        var packet = packets.Find(written);
         if (effect.Kind == EffectKind.Send || state.Waiting.IsEmpty)
-            return Send(state, letter);
+            return Send(state, packet);
 
         // What is sent twice is the same message: the one that waits already leaves first.
-        return state.Waiting.Contains(letter) ? state : state with { Waiting = state.Waiting.Add(letter) };
+        return state.Waiting.Contains(packet) ? state : state with { Waiting = state.Waiting.Add(packet) };
     }
 
-    private RoleState Send(RoleState state, Letter letter)
+    private RoleState Send(RoleState state, Packet packet)
     {
         var sent = state with
         {
-            Sent = state.Sent.SetItem(letter.To, state.Sent[letter.To].With(letter.Number)),
-            Tells = state.Tells | letter.Tells,
-            Wrong = state.Wrong ?? (scope.ChecksJournals ? Refute(Restore(state.Journal).Core, letter) : null),
+            Sent = state.Sent.SetItem(packet.To, state.Sent[packet.To].With(packet.Number)),
+            Tells = state.Tells | packet.Tells,
+            Wrong = state.Wrong ?? (scope.ChecksJournals ? Refute(Restore(state.Journal).Core, packet) : null),
         };
-        if (letter.CallsChosen is not { } value)
+        if (packet.CallsChosen is not { } value)
             return sent;
         return value == scope.NoEntry
             ? sent with { Wrong = sent.Wrong ?? "P7: it calls an entry chosen that it does not have" }
@@ -139,8 +139,8 @@ internal abstract class CoreStates<TCore>(int role, CoreScope scope, Letters let
     {
         var journal = state.Journal.Add((Row)state.Waiting[0]);
         var written = state with { Journal = journal, Durable = TextOf(journal), Waiting = state.Waiting.RemoveAt(0) };
-        while (written.Waiting is [Letter letter, ..])
-            written = Send(written, letter) with { Waiting = written.Waiting.RemoveAt(0) };
+        while (written.Waiting is [Packet packet, ..])
+            written = Send(written, packet) with { Waiting = written.Waiting.RemoveAt(0) };
         return Find(written, Rebuild(written));
     }
 

@@ -34,8 +34,8 @@ internal sealed class ProposerStates : CoreStates<Proposer>
     private NodeId Self => Scope.Members[Role - Scope.Members.Count];
 
     /// <summary>The states of a proposer that has let in every acceptor, and has never led.</summary>
-    public ProposerStates(int role, CoreScope scope, Letters letters)
-        : base(role, scope, letters) =>
+    public ProposerStates(int role, CoreScope scope, Packets packets)
+        : base(role, scope, packets) =>
             FindFirst(new ProposerCheckpoint(0, [.. scope.Members.Select(m => new KnownJournal(m, scope.MarkOf(m)))]));
 
     protected override Proposer Create() => Scope.Cores.NewProposer(Self, Scope.Quorum, Scope.Settings);
@@ -51,8 +51,8 @@ internal sealed class ProposerStates : CoreStates<Proposer>
     {
         switch (what)
         {
-            case Letter letter:
-                core.Receive(Scope.AddressOf(letter.From).Node, letter.Message, effects);
+            case Packet packet:
+                core.Receive(Scope.AddressOf(packet.From).Node, packet.Message, effects);
                 break;
             case Lead lead:
                 core.Lead(lead.Ballot, effects);
@@ -87,9 +87,9 @@ internal sealed class ProposerStates : CoreStates<Proposer>
             yield return new WaitsInVain(((ProposerNotes)state.Notes).Waits + 1);
     }
 
-    protected override bool MayCome(Proposer core, Letter letter) => letter.Message switch
+    protected override bool MayCome(Proposer core, Packet packet) => packet.Message switch
     {
-        Promise promise when letter.IsUncounted => core.Phase is Phase.Leading && Comes(promise),
+        Promise promise when packet.IsUncounted => core.Phase is Phase.Leading && Comes(promise),
         Promise promise => Comes(promise),
         Accepted accepted => CoreScope.NumberOf(accepted.Ballot) < Scope.CountedBallots,
         _ => true,
@@ -106,24 +106,24 @@ internal sealed class ProposerStates : CoreStates<Proposer>
             Lead => Scope.NoEntry,
             _ when notes.FirstEntry != Scope.NoEntry => notes.FirstEntry,
             Propose propose => propose.Value.Number,
-            Letter { Message: Promise { Ballot: var ballot }, CallsChosen: { } chosen } when ballot == core.Ballot => chosen,
-            Letter { Message: Fetched { Ballot: var ballot, Entries: [ProposedValue first, ..] } } when ballot == core.Ballot =>
+            Packet { Message: Promise { Ballot: var ballot }, CallsChosen: { } chosen } when ballot == core.Ballot => chosen,
+            Packet { Message: Fetched { Ballot: var ballot, Entries: [ProposedValue first, ..] } } when ballot == core.Ballot =>
                 first.Number,
             _ => notes.FirstEntry,
         };
         return [notes with { FirstEntry = known, Waits = what is WaitsInVain wait ? wait.Waits : notes.Waits }];
     }
 
-    protected override Letter? Write(Proposer core, RoleAddress to, IMessage message, object notes)
+    protected override Packet? Write(Proposer core, RoleAddress to, IMessage message, object notes)
     {
         if (Scope.NumberOf(to) is not { } receiver)
             return null;
         var first = ((ProposerNotes)notes).FirstEntry;
-        var letter = new Letter(Role, receiver, message);
+        var packet = new Packet(Role, receiver, message);
         switch (message)
         {
             case Prepare prepare:
-                return letter with { Tells = default(NumberSet).With(Scope.Spec.Messages.Prepare(CoreScope.NumberOf(prepare.Ballot))) };
+                return packet with { Tells = default(NumberSet).With(Scope.Spec.Messages.Prepare(CoreScope.NumberOf(prepare.Ballot))) };
             case Accept accept:
                 var isEmpty = accept.Adopted == LogIndex.Zero && accept.Previous + accept.Entries.Count == LogIndex.Zero;
                 if (isEmpty && !Scope.Spec.IsEmpty(Scope.NoEntry))
@@ -131,22 +131,22 @@ internal sealed class ProposerStates : CoreStates<Proposer>
                 var tells = Scope.Spec.Messages.Propose(CoreScope.NumberOf(accept.Ballot), isEmpty ? Scope.NoEntry : first);
 
                 // Quorum rounds are for reads, of which there are none here.
-                return letter with
+                return packet with
                 {
                     Message = accept with { Round = 0 },
                     Tells = default(NumberSet).With(tells),
                     CallsChosen = Chosen(accept.Committed, first),
                 };
             case Commit commit:
-                return letter with { CallsChosen = Chosen(commit.Committed, first) };
+                return packet with { CallsChosen = Chosen(commit.Committed, first) };
             default:
-                return letter;
+                return packet;
         }
     }
 
-    protected override string? Refute(Proposer restored, Letter letter) =>
-        letter.Message is Prepare prepare && prepare.Ballot.Round > restored.ReservedRound
-            ? $"P8: {letter} leaves; the disk has reserved {restored.ReservedRound}"
+    protected override string? Refute(Proposer restored, Packet packet) =>
+        packet.Message is Prepare prepare && prepare.Ballot.Round > restored.ReservedRound
+            ? $"P8: {packet} leaves; the disk has reserved {restored.ReservedRound}"
             : null;
 
     private bool Comes(Promise promise) => Scope.HasLatePromises || promise.Accepted < promise.Ballot;

@@ -19,8 +19,8 @@ internal sealed class RegisterAcceptorStates : CoreStates<Acceptor>
     private readonly RegisterScope _scope;
 
     /// <summary>The states of an acceptor with an empty journal.</summary>
-    public RegisterAcceptorStates(int role, RegisterScope scope, Letters letters)
-        : base(role, scope, letters)
+    public RegisterAcceptorStates(int role, RegisterScope scope, Packets packets)
+        : base(role, scope, packets)
     {
         _scope = scope;
         FindFirst([]);
@@ -40,30 +40,30 @@ internal sealed class RegisterAcceptorStates : CoreStates<Acceptor>
 
     protected override void Tell(Acceptor core, object what, Effects effects)
     {
-        var letter = (Letter)what;
-        core.Receive(TimeSpan.Zero, Scope.AddressOf(letter.From), letter.Message, effects);
+        var packet = (Packet)what;
+        core.Receive(TimeSpan.Zero, Scope.AddressOf(packet.From), packet.Message, effects);
     }
 
     protected override IEnumerable<object> Chances(Acceptor core, RoleState state) => [];
 
     protected override object NotesAfterStart(object? stored, object? notes) => NoNotes;
 
-    protected override Letter? Write(Acceptor core, RoleAddress to, IMessage message, object notes)
+    protected override Packet? Write(Acceptor core, RoleAddress to, IMessage message, object notes)
     {
         if (Scope.NumberOf(to) is not { } receiver)
             return null;
-        var letter = new Letter(Role, receiver, message);
+        var packet = new Packet(Role, receiver, message);
         return message switch
         {
-            Promise promise => letter with { Tells = Told(promise.Ballot, promise.Instances[0].Accepted) },
-            Accepted => letter with { Tells = Told(core.Memory.AcceptedIn(RegisterScope.Register)!.Value) },
-            _ => letter,
+            Promise promise => packet with { Tells = Told(promise.Ballot, promise.Instances[0].Accepted) },
+            Accepted => packet with { Tells = Told(core.Memory.AcceptedIn(RegisterScope.Register)!.Value) },
+            _ => packet,
         };
     }
 
-    protected override string? Refute(Acceptor restored, Letter letter)
+    protected override string? Refute(Acceptor restored, Packet packet)
     {
-        var (ballot, told) = letter.Message switch
+        var (ballot, told) = packet.Message switch
         {
             Promise promise => (promise.Ballot, promise.Instances[0].Accepted?.Ballot ?? Ballot.Zero),
             Accepted accepted => (accepted.Ballot, accepted.Ballot),
@@ -71,7 +71,7 @@ internal sealed class RegisterAcceptorStates : CoreStates<Acceptor>
         };
         var promised = restored.Memory.PromisedIn(RegisterScope.Register);
         var voted = restored.Memory.AcceptedIn(RegisterScope.Register)?.Ballot ?? Ballot.Zero;
-        return promised < ballot || voted < told ? $"P8: {letter} leaves; the disk says: promised {promised}, accepted {voted}" : null;
+        return promised < ballot || voted < told ? $"P8: {packet} leaves; the disk says: promised {promised}, accepted {voted}" : null;
     }
 
     private NumberSet Told(Ballot ballot, Vote? accepted)

@@ -21,14 +21,14 @@ internal sealed class RegisterProposerStates : CoreStates<Proposer>
 
     private readonly RegisterScope _scope;
 
-    private sealed record Wish(int Value)
+    private sealed record Request(int Value)
     {
         public override string ToString() => $"is told to propose v{Value + 1}";
     }
 
     /// <summary>The states of a proposer with an empty journal.</summary>
-    public RegisterProposerStates(int role, RegisterScope scope, Letters letters)
-        : base(role, scope, letters)
+    public RegisterProposerStates(int role, RegisterScope scope, Packets packets)
+        : base(role, scope, packets)
     {
         _scope = scope;
         FindFirst([]);
@@ -50,50 +50,51 @@ internal sealed class RegisterProposerStates : CoreStates<Proposer>
 
     protected override void Tell(Proposer core, object what, Effects effects)
     {
-        if (what is Letter letter)
-            core.Receive(TimeSpan.Zero, Scope.AddressOf(letter.From), letter.Message, effects);
+        if (what is Packet packet)
+            core.Receive(TimeSpan.Zero, Scope.AddressOf(packet.From), packet.Message, effects);
         else
-            core.Receive(TimeSpan.Zero, Learner, new Propose(RegisterScope.Register, RegisterScope.ValueOf(((Wish)what).Value)), effects);
+            core.Receive(TimeSpan.Zero, Learner, new Propose(RegisterScope.Register, RegisterScope.ValueOf(((Request)what).Value)),
+                effects);
     }
 
     protected override IEnumerable<object> Chances(Proposer core, RoleState state)
     {
         var rows = state.Journal.Concat(state.Waiting.OfType<Row>()).Select(r => ((RoundsReserved)r.Event).Round);
         var next = new Ballot(rows.DefaultIfEmpty().Max() + 1, Self);
-        return core.Attempts.Count == 0 && _scope.IsKnown(next) ? Scope.Proposable.Select(v => new Wish(v.Number)) : [];
+        return core.Attempts.Count == 0 && _scope.IsKnown(next) ? Scope.Proposable.Select(v => new Request(v.Number)) : [];
     }
 
-    protected override bool MayCome(Proposer core, Letter letter) =>
-        letter.Message is not Accepted accepted || _scope.BallotNumber(accepted.Ballot) < Scope.CountedBallots;
+    protected override bool MayCome(Proposer core, Packet packet) =>
+        packet.Message is not Accepted accepted || _scope.BallotNumber(accepted.Ballot) < Scope.CountedBallots;
 
     protected override object NotesAfterStart(object? stored, object? notes) => NoNotes;
 
-    protected override Letter? Write(Proposer core, RoleAddress to, IMessage message, object notes)
+    protected override Packet? Write(Proposer core, RoleAddress to, IMessage message, object notes)
     {
         switch (message)
         {
             case Prepare prepare when _scope.IsKnown(prepare.Ballot):
-                return LetterTo(to, message, Scope.Spec.Messages.Prepare(_scope.BallotNumber(prepare.Ballot)));
+                return PacketTo(to, message, Scope.Spec.Messages.Prepare(_scope.BallotNumber(prepare.Ballot)));
             case Accept accept when _scope.IsKnown(accept.Ballot):
                 var value = RegisterScope.NumberOf(accept.Proposals[0].Value);
-                return LetterTo(to, message, Scope.Spec.Messages.Propose(_scope.BallotNumber(accept.Ballot), value));
+                return PacketTo(to, message, Scope.Spec.Messages.Propose(_scope.BallotNumber(accept.Ballot), value));
             case Chosen chosen when to == Learner:
-                return new Letter(Role, To: 0, message) { CallsChosen = RegisterScope.NumberOf(chosen.Values[0].Value) };
+                return new Packet(Role, To: 0, message) { CallsChosen = RegisterScope.NumberOf(chosen.Values[0].Value) };
             default:
                 return null;
         }
     }
 
-    protected override string? Refute(Proposer restored, Letter letter)
+    protected override string? Refute(Proposer restored, Packet packet)
     {
-        if (letter.Message is not Prepare prepare)
+        if (packet.Message is not Prepare prepare)
             return null;
         var effects = new Effects();
-        Tell(restored, new Wish(0), effects);
+        Tell(restored, new Request(0), effects);
         var next = effects.Items.Select(e => e.Message).OfType<Prepare>().First().Ballot;
-        return next <= prepare.Ballot ? $"P8: {letter} leaves; if it started now, it would use {next}" : null;
+        return next <= prepare.Ballot ? $"P8: {packet} leaves; if it started now, it would use {next}" : null;
     }
 
-    private Letter LetterTo(RoleAddress to, IMessage message, int tells) =>
+    private Packet PacketTo(RoleAddress to, IMessage message, int tells) =>
         new(Role, Scope.NumberOf(to)!.Value, message) { Tells = default(NumberSet).With(tells) };
 }

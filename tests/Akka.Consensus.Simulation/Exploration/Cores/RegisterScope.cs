@@ -26,8 +26,8 @@ internal sealed class RegisterScope(PaxosSpec spec) : CoreScope(spec)
         : new RoleAddress(Role.RegisterProposer, Members[role - Members.Count].Value);
 
     /// <inheritdoc/>
-    public override RoleStates StatesOf(int role, Letters letters) =>
-        role < Members.Count ? new RegisterAcceptorStates(role, this, letters) : new RegisterProposerStates(role, this, letters);
+    public override RoleStates StatesOf(int role, Packets packets) =>
+        role < Members.Count ? new RegisterAcceptorStates(role, this, packets) : new RegisterProposerStates(role, this, packets);
 
     /// <summary>The number of a ballot: every leader has one in each round. May be higher than any of the specification.</summary>
     public int BallotNumber(Ballot ballot) => ((int)ballot.Round - 1) * Leaders + Members.ToList().IndexOf(ballot.Node);

@@ -28,7 +28,7 @@ internal sealed record RoleState
     public ImmutableArray<object> Told { get; init; } = [];
 
     /// <summary>
-    /// What waits for the disk: each a <see cref="Row"/>, or a <see cref="Letter"/> that must not leave before the rows in front of it
+    /// What waits for the disk: each a <see cref="Row"/>, or a <see cref="Packet"/> that must not leave before the rows in front of it
     /// are durable.
     /// </summary>
     public ImmutableArray<object> Waiting { get; init; } = [];
@@ -55,9 +55,9 @@ internal sealed record RoleState
 internal sealed record Row(IEvent Event, object? Note);
 
 /// <summary>A step of one role.</summary>
-/// <param name="What">What happened: a <see cref="Letter"/> was taken, or else something whose text says it.</param>
+/// <param name="What">What happened: a <see cref="Packet"/> was taken, or else something whose text says it.</param>
 /// <param name="To">The state that it leads to.</param>
 internal readonly record struct RoleStep(object What, RoleState To)
 {
-    public override string ToString() => What is Letter letter ? $"takes {letter}" : What.ToString()!;
+    public override string ToString() => What is Packet packet ? $"takes {packet}" : What.ToString()!;
 }

@@ -18,23 +18,23 @@ internal abstract class RoleStates
     public RoleState this[int number] => _all[number];
 
     /// <summary>Takes a message.</summary>
-    public IReadOnlyList<RoleStep> Take(RoleState state, int letter)
+    public IReadOnlyList<RoleStep> Take(RoleState state, int packet)
     {
-        if (_taken[state.Number].Length <= letter)
+        if (_taken[state.Number].Length <= packet)
         {
             var longer = _taken[state.Number];
-            Array.Resize(ref longer, letter + 1);
+            Array.Resize(ref longer, packet + 1);
             _taken[state.Number] = longer;
         }
 
-        return _taken[state.Number][letter] ??= [.. FindTaking(state, letter)];
+        return _taken[state.Number][packet] ??= [.. FindTaking(state, packet)];
     }
 
     /// <summary>What can happen to a role with nothing from outside: its disk has written, it crashed, time has passed ...</summary>
     public IReadOnlyList<RoleStep> Go(RoleState state) => _gone[state.Number] ??= [.. FindGoing(state)];
 
     /// <summary>See <see cref="Take"/>.</summary>
-    protected abstract IEnumerable<RoleStep> FindTaking(RoleState state, int letter);
+    protected abstract IEnumerable<RoleStep> FindTaking(RoleState state, int packet);
 
     /// <summary>See <see cref="Go"/>.</summary>
     protected abstract IEnumerable<RoleStep> FindGoing(RoleState state);

@@ -17,9 +17,9 @@ internal sealed class Workload
     private readonly ClientProcess _client;
     private readonly LogCluster _cluster;
     private readonly Prng _random;
-    private readonly Wishes _wishes;
+    private readonly RandomAcquires _acquires;
     private readonly Impostor _impostor;
-    private readonly Inquiries _inquiries;
+    private readonly RandomQueries _queries;
     private readonly Action _left;
     private long _last;
     private bool _isSettling;
@@ -31,9 +31,9 @@ internal sealed class Workload
         _client = client;
         _cluster = client.Cluster;
         _random = new Prng(client.Cluster.World.Luck + (ulong)client.Number, Dice.Applications);
-        _wishes = new Wishes(_random, _cluster.Plan);
+        _acquires = new RandomAcquires(_random, _cluster.Plan);
         _impostor = new Impostor(client, _random);
-        _inquiries = new Inquiries(client, _random, _wishes);
+        _queries = new RandomQueries(client, _random, _acquires);
         _last = client.Life * NumbersOfALife;
         _left = left;
         client.OnTold = Told;
@@ -58,7 +58,7 @@ internal sealed class Workload
         else if (dice < 70)
             Acquire();
         else if (dice < 85)
-            _inquiries.Ask(++_last);
+            _queries.Ask(++_last);
         else if (dice < 87)
             _client.QueryStatus(++_last);
         else if (dice > 97 && _last % NumbersOfALife < MaxBeforeForging)
@@ -79,7 +79,7 @@ internal sealed class Workload
         {
             Ask();
             if (_random.Percent(20))
-                _inquiries.Ask(++_last);
+                _queries.Ask(++_last);
         }
     }
 
@@ -94,7 +94,7 @@ internal sealed class Workload
         var operation = ++_last;
         var patience = _random.Below(10);
         TimeSpan? timeout = patience < 4 ? null : TimeSpan.FromMicroseconds(_random.Between(1, 3000) * Ms);
-        _client.Acquire(operation, _wishes.Draw(waits: patience < 8), timeout, _wishes.LongestHold());
+        _client.Acquire(operation, _acquires.Draw(waits: patience < 8), timeout, _acquires.LongestHold());
         if (_random.Percent(20))
             Later(_random.Between(1, _random.Pick([20 * Ms, 1000 * Ms])), () => _client.Cancel(operation));
     }
@@ -122,7 +122,7 @@ internal sealed class Workload
     {
         if (outcome is Acquired acquired)
             ReleaseLater(acquired.Operation);
-        if (outcome is Answered answered && _inquiries.Answered(answered.Answer, _last + 1))
+        if (outcome is Answered answered && _queries.Answered(answered.Answer, _last + 1))
             _last++;
         if (outcome is Closed && _client.IsUp)
         {
@@ -137,11 +137,11 @@ internal sealed class Workload
         Later(_random.Between(0, hold), () =>
         {
             if (_client.Holds.Any(h => h.Operation == operation))
-                _client.Release(operation, _wishes.Note());
+                _client.Release(operation, _acquires.Note());
         });
     }
 
-    private string ResourceName() => _wishes.ResourceName();
+    private string ResourceName() => _acquires.ResourceName();
 
     private void Later(long delay, Action action) => _cluster.World.Schedule.After(delay, () => _client.Run(() =>
     {

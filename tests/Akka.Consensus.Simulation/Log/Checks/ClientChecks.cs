@@ -135,13 +135,13 @@ internal sealed class BeliefsAreTrue(Watch watch) : LogChecker(watch)
         if (hold.OwnerId == 0 && !_beliefs.TryAdd(part.Token, (client, hold)))
             throw Broken($"{client.Id} is told of the token {part.Token}, which was told before");
         // An operator had taken it away before the grant was told: the word of that follows.
-        if (hold.IsTakenAway)
+        if (hold.IsRevoked)
             return;
         foreach (var other in Cluster.Clients.Where(c => c != client))
         {
-            foreach (var held in other.Holds.Where(h => !h.IsTakenAway && other.Believes(h)).SelectMany(h => h.Parts))
+            foreach (var held in other.Holds.Where(h => !h.IsRevoked && other.Believes(h)).SelectMany(h => h.Parts))
             {
-                if (held.Name == part.Name && held.Permits == 0 && !ReferenceLines.AreCompatible(held.Mode, part.Mode))
+                if (held.Name == part.Name && held.Permits == 0 && !ReferenceQueues.AreCompatible(held.Mode, part.Mode))
                     throw Broken($"{client.Id} and {other.Id} both believe to hold {held.Name}");
             }
         }
@@ -157,14 +157,14 @@ internal sealed class BeliefsAreTrue(Watch watch) : LogChecker(watch)
         if (step.Command is SessionRequest { Body: ForceRelease })
         {
             foreach (var client in Cluster.Clients)
-                client.NoteTakenAway(step.Answers.Where(a => a.Answer is Revoked).Select(a => new RequestId(a.Session, a.Sequence)));
+                client.RecordRevoked(step.Answers.Where(a => a.Answer is Revoked).Select(a => new RequestId(a.Session, a.Sequence)));
             return;
         }
 
         if (step.Command is SessionRequest { Body: EndSession end })
         {
             foreach (var client in Cluster.Clients)
-                client.NoteTakenAway(step.Before.Values.SelectMany(s => s.Holders).Select(h => h.Owner)
+                client.RecordRevoked(step.Before.Values.SelectMany(s => s.Holders).Select(h => h.Owner)
                     .Where(o => o.Session == end.Session));
             return;
         }
@@ -175,7 +175,7 @@ internal sealed class BeliefsAreTrue(Watch watch) : LogChecker(watch)
             {
                 if (step.After.TryGetValue(name, out var after) && after.Of(holder.Owner) is not null)
                     continue;
-                if (Cluster.Clients.SelectMany(c => c.Holds.Where(c.Believes)).Any(h => !h.IsTakenAway
+                if (Cluster.Clients.SelectMany(c => c.Holds.Where(c.Believes)).Any(h => !h.IsRevoked
                     && new RequestId(h.Session, h.Sequence) == holder.Owner))
                     throw Broken($"{step.Index} {step.Command} takes {name} from {holder.Owner}, which still believes to hold it");
             }
@@ -184,10 +184,10 @@ internal sealed class BeliefsAreTrue(Watch watch) : LogChecker(watch)
 }
 
 /// <summary>
-/// L14: a lock is held for no longer than its owner wished: the client is told that it is lost, not before that time by its clock, and with
+/// L14: a lock is held no longer than its owner requested: the client is told that it is lost, not before that time by its clock, and with
 /// its next tick.
 /// </summary>
-internal sealed class HeldNoLongerThanWished(Watch watch) : LogChecker(watch)
+internal sealed class MaxHoldIsKept(Watch watch) : LogChecker(watch)
 {
     private readonly Dictionary<(ClientProcess Client, long Operation), TimeSpan> _until = [];
 
@@ -214,7 +214,7 @@ internal sealed class HeldNoLongerThanWished(Watch watch) : LogChecker(watch)
         {
             if (_until.TryGetValue((client, hold.Operation), out var until) && client.Now >= until)
                 throw Broken($"{client.Id} still believes to hold operation {hold.Operation}, {client.Now - until} beyond the time it "
-                    + "wished for");
+                    + "requested");
         }
     }
 }

@@ -43,7 +43,7 @@ internal sealed class OneHolder(Watch watch) : LogChecker(watch)
         if (permits > 0 && state.Holders.Sum(h => (long)h.Count) > permits)
             throw Broken($"after {step.Index} {step.Command}, more than {permits} permits of {name} are taken");
         if (permits == 0 && state.Holders.Any(other => !IsSameParty(holder, other)
-            && !ReferenceLines.AreCompatible(holder.Mode, other.Mode)))
+            && !ReferenceQueues.AreCompatible(holder.Mode, other.Mode)))
             throw Broken($"after {step.Index} {step.Command}, {name} is held by {string.Join(", ", state.Holders)}, who do not go "
                 + "together");
     }
@@ -109,7 +109,7 @@ internal sealed class GuardedResource(Watch watch) : LogChecker(watch)
     /// <summary>Whoever has only a part of a lock reads. Whom an operator has deprived of it is rightly refused.</summary>
     private void Write(ClientProcess client, Hold hold)
     {
-        foreach (var part in hold.Parts.Where(p => p.Mode == LockMode.Exclusive && !hold.IsTakenAway))
+        foreach (var part in hold.Parts.Where(p => p.Mode == LockMode.Exclusive && !hold.IsRevoked))
             Write(client, part.Name, part.Token);
     }
 
@@ -249,12 +249,12 @@ internal sealed class FreeMeansGranted(Watch watch) : LogChecker(watch)
 }
 
 /// <summary>
-/// L11: a lock that is lost is kept back for as long as its holder wished, the longest if it had the lock several times, in real time by
+/// L11: a lock that is lost is kept back for as long as its holder requested, the longest if it had the lock several times, in real time by
 /// the fastest clock; or until an operator ends that. It goes by what was asked for, not by what the product says that it keeps back.
 /// </summary>
 internal sealed class LostLocksAreKeptBack(Watch watch) : LogChecker(watch)
 {
-    private readonly Dictionary<RequestId, TimeSpan> _wished = [];
+    private readonly Dictionary<RequestId, TimeSpan> _requested = [];
     private readonly Dictionary<FencingToken, (string Name, LogIndex LostAt, long Until)> _lost = [];
     private readonly HashSet<RequestId> _toldLost = [];
 
@@ -270,7 +270,7 @@ internal sealed class LostLocksAreKeptBack(Watch watch) : LogChecker(watch)
     public override void Chosen(LockStep step)
     {
         if (step.Command is SessionRequest { Body: Acquire { Delay.Ticks: > 0 } acquire } request && IsTaken(step, request, acquire))
-            _wished[new RequestId(request.Session, request.Sequence)] = acquire.Delay;
+            _requested[new RequestId(request.Session, request.Sequence)] = acquire.Delay;
         if (step.Command is EndDelay end && _lost.TryGetValue(end.Token, out var over) && end.At == over.LostAt)
         {
             if (World.Schedule.Now < over.Until)
@@ -304,9 +304,9 @@ internal sealed class LostLocksAreKeptBack(Watch watch) : LogChecker(watch)
             foreach (var holder in before.Holders)
             {
                 var isLost = !step.After.TryGetValue(name, out var after) || after.Of(holder.Owner) is null;
-                if (!isLost || !(areLosses || _toldLost.Contains(holder.Owner)) || !_wished.TryGetValue(holder.Owner, out var wished))
+                if (!isLost || !(areLosses || _toldLost.Contains(holder.Owner)) || !_requested.TryGetValue(holder.Owner, out var requested))
                     continue;
-                var until = Math.Max(World.Schedule.Now + Shortest(wished), _lost.GetValueOrDefault(holder.Token).Until);
+                var until = Math.Max(World.Schedule.Now + Shortest(requested), _lost.GetValueOrDefault(holder.Token).Until);
                 _lost[holder.Token] = (name, step.Index, until);
                 World.Probes.Hit(LogProbe.LostLockWasKeptBack);
             }

@@ -41,7 +41,7 @@ internal static class LogChecks
         new ClientsNeverGoBack(watch),
         new TokensAreHonoured(watch),
         new BeliefsAreTrue(watch),
-        new HeldNoLongerThanWished(watch),
+        new MaxHoldIsKept(watch),
         new LosersGetNothing(watch),
         new HandOversDeposeNobodyElse(watch),
         new NothingGrowsWithoutABound(watch),

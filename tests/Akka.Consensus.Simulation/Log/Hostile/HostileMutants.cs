@@ -9,7 +9,7 @@ using Akka.Consensus.Core.StateMachines;
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
 /// <summary>Anybody takes locks away, and ends sessions.</summary>
-internal sealed class AnybodyTakesAway : LogCores
+internal sealed class AnybodyRevokes : LogCores
 {
     public override LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
         IReadOnlyList<RegisteredStateMachine> registered) =>

@@ -32,7 +32,7 @@ internal sealed class HostileSubject : Subject
     [
         new("the sender of a message believed", request => Run(request with { Shell = new FromIsBelieved() }, LogCores.Sound), 20, "P7"),
         New("a command in the log that throws when it is applied", new CancelOfItself(), 100, "exception"),
-        New("anybody takes away", new AnybodyTakesAway(), 20, "L13"),
+        New("anybody takes away", new AnybodyRevokes(), 20, "L13"),
         New("no limit in bytes", new NoLimitInBytes(), 40, MemoryCheck.Id),
         New("what anybody asks in the name of a session done", new SessionOfAnybody(), 20, "L12"),
     ];
@@ -47,7 +47,7 @@ internal sealed class HostileSubject : Subject
     {
         var cluster = LogCluster.New(request, cores, plan => plan.BesideStrangers(new Prng(request.Seed, Dice.Strangers)));
         var watch = cluster.Watch;
-        watch.Add([.. LogChecks.All(watch), new HostileProbes(watch), new OnlyOperatorsTakeAway(watch)]);
+        watch.Add([.. LogChecks.All(watch), new HostileProbes(watch), new OnlyOperatorsRevoke(watch)]);
         return new LogRun(cluster).Run(request.Seed, begin: () =>
         {
             new MemoryCheck(cluster).Begin();

@@ -52,7 +52,7 @@ internal sealed class MessageGenerator(Prng random, Palette palette)
         return type.IsAbstract || type.IsInterface ? Make(random.Pick(KindsOf(type)), depth + 1) : Whole(type, depth);
     }
 
-    /// <summary>The kinds of command that clients may send: found by what the door says of each.</summary>
+    /// <summary>The kinds of command that clients may send: found by what the gateway says of each.</summary>
     private Type[] CommandsOfClients()
     {
         const int Tries = 50;

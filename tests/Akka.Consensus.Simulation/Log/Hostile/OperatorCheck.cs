@@ -4,7 +4,7 @@ using Akka.Consensus.Simulation.Checks;
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
 /// <summary>L13: where operators have a secret, nobody else takes anything away from others: neither a lock nor a session.</summary>
-internal sealed class OnlyOperatorsTakeAway(Watch watch) : LogChecker(watch)
+internal sealed class OnlyOperatorsRevoke(Watch watch) : LogChecker(watch)
 {
     public override string Id => "L13";
 

@@ -74,7 +74,7 @@ internal sealed class Stranger
     private int Wildness() => (int)_random.Pick([0L, 3, 10, 50, 100]);
 
     /// <summary>
-    /// Commands that are carried out: of his own sessions, with whatever in their fields. Most of what is drawn is refused at the door: a
+    /// Commands that are carried out: of his own sessions, with whatever in their fields. Most of what is drawn is refused at once: a
     /// few are drawn.
     /// </summary>
     private ClientCommands Commands()

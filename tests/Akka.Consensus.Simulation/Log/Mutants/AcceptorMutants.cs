@@ -84,7 +84,7 @@ internal sealed class VoteAfterAmnesia : LogCores
     public override Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>
         new WrongAcceptor(self, quorum, settings, incarnation);
 
-    public override ProposerState NewProposerMemory() => new(new WrongBook());
+    public override ProposerState NewProposerMemory() => new(new WrongRegistry());
 
     private sealed class WrongAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation)
         : Acceptor(self, quorum, settings, incarnation)
@@ -92,7 +92,7 @@ internal sealed class VoteAfterAmnesia : LogCores
         protected override bool MayVote => true;
     }
 
-    private sealed class WrongBook : JournalRegistry
+    private sealed class WrongRegistry : JournalRegistry
     {
         protected override bool Count(NodeId node, JournalMark mark, IReadOnlyDictionary<NodeId, JournalMark> floor) => true;
     }

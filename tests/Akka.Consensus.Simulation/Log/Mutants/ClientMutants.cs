@@ -17,7 +17,7 @@ internal sealed class AsksAgainLate : LogCores
         new(self, secret, settings with { RetryInterval = 10 * settings.RetryInterval }, backoff, firstAttempt);
 }
 
-/// <summary>A client that forgets for how long its application wished to hold a lock.</summary>
+/// <summary>A client that forgets for how long its application asked to hold a lock.</summary>
 internal sealed class LongestHoldForgotten : LogCores
 {
     public override AcquireTerms Kept(AcquireTerms terms) => terms with { MaxHold = null };

@@ -37,7 +37,7 @@ internal sealed class DeadlockNotSeen : LogCores
     }
 }
 
-/// <summary>Gives a lost lock to the next at once, whatever its holder wished.</summary>
+/// <summary>Gives a lost lock to the next at once, whatever its holder requested.</summary>
 internal sealed class LostLockNotKeptBack : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
@@ -121,7 +121,7 @@ internal sealed class DelayOfAReentryForgotten : LogCores
 }
 
 /// <summary>Remembers for clients what was taken away from them, however much it is.</summary>
-internal sealed class TakenAwayWithoutABound : LogCores
+internal sealed class RevokedWithoutABound : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
 

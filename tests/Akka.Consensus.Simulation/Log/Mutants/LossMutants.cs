@@ -10,7 +10,7 @@ using Akka.Consensus.Core.StateMachines;
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
 /// <summary>What was held for too long, and is lost, is given back as if it had not been.</summary>
-internal sealed class OverheldGivenBackAsIfInTime : LogCores
+internal sealed class OverheldReleasedAsIfInTime : LogCores
 {
     public override ProposalDeduplicator NewRequests(Proposer proposer) => new Wrong(proposer);
 
@@ -70,7 +70,7 @@ internal sealed class LosersGoOnWaiting : LogCores
 }
 
 /// <summary>An owner from which an operator takes a lock stays in line, perhaps for the same.</summary>
-internal sealed class LosersStayInLine : LogCores
+internal sealed class LosersStayQueued : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
 
@@ -81,7 +81,7 @@ internal sealed class LosersStayInLine : LogCores
 }
 
 /// <summary>Gives the word of a release to all who are served by it, whatever they get.</summary>
-internal sealed class WordGivenToOthers : LogCores
+internal sealed class NoteGivenToOthers : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
 

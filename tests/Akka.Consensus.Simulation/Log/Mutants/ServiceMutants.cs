@@ -71,7 +71,7 @@ internal sealed class ExpiringSessionKept : LogCores
 }
 
 /// <summary>Acknowledges a keep-alive of a session whose silence stands in the log, where another leader may count it.</summary>
-internal sealed class SilenceNotTakenBack : LogCores
+internal sealed class IdlenessNotEnded : LogCores
 {
     public override SessionMonitor NewMonitor() => new Wrong();
 
@@ -82,7 +82,7 @@ internal sealed class SilenceNotTakenBack : LogCores
 }
 
 /// <summary>Notes no session's silence: each leader begins to wait anew.</summary>
-internal sealed class SilenceNotNoted : LogCores
+internal sealed class IdlenessNotReported : LogCores
 {
     public override SessionMonitor NewMonitor() => new Wrong();
 

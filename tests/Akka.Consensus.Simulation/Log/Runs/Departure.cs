@@ -55,7 +55,7 @@ internal sealed class Departure
     }
 
     /// <summary>
-    /// An operator takes a lock from a client that had it twice, and wished a longer delay the second time; and the leader leaves while it
+    /// An operator takes a lock from a client that had it twice, with a longer delay the second time; and the leader leaves while it
     /// is kept back.
     /// </summary>
     private void DemandAfterALoss()
@@ -64,10 +64,10 @@ internal sealed class Departure
         loser.OnTold = outcome =>
         {
             if (outcome is NotAcquired or Lost)
-                _cluster.World.Schedule.After(1, () => loser.Acquire(next++, Wish(Delay / 2), timeout: null));
+                _cluster.World.Schedule.After(1, () => loser.Acquire(next++, WithDelay(Delay / 2), timeout: null));
         };
-        loser.Acquire(1, Wish(Delay / 2), timeout: null);
-        loser.Acquire(2, Wish(Delay), timeout: null);
+        loser.Acquire(1, WithDelay(Delay / 2), timeout: null);
+        loser.Acquire(2, WithDelay(Delay), timeout: null);
         var (token, since) = (default(FencingToken), default(long?));
         bool HasHeld()
         {
@@ -97,7 +97,7 @@ internal sealed class Departure
         });
     }
 
-    private static Acquire Wish(long delay) => new(LostName, Waits: true) { OwnerId = 1, Delay = TimeSpan.FromMicroseconds(delay) };
+    private static Acquire WithDelay(long delay) => new(LostName, Waits: true) { OwnerId = 1, Delay = TimeSpan.FromMicroseconds(delay) };
 
     /// <summary>The leader leaves after a time.</summary>
     private void DemandAfter(long wait, Action hasLeft)

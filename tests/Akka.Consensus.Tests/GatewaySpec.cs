@@ -14,7 +14,7 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 namespace Akka.Consensus.Tests;
 
 /// <summary>What a process outside the cluster can say to three voters, each in an ActorSystem with a port of its own.</summary>
-public sealed class DoorSpec(TestCluster cluster) : IClassFixture<TestCluster>
+public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster>
 {
     private static readonly TimeSpan Patience = TestCluster.Patience;
     private static readonly NodeId Named = new("node-2");
@@ -50,22 +50,22 @@ public sealed class DoorSpec(TestCluster cluster) : IClassFixture<TestCluster>
             .Tell(new Packet(new RoleAddress(FromRole(kind), Named.Value), Message(kind)), ActorOfNamed(outsider));
 
         Assert.Contains(kind, $"{(await refusals.ReadAsync().AsTask().WaitAsync(Patience)).Message}", StringComparison.Ordinal);
-        await using var held = await cluster.Client().Get($"door/{role}/{kind}").AcquireAsync(Patience);
+        await using var held = await cluster.Client().Get($"gateway/{role}/{kind}").AcquireAsync(Patience);
         Assert.False(Consensus.Get(node).Failed.IsCompleted);
     }
 
-    [Fact(DisplayName = "The way back from the door should be for what voters say, and nobody else")]
-    public async Task The_way_back_from_the_door_should_be_for_voters()
+    [Fact(DisplayName = "The way back from the gateway should be for what voters say, and nobody else")]
+    public async Task The_way_back_from_the_gateway_should_be_for_voters()
     {
         var (asking, stranger) = (cluster.Outsider(), cluster.Outsider());
         Consensus.Get(asking);
         Consensus.Get(stranger);
         var back = Channel.CreateUnbounded<IActorRef>();
         var (listener, answers) = Listen(asking, back.Writer);
-        Remote(asking, cluster.Node(1), Peers.DoorOf("default")).Tell(Ask(1), listener);
+        Remote(asking, cluster.Node(1), Peers.GatewayOf("default")).Tell(Ask(1), listener);
         Assert.Equal(1, Answer(await answers.ReadAsync().AsTask().WaitAsync(Patience)).Id);
         var tunnel = (await back.Reader.ReadAsync().AsTask().WaitAsync(Patience)).Path.ToStringWithoutAddress();
-        Assert.StartsWith(Peers.DoorOf("default"), tunnel, StringComparison.Ordinal);
+        Assert.StartsWith(Peers.GatewayOf("default"), tunnel, StringComparison.Ordinal);
         var unhandled = Watch<UnhandledMessage>(cluster.Node(1), u => u.Recipient.Path.ToStringWithoutAddress() == tunnel);
 
         Remote(stranger, cluster.Node(1), tunnel)
@@ -74,20 +74,20 @@ public sealed class DoorSpec(TestCluster cluster) : IClassFixture<TestCluster>
         Assert.IsType<SessionEnded>(Assert.IsType<Packet>((await unhandled.ReadAsync().AsTask().WaitAsync(Patience)).Message).Message);
     }
 
-    [Fact(DisplayName = "The door should take nothing but what clients ask in their own names")]
-    public async Task The_door_should_take_nothing_but_what_clients_ask()
+    [Fact(DisplayName = "The gateway should take nothing but what clients ask in their own names")]
+    public async Task The_gateway_should_take_nothing_but_what_clients_ask()
     {
         var node = cluster.Node(1);
         var outsider = cluster.Outsider();
         Consensus.Get(outsider);
-        var unhandled = Watch<UnhandledMessage>(node, u => u.Recipient.Path.Name == ClientDoor.Name);
-        var door = Remote(outsider, node, Peers.DoorOf("default"));
+        var unhandled = Watch<UnhandledMessage>(node, u => u.Recipient.Path.Name == ClientGateway.Name);
+        var gateway = Remote(outsider, node, Peers.GatewayOf("default"));
         var (listener, answers) = Listen(outsider);
         var stolen = ClientId.Of("host/1", new ClientSecret(1, 2));
 
-        door.Tell(new Packet(RoleAddress.Proposer(Named), new Heartbeat()), listener);
-        door.Tell(new Packet(RoleAddress.Client(stolen), new StatusQuery(stolen, 1)), listener);
-        door.Tell(new Packet(RoleAddress.Client(Client), new StatusQuery(Client, 2)), listener);
+        gateway.Tell(new Packet(RoleAddress.Proposer(Named), new Heartbeat()), listener);
+        gateway.Tell(new Packet(RoleAddress.Client(stolen), new StatusQuery(stolen, 1)), listener);
+        gateway.Tell(new Packet(RoleAddress.Client(Client), new StatusQuery(Client, 2)), listener);
 
         Assert.IsType<Heartbeat>(Assert.IsType<Packet>((await unhandled.ReadAsync().AsTask().WaitAsync(Patience)).Message).Message);
         Assert.IsType<StatusQuery>(Assert.IsType<Packet>((await unhandled.ReadAsync().AsTask().WaitAsync(Patience)).Message).Message);
@@ -95,10 +95,10 @@ public sealed class DoorSpec(TestCluster cluster) : IClassFixture<TestCluster>
             .Id);
     }
 
-    [Theory(DisplayName = "A process outside should begin no transaction and take no serial number, at the door of a voter nor past it")]
-    [InlineData(ClientDoor.Name, nameof(TakeSerial), 0)]
-    [InlineData(ClientDoor.Name, nameof(Run), 1)]
-    [InlineData(ClientDoor.Name, nameof(Core.AtomicCommit.Ask), 2)]
+    [Theory(DisplayName = "A process outside should begin no transaction and take no serial number, at a gateway or past it")]
+    [InlineData(ClientGateway.Name, nameof(TakeSerial), 0)]
+    [InlineData(ClientGateway.Name, nameof(Run), 1)]
+    [InlineData(ClientGateway.Name, nameof(Core.AtomicCommit.Ask), 2)]
     [InlineData("coordinator", nameof(TakeSerial), 1)]
     [InlineData("coordinator", nameof(Run), 2)]
     public async Task A_process_outside_should_begin_no_transaction(string actor, string kind, int index)

@@ -10,10 +10,10 @@ namespace Akka.Consensus.Cli;
 /// <summary>
 /// Sends queries to one node, and never to another in its place, so an answer shows what that node knows and can reach. Not thread-safe.
 /// </summary>
-internal sealed class NodeDoor(ActorSystem system, NodeAddress node)
+internal sealed class NodeGateway(ActorSystem system, NodeAddress node)
 {
-    private readonly IActorRef _door = ((ExtendedActorSystem)system).Provider.ResolveActorRef(
-        ActorPath.Parse(node + Peers.DoorOf(Consensus.Get(system).Settings.Group)));
+    private readonly IActorRef _gateway = ((ExtendedActorSystem)system).Provider.ResolveActorRef(
+        ActorPath.Parse(node + Peers.GatewayOf(Consensus.Get(system).Settings.Group)));
 
     private readonly (ClientId Name, ClientSecret Secret) _self = ClientName.New();
     private long _last;
@@ -21,7 +21,7 @@ internal sealed class NodeDoor(ActorSystem system, NodeAddress node)
     /// <summary>Asks where commands have spent their time while this node led.</summary>
     /// <exception cref="AskTimeoutException">The node did not answer in time.</exception>
     public Task<LatencyReport> GetLatencyAsync(TimeSpan patience, CancellationToken stop) =>
-        _door.Ask<LatencyReport>(new GetLatencyReport(), patience, stop);
+        _gateway.Ask<LatencyReport>(new GetLatencyReport(), patience, stop);
 
     /// <summary>Sends a query once.</summary>
     /// <returns>Null if no such answer arrived in time. The message may have been lost, so the query can be repeated.</returns>
@@ -31,7 +31,7 @@ internal sealed class NodeDoor(ActorSystem system, NodeAddress node)
         var asked = question(_self.Name, ++_last) with { Secret = _self.Secret };
         try
         {
-            var answer = await _door.Ask<Packet>(new Packet(Core.RoleAddress.Client(_self.Name), asked), patience, stop);
+            var answer = await _gateway.Ask<Packet>(new Packet(Core.RoleAddress.Client(_self.Name), asked), patience, stop);
             return answer.Message as T;
         }
         catch (AskTimeoutException)

@@ -12,7 +12,7 @@ namespace Akka.Consensus.Tests;
 /// <summary>
 /// A client outside a group of five, two of which reach no majority, in virtual time: what it asks soon comes to one of the other three.
 /// </summary>
-public sealed class MinorityWaysSpec
+public sealed class MinorityContactsSpec
 {
     private static readonly NodeId[] Nodes = [.. Enumerable.Range(1, 5).Select(i => new NodeId($"node-{i}"))];
     private static readonly TimeSpan Run = TimeSpan.FromSeconds(20);
@@ -112,7 +112,7 @@ public sealed class MinorityWaysSpec
                     _client.Tick(_now, _effects);
                 if (_now.Ticks % TimeSpan.FromMilliseconds(200).Ticks == 0)
                     Seek();
-                CarryOut();
+                Execute();
             }
 
             Note(granted: _now);
@@ -143,7 +143,7 @@ public sealed class MinorityWaysSpec
             _grantedAt = granted;
         }
 
-        private void CarryOut()
+        private void Execute()
         {
             for (var i = 0; i < _effects.Items.Count; i++)
             {

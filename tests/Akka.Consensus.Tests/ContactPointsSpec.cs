@@ -6,7 +6,7 @@ using NodeAddress = Akka.Actor.Address;
 namespace Akka.Consensus.Tests;
 
 /// <summary>Which nodes a process outside the cluster asks.</summary>
-public sealed class WaysSpec
+public sealed class ContactPointsSpec
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(400);
     private static readonly NodeAddress[] Contacts = [At(1), At(2), At(3)];

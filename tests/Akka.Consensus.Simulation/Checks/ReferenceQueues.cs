@@ -24,7 +24,7 @@ internal sealed class ReferenceClaim(RequestId owner, Acquire request)
 
 /// <summary>Who has and who wants what: lists, looked through from the beginning each time.</summary>
 /// <param name="upgrades">How many of those who have a part may stand before all who have none.</param>
-internal sealed class ReferenceLines(int upgrades)
+internal sealed class ReferenceQueues(int upgrades)
 {
     private readonly SortedDictionary<string, List<ReferenceClaim>> _holders = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, List<ReferenceClaim>> _waiting = new(StringComparer.Ordinal);

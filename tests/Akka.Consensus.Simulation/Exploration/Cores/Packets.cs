@@ -8,7 +8,7 @@ namespace Akka.Consensus.Simulation.Exploration.Cores;
 /// <param name="From">The number of the role that sent it.</param>
 /// <param name="To">The number of the role that it is for.</param>
 /// <param name="Message">The message.</param>
-internal sealed record Letter(int From, int To, IMessage Message)
+internal sealed record Packet(int From, int To, IMessage Message)
 {
     /// <summary>Its number among the messages for that role.</summary>
     public int Number { get; init; }
@@ -37,24 +37,24 @@ internal sealed record Letter(int From, int To, IMessage Message)
 }
 
 /// <summary>Every message that was ever sent, numbered by whom it is for. Messages with the same content are the same message.</summary>
-internal sealed class Letters
+internal sealed class Packets
 {
-    private readonly Dictionary<string, Letter> _known = [];
-    private readonly List<Letter>[] _letters;
+    private readonly Dictionary<string, Packet> _known = [];
+    private readonly List<Packet>[] _packets;
 
-    public Letters(int roles) => _letters = [.. Enumerable.Range(0, roles).Select(_ => new List<Letter>())];
+    public Packets(int roles) => _packets = [.. Enumerable.Range(0, roles).Select(_ => new List<Packet>())];
 
     /// <summary>The message for a role with a number.</summary>
-    public Letter this[int to, int number] => _letters[to][number];
+    public Packet this[int to, int number] => _packets[to][number];
 
-    /// <summary>The letter with these contents: the one that is known, or else this.</summary>
-    public Letter Find(Letter letter)
+    /// <summary>The packet with these contents: the one that is known, or else this.</summary>
+    public Packet Find(Packet packet)
     {
-        var content = Structure.Of(letter);
+        var content = Structure.Of(packet);
         if (_known.TryGetValue(content, out var known))
             return known;
-        var found = letter with { Number = _letters[letter.To].Count };
-        _letters[letter.To].Add(found);
+        var found = packet with { Number = _packets[packet.To].Count };
+        _packets[packet.To].Add(found);
         return _known[content] = found;
     }
 }

@@ -7,7 +7,7 @@ namespace Akka.Consensus.Simulation.Log.Applications;
 /// <summary>
 /// What an application asks for: mostly one lock, all of it; else a part of one, permits, several at once, the same again.
 /// </summary>
-internal sealed class Wishes(Prng random, LogPlan plan)
+internal sealed class RandomAcquires(Prng random, LogPlan plan)
 {
     private const int Parties = 2;
     private const int MostPermits = int.MaxValue;
@@ -31,7 +31,7 @@ internal sealed class Wishes(Prng random, LogPlan plan)
 
     public string ResourceName() => random.Below(plan.Locks).ToString("'lock-'0", CultureInfo.InvariantCulture);
 
-    /// <summary>For how long an acquire wishes to hold at most; null for as long as it likes.</summary>
+    /// <summary>For how long an acquire asks to hold at most; null for as long as it likes.</summary>
     public TimeSpan? LongestHold() =>
         plan.LongestHold > 0 && random.Percent(30) ? TimeSpan.FromMicroseconds(random.Between(1, plan.LongestHold)) : null;
 

@@ -3,7 +3,7 @@ using Akka.Consensus.Core.Sessions;
 namespace Akka.Consensus.Core.Locks;
 
 /// <summary>Checks the limits before a request may hold or wait for locks.</summary>
-internal sealed class ClaimRoom(TableLimits limits, SessionUsage usage, ClaimIndex claims)
+internal sealed class ClaimQuota(TableLimits limits, SessionUsage usage, ClaimIndex claims)
 {
     /// <summary>The limit that a claim would exceed; null if there is room.</summary>
     public TableLimit? Exceeded(Claim claim)

@@ -12,10 +12,10 @@ namespace Akka.Consensus.Actors;
 /// Serves clients outside the cluster. Forwards a client's request to the role of this node that answers it, and drops everything else.
 /// Transactions are not available outside the cluster. Runs as long as the voter, even if the node has not joined the cluster.
 /// </summary>
-internal sealed class ClientDoor : UntypedActor, IWithTimers
+internal sealed class ClientGateway : UntypedActor, IWithTimers
 {
     /// <summary>The actor's name below its group.</summary>
-    public const string Name = "door";
+    public const string Name = "gateway";
 
     private readonly Router _router;
     private readonly RoleAddress _self;
@@ -29,7 +29,7 @@ internal sealed class ClientDoor : UntypedActor, IWithTimers
     /// <param name="self">This node's id.</param>
     /// <param name="limit">The maximum number of messages in the mailbox. Further requests are refused.</param>
     /// <param name="latency">Answers requests for the latency report.</param>
-    public ClientDoor(Router router, NodeId self, int limit, LatencySampler latency)
+    public ClientGateway(Router router, NodeId self, int limit, LatencySampler latency)
     {
         _router = router;
         _self = RoleAddress.Proposer(self);

@@ -7,8 +7,8 @@ namespace Akka.Consensus.Simulation.Log.Applications;
 /// <summary>What an application asks of the group's state: all kinds of queries; and where an answer is a page, the next page.</summary>
 /// <param name="client">Who asks.</param>
 /// <param name="random">Its luck.</param>
-/// <param name="wishes">Which locks it knows.</param>
-internal sealed class Inquiries(ClientProcess client, Prng random, Wishes wishes)
+/// <param name="acquires">Which locks it knows.</param>
+internal sealed class RandomQueries(ClientProcess client, Prng random, RandomAcquires acquires)
 {
     private const int MaxPages = 50;
 
@@ -20,10 +20,10 @@ internal sealed class Inquiries(ClientProcess client, Prng random, Wishes wishes
     public void Ask(long number)
     {
         var isLinearizable = random.Percent(70);
-        var name = random.Percent(50) ? wishes.ResourceName() : null;
+        var name = random.Percent(50) ? acquires.ResourceName() : null;
         Query query = random.Below(8) switch
         {
-            0 => new QueueQuery(client.Id, number, random.Percent(80) ? wishes.ResourceName() : "pool", isLinearizable),
+            0 => new QueueQuery(client.Id, number, random.Percent(80) ? acquires.ResourceName() : "pool", isLinearizable),
             1 => new SessionQuery(client.Id, number, default, isLinearizable),
             2 or 3 => new EventQuery(client.Id, number, random.Percent(70) ? _seen : null, name, isLinearizable),
             4 when client.Cluster.Watch.Locks.Answers.Count > 0 => new RequestQuery(client.Id, number, SomeRequest()),

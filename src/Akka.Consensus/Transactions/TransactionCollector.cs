@@ -8,7 +8,7 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 namespace Akka.Consensus.Transactions;
 
 /// <summary>Asks every process of the cluster for its transactions in progress, and collects the answers for a limited time.</summary>
-internal sealed class TransactionInquiry : UntypedActor, IWithTimers
+internal sealed class TransactionCollector : UntypedActor, IWithTimers
 {
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromMilliseconds(200);
     private static readonly RoleAddress Asking = new(Role.Client, "transactions");
@@ -19,7 +19,7 @@ internal sealed class TransactionInquiry : UntypedActor, IWithTimers
     private readonly TimeSpan _patience;
     private readonly OutsideTransport? _outside = ClientTransports.Get(Context.System).Transport as OutsideTransport;
 
-    public TransactionInquiry(TaskCompletionSource<IReadOnlyList<TransactionList>> result, TimeSpan wait, TimeSpan patience)
+    public TransactionCollector(TaskCompletionSource<IReadOnlyList<TransactionList>> result, TimeSpan wait, TimeSpan patience)
     {
         _result = result;
         _wait = wait;
@@ -88,7 +88,7 @@ internal static class TransactionLists
     {
         var result = new TaskCompletionSource<IReadOnlyList<TransactionList>>(TaskCreationOptions.RunContinuationsAsynchronously);
         ClientTransports.Get(system);
-        system.ActorOf(Props.Create(() => new TransactionInquiry(result, wait, patience)));
+        system.ActorOf(Props.Create(() => new TransactionCollector(result, wait, patience)));
         return await result.Task.ConfigureAwait(false);
     }
 }
