@@ -71,7 +71,7 @@ public sealed class MinorityContactsSpec
         private readonly LockClient _client = new(Self, default, Settings, new Backoff(Settings, seed: 1));
         private readonly Effects _effects = new();
         private readonly PriorityQueue<Action, (TimeSpan At, long Number)> _onTheirWay = new();
-        private readonly ContactPoints _ways;
+        private readonly ContactPoints _contacts;
         private readonly HashSet<NodeId> _cut;
         private readonly Minority _minority;
         private readonly bool _areQuestionsAnswered;
@@ -84,8 +84,8 @@ public sealed class MinorityContactsSpec
         public Scene(int first, HashSet<NodeId> cut, Minority minority, int questions, bool areQuestionsAnswered, TimeSpan cutAt)
         {
             (_cut, _minority, _areQuestionsAnswered, _cutAt) = (cut, minority, areQuestionsAnswered, cutAt);
-            _ways = new ContactPoints(Nodes.Select(At), Settings.RetryInterval, first);
-            foreach (var node in _ways.All.ToList())
+            _contacts = new ContactPoints(Nodes.Select(At), Settings.RetryInterval, first);
+            foreach (var node in _contacts.All.ToList())
                 Find(node);
             Acquire();
             for (var i = 0; i < questions; i++)
@@ -115,7 +115,7 @@ public sealed class MinorityContactsSpec
                 Execute();
             }
 
-            Note(granted: _now);
+            RecordGrant(granted: _now);
         }
 
         private static NodeAddress At(NodeId node) => new("akka.tcp", "consensus", node.Value, 1);
@@ -137,7 +137,7 @@ public sealed class MinorityContactsSpec
             _client.Flush(_now, _effects);
         }
 
-        private void Note(TimeSpan granted)
+        private void RecordGrant(TimeSpan granted)
         {
             LongestGap = granted - _grantedAt > LongestGap ? granted - _grantedAt : LongestGap;
             _grantedAt = granted;
@@ -149,7 +149,7 @@ public sealed class MinorityContactsSpec
             {
                 var effect = _effects.Items[i];
                 if (effect.Kind == EffectKind.Send)
-                    Send(_ways.Choose(_now, effect.To.Node == LockClient.AnyNode ? null : effect.To.Node), effect.Message!);
+                    Send(_contacts.Choose(_now, effect.To.Node == LockClient.AnyNode ? null : effect.To.Node), effect.Message!);
                 else if (effect.Outcome is Acquired acquired)
                     Release(acquired);
                 else if (effect.Outcome is ReleaseConfirmed or NotAcquired)
@@ -163,7 +163,7 @@ public sealed class MinorityContactsSpec
 
         private void Release(Acquired acquired)
         {
-            Note(_now);
+            RecordGrant(_now);
             _client.Release(_now, acquired.Operation, null, _effects);
             _client.Flush(_now, _effects);
         }
@@ -186,7 +186,7 @@ public sealed class MinorityContactsSpec
                         LongestWay = _now - asked > LongestWay ? _now - asked : LongestWay;
                     _askedAt = null;
                     foreach (var command in commands.Commands)
-                        Tell(node, Carry(command));
+                        Tell(node, Apply(command));
                     break;
                 case KeepAlive alive:
                     Tell(node, new KeepAliveAnswer(alive.Session, alive.Number));
@@ -197,7 +197,7 @@ public sealed class MinorityContactsSpec
             }
         }
 
-        private static IMessage Carry(Command command) => command switch
+        private static IMessage Apply(Command command) => command switch
         {
             OpenSession open => new SessionOpened(new SessionId(open.Nonce), open.Nonce),
             SessionRequest { Body: Core.Locks.Acquire } request => Said(request, new Granted(new FencingToken(request.Sequence))),
@@ -211,9 +211,9 @@ public sealed class MinorityContactsSpec
 
         private void Tell(NodeId from, IMessage message) => Later(() =>
         {
-            _ways.Hear(At(from));
+            _contacts.Hear(At(from));
             if (message is Unavailable)
-                _ways.HearOfNoLeader(_now, At(from));
+                _contacts.HearOfNoLeader(_now, At(from));
             _client.Receive(_now, RoleAddress.Proposer(from), message, _effects);
             _client.Flush(_now, _effects);
         });
@@ -221,7 +221,7 @@ public sealed class MinorityContactsSpec
         /// <summary>As the process looks for voters besides: all while none answers, and now and then those that are silent.</summary>
         private void Seek()
         {
-            foreach (var node in _ways.IsInTouch(_now) ? _ways.Try(_now) : [.. _ways.All])
+            foreach (var node in _contacts.IsInTouch(_now) ? _contacts.Try(_now) : [.. _contacts.All])
                 Find(node);
         }
 
@@ -231,8 +231,8 @@ public sealed class MinorityContactsSpec
             {
                 Later(() =>
                 {
-                    _ways.Hear(place);
-                    _ways.Learn(Nodes.Select(n => KeyValuePair.Create(n, At(n))));
+                    _contacts.Hear(place);
+                    _contacts.Learn(Nodes.Select(n => KeyValuePair.Create(n, At(n))));
                 });
             }
         });

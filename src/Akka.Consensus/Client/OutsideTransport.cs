@@ -25,7 +25,8 @@ internal sealed class OutsideTransport : IClientTransport
     {
         _system = system;
         _group = settings.Group;
-        _contactPoints = new ContactPoints(settings.ContactPoints.Select(NodeAddress.Parse), settings.Client.RetryInterval, Random.Shared.Next());
+        _contactPoints = new ContactPoints(settings.ContactPoints.Select(NodeAddress.Parse), settings.Client.RetryInterval,
+            Random.Shared.Next());
     }
 
     public void Send(RoleAddress target, Packet packet, IActorRef sender) =>

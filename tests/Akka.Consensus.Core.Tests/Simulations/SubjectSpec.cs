@@ -52,7 +52,7 @@ public abstract class SubjectSpec
     [InlineData(42)]
     public async Task The_same_seed_should_give_the_same_trace(ulong seed)
     {
-        var here = _subject.Run(seed).Hash;
+        var here = _subject.Run(seed).Hash!.Value;
 
         Assert.Equal(here, _subject.Run(seed).Hash);
         Assert.NotEqual(here, _subject.Run(seed + 1).Hash);

@@ -35,6 +35,9 @@ internal sealed class Envelope(Network network, (int Number, string Name) from, 
 
     public RoleAddress Sender => sender;
 
+    /// <inheritdoc cref="RoleHost.Hops"/>
+    public int Hops { get; init; }
+
     public Origin Origin => origin;
 
     public IMessage Message => message;
@@ -63,6 +66,9 @@ internal sealed class LocalEnvelope(RoleHost to, RoleAddress sender, IMessage me
 {
     private readonly int _life = to.Life;
 
+    /// <inheritdoc cref="RoleHost.Hops"/>
+    public int Hops { get; init; }
+
     public Node Node => to.Node;
 
     public override void Happen()
@@ -76,6 +82,6 @@ internal sealed class LocalEnvelope(RoleHost to, RoleAddress sender, IMessage me
     private void Take()
     {
         if (_life == to.Life)
-            to.Receive(sender, message);
+            to.Receive(sender, message, Hops);
     }
 }

@@ -90,7 +90,7 @@ internal sealed class Group(World world, string name = "")
             return;
         if (target is RoleHost local && local.Node == from.Node)
         {
-            world.Network.CarryLocally(new LocalEnvelope(local, from.Address, message));
+            world.Network.CarryLocally(new LocalEnvelope(local, from.Address, message) { Hops = from.Hops });
             return;
         }
 
@@ -101,14 +101,14 @@ internal sealed class Group(World world, string name = "")
             Core.Role.Client => Origin.AMember,
             Core.Role.Participant => Origin.ItsParticipant,
             _ => Origin.ItsVoter,
-        }, message);
+        }, message, from.Hops);
     }
 
     /// <summary>Sends a message from one process to another. Between two that are one in truth it goes through no serializer.</summary>
-    public void Carry(Process from, IRecipient to, RoleAddress sender, Origin origin, IMessage message)
+    public void Carry(Process from, IRecipient to, RoleAddress sender, Origin origin, IMessage message, int hops = 0)
     {
         if ((world.AreOne(from, to.Process) ? message : OnTheWire.Pass(sender, message, ItemLimits)) is { } read)
-            world.Network.Carry(new Envelope(world.Network, (from.Number, from.Name), to, sender, origin, read));
+            world.Network.Carry(new Envelope(world.Network, (from.Number, from.Name), to, sender, origin, read) { Hops = hops });
     }
 
     internal void Received(RoleHost to, RoleAddress from, IMessage message)

@@ -52,6 +52,11 @@ internal sealed class RoleHost : IRecipient
     /// </summary>
     public int Life { get; private set; }
 
+    /// <summary>
+    /// While it answers a message: how many messages in a row have each caused the next at once, without a timer or a write. Otherwise 0.
+    /// </summary>
+    public int Hops { get; private set; }
+
     /// <inheritdoc/>
     public Process Process => Node;
 
@@ -105,15 +110,16 @@ internal sealed class RoleHost : IRecipient
             Node.KnownClients.Add(known.Client.Value);
         if (envelope.IsForAFormerLife)
             Node.World.Probes.Hit(Probe.MessageOutlivedTheProcessItWasFor);
-        Receive(envelope.Sender, envelope.Message);
+        Receive(envelope.Sender, envelope.Message, envelope.Hops);
     }
 
-    public void Receive(RoleAddress from, IMessage message)
+    public void Receive(RoleAddress from, IMessage message, int hops = 0)
     {
         if (Core is null)
             return;
         Group.Received(this, from, message);
         Core.Receive(Node.Now, from, message, _effects);
+        Hops = hops + 1;
         Carry();
     }
 
@@ -151,6 +157,7 @@ internal sealed class RoleHost : IRecipient
         var effects = _effects.Items;
         for (var i = 0; i < effects.Count; i++)
             Carry(effects[i]);
+        Hops = 0;
         _effects.Clear();
         if (Core is not null)
             Group.Stepped(this);

@@ -75,6 +75,25 @@ internal sealed class VotesClearedByAnybody : WrongCoordinators
     }
 }
 
+/// <summary>Answers an acknowledgement with the decision, which is acknowledged again.</summary>
+internal sealed class AcknowledgementAnswered : WrongCoordinators
+{
+    protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
+        CoordinatorState memory) =>
+        transaction.Protocol == CommitProtocol.PaxosCommit ? new Wrong(self, transaction, settings, memory.NextBallot) : null;
+
+    private sealed class Wrong(NodeId self, Transaction transaction, CommitSettings settings, Func<Ballot, Effects, Ballot> nextBallot)
+        : Paxos.Coordinator(self, transaction, settings, nextBallot, _ => TimeSpan.Zero)
+    {
+        public override void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
+        {
+            if (message is Acknowledged acknowledged)
+                effects.Send(from, new Decide(Transaction, acknowledged.Decision));
+            base.Receive(now, from, message, effects);
+        }
+    }
+}
+
 /// <summary>Forgets in a crash that it has nothing to commit.</summary>
 internal sealed class ForgottenReading : TransactionCores
 {

@@ -24,8 +24,7 @@ internal abstract class TransactionChecker(Bank bank) : Observer
     public static IReadOnlyList<TransactionChecker> All(Bank bank) =>
     [
         new AbortsHaveACause(bank), new WhatLeftWouldSurvive(bank), new VotesAreTheirs(bank), new ForgottenNotTooSoon(bank),
-            new MemoryIsBounded(bank),
-        new TheForgetfulSayNothing(bank),
+        new MemoryIsBounded(bank), new TheForgetfulSayNothing(bank), new ExchangesEnd(bank),
     ];
 
     protected ViolationException Broken(string what) => new(Id, what);
@@ -51,6 +50,20 @@ internal sealed class AbortsHaveACause(Bank bank) : TransactionChecker(bank)
         if (outcome is TransactionAnswer { Decision: Decision.Abort, Request: Run run, Reason: var reason } && Bank.Plan.IsCalm
             && !_refusable.Contains(TransactionKey.Of(run.Transaction)))
             throw Broken($"{run.Transaction.Id} was aborted: {reason}; and nobody had refused, and nothing was wrong");
+    }
+}
+
+/// <summary>B5: roles do not answer one another without end. Such a loop breaks no other rule, but it floods the network.</summary>
+internal sealed class ExchangesEnd(Bank bank) : TransactionChecker(bank)
+{
+    private const int MaxHops = 100;
+
+    public override string Id => "B5";
+
+    public override void Sent(RoleHost from, RoleAddress to, IMessage message)
+    {
+        if (from.Hops > MaxHops)
+            throw Broken($"{MaxHops} messages in a row have each caused the next; now {from.Name} sends {Wording.Of(message)} to {to}");
     }
 }
 

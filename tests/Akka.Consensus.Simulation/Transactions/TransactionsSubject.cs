@@ -76,6 +76,7 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
         New("forgets too soon", CommitProtocol.TwoPhase, new ForgetsTooSoon(), 50, "AC6"),
         New("what nobody has begun believed", CommitProtocol.TwoPhase, new InventionsBelieved(), 200, "AC3"),
         New("votes forgotten at anybody's word", CommitProtocol.PaxosCommit, new VotesClearedByAnybody(), 500, "AC3"),
+        New("an acknowledgement answered with the decision", CommitProtocol.PaxosCommit, new AcknowledgementAnswered(), 50, "B5"),
         New("forgotten that it only reads", CommitProtocol.PaxosCommit, new ForgottenReading(), 50, "read-only"),
         New("a decision not taken back", CommitProtocol.TwoPhase, new DecisionNotTakenBack(), 50, "once"),
         New("a forgotten no, seen when it votes otherwise", CommitProtocol.PaxosCommit, new ForgottenNo(), 100, "P3"),
