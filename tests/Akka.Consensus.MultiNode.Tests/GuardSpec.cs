@@ -20,7 +20,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     public async Task When_lock_is_killed_its_command_should_be_gone(string signal, bool isByName)
     {
         var name = $"guarded-{signal}-{isByName}";
-        using var holder = _cluster.Start("lock", name, "--ttl", "5s", "--", "sh", "-c",
+        using var holder = _cluster.Start("lock", name, "--ttl", Tool.ShortTtl, "--", "sh", "-c",
             "trap '' TERM; echo $$; while :; do sleep 0.05; done");
         var command = await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience);
 
@@ -39,14 +39,14 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     public async Task A_guard_that_comes_too_late_should_not_ask()
     {
         var asked = Path.Combine(_cluster.Folder, "asked");
-        using var holder = _cluster.Start("lock", "late", "--ttl", "5s", "--", "sh", "-c",
+        using var holder = _cluster.Start("lock", "late", "--ttl", Tool.ShortTtl, "--", "sh", "-c",
             $"trap 'touch {asked}' TERM; echo $$; while :; do sleep 0.05; done");
         var command = int.Parse((await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience))!, CultureInfo.InvariantCulture);
         var guard = ChildrenOf(holder.Id).Single();
 
         // It finds words of `lock` when it goes on, which were true when they were written.
         Tool.Signal(guard, "STOP");
-        await Task.Delay(TimeSpan.FromSeconds(2));
+        await UntilWordIsUnreadAsync(guard);
         Tool.Signal(holder.Id, "KILL");
         Assert.Equal(0, (await _cluster.RunAsync("lock", "late", "--", "true")).ExitCode);
         Tool.Signal(guard, "CONT");
@@ -88,7 +88,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     [Fact(DisplayName = "What a command has left running on purpose should go on, however long lock takes to give the lock back")]
     public async Task What_a_command_has_left_should_go_on()
     {
-        using var holder = _cluster.Start("lock", "left", "--ttl", "5s", "--", "sh", "-c",
+        using var holder = _cluster.Start("lock", "left", "--ttl", Tool.ShortTtl, "--", "sh", "-c",
             "sh -c 'while :; do sleep 0.05; done' & echo $!; read line");
         var left = int.Parse((await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience))!, CultureInfo.InvariantCulture);
         var guard = ChildrenOf(holder.Id).Single();
@@ -236,7 +236,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
 
     private async Task<Process> StartClearedAsync(string mark, string script)
     {
-        var holder = _cluster.Start("lock", NameFor(mark), "--ttl", "5s", "--", "env", "-i", "PATH=/usr/bin:/bin",
+        var holder = _cluster.Start("lock", NameFor(mark), "--ttl", Tool.ShortTtl, "--", "env", "-i", "PATH=/usr/bin:/bin",
             "sh", "-c", script.Replace("{0}", mark, StringComparison.Ordinal), mark);
         Assert.Equal("ready", await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience));
         return holder;
@@ -247,6 +247,17 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
             p => CommandLineOf(p).Contains($"\0{mark}\0", StringComparison.Ordinal));
 
     private static Task UntilGoneAsync(int process) => Wait.UntilAsync(() => !IsRunning(process));
+
+    private static async Task UntilWordIsUnreadAsync(int guard)
+    {
+        await Wait.UntilAsync(() => FieldsOf(guard) is ["T", ..]);
+
+        // Its last argument but one is the pipe from `lock`. `read -t 0` tells whether there is something to read, and takes nothing.
+        var orders = CommandLineOf($"/proc/{guard}").TrimEnd('\0').Split('\0')[^2];
+        string[] look = ["-c", $"read -t 0 </proc/{guard}/fd/{orders}"];
+        Ended? looked = null;
+        await Wait.UntilAsync(async () => (looked = await Tool.EndAsync(Tool.Start("bash", look))).ExitCode == 0, () => $"{looked}");
+    }
 
     private static bool IsRunning(int process) =>
         FieldsOf(process) is [var state, ..] && state != "Z";

@@ -56,7 +56,8 @@ public sealed class LockCommandSpec(SharedCluster shared) : IClassFixture<Shared
     [Fact(DisplayName = "A holder that is killed should be followed by the next in line once its time to live has passed")]
     public async Task A_holder_that_is_killed_should_be_followed()
     {
-        using var holder = _cluster.Start("lock", "killed", "--ttl", "1s", "--", "sh", "-c", "echo $AKKA_CONSENSUS_TOKEN; exec sleep 600");
+        using var holder = _cluster.Start("lock", "killed", "--ttl", Tool.ShortTtl, "--", "sh", "-c",
+            "echo $AKKA_CONSENSUS_TOKEN; exec sleep 600");
         var first = long.Parse((await holder.StandardOutput.ReadLineAsync())!, CultureInfo.InvariantCulture);
 
         holder.Kill(entireProcessTree: true);
@@ -70,7 +71,7 @@ public sealed class LockCommandSpec(SharedCluster shared) : IClassFixture<Shared
         + "74")]
     public async Task A_stopped_holder_should_lose_the_lock()
     {
-        using var holder = _cluster.Start("lock", "stopped", "--ttl", "2s", "--", "sh", "-c",
+        using var holder = _cluster.Start("lock", "stopped", "--ttl", Tool.ShortTtl, "--", "sh", "-c",
             "trap 'echo ended; exit 0' TERM; echo $AKKA_CONSENSUS_TOKEN; while :; do sleep 0.05; done");
         var first = long.Parse((await holder.StandardOutput.ReadLineAsync())!, CultureInfo.InvariantCulture);
 

@@ -206,7 +206,7 @@ public sealed class RealCluster : IAsyncDisposable
     {
         using var process = Process.GetProcessById(ProcessOf(node));
         Tool.Signal(process.Id, "TERM");
-        await process.WaitForExitAsync();
+        await process.WaitForExitAsync().WaitAsync(Tool.Patience);
     }
 
     /// <summary>What a node has logged; nothing before its start.</summary>
@@ -347,7 +347,7 @@ public sealed class RealCluster : IAsyncDisposable
         {
             using var process = Process.GetProcessById(id);
             process.Kill();
-            await process.WaitForExitAsync();
+            await process.WaitForExitAsync().WaitAsync(Tool.Patience);
         }
         catch (ArgumentException)
         {

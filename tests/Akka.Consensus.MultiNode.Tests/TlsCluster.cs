@@ -50,6 +50,8 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
             Start(node, node);
         }
 
+        foreach (var node in Nodes)
+            await UntilVotesAsync(node);
         await ReadyAsync();
     }
 
@@ -105,6 +107,12 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
         _nodes[node].Signal("TERM");
         await _nodes[node].EndAsync();
         Start(node, node);
+        await UntilVotesAsync(node);
+    }
+
+    /// <summary>Waits until a node votes and reaches a quorum.</summary>
+    public async Task UntilVotesAsync(string node)
+    {
         Ended? health = null;
         var contact = AddressOf(Nodes.ToList().IndexOf(node) + 1);
         await Wait.UntilAsync(async () => (health = await RunAsync(node, "health", "--contact", contact)).ExitCode == 0,

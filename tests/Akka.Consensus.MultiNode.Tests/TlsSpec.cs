@@ -20,12 +20,12 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         var file = Path.Combine(cluster.Folder, "operator.p12");
         await File.WriteAllBytesAsync(file, certificate.Export(X509ContentType.Pkcs12, "secret"));
 
-        var byOptions = await cluster.RunAsync("operator", "lock", "tls", "--", "true");
+        var byOptions = await cluster.RunAsync("operator", "lock", "tls", "--wait", "5m", "--", "true");
         var byEnvironment = await Tool.EndAsync(Tool.Start("env",
         [
             $"AKKA_CONSENSUS_CERTIFICATE={file}", "AKKA_CONSENSUS_CERTIFICATE_PASSWORD=secret",
                 $"AKKA_CONSENSUS_AUTHORITY={cluster.AuthorityFile}",
-            Tool.Executable, "leader", "--contact", cluster.AddressOf(2),
+            $"{ClusterQuery.TimeoutVariable}=2m", Tool.Executable, "leader", "--contact", cluster.AddressOf(2),
         ]));
 
         Assert.True(byOptions.ExitCode == 0, byOptions.ToString());
@@ -106,6 +106,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         Assert.True(cluster.IsRunning(1) && cluster.IsRunning(2));
         await cluster.KillAsync("node-3");
         cluster.Start("node-3", "node-3");
+        await cluster.UntilVotesAsync("node-3"); // two nodes grant a lock, but the next test needs all three
         await cluster.ReadyAsync();
     }
 
@@ -140,7 +141,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
     [Fact(DisplayName = "Who hangs up during a handshake should end nobody")]
     public async Task Who_hangs_up_should_end_nobody()
     {
-        await UntilAsync(() => cluster.HungUp >= 3, "nobody asked the one who hangs up");
+        await Wait.UntilAsync(() => cluster.HungUp >= 3, () => "nobody asked the one who hangs up");
 
         await cluster.ReadyAsync();
         Assert.True(cluster.IsRunning(1) && cluster.IsRunning(2));
@@ -176,20 +177,10 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         }
     }
 
-    private Task UntilLoggedAsync(int node, string reason) => UntilAsync(
+    private Task UntilLoggedAsync(int node, string reason) => Wait.UntilAsync(
         () => cluster.LogOf(node)
             .Any(l => l.Contains("TLS: refused", StringComparison.Ordinal) && l.Contains(reason, StringComparison.Ordinal)),
-        $"node-{node} did not say '{reason}'");
-
-    private static async Task UntilAsync(Func<bool> isSo, string complaint)
-    {
-        using var patience = new CancellationTokenSource(Tool.Patience);
-        while (!isSo())
-        {
-            Assert.False(patience.IsCancellationRequested, complaint);
-            await Task.Delay(50, CancellationToken.None);
-        }
-    }
+        () => $"node-{node} did not say '{reason}'");
 
     // Of TLS nothing but the lines of refusals: no stack, no warning of Akka's.
     private static void AssertCalm(IReadOnlyList<string> log) => Assert.DoesNotContain(log, l =>

@@ -15,6 +15,9 @@ public static class Tool
     /// <summary>Far longer than anything here takes; a test that hangs ends with this.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
+    /// <summary>A time to live whose end a test waits for. A holder that stalls for three seconds still keeps its command.</summary>
+    public const string ShortTtl = "10s";
+
     public static string Executable { get; } = Find();
 
     /// <summary>Starts the tool; its output is read to the end by <see cref="EndAsync"/>.</summary>
@@ -50,13 +53,28 @@ public static class Tool
         try
         {
             await process.WaitForExitAsync(patience.Token);
-            return new Ended(process.ExitCode, await output, await error);
         }
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
             throw new TimeoutException($"{process.StartInfo.FileName} {string.Join(' ', process.StartInfo.ArgumentList)} did not end: "
-                + $"{await output} {await error}");
+                + $"{await AllOfAsync(output)} {await AllOfAsync(error)}");
+        }
+
+        return new Ended(process.ExitCode, await AllOfAsync(output), await AllOfAsync(error));
+
+        // An output ends only when all who have inherited it have ended.
+        async Task<string> AllOfAsync(Task<string> reading)
+        {
+            try
+            {
+                return await reading.WaitAsync(Patience / 5, CancellationToken.None);
+            }
+            catch (TimeoutException late)
+            {
+                throw new TimeoutException($"{process.StartInfo.FileName} {string.Join(' ', process.StartInfo.ArgumentList)} has left "
+                    + "a process behind that keeps its output open", late);
+            }
         }
     }
 

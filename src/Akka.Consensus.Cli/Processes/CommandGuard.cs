@@ -66,6 +66,7 @@ internal sealed class CommandGuard : IDisposable
         _news.Dispose();
     }
 
+    // Reads nothing after the result: the pipe may be disposed by then, and an exception on this thread would end the process.
     private void Listen(string program, SignalRelay relay, TaskCompletionSource<CommandEnd?> end)
     {
         while (NumberPair.Read(_news) is var (what, value))
@@ -79,11 +80,11 @@ internal sealed class CommandGuard : IDisposable
                 case GuardNews.NotStarted:
                     // "No such file" for a file that exists means that the interpreter in its first line is missing.
                     end.TrySetException(value == NoSuchFile ? Executable.NotFound(program) : Executable.NotExecutable(program));
-                    break;
+                    return;
                 default:
                     relay.Detach();
                     end.TrySetResult(new CommandEnd((int)value, (GuardNews)what == GuardNews.Stopped));
-                    break;
+                    return;
             }
         }
 
