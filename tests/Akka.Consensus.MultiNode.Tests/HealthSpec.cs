@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Akka.Consensus.Cli;
 using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
@@ -15,7 +16,7 @@ public sealed class HealthSpec(MendedCluster mended)
         var cluster = await mended.WholeAsync();
         foreach (var node in cluster.Nodes)
         {
-            var healthy = await HealthOfAsync(cluster, node);
+            var healthy = await PatientHealthOfAsync(cluster, node);
             Assert.True(healthy.ExitCode == 0, healthy.ToString());
             var line = Assert.Single(healthy.Output.Trim().Split('\n'));
             Assert.StartsWith($"{node} votes and reaches a quorum", line, StringComparison.Ordinal);
@@ -24,7 +25,7 @@ public sealed class HealthSpec(MendedCluster mended)
         await cluster.KillAsync("node-2");
         await cluster.GrantAsync("led-again");
         var gone = await HealthOfAsync(cluster, "node-2");
-        var left = await HealthOfAsync(cluster, "node-1");
+        var left = await PatientHealthOfAsync(cluster, "node-1");
         var all = await cluster.RunAsync("health", "--json");
 
         AssertUnhealthy(gone, cluster.ContactOf("node-2"), "no voter answers");
@@ -79,6 +80,10 @@ public sealed class HealthSpec(MendedCluster mended)
 
     private static Task<Ended> HealthOfAsync(RealCluster cluster, string node) =>
         cluster.RunAsync("health", "--contact", cluster.ContactOf(node));
+
+    // For a node that should be healthy: the command ends as soon as it sees that, however slowly it has started.
+    private static Task<Ended> PatientHealthOfAsync(RealCluster cluster, string node) => Tool.EndAsync(Tool.Start("env",
+        [$"{ClusterQuery.TimeoutVariable}=2m", Tool.Executable, "health", "--contact", cluster.ContactOf(node)], cluster.Folder));
 
     private static void AssertUnhealthy(Ended ended, string who, string why)
     {

@@ -22,6 +22,7 @@ public sealed class RealCluster : IAsyncDisposable
 
     private readonly int[] _ports;
     private readonly List<LoggedProcess> _processes = [];
+    private readonly Dictionary<string, LoggedProcess> _lastStarted = [];
     private readonly IReadOnlyList<string> _environment;
     private readonly string _command;
     private ClusterConnection? _connection;
@@ -235,6 +236,7 @@ public sealed class RealCluster : IAsyncDisposable
             Tool.Executable, _command, "--id", node, "--data", FolderOf(node), .. further,
         ]);
         _processes.Add(process);
+        _lastStarted[node] = process;
         return process;
     }
 
@@ -253,7 +255,7 @@ public sealed class RealCluster : IAsyncDisposable
     /// <summary>Starts again whichever node does not run, and waits until all vote, and are in the cluster.</summary>
     public async Task MendAsync()
     {
-        foreach (var node in Nodes.Where(n => ProcessesOn(FolderOf(n)).Count == 0))
+        foreach (var node in Nodes.Where(n => !IsRunning(n)))
             Restart(node);
         await UntilAllVoteAsync();
         foreach (var node in Nodes)
@@ -294,6 +296,7 @@ public sealed class RealCluster : IAsyncDisposable
         foreach (var process in _processes)
             await process.DisposeAsync();
         _processes.Clear();
+        _lastStarted.Clear();
         _up = null;
     }
 
@@ -306,6 +309,10 @@ public sealed class RealCluster : IAsyncDisposable
         await KillAllAsync();
         Directory.Delete(Folder, recursive: true);
     }
+
+    // A node that was just started shows no arguments while it changes from one program to the next.
+    private bool IsRunning(string node) =>
+        (_lastStarted.TryGetValue(node, out var process) && !process.HasExited) || ProcessesOn(FolderOf(node)).Count > 0;
 
     private string FurtherSettings(string node) => Path.Combine(FolderOf(node), "further.conf");
 

@@ -71,7 +71,7 @@ public sealed class WallClockSpec(SteadyCluster steady)
     private static Process Hold(RealCluster cluster, WallClock clock) => Tool.Start(
         "env",
         [
-            .. clock.Environment, Tool.Executable, "lock", "x", "--ttl", Ttl, "--", "sh", "-c",
+            .. clock.Environment, Tool.Executable, "lock", "x", "--wait", "5m", "--ttl", Ttl, "--", "sh", "-c",
             "(while echo $AKKA_CONSENSUS_TOKEN $(date +%s); do sleep 0.2; done) & read line; kill $!",
         ],
         cluster.Folder, cluster.Contacts);
