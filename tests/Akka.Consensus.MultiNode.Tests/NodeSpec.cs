@@ -81,7 +81,7 @@ public sealed class NodeSpec(MendedCluster mended)
         var node = int.Parse((await SaidAsync(up, "log in")).Split(", process ")[1].Split(',')[0], CultureInfo.InvariantCulture);
 
         Tool.Signal(node, "STOP");
-        await SaidAsync(up, "waiting on");
+        await SaidAsync(up, "still waiting");
         Tool.Signal(node, "CONT");
         await SaidAsync(up, "ready");
 

@@ -8,6 +8,7 @@ public sealed class ShellLoopsSpec
 {
     [Fact(DisplayName = "Eight loops should lose nothing, and tokens rise, while the leader is asked to stop, its successor is killed, "
         + "and then all nodes are")]
+    [Trait("Campaign", "yes")]
     public Task Eight_loops_should_lose_nothing_while_nodes_are_killed() => LoseNothingAsync(turns: 4);
 
     [Fact(DisplayName = "Nor should they when each has more to do")]

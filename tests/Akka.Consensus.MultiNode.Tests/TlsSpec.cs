@@ -112,6 +112,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
 
     [Fact(DisplayName = "Certificates, and then the authority, should be renewed node by node, while a lock stays held and others are "
         + "granted")]
+    [Trait("Campaign", "yes")]
     public async Task Certificates_should_be_renewed_node_by_node()
     {
         using var successor = new TestAuthority("successor");

@@ -39,6 +39,7 @@ public sealed class WallClockSpec(SteadyCluster steady)
 
     [Fact(DisplayName = "A wall clock that is set forth and back by an hour should change nothing: nobody loses a lock, nobody gets one, "
         + "the leader stays")]
+    [Trait("Campaign", "yes")]
     public async Task A_wall_clock_that_is_set_should_change_nothing()
     {
         var (cluster, clock) = (steady.Cluster, steady.Clock);

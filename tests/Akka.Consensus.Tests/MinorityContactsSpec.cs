@@ -12,7 +12,8 @@ namespace Akka.Consensus.Tests;
 /// <summary>
 /// A client outside a group of five, two of which reach no majority, in virtual time: what it asks soon comes to one of the other three.
 /// </summary>
-public sealed class MinorityContactsSpec
+/// <param name="firstContacts">The nodes with which the client may begin.</param>
+public abstract class MinorityContactsSpec(int[] firstContacts)
 {
     private static readonly NodeId[] Nodes = [.. Enumerable.Range(1, 5).Select(i => new NodeId($"node-{i}"))];
     private static readonly TimeSpan Run = TimeSpan.FromSeconds(20);
@@ -51,12 +52,17 @@ public sealed class MinorityContactsSpec
         }
     }
 
-    private static IEnumerable<(int First, int One, int Other, int Questions)> Cases() =>
-        from first in Enumerable.Range(0, 5)
+    private IEnumerable<(int First, int One, int Other, int Questions)> Cases() =>
+        from first in firstContacts
         from one in Enumerable.Range(0, 5)
         from other in Enumerable.Range(one + 1, 4 - one)
         from questions in Enumerable.Range(1, 5)
         select (first, one, other, questions);
+
+    public sealed class FromTheFirstNode() : MinorityContactsSpec([0]);
+
+    [Trait("Campaign", "yes")]
+    public sealed class FromTheOtherNodes() : MinorityContactsSpec([1, 2, 3, 4]);
 
     /// <summary>
     /// One client, which takes a lock again and again while it asks questions; and a group of which only the answers are there.

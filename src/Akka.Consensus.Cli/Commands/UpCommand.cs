@@ -6,7 +6,7 @@ namespace Akka.Consensus.Cli;
 internal static class UpCommand
 {
     // How long to wait for a leader before a message. Long enough that a busy machine alone does not cause it.
-    private static readonly Duration LeaderPatience = Duration.Seconds(120);
+    private static readonly Duration LeaderPatience = Duration.Seconds(15);
 
     public static Command Create()
     {
@@ -75,7 +75,7 @@ internal static class UpCommand
         var leads = Leaders.WaitAsync(connection.Locks, stop);
         var first = Task.WhenAny(leads, noneLeft);
         if (await Task.WhenAny(first, Task.Delay(LeaderPatience.Length, CancellationToken.None)) != first)
-            Terminal.Out.Line($"no leader within {LeaderPatience}: waiting on; the nodes' logs in {cluster.Folder} say for what");
+            Terminal.Out.Line($"no leader within {LeaderPatience}: still waiting; the nodes' logs in {cluster.Folder} say for what");
         if (await first != leads)
             return false;
         var status = await leads;

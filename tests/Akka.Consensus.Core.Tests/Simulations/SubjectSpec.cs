@@ -48,6 +48,7 @@ public abstract class SubjectSpec
 
     /// <summary>Each process hashes strings in its own way: what depends on that differs between two processes, not within one.</summary>
     [Theory(DisplayName = "The same seed should give the same trace, in another process too")]
+    [Trait("Campaign", "yes")]
     [InlineData(5)]
     [InlineData(42)]
     public async Task The_same_seed_should_give_the_same_trace(ulong seed)

@@ -36,6 +36,7 @@ public sealed class PoisonSpec
 
     [Fact(DisplayName = "A message of a voter, however extreme its values, should be applied, or stop a role by an invariant; nothing "
         + "else should be thrown")]
+    [Trait("Campaign", "yes")]
     public void A_message_of_a_voter_should_be_applied_or_stop_a_role_by_an_invariant()
     {
         var applied = 0;

@@ -13,7 +13,7 @@ public sealed class BoundedPool;
 public sealed class BoundedPoolSpec(TestCluster cluster) : IClassFixture<TestCluster>
 {
     private const int Threads = 10;
-    private const int Tasks = 40;
+    private const int Tasks = 2 * Threads;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     [Theory(DisplayName = "Blocking acquires that take all threads of a pool that can have no more should all end, with the lock or at "

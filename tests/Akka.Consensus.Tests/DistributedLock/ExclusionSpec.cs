@@ -249,11 +249,11 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         var nobody = new ConsensusDistributedSynchronizationProvider(Cluster.Client("contact-points = "
             + "[\"akka.tcp://consensus@127.0.0.1:1\"]"));
         var soon = TimeSpan.FromMilliseconds(50);
-        foreach (var way in Enum.GetValues<Way>())
+        await Task.WhenAll(Enum.GetValues<Way>().Select(async way =>
         {
             await Assert.ThrowsAsync<ConsensusUnavailableException>(() => nobody.As(way, "x").AcquireAsync(Call.Async, soon));
             await Assert.ThrowsAsync<ConsensusUnavailableException>(() => nobody.As(way, "x").TryAcquireAsync(Call.Async, soon));
-        }
+        }));
     }
 
     /// <summary>On another thread, on whose stack nothing of it is left.</summary>
