@@ -286,6 +286,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     {
         if (memory.MayHaveForgotten(transaction) || (transaction.Protocol == CommitProtocol.ThreePhase && from.Role == Role.Coordinator))
         {
+            memory.StoreForgotten(transaction, effects);
             effects.SendWhenDurable(from, new Unknown(transaction));
             return;
         }

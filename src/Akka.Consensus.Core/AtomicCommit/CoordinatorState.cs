@@ -12,6 +12,7 @@ internal class CoordinatorState
     private readonly SortedDictionary<TransactionId, Transaction> _begun = [];
     private readonly SortedDictionary<TransactionId, CommitDecided> _active = [];
     private readonly ForgottenSerials _forgotten = new();
+    private readonly ForgottenSerials _checkpointed = new();
     private readonly RecentOutcomes<TransactionId, TransactionResult> _ended;
     private readonly RoundsOfCoordinators _rounds;
     private int _rows;
@@ -21,13 +22,16 @@ internal class CoordinatorState
     {
         _settings = settings;
         _ended = new RecentOutcomes<TransactionId, TransactionResult>(settings.MaxOutcomes, _forgotten);
-        _rounds = new RoundsOfCoordinators(self);
+        _rounds = new RoundsOfCoordinators(self, this);
     }
 
-    private sealed class RoundsOfCoordinators(NodeId self) : BallotGenerator(self)
+    private sealed class RoundsOfCoordinators(NodeId self, CoordinatorState state) : BallotGenerator(self)
     {
-        protected override void Store(SinglePaxos.RoundsReserved reserved, Effects effects) =>
-            effects.Persist(new RoundsReserved(reserved.Round));
+        protected override void Store(SinglePaxos.RoundsReserved reserved, Effects effects)
+        {
+            state._rows++;
+            state.Write(new RoundsReserved(reserved.Round), effects);
+        }
     }
 
     /// <summary>The undecided transactions of three-phase commit.</summary>
@@ -47,6 +51,16 @@ internal class CoordinatorState
 
     /// <summary>Whether an unknown transaction may have ended here and been forgotten.</summary>
     public virtual bool MayHaveForgotten(Transaction transaction) => _forgotten.MayInclude(transaction.SerialNumber);
+
+    /// <summary>
+    /// Makes sure that a transaction that may have been forgotten still counts as such after a crash. Replay alone does not ensure that:
+    /// the outcomes that have pushed it out may never have been stored. Tell others only when this is durable.
+    /// </summary>
+    public virtual void StoreForgotten(Transaction transaction, Effects effects)
+    {
+        if (MayHaveForgotten(transaction) && !_checkpointed.MayInclude(transaction.SerialNumber))
+            Checkpoint(effects);
+    }
 
     /// <summary>Assigns a serial number. Send messages that contain it only when its reservation is durable.</summary>
     public long NextSerial(Effects effects) => _rounds.Next(Ballot.Zero, effects).Round;
@@ -99,12 +113,20 @@ internal class CoordinatorState
     private void Store(IEvent change, Effects effects)
     {
         Apply(change);
-        if (_rows < 2 * (_settings.MaxOutcomes + _active.Count + _begun.Count))
-        {
-            effects.Persist(change);
-            return;
-        }
+        Write(change, effects);
+    }
 
+    private void Write(IEvent change, Effects effects)
+    {
+        if (_rows < 2 * (_settings.MaxOutcomes + _active.Count + _begun.Count))
+            effects.Persist(change);
+        else
+            Checkpoint(effects);
+    }
+
+    private void Checkpoint(Effects effects)
+    {
+        _checkpointed.Restore(_forgotten.Items);
         effects.Persist(new CoordinatorCheckpoint(_rounds.LastReserved, [.. _begun.Values], [.. _active.Values], [.. _ended.Items],
             _forgotten.Items));
         _rows = 0;
@@ -146,6 +168,7 @@ internal class CoordinatorState
         _active.Clear();
         _ended.Clear();
         _forgotten.Restore(kept.Forgotten);
+        _checkpointed.Restore(kept.Forgotten);
         _rows = 0;
         _rounds.Recover(new SinglePaxos.RoundsReserved(kept.Round));
         foreach (var begun in kept.Begun)

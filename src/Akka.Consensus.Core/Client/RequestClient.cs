@@ -70,8 +70,9 @@ internal class RequestClient(ClientSettings settings)
         {
             // The message does not say which request was refused, so it counts for all that this node was asked. An overloaded node is not
             // silent, so do not switch to another: while a transaction waits to begin, the others could only say that it has not begun.
+            // Any node can assign a serial number, though.
             foreach (var pending in _pending.Values.Where(p => p.Current.To.Node == from.Node || p.Current.To.Node == LockClient.AnyNode))
-                (pending.Unanswered, pending.WasOverloaded) = (0, true);
+                (pending.Unanswered, pending.WasOverloaded) = (pending.Current.Request is TakeSerial ? pending.Unanswered : 0, true);
         }
         else if (message is UnderWay underWay && _pending.TryGetValue(underWay.Number, out var heard))
         {

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
+using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Configuration;
 using Xunit;
 using Ask = Akka.Consensus.Core.AtomicCommit.Ask;
@@ -233,6 +234,64 @@ public sealed class ForgottenTransactionSpec
         role.Receive(TimeSpan.Zero, new RoleAddress(Role.CommitAcceptor, "n3"), new Unknown(transaction), _effects);
 
         Assert.Equal(Decision.Abort, Assert.Single(_effects.Items.Select(e => e.Outcome).OfType<FinishBranch>()).Decision);
+    }
+
+    [Fact(DisplayName = "A coordinator that has called a transaction unknown should not begin it after a crash")]
+    public void What_was_called_unknown_should_not_be_begun_after_a_crash()
+    {
+        var role = NewCoordinators();
+        var late = New(TakeSerial(role));
+        for (var i = 0; i <= Settings.MaxOutcomes; i++)
+            role.Memory.End(TransactionResult.Of(NewPaxos(TakeSerial(role)), Decision.Commit, null), _effects);
+        Receive(role, At("a"), new NeedDecision(late));
+        Assert.IsType<Unknown>(_effects.Items[^1].Message);
+
+        var again = NewCoordinators();
+        foreach (var stored in _effects.Items.Select(e => e.Event).OfType<IEvent>())
+            again.Recover(stored);
+        Receive(again, Client, new Run(Id, 99, late, [Operation, Operation], TimeSpan.FromSeconds(1)));
+
+        Assert.IsType<Resolver>(Assert.Single(again.Active));
+    }
+
+    [Fact(DisplayName = "A coordinator that only assigns serial numbers should compact its journal too")]
+    public void Serial_numbers_alone_should_lead_to_a_checkpoint()
+    {
+        var state = new CoordinatorState(Node, Settings);
+
+        var serials = Enumerable.Range(0, 4000).Select(_ => state.NextSerial(_effects)).ToList();
+
+        Assert.Equal(serials[^1], Assert.IsType<CoordinatorCheckpoint>(_effects.Items[^1].Event).Round);
+    }
+
+    [Fact(DisplayName = "A leader of Paxos Commit that cannot decide should stop telling others to wait")]
+    public void A_leader_that_cannot_decide_should_stop_telling_others_to_wait()
+    {
+        var role = NewCoordinators();
+        var need = new NeedDecision(NewPaxos(TakeSerial(role)));
+        Receive(role, At("a"), need);
+        Assert.IsType<Waiting>(_effects.Items[^1].Message);
+        _effects.Clear();
+
+        role.Receive(Settings.SuspicionTimeout, At("a"), need, _effects);
+
+        Assert.Empty(_effects.Items);
+    }
+
+    [Fact(DisplayName = "A client should take its serial number from another node if the first stays overloaded")]
+    public void A_client_should_take_its_serial_number_elsewhere()
+    {
+        var (settings, take, other) = (new ClientSettings(), new TakeSerial(Id, 1), Coordinator with { Name = "n2" });
+        var client = new RequestClient(settings);
+        client.Ask(TimeSpan.Zero, [new(Coordinator, take), new(other, take)], TimeSpan.FromHours(1), _effects);
+
+        for (var retry = 1; retry <= 10; retry++)
+        {
+            client.Receive(Coordinator, new Overloaded(Taken: 0), _effects);
+            client.Tick(retry * settings.RetryInterval, _effects);
+        }
+
+        Assert.Contains(other, _effects.Items.Select(e => e.To));
     }
 
     private static ClientId Id => new("c");

@@ -131,8 +131,10 @@ public sealed class RequestClientSpec
 
     private RequestTarget[] AskThree()
     {
+        var transaction = new Transaction(new("t"), 1, CommitProtocol.TwoPhase, new NodeId("n1"), ["a"], [], Serial: 1);
+        var ask = new Ask(new ClientId("c"), 1, transaction);
         RequestTarget[] questions = [.. Enumerable.Range(1, 3)
-            .Select(i => new RequestTarget(Voter($"n{i}"), new TakeSerial(new ClientId("c"), 1)))];
+            .Select(i => new RequestTarget(Voter($"n{i}"), ask))];
         _client.Ask(Ms(0), questions, TimeSpan.MaxValue, _effects);
         Assert.Equal(questions[0].To, Assert.Single(Take()).To);
         return questions;

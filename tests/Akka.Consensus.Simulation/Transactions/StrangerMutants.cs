@@ -48,6 +48,19 @@ internal sealed class ForgetsTooSoon : TransactionCores
         new(name, settings with { MaxOutcomes = 1 }, isOneJournal);
 }
 
+/// <summary>A coordinator relies on replay to find out again what it has forgotten.</summary>
+internal sealed class ForgottenNotStored : TransactionCores
+{
+    public override CoordinatorState NewMemory(NodeId self, CommitSettings settings) => new Wrong(self, settings);
+
+    private sealed class Wrong(NodeId self, CommitSettings settings) : CoordinatorState(self, settings)
+    {
+        public override void StoreForgotten(Transaction transaction, Effects effects)
+        {
+        }
+    }
+}
+
 /// <summary>A coordinator that takes a transaction for its own whose number it has never given out.</summary>
 internal sealed class InventionsBelieved : TransactionCores
 {

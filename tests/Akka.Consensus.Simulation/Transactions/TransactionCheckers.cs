@@ -88,6 +88,8 @@ internal sealed class WhatLeftWouldSurvive(Bank bank) : TransactionChecker(bank)
                 || (Facts.Of(acknowledged.Transaction).Decided.TryGetValue(from.Address.Name, out var known) && known == Decision.Commit),
             Forget forget when from.Address.Role == Role.Coordinator => KeepsEnd(from, forget.Id),
             Collected collected => collected.Votes.All(v => Bank.Votes.HasVoted(from.Address.Name, v.Instance, Ballot.Zero)),
+            Unknown { Transaction: { Protocol: CommitProtocol.TwoPhase } unknown }
+                when from.Address == new RoleAddress(Role.Coordinator, unknown.Coordinator.Value) => KeepsForgotten(from, unknown),
             _ => true,
         };
         if (!isKept)
@@ -105,6 +107,15 @@ internal sealed class WhatLeftWouldSurvive(Bank bank) : TransactionChecker(bank)
     /// </summary>
     private bool KeepsEnd(RoleHost from, TransactionId id) => Bank.Plan.Protocol == CommitProtocol.PaxosCommit
         || Facts.All.Exists(f => f.Transaction.Id == id && f.Coordinated.ContainsKey(from.Address.Name));
+
+    /// <summary>A participant aborts what its coordinator calls unknown, so the coordinator must never begin it again.</summary>
+    private bool KeepsForgotten(RoleHost from, Transaction transaction)
+    {
+        var recovered = new CoordinatorState(transaction.Coordinator, Bank.Plan.Settings);
+        foreach (var stored in from.Disk.Durable)
+            recovered.Recover(stored);
+        return recovered.MayHaveForgotten(transaction);
+    }
 
     private bool KeepsVote(RoleHost from, Transaction transaction, Vote vote)
     {

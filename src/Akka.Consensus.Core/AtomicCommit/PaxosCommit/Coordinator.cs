@@ -27,6 +27,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
 {
     private readonly TimeSpan _patience = 2 * settings.RetryInterval;
     private readonly TimeSpan _longestSearch = settings.Patience;
+    private readonly TimeSpan _suspicion = settings.SuspicionTimeout;
     private readonly Quorum _quorum = Quorum.Majority(transaction.Acceptors);
     private readonly SortedDictionary<InstanceId, HashSet<NodeId>> _voters = [];
     private readonly SortedDictionary<InstanceId, Value> _chosen = [];
@@ -38,6 +39,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     private Ballot _seen = Ballot.Zero;
     private TimeSpan _notBefore;
     private TimeSpan? _searchingSince;
+    private TimeSpan? _tookOverAt;
     private int _refusals;
 
     /// <inheritdoc/>
@@ -54,6 +56,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     {
         if (Decision is not null)
             return;
+        _tookOverAt ??= now;
         _attempt = new Attempt(nextBallot(_seen, effects), _quorum);
         foreach (var participant in Transaction.Participants.Where(p => !_chosen.ContainsKey(InstanceOf(p))))
             _attempt.Add(InstanceOf(participant), ValueWithoutVote(participant));
@@ -128,7 +131,8 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
                     TakeOver(now, effects);
                 if (from.Role == Role.Coordinator && !_askers.Contains(from))
                     _askers.Add(from);
-                effects.Send(from, new Waiting(Transaction.Id));
+                if (!IsStuck(now))
+                    effects.Send(from, new Waiting(Transaction.Id));
                 break;
         }
     }
@@ -158,6 +162,12 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
                 effects.Send(At(participant), new NeedDecision(Transaction));
         }
     }
+
+    /// <summary>
+    /// Whether this leader has tried in vain for so long that it may lack a quorum or a disk. It then no longer tells others to wait, so
+    /// they turn to another node.
+    /// </summary>
+    private bool IsStuck(TimeSpan now) => now - _tookOverAt >= _suspicion;
 
     private bool MayTakeOver(TimeSpan now) => Decision is null && _attempt is null && now >= Deadline && now >= _notBefore;
 
