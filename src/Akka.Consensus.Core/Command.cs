@@ -15,6 +15,9 @@ internal abstract record Command
     /// <summary>Its largest size in a message or a journal row, in bytes. Batches are limited by it.</summary>
     public abstract int Size { get; }
 
+    /// <summary>Whether applying it may take milliseconds, however small it is. A leader admits few of those at a time.</summary>
+    public virtual bool MayBeSlow() => false;
+
     /// <summary>Adds its content to a fingerprint, in the same way in every process on every machine.</summary>
     public abstract void AddTo(ref Fingerprint fingerprint);
 

@@ -80,6 +80,9 @@ internal sealed record Acquire(string Name, bool Waits) : LockRequest
     public override bool IsBounded => base.IsBounded && IsShort(Value) && Others.Count < MaxDemands && Demands.All(d => d.IsBounded)
         && Command.IsNumber(OwnerId) && Delay >= TimeSpan.Zero && Delay <= MaxDelay;
 
+    /// <summary>An owner that waits may cause a search for deadlocks.</summary>
+    public override bool MayBeSlow() => Waits && OwnerId > 0;
+
     /// <summary>Whether the request is valid.</summary>
     public bool IsSound => IsBounded && Demands.All(d => d.IsSound)
         && (Others.Count == 0 || Demands.Select(d => d.Name).Distinct(StringComparer.Ordinal).Count() == Others.Count + 1);

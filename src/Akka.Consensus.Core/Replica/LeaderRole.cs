@@ -263,6 +263,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     {
         foreach (var watch in watches)
             watch.Observe(now, applied);
+        requests.Applied(applied.UpTo);
         _hasWhole |= applied.IsWhole;
         if (_hasWhole)
             _applied = LogIndex.Max(_applied, applied.UpTo);

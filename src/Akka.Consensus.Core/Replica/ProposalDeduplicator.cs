@@ -13,6 +13,13 @@ namespace Akka.Consensus.Core.Replica;
 /// </remarks>
 internal class ProposalDeduplicator(Proposer proposer)
 {
+    /// <summary>
+    /// How many slow commands may be admitted and not yet applied. Keep-alives wait for them, so all together must take far less than the
+    /// usual time to live.
+    /// </summary>
+    public const int MaxSlow = 256;
+
+    private readonly Queue<LogIndex> _slow = new();
     private readonly Queue<CommandKey?> _order = new();
     private readonly HashSet<CommandKey> _known = [];
     private Ballot _ballot = Ballot.Zero;
@@ -31,12 +38,22 @@ internal class ProposalDeduplicator(Proposer proposer)
         var key = command.FindKey();
         if (key is { } wanted && _known.Contains(wanted))
             return true;
-        if (!proposer.Propose(command))
+        var isSlow = command.MayBeSlow();
+        if ((isSlow && _slow.Count == MaxSlow) || !proposer.Propose(command))
             return false;
         _order.Enqueue(key);
+        if (isSlow)
+            _slow.Enqueue(new LogIndex(_settled.Value + _order.Count));
         if (key is { } added)
             _known.Add(added);
         return true;
+    }
+
+    /// <summary>This node's replica has applied the log up to an index.</summary>
+    public void Applied(LogIndex upTo)
+    {
+        while (_slow.TryPeek(out var index) && index <= upTo)
+            _slow.Dequeue();
     }
 
     /// <summary>A new ballot has begun. Commands proposed in the previous one may be lost.</summary>
@@ -52,6 +69,7 @@ internal class ProposalDeduplicator(Proposer proposer)
             _ballot = proposer.Ballot;
             _settled = proposer.Adopted;
             _order.Clear();
+            _slow.Clear();
             Begin();
         }
 

@@ -108,6 +108,9 @@ internal sealed record SessionRequest(SessionId Session, long Sequence, long Ack
     public override CommandKey? FindKey() => new CommandKey(typeof(SessionRequest), default, Session.Value, Sequence, Secret);
 
     /// <inheritdoc/>
+    public override bool MayBeSlow() => Body.MayBeSlow();
+
+    /// <inheritdoc/>
     public override IMessage? FindRefusal() => Body.IsForOperators ? new NotPermitted(Session, Sequence) : null;
 
     /// <inheritdoc/>

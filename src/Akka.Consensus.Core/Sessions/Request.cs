@@ -25,6 +25,9 @@ internal abstract record Request
     /// <summary>Whether only operators may send the request, because it takes something away from other clients.</summary>
     public virtual bool IsForOperators => false;
 
+    /// <inheritdoc cref="Command.MayBeSlow"/>
+    public virtual bool MayBeSlow() => false;
+
     /// <summary>Adds its content to a fingerprint.</summary>
     public abstract void AddTo(ref Fingerprint fingerprint);
 

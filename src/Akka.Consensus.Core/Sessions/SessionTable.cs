@@ -139,7 +139,8 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
     /// <summary>Repeats messages that a client may have missed. They are sent with the next <see cref="TellClients"/>.</summary>
     public void Remind(SessionId session, IReadOnlyList<long> waiting)
     {
-        foreach (var notice in inner.Remind(session, waiting))
+        // A short keep-alive must not cause megabytes of answers. The next one asks for what is still missing.
+        foreach (var notice in Pieces.Of(inner.Remind(session, waiting), n => n.Answer.Size).FirstOrDefault([]))
             Tell(notice.Owner, notice.Answer);
     }
 

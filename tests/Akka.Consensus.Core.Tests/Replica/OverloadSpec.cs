@@ -30,6 +30,21 @@ public sealed class OverloadSpec
     }
 
     [Fact]
+    public void Commands_that_may_be_slow_should_be_admitted_only_as_fast_as_they_are_applied()
+    {
+        static Command Slow(int sequence) => Request(sequence) with { Body = new Acquire("x", Waits: true) { OwnerId = 1 } };
+        var node = new LeaderRoleOfThree();
+        node.Establish();
+        node.Ask([.. Enumerable.Range(1, ProposalDeduplicator.MaxSlow).Select(Slow)]);
+        node.Accept(First, 2);
+        node.Accept(Second, 2);
+
+        Assert.Contains(new Overloaded(Taken: 1), node.Ask(Request(1000), Slow(1001)).Select(e => e.Message));
+        node.Receive(OwnLearner, new Applied(new LogIndex(2), IsWhole: false, []));
+        Assert.Contains(new Overloaded(Taken: 2), node.Ask(Slow(1001), Slow(1002), Slow(1003)).Select(e => e.Message));
+    }
+
+    [Fact]
     public void A_queue_should_be_full_by_its_bytes_too_but_take_one_command_of_any_size()
     {
         var large = Request(2) with { Body = new Acquire(new string('x', 400), Waits: true) };

@@ -180,6 +180,21 @@ public sealed class SessionTableSpec
     }
 
     [Fact]
+    public void A_reminder_should_be_bounded_in_bytes()
+    {
+        var (holder, waiter) = (Open(), Open());
+        var token = Granted(Ask(holder, 1, 0, new Acquire("x", true)));
+        Ask(waiter, 1, 0, new Acquire("x", true));
+        Apply(new SessionRequest(holder, 2, 0, new Release("x", 1, token) { Note = new string('€', Request.MaxTextLength) }));
+
+        _table.Remind(waiter, [.. Enumerable.Repeat(1L, KeepAlive.MaxWaiting)]);
+        _table.Answer(_effects);
+
+        var told = _effects.Items.Select(e => e.Message).OfType<SessionAnswers>().SelectMany(a => a.Items);
+        Assert.InRange(told.Sum(a => a.Answer.Size), Pieces.MaxBytes / 2, Pieces.MaxBytes);
+    }
+
+    [Fact]
     public void A_client_should_be_reminded_of_what_it_was_granted_and_of_nothing_else()
     {
         var (holder, waiter) = (Open(), Open());
