@@ -1,11 +1,13 @@
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
 using Akka.Event;
 using Xunit;
@@ -72,6 +74,44 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
             .Tell(new Packet(RoleAddress.Proposer(Named), new SessionEnded(new SessionId(7))), ActorOfNamed(stranger));
 
         Assert.IsType<SessionEnded>(Assert.IsType<Packet>((await unhandled.ReadAsync().AsTask().WaitAsync(Patience)).Message).Message);
+    }
+
+    [Theory(DisplayName = "A client should not believe the answer to another client that has named it as the sender")]
+    [InlineData("on the voter")]
+    [InlineData("outside")]
+    public async Task A_client_should_not_believe_the_answer_to_another(string where)
+    {
+        var (node, stranger) = (cluster.Node(1), cluster.Outsider());
+        var victim = where == "outside" ? cluster.Outsider() : node;
+        Consensus.Get(stranger);
+        var transport = ClientTransports.Get(victim).Transport;
+        var senders = Channel.CreateUnbounded<IActorRef>();
+        var (listener, heard) = Listen(victim, senders.Writer);
+        var path = Peers.GatewayOf("default");
+        await ReplicatedLocks.Get(victim).GetStatusAsync(Patience);
+
+        Remote(stranger, node, path).Tell(Ask(1), Remote(stranger, victim, listener.Path.ToStringWithoutAddress()));
+
+        var answer = Assert.IsType<Packet>(await heard.ReadAsync().AsTask().WaitAsync(Patience));
+        var sender = await senders.Reader.ReadAsync();
+        Assert.True(transport.Believes(answer, sender, RoleAddress.Client(Client)));
+        Assert.False(transport.Believes(answer, sender, RoleAddress.Client(new ClientId("victim"))));
+    }
+
+    [Fact(DisplayName = "Invented names should not lock out a new client")]
+    public async Task Invented_names_should_not_lock_out_a_new_client()
+    {
+        var node = cluster.Node(1);
+        var router = new Router(Named, Consensus.Get(node).Peers, JournalExtension.Get(node).Store.Hold);
+        var (listener, heard) = Listen(node);
+        foreach (var name in Enumerable.Range(0, Router.MaxClients).Select(i => new ClientId($"invented-{i}")))
+            router.Learn(new Packet(RoleAddress.Client(name), new StatusQuery(name, 1)), listener);
+
+        router.Learn(Ask(1), listener);
+        foreach (var name in new[] { new ClientId("invented-0"), Client })
+            router.Send(RoleAddress.Proposer(Named), ActorRefs.Nobody, RoleAddress.Client(name), new Unavailable(null));
+
+        Assert.Equal(RoleAddress.Client(Client), Assert.IsType<Packet>(await heard.ReadAsync().AsTask().WaitAsync(Patience)).To);
     }
 
     [Fact(DisplayName = "The gateway should take nothing but what clients ask in their own names")]

@@ -16,6 +16,9 @@ internal sealed class Backlog(NodeId self, int limit, Func<int> waiting)
     private int _stashed;
     private int _unwritten;
 
+    /// <summary>Whether too much waits for the journal. The role then gets no ticks either: its resends would only pile up.</summary>
+    public bool IsJournalBehind => _unwritten >= limit;
+
     /// <summary>An event or message starts waiting for the journal.</summary>
     public void Defer() => _unwritten++;
 
@@ -34,6 +37,6 @@ internal sealed class Backlog(NodeId self, int limit, Func<int> waiting)
         var isOfApplication = packet.Message is ClientMessage || packet.From.Role is Role.Client or Role.Participant;
         if (!isOfApplication && packet.From.Node == self)
             return false;
-        return _unwritten >= limit || (isOfApplication && waiting() >= limit);
+        return IsJournalBehind || (isOfApplication && waiting() >= limit);
     }
 }

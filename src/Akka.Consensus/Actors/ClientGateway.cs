@@ -52,10 +52,10 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers
             _refusals.Log(fromOutside, Sender);
         else if (message is not Packet { Message: ClientMessage { IsSound: true } asked })
             Unhandled(message);
-        else if (_cell.NumberOfMessages >= _limit || _tunnels.To(Sender) is not { } back)
-            Sender.Tell(new Packet(_self, new Overloaded(Taken: 0)).Local());
+        else if (_cell.NumberOfMessages >= _limit)
+            Sender.Tell(new Packet(_self, new Overloaded(Taken: 0)).Local().For(RoleAddress.Client(asked.Client)).ForOutside());
         else
-            _router.Local(RoleFor(asked))?.Tell(message, back);
+            _router.Local(RoleFor(asked))?.Tell(message, _tunnels.To(Sender));
     }
 
     private static Role RoleFor(ClientMessage asked) => asked switch

@@ -62,6 +62,8 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     public Origin OriginOf(Packet packet, IActorRef sender, Core.RoleAddress self)
     {
         var (from, place) = (packet.From, sender.Path.Address);
+        if (packet.IsForAnotherClient(self))
+            return Origin.Elsewhere;
         if (packet.IsFromHere)
             return from.Role == Role.Participant ? Origin.ItsParticipant : Origin.OwnNode;
         if (settings.HasGroupKey && !(packet.IsSealed && packet.IsFor(self)))

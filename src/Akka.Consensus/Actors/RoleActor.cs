@@ -183,16 +183,14 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         var now = Clock.Now;
         switch (message)
         {
-            case Packet packet when _router.Learn(packet, Sender):
+            case Packet packet:
+                _router.Learn(packet, Sender);
                 _core.Receive(now, packet.From, packet.Message, _effects);
-                break;
-            case Packet { Message: ClientMessage refused }:
-                _meter.Dropped();
-                Refuse(refused);
                 break;
             case Tick:
                 _pace = Pace.Idle;
-                _core.Tick(now, _effects);
+                if (!_backlog.IsJournalBehind)
+                    _core.Tick(now, _effects);
                 _hooks.Ticked(now);
                 break;
             case SaveSnapshotSuccess:

@@ -27,7 +27,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     private static readonly TimeSpan Forgotten = TimeSpan.FromMinutes(1);
 
     private readonly IActorRef?[] _local = new IActorRef?[Enum.GetValues<Role>().Length];
-    private readonly ConcurrentDictionary<string, (IActorRef Reference, TimeSpan At)> _clients = new();
+    private readonly ConcurrentDictionary<string, (IActorRef Reference, TimeSpan At)> _clients = new(concurrencyLevel: 4, 32);
 
     /// <summary>The actor of this node's role; null if it is not running.</summary>
     public IActorRef? Local(Role role) => Volatile.Read(ref _local[(int)role]);
@@ -49,9 +49,14 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
         peers.OriginOf(packet, sender, new RoleAddress(Role.Client, "")) is Origin.OwnNode or Origin.ItsVoter;
 
     /// <summary>Remembers the client that sent a message, so that it can be answered.</summary>
-    /// <returns>False if the client is new and the limit is reached: it could not be answered.</returns>
-    public bool Learn(Packet packet, IActorRef sender) =>
-        packet.Message is not ClientMessage message || AddClient(message.Client.Value, sender);
+    public void Learn(Packet packet, IActorRef sender)
+    {
+        if (packet.Message is not ClientMessage { Client.Value: var name })
+            return;
+        if (!_clients.ContainsKey(name) && _clients.Count >= MaxClients)
+            ForgetOlderHalf();
+        _clients[name] = (sender, Clock.Now);
+    }
 
     /// <summary>Sends a message from a core of this node. A forwarded client message keeps the client as its sender.</summary>
     public void Send(RoleAddress from, IActorRef fromReference, RoleAddress to, IMessage message)
@@ -76,12 +81,11 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
         }
     }
 
-    private bool AddClient(string name, IActorRef sender)
+    // A forgotten client is known again with its next message. If new clients were refused instead, invented names could lock them out.
+    private void ForgetOlderHalf()
     {
-        if (!_clients.ContainsKey(name) && _clients.Count >= MaxClients)
-            return false;
-        _clients[name] = (sender, Clock.Now);
-        return true;
+        foreach (var client in _clients.ToArray().OrderBy(c => c.Value.At).Take(MaxClients / 2))
+            _clients.TryRemove(client);
     }
 
     private IActorRef? Find(RoleAddress to)

@@ -51,8 +51,9 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
         _list ??= Pieces.Of(_board.List().OrderByDescending(t => t.Age), t => t.Size, maxItems: TransactionBoard.MaxItems).FirstOrDefault()
             ?? [];
         Sender.Tell(new Packet(packet.From, new TransactionList(self.ToString(), _list)));
-        if (asked.IsForwarded || _tunnels.To(Sender) is not { } back)
+        if (asked.IsForwarded)
             return;
+        var back = _tunnels.To(Sender);
         foreach (var other in _peers.Members.Concat(_peers.Places).Where(a => a != self).Distinct())
             Remote(other).Tell(packet with { Message = asked with { IsForwarded = true } }, back);
     }

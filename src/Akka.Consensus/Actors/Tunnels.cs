@@ -9,7 +9,7 @@ namespace Akka.Consensus.Actors;
 /// used by one actor.
 /// </summary>
 /// <param name="context">The context of the owning actor, the parent of the tunnels.</param>
-/// <param name="most">The maximum number of tunnels.</param>
+/// <param name="most">The maximum number of tunnels. At the limit the older half is stopped, as in <see cref="Router"/>.</param>
 /// <param name="passes">Returns whether a message from a given sender may be forwarded to the client.</param>
 internal sealed class Tunnels(IActorContext context, int most, Func<Packet, IActorRef, bool> passes)
 {
@@ -24,28 +24,27 @@ internal sealed class Tunnels(IActorContext context, int most, Func<Packet, IAct
     /// <summary>The number of tunnels.</summary>
     public int Count => _tunnels.Count;
 
-    /// <summary>The return path to a client; null if the limit is reached. A client in this process is its own return path.</summary>
-    public IActorRef? To(IActorRef client)
+    /// <summary>The return path to a client. A client in this process is its own return path.</summary>
+    public IActorRef To(IActorRef client)
     {
         if (client is IActorRefScope { IsLocal: true })
             return client;
         if (_tunnels.TryGetValue(client, out var known))
             return Use(client, known.Tunnel);
         if (_tunnels.Count >= most)
-            return null;
+            Stop(_tunnels.OrderBy(t => t.Value.UsedAt).Take((most + 1) / 2).Select(t => t.Key));
         var through = passes;
         return Use(client, context.ActorOf(Props.Create(() => new Tunnel(client, through)).WithDispatcher("akka.consensus.dispatcher")));
     }
 
     /// <summary>Stops the tunnels of clients that have been silent for a minute.</summary>
-    public void Sweep()
+    public void Sweep() => Stop(_tunnels.Where(t => Clock.Now - t.Value.UsedAt > Forgotten).Select(t => t.Key));
+
+    private void Stop(IEnumerable<IActorRef> clients)
     {
-        var now = Clock.Now;
-        foreach (var (client, (tunnel, usedAt)) in _tunnels)
+        foreach (var client in clients.ToList())
         {
-            if (now - usedAt <= Forgotten)
-                continue;
-            context.Stop(tunnel);
+            context.Stop(_tunnels[client].Tunnel);
             _tunnels.Remove(client);
         }
     }

@@ -38,6 +38,8 @@ internal sealed class OutsideTransport : IClientTransport
     /// </remarks>
     public bool Believes(Packet packet, IActorRef sender, RoleAddress self)
     {
+        if (packet.IsForAnotherClient(self))
+            return false;
         var node = sender.Path.Address;
         lock (_lock)
         {

@@ -23,6 +23,10 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
     private const string HoldLocksManifest = "T1";
     private const string GetLatencyManifest = "Q1";
     private const string LatencyManifest = "B1";
+    private const int MaxNesting = 16;
+
+    [ThreadStatic]
+    private static int _nesting;
 
     private readonly GroupKey? _key = GroupKey.TextOf(system.Settings.Config) is { Length: > 0 } text ? new GroupKey(text) : null;
 
@@ -74,10 +78,23 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
         _ => throw new SerializationException($"the manifest '{manifest}' is unknown: it was written by a newer version of Akka.Consensus"),
     };
 
-    private object FromPayload(Proto.Payload payload) =>
-        system.Serialization.Deserialize(payload.Message.ToByteArray(), payload.Serializer, payload.Manifest);
+    // Each payload is parsed on its own, so protobuf's limit of depth does not apply. A stack overflow would end the process.
+    private object FromPayload(Proto.Payload payload)
+    {
+        if (_nesting == MaxNesting)
+            throw new SerializationException($"more than {MaxNesting} fenced messages are nested");
+        _nesting++;
+        try
+        {
+            return system.Serialization.Deserialize(payload.Message.ToByteArray(), payload.Serializer, payload.Manifest);
+        }
+        finally
+        {
+            _nesting--;
+        }
+    }
 
-    private bool IsToBeSealed(Packet packet) => _key is not null && packet.To is not null;
+    private bool IsToBeSealed(Packet packet) => _key is not null && packet.IsToBeSealed;
 
     // An unreadable snapshot is not a loss, unlike an unreadable journal row: the learner fetches a snapshot from another node.
     private static IEvent SnapshotFrom(byte[] bytes)

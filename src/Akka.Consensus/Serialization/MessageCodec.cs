@@ -9,11 +9,22 @@ internal static class MessageCodec
 {
     /// <summary>Serializes a message.</summary>
     /// <exception cref="SerializationException">The message is only for use within a node.</exception>
-    public static byte[] Write(Packet packet) => MessageMapping.ToProto(packet).ToByteArray();
+    public static byte[] Write(Packet packet)
+    {
+        var proto = MessageMapping.ToProto(packet);
+        if (packet.To is { Role: Role.Client } client)
+            proto.ToClient = client.Name;
+        return proto.ToByteArray();
+    }
 
     /// <summary>Deserializes a received message.</summary>
     /// <exception cref="SerializationException">The bytes are not a message, or a field exceeds its limit.</exception>
-    public static Packet ReadPacket(byte[] bytes) => MessageMapping.FromProto(Read(Proto.Packet.Parser, bytes));
+    public static Packet ReadPacket(byte[] bytes)
+    {
+        var proto = Read(Proto.Packet.Parser, bytes);
+        var packet = MessageMapping.FromProto(proto);
+        return proto.HasToClient ? packet.For(new RoleAddress(Role.Client, proto.ToClient)).ForOutside() : packet;
+    }
 
     /// <summary>Serializes a message between members of the cluster, including its receiver, before it is sealed.</summary>
     /// <exception cref="SerializationException">The message is only for use within a node.</exception>

@@ -13,7 +13,7 @@ internal sealed record Packet(RoleAddress From, IMessage Message)
 
     /// <summary>
     /// The receiver. An empty name means any receiver with that role. If a group key is configured, a message with a receiver leaves the
-    /// process sealed, and only that receiver accepts it. Null for messages from and to processes outside the cluster, which have no key.
+    /// process sealed, and only that receiver accepts it. Null for messages from processes outside the cluster, which have no key.
     /// </summary>
     public RoleAddress? To { get; private init; }
 
@@ -26,19 +26,31 @@ internal sealed record Packet(RoleAddress From, IMessage Message)
     /// <summary>Whether the message was sealed with the group key, which proves that it comes from a member of the cluster.</summary>
     public bool IsSealed => ReferenceEquals(Proof, FromAMember);
 
+    /// <summary>Whether the message is sealed when it leaves a process that has a group key.</summary>
+    public bool IsToBeSealed => To is not null && !IsPlain;
+
+    private bool IsPlain { get; init; }
+
     private object? Proof { get; init; }
 
     /// <summary>A copy of this message for a role, or for a client in the cluster.</summary>
     public Packet For(RoleAddress to) => this with { To = to };
 
     /// <summary>A copy of this message for a process outside the cluster.</summary>
-    public Packet ForOutside() => this with { To = null };
+    public Packet ForOutside() => this with { IsPlain = true };
 
     /// <summary>A copy of this message, marked as created by this process.</summary>
     public Packet Local() => this with { Proof = FromHere };
 
     /// <summary>A copy of this message, marked as received sealed.</summary>
     public Packet Sealed(RoleAddress to) => this with { Proof = FromAMember, To = to };
+
+    /// <summary>
+    /// Whether this is the answer to another client's request. That client can name any actor as its sender, so its answers can arrive
+    /// anywhere. An empty name stands for any client.
+    /// </summary>
+    public bool IsForAnotherClient(RoleAddress self) =>
+        To is { Role: Role.Client } to && (self.Role != Role.Client || (self.Name.Length > 0 && self.Name != to.Name));
 
     /// <summary>Whether the message is for this receiver. An empty name matches any receiver with that role.</summary>
     public bool IsFor(RoleAddress self) =>

@@ -51,7 +51,7 @@ public sealed class FencingWireSpec : TestKit.Xunit2.TestKit
     {
         using var other = ActorSystem.Create("guarding");
         other.ActorOf(FencedReceiver.Props(Guarded.Props(TestActor))).Tell(new Fenced(New, "started"));
-        ExpectMsg("started");
+        ExpectMsg("started", TestCluster.Patience);
 
         Assert.IsType<ConsensusSerializer>(other.Serialization.FindSerializerFor(new StaleToken(Old, New)));
     }
@@ -82,6 +82,17 @@ public sealed class FencingWireSpec : TestKit.Xunit2.TestKit
 
         Assert.Throws<SerializationException>(() => serializer.FromBinary(empty.ToByteArray(), "F1"));
         Assert.Throws<SerializationException>(() => serializer.FromBinary([], "F1"));
+    }
+
+    [Fact(DisplayName = "Deeply nested messages should be refused before they overflow the stack")]
+    public void Deeply_nested_messages_should_be_refused()
+    {
+        var plain = new Fenced(New, "a text");
+        var nested = Enumerable.Range(0, 100).Aggregate(plain, (inner, _) => new Fenced(New, inner));
+        var serializer = Assert.IsType<ConsensusSerializer>(Sys.Serialization.FindSerializerFor(nested));
+
+        Assert.Throws<SerializationException>(() => serializer.FromBinary(serializer.ToBinary(nested), "F1"));
+        Assert.Equal(plain, serializer.FromBinary(serializer.ToBinary(plain), "F1"));
     }
 
     /// <summary>A message of an application that has no serializer for it: it goes as JSON, with its type.</summary>
