@@ -98,6 +98,9 @@ public sealed class LockHandle : IAsyncDisposable
         }
     }
 
+    /// <summary>Raised on any thread when the state may have changed. Unlike <see cref="StatesAsync"/>, it needs no thread pool.</summary>
+    internal event Action? Changed;
+
     internal long Operation { get; }
 
     internal SessionId Session => _lease.Session;
@@ -255,8 +258,11 @@ public sealed class LockHandle : IAsyncDisposable
         }
     });
 
-    internal void OnChanged() =>
+    internal void OnChanged()
+    {
         Interlocked.Exchange(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
+        Changed?.Invoke();
+    }
 
     /// <summary>How the hold ended. It ends once: a lock that was released cannot be lost any more, and the reverse.</summary>
     private abstract record Ending

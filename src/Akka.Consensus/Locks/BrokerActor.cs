@@ -45,7 +45,7 @@ internal sealed class BrokerActor(ReplicatedLocks locks) : UntypedActor
                 End(ended);
                 break;
             case Changed changed when IsCurrent(changed.Claim) && changed.Claim.Releases == 0:
-                Change(changed.Claim, changed.State);
+                Change(changed.Claim, changed.Claim.Handle!.State);
                 break;
             case Released back when IsCurrent(back.Claim):
                 Release(back.Claim);
@@ -133,7 +133,7 @@ internal sealed class BrokerActor(ReplicatedLocks locks) : UntypedActor
         {
             claim.Handle = handle;
             claim.Owner.Tell(claim.Grant);
-            _ = FollowAsync(claim, handle, Self);
+            Follow(claim, handle, Self);
         }
         else
         {
@@ -142,10 +142,11 @@ internal sealed class BrokerActor(ReplicatedLocks locks) : UntypedActor
         }
     }
 
-    private static async Task FollowAsync(BrokerClaim claim, LockHandle handle, IActorRef self)
+    private static void Follow(BrokerClaim claim, LockHandle handle, IActorRef self)
     {
-        await foreach (var state in handle.StatesAsync().ConfigureAwait(false))
-            self.Tell(new Changed(claim, state));
+        var changed = new Changed(claim);
+        handle.Changed += () => self.Tell(changed);
+        self.Tell(changed); // the state may have changed since the grant
     }
 
     private void Change(BrokerClaim claim, LockState state)
@@ -242,7 +243,7 @@ internal sealed class BrokerActor(ReplicatedLocks locks) : UntypedActor
 
     private sealed record Ended(BrokerClaim Claim, LockHandle? Handle, object? Refusal) : INoSerializationVerificationNeeded;
 
-    private sealed record Changed(BrokerClaim Claim, LockState State) : INoSerializationVerificationNeeded;
+    private sealed record Changed(BrokerClaim Claim) : INoSerializationVerificationNeeded;
 
     private sealed record Released(BrokerClaim Claim) : INoSerializationVerificationNeeded;
 }

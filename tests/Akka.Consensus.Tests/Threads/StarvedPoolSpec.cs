@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Consensus.DistributedLock;
 using Akka.Consensus.Locks;
 using Xunit;
@@ -20,8 +21,8 @@ public sealed class StarvedPoolSpec : IAsyncLifetime
 {
     // More than the pool makes threads for in the time that this takes.
     private const int Blockers = 2_000;
-    private const int KeepAlives = 5;
-    private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(3);
+    private const int KeepAlives = 4;
+    private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Patience = TestCluster.Patience;
 
     // A leader that only waits for a core is not to be replaced.
@@ -39,9 +40,14 @@ public sealed class StarvedPoolSpec : IAsyncLifetime
         var client = _cluster.Outsider($"akka.consensus.client.session-ttl = {TimeToLive.TotalSeconds}s");
         var (locks, blocking) = (ReplicatedLocks.Get(client), new ConsensusDistributedSynchronizationProvider(client));
         var held = await locks.Get("starved").AcquireAsync();
-        var overheld = await locks.Get("overheld", new LockOptions { MaxHold = 2 * TimeToLive }).AcquireAsync();
+        var overheld = await locks.Get("overheld", new LockOptions { MaxHold = 1.1 * TimeToLive }).AcquireAsync();
         using var told = new ManualResetEventSlim();
         overheld.Lost.Register(told.Set);
+        using var toldByMessage = new ManualResetEventSlim();
+        var granted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var owner = client.ActorOf(Props.Create(() => new Owner(granted, toldByMessage)).WithDispatcher("akka.consensus.dispatcher"));
+        locks.Broker.Tell(new LockBroker.Acquire("overheld by an actor", new LockOptions { MaxHold = TimeToLive }), owner);
+        await granted.Task.WaitAsync(Patience);
         Exception? failure = null;
 
         // Not disposed of: the last blockers look at it when all is over. What waits here must not need the pool itself.
@@ -56,6 +62,7 @@ public sealed class StarvedPoolSpec : IAsyncLifetime
                 for (var i = 0; i < 10; i++)
                     blocking.CreateLock("meanwhile").Acquire(Patience).Dispose();
                 Assert.True(told.Wait(Patience), "the loss was not told");
+                Assert.True(toldByMessage.Wait(Patience), "the loss was not told to the actor");
             }
             catch (Exception broken)
             {
@@ -85,6 +92,15 @@ public sealed class StarvedPoolSpec : IAsyncLifetime
             var now = held.Left;
             count += now > last ? 1 : 0;
             last = now;
+        }
+    }
+
+    private sealed class Owner : ReceiveActor
+    {
+        public Owner(TaskCompletionSource granted, ManualResetEventSlim lost)
+        {
+            Receive<LockBroker.Granted>(_ => granted.SetResult());
+            Receive<LockBroker.Lost>(_ => lost.Set());
         }
     }
 }
