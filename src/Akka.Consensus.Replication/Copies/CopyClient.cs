@@ -16,6 +16,9 @@ internal sealed class CopyClient(CopyPlaces places, TimeSpan retryInterval)
     /// <returns>Its answer; null if there is none in time.</returns>
     public async Task<MapMessage?> AskAsync(string node, MapMessage question, TimeSpan limit, CancellationToken cancellationToken)
     {
+        // The time may have run out since the caller last looked.
+        if (limit <= TimeSpan.Zero)
+            return null;
         if (places.Find(node) is not { } copy)
         {
             await Task.Delay(limit < Pause ? limit : Pause, cancellationToken).ConfigureAwait(false);
