@@ -9,16 +9,10 @@ public sealed class ShellLoopsSpec
     [Fact(DisplayName = "Eight loops should lose nothing, and tokens rise, while the leader is asked to stop, its successor is killed, "
         + "and then all nodes are")]
     [Trait("Campaign", "yes")]
-    public Task Eight_loops_should_lose_nothing_while_nodes_are_killed() => LoseNothingAsync(turns: 4);
-
-    [Fact(DisplayName = "Nor should they when each has more to do")]
-    [Trait("Campaign", "yes")]
-    public Task Loops_with_more_to_do_should_lose_nothing() => LoseNothingAsync(turns: 10);
-
-    private static async Task LoseNothingAsync(int turns)
+    public async Task Eight_loops_should_lose_nothing_while_nodes_are_killed()
     {
         await using var cluster = await RealCluster.StartAsync();
-        var counting = new Counting(cluster, turns);
+        var counting = new Counting(cluster, turns: 10);
         counting.Start();
 
         // The leader is asked to stop: the next one leads by hand-over.

@@ -88,7 +88,7 @@ public sealed class PeersSpec : IAsyncLifetime
         + "it where it was")]
     public void A_voter_that_was_started_again_at_another_port_should_be_believed_there()
     {
-        var peers = Peers("akka.consensus { heartbeat-interval = 1ms, election-timeout = 10ms }");
+        var peers = Peers("akka.consensus { election-timeout = 1m }");
         peers.Add(Other, Elsewhere);
         peers.Add(Other, Elsewhere.WithPort(2));
         Assert.Equal(Origin.ItsVoter, OriginOf(peers, Elsewhere.WithPort(2)));
@@ -100,6 +100,10 @@ public sealed class PeersSpec : IAsyncLifetime
         peers.Remove(Other, Elsewhere.WithPort(2));
         Assert.Equal(Elsewhere.WithPort(2), peers.Find(Other));
         Assert.Equal(Origin.Elsewhere, OriginOf(peers, Elsewhere.WithPort(3)));
+
+        peers = Peers("akka.consensus { heartbeat-interval = 1ms, election-timeout = 10ms }");
+        peers.Add(Other, Elsewhere.WithPort(2));
+        peers.Remove(Other, Elsewhere.WithPort(2));
         Thread.Sleep(TimeSpan.FromMilliseconds(60)); // five election timeouts of silence
         Assert.Equal(Origin.ItsVoter, OriginOf(peers, Elsewhere.WithPort(3)));
     }

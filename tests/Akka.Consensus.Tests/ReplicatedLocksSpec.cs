@@ -191,7 +191,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
     [Fact(DisplayName = "Without a cluster to reach, an acquire should say that, and not that somebody has the lock")]
     public async Task Without_a_cluster_an_acquire_should_say_so()
     {
-        var locks = cluster.Client("contact-points = [\"akka.tcp://consensus@127.0.0.1:1\"]");
+        var locks = cluster.Client("contact-points = [\"akka.tcp://consensus@127.0.0.1:1\"], request-timeout = 1s");
 
         await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.Get("x").AcquireAsync(TimeSpan.FromMilliseconds(500)));
     }

@@ -39,6 +39,7 @@ public sealed class StandbySpec(OwnersCluster owners) : IClassFixture<OwnersClus
         var one = await Task.WhenAny(endless, limited!).WaitAsync(Patience);
         await (await one)!.ReleaseAsync();
         await Task.WhenAll(endless, limited, campaign).WaitAsync(Patience);
+        await standby.CloseAsync(); // another test wants the same lock
     }
 
     [Fact(DisplayName = "Who was granted the lock during an outage, and lost it without knowing, should go on waiting, and get it")]

@@ -3,6 +3,8 @@ using Akka.Configuration;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Locks;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
 using Akka.Remote;
@@ -18,6 +20,11 @@ public sealed class TestCluster : IAsyncLifetime
 {
     /// <summary>Far longer than anything in these tests takes, on however busy a machine: what hangs ends with this.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    /// <summary>
+    /// Below <c>akka</c>: a call that names no timeout outlasts a stall and an election. A test that waits for one to expire sets its own.
+    /// </summary>
+    public const string Unhurried = "consensus.client.request-timeout = 30s, coordination.lease.consensus.lease-operation-timeout = 30s";
 
     // Members have it, and processes outside do not: as with a cluster that `up` starts.
     private const string Key = "group-key = \"what only members know\"";
@@ -61,6 +68,21 @@ public sealed class TestCluster : IAsyncLifetime
             if ((await Task.WhenAll(_nodes.Select(LeaderOfAsync))).Distinct().ToList() is [{ } agreed])
                 return agreed;
             await Task.Delay(50, patience.Token);
+        }
+    }
+
+    /// <summary>Waits until one node has applied what somebody has seen. An ordinary read may be answered by any other node.</summary>
+    public async Task UntilAppliedAsync(int index, CausalToken seen)
+    {
+        var locks = (ReplicatedLocks)ReplicatedLocks.Get(_nodes[index]);
+        using var patience = new CancellationTokenSource(Patience);
+        while (true)
+        {
+            var answer = await locks.AskAsync<LockQueryAnswer>(id => new LockQuery(default, id, "any", "", IsLinearizable: false),
+                Consistency.Eventual, Patience, patience.Token, new NodeId($"node-{index + 1}"));
+            if (answer.Applied >= seen.Index)
+                return;
+            await Task.Delay(20, patience.Token);
         }
     }
 
@@ -130,6 +152,7 @@ public sealed class TestCluster : IAsyncLifetime
         var system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = WARNING
+              {{Unhurried}}
               actor.provider = cluster
               remote {{Remote(_ports[index])}}
               cluster {
@@ -190,6 +213,7 @@ public sealed class TestCluster : IAsyncLifetime
         var system = ActorSystem.Create("client", ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = WARNING
+              {{Unhurried}}
               actor.provider = remote
               remote {{Remote(port: 0)}}
               consensus.client.contact-points = [{{Seeds}}]
@@ -206,6 +230,7 @@ public sealed class TestCluster : IAsyncLifetime
         var system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = WARNING
+              {{Unhurried}}
               actor.provider = cluster
               remote {{Remote(port: 0)}}
               cluster { seed-nodes = [{{Seeds}}], log-info = off, downing-provider-class = "", {{Swift}} }

@@ -18,10 +18,7 @@ public sealed class WithoutAQuorumSpec : IAsyncLifetime
         // The time to live counts by the log: without a quorum no session ends.
         var locks = _cluster.Client($"contact-points = [\"{_cluster.ContactOf(0)}\"], session-ttl = 1h");
         var held = await locks.Get("left").AcquireAsync(TestCluster.Patience);
-        using var patience = new CancellationTokenSource(TestCluster.Patience);
-        while ((await ReplicatedLocks.Get(_cluster.Node(0)).ListAsync("left", Consistency.Eventual,
-            cancellationToken: patience.Token)).Count == 0)
-            await Task.Delay(20, patience.Token);
+        await _cluster.UntilAppliedAsync(0, locks.Seen);
 
         await Task.WhenAll(_cluster.Node(1).Terminate(), _cluster.Node(2).Terminate());
         var seen = Assert.Single(await locks.ListAsync("left", Consistency.Eventual, TestCluster.Patience));

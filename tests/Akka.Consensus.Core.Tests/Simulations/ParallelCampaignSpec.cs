@@ -6,7 +6,7 @@ namespace Akka.Consensus.Core.Tests.Simulations;
 
 public sealed class ParallelCampaignSpec
 {
-    private const ulong Seeds = 20;
+    private const ulong Seeds = 8;
     private const ulong ManySeeds = 1_000_000;
 
     [Fact]

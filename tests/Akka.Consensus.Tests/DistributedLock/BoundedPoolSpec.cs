@@ -22,7 +22,8 @@ public sealed class BoundedPoolSpec(TestCluster cluster) : IClassFixture<TestClu
     [InlineData(false)]
     public void Blocking_acquires_on_a_bounded_pool_should_all_end(bool hasThreadsOfItsOwn)
     {
-        var locks = new ConsensusDistributedSynchronizationProvider(cluster.Outsider(hasThreadsOfItsOwn: hasThreadsOfItsOwn));
+        var process = cluster.Outsider("akka.consensus.client.request-timeout = 5s", hasThreadsOfItsOwn);
+        var locks = new ConsensusDistributedSynchronizationProvider(process);
         using (locks.CreateLock("first").Acquire(Patience))
         {
             // there is a session now

@@ -246,7 +246,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
     [Fact(DisplayName = "A cluster that cannot be reached should be an error, and not somebody else who has it")]
     public async Task A_cluster_that_cannot_be_reached_should_be_an_error()
     {
-        var nobody = new ConsensusDistributedSynchronizationProvider(Cluster.Client("contact-points = "
+        var nobody = new ConsensusDistributedSynchronizationProvider(Cluster.Client("request-timeout = 1s, contact-points = "
             + "[\"akka.tcp://consensus@127.0.0.1:1\"]"));
         var soon = TimeSpan.FromMilliseconds(50);
         await Task.WhenAll(Enum.GetValues<Way>().Select(async way =>

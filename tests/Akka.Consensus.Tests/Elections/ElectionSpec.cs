@@ -66,6 +66,7 @@ public sealed class ElectionSpec(OwnersCluster owners)
         await outside.ExpectAsync([.. terms, (Elected, LeaderOf(last)), (Removed, null)]);
         await inside.ExpectAsync([.. terms, (Elected, LeaderOf(last)), (Removed, null)]);
         await late.ExpectAsync((Removed, null));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.Delay(OwnersCluster.Patience, last.Lost));
         Assert.Equal(new Loss(LossReason.Revoked, "ops"), last.Loss);
     }
 
@@ -77,7 +78,7 @@ public sealed class ElectionSpec(OwnersCluster owners)
         var election = owners.First.GetElection("moved");
         var first = await election.CampaignAsync("first", OwnersCluster.Patience);
         await changes.ExpectAsync((Elected, LeaderOf(first)));
-        var before = (await owners.First.GetStatusAsync()).Leader!;
+        var before = (await owners.Cluster.AgreedBallotAsync()).Node.Value;
         var next = election.CampaignAsync("next", OwnersCluster.Patience);
         await owners.WaitingAsync(ElectionName.ToLock("moved"), 1);
 
@@ -86,7 +87,7 @@ public sealed class ElectionSpec(OwnersCluster owners)
         await first.ResignAsync();
 
         await changes.ExpectAsync((Resigned, null), (Elected, LeaderOf(await next)));
-        Assert.NotEqual(before, (await owners.First.GetStatusAsync()).Leader);
+        Assert.NotEqual(before, (await owners.Cluster.AgreedBallotAsync()).Node.Value);
         await (await next).DisposeAsync();
     }
 

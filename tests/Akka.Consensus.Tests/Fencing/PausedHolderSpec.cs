@@ -14,6 +14,7 @@ namespace Akka.Consensus.Tests.Fencing;
 /// the look, until its lock is lost and others have written. In virtual time, with lost messages and slow disks: each seed gives one
 /// outcome.
 /// </summary>
+[Trait("Campaign", "yes")]
 public sealed class PausedHolderSpec
 {
     private const ulong Seeds = 12;
@@ -46,7 +47,7 @@ public sealed class PausedHolderSpec
         {
             // Beyond the bound on the drift of clocks two may hold the lock at a time, which is another matter.
             var plan = new PlanChanges { Nodes = 3, HasUsualLimits = true, Without = [Fault.WildClock] };
-            var cluster = LogCluster.New(new RunRequest(seed) { Changes = plan }, LogCores.Sound);
+            var cluster = LogCluster.New(new RunRequest(seed) { Changes = plan, IsHashed = false }, LogCores.Sound);
             foreach (var node in cluster.World.Nodes)
                 node.Start();
             var counter = new Counter(isGuarded ? new FencingGuard() : null);

@@ -35,6 +35,7 @@ public sealed class HostedVoter : IAsyncLifetime
             .WithConsensusHealthChecks(quorumTimeout: TimeSpan.FromMinutes(1), failureStatus: HealthStatus.Degraded)
             .WithHardenedSerialization()
             .AddHocon("akka.loglevel = INFO", HoconAddMode.Prepend)
+            .AddHocon("akka.consensus.client.request-timeout = 30s", HoconAddMode.Prepend)
             .WithActors((system, _) => system.EventStream.Subscribe(
                 system.ActorOf(Props.Create(() => new Reader("a quorum of the voters answers", _logged))), typeof(Info)))
             .WithSingleton<Sole>("sole", Props.Create(() => new Sole(_singleton)),

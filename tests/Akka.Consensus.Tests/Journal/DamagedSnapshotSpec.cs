@@ -17,6 +17,7 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
     {
         await using var voter = new SoleVoter(_folder, Settings);
         await voter.LockOnceAsync();
+        await UntilStoredAsync();
     }
 
     [Theory(DisplayName = "A voter should go on when what is stored beside its snapshot, or of it, was changed, and put that aside")]
@@ -34,6 +35,7 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
         await using (var voter = new SoleVoter(_folder, Settings))
         {
             await voter.LockOnceAsync();
+            await UntilStoredAsync();
             Assert.False(voter.Consensus.Failed.IsCompleted);
         }
 
@@ -85,6 +87,10 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
         Directory.Delete(_folder, recursive: true);
         return Task.CompletedTask;
     }
+
+    /// <summary>A client is answered before the snapshot is stored, and a voter that ends does not wait for that.</summary>
+    private Task UntilStoredAsync() => Transactions.TransactionNode.WaitUntilAsync(() =>
+        Execute("SELECT count(*) FROM sqlite_master WHERE name = 'snapshot'") is > 0L && Execute("SELECT count(*) FROM snapshot") is > 0L);
 
     private string[] PutAside() => Directory.GetFiles(_folder, "snapshots.db.damaged-*");
 

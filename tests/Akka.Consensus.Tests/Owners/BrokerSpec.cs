@@ -120,9 +120,13 @@ public sealed class BrokerSpec(OwnersCluster owners)
         await _one.ToldAsync<LockBroker.Released>();
         Assert.True((await _one.ToldAsync<LockBroker.Granted>()).Token > granted.Token);
 
+        // All three must be in the broker's mailbox before the first release is confirmed.
+        var broker = (IInternalActorRef)owners.First.Broker;
+        broker.Suspend();
         _one.Ask(new LockBroker.Release("actor/turn"));
         _one.Ask(new LockBroker.Acquire("actor/turn"));
         _one.Ask(new LockBroker.Release("actor/turn"));
+        broker.Resume();
         await _one.ToldAsync<LockBroker.Released>();
         await _one.ToldAsync<LockBroker.Released>();
         _one.Ask(new LockBroker.Release("actor/turn"));

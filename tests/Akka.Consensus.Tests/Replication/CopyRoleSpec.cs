@@ -3,17 +3,15 @@ using Xunit;
 namespace Akka.Consensus.Tests.Replication;
 
 /// <summary>Copies that one node at a time serves, under many seeds of faults.</summary>
-public sealed class CopyRoleSpec
+public abstract class CopyRoleSpec(int seeds)
 {
-    private const int Seeds = 200;
-
     [Theory(DisplayName = "After any faults the copies should be equal, and what was acknowledged be there or be listed")]
     [InlineData(false)]
     [InlineData(true)]
     public void Copies_should_be_equal_after_any_faults(bool hasBackups)
     {
         var (written, discarded) = (0, 0);
-        for (var seed = 0; seed < Seeds; seed++)
+        for (var seed = 0; seed < seeds; seed++)
         {
             var network = new CopyNetwork(seed, hasBackups ? TimeSpan.FromSeconds(3) : null);
             for (var i = 0; i < 400; i++)
@@ -34,13 +32,13 @@ public sealed class CopyRoleSpec
         }
 
         // Otherwise there were no faults, or nothing else.
-        Assert.InRange(discarded, 100, written - 100);
+        Assert.InRange(discarded, seeds / 2, written - seeds / 2);
     }
 
     [Fact(DisplayName = "A node that has lost its disk should never serve an empty map")]
     public void A_wiped_node_should_never_serve()
     {
-        for (var seed = 0; seed < Seeds; seed++)
+        for (var seed = 0; seed < seeds; seed++)
         {
             var network = new CopyNetwork(seed, backupInterval: null);
             Settle(network, seed);
@@ -66,4 +64,9 @@ public sealed class CopyRoleSpec
                 network.Repair();
         }
     }
+
+    public sealed class WithFewSeeds() : CopyRoleSpec(20);
+
+    [Trait("Campaign", "yes")]
+    public sealed class WithManySeeds() : CopyRoleSpec(200);
 }

@@ -33,7 +33,7 @@ public sealed class FailoverSpec
     public async Task A_slave_should_be_promoted()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = master-slave", canBeCut: true);
-        await cluster[0].PutAsync("ada", "shipped");
+        await MapCluster.UntilShippedAsync(cluster[0], await cluster[0].PutAsync("ada", "shipped"));
         for (var slave = 1; slave < 3; slave++)
             await MapCluster.UntilReadAsync(cluster[slave], "ada", "shipped");
 
@@ -45,27 +45,30 @@ public sealed class FailoverSpec
         await Assert.ThrowsAnyAsync<Exception>(() => cluster[1].PutAsync("ada", default, timeout: Short));
 
         await cluster[1].PromoteAsync("node-2", TestCluster.Patience);
-        await cluster[2].PutAsync("ada", "after");
+        var after = await cluster[2].PutAsync("ada", "after");
         await cluster.HealAsync(0);
 
+        await MapCluster.UntilShippedAsync(cluster[2], after);
         await MapCluster.UntilReadAsync(cluster[0], "ada", "after");
         await MapCluster.UntilReadAsync(cluster[0], "bob", "");
         Assert.Equal([("ada", "not shipped", "node-1"), ("bob", "not shipped", "node-1")],
             from write in await cluster[2].ListDiscardedAsync(TestCluster.Patience) select (write.Key, TextOf(write), write.Node));
         await cluster[0].PutAsync("ada", "by the old master's clients");
-        Assert.Equal("node-2", Assert.Single(await cluster[0].ListCopiesAsync(), c => c.Serves).Node);
+        Assert.Equal("node-2", Assert.Single(await cluster[0].ListCopiesAsync(TestCluster.Patience), c => c.Serves).Node);
     }
 
     [Fact(DisplayName = "A master that has lost its disk should not serve an empty map, but get its copy from the one that is promoted")]
     public async Task A_master_without_memory_should_not_serve()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = master-slave");
-        await cluster[0].PutAsync("ada", "100");
-        await MapCluster.UntilReadAsync(cluster[2], "ada", "100");
+        await MapCluster.UntilShippedAsync(cluster[0], await cluster[0].PutAsync("ada", "100"));
 
         await cluster.StopAsync(0, losesMaps: true);
         cluster.StartAgain(0);
         await Assert.ThrowsAnyAsync<TimeoutException>(() => cluster[0].GetAsync("ada", timeout: Short));
+
+        // A promotion is sent once, and the node that has started again may not reach the others yet.
+        await MapCluster.UntilAsync(async () => (await cluster[0].ListCopiesAsync()).All(c => c.Node == "node-1" || !c.IsSilent));
         await Assert.ThrowsAsync<InvalidOperationException>(() => cluster[0].PromoteAsync("node-1", TestCluster.Patience));
         await cluster[0].PromoteAsync("node-3", TestCluster.Patience);
 

@@ -23,9 +23,10 @@ public sealed class MapCluster : IAsyncDisposable
     /// <param name="map">The settings of the map.</param>
     /// <param name="canBeCut">Whether nodes can be cut off.</param>
     /// <param name="voters">How many voters, if they cannot be cut off.</param>
-    public static async Task<MapCluster> StartAsync(string map, bool canBeCut = false, int voters = 3)
+    /// <param name="further">Further settings below <c>akka.consensus</c>.</param>
+    public static async Task<MapCluster> StartAsync(string map, bool canBeCut = false, int voters = 3, string further = "")
     {
-        var settings = SettingsOf(map);
+        var settings = $"{SettingsOf(map)}\n{further}";
         var cluster = new MapCluster(canBeCut ? TestCluster.ThatCanBeCut(settings) : TestCluster.With(settings, voters: voters));
         for (var i = 0; i < voters; i++)
             _ = cluster[i];
@@ -99,7 +100,14 @@ public sealed class MapCluster : IAsyncDisposable
             await Task.Delay(20, patience.Token);
     }
 
-    /// <summary>Waits until a copy has a value.</summary>
+    /// <summary>By Paxos: waits until the copy of a node has what somebody has seen.</summary>
+    public Task UntilAppliedAsync(int node, CausalToken seen) => _cluster.UntilAppliedAsync(node, seen);
+
+    /// <summary>With one master: waits until every copy says that it has a version.</summary>
+    public static Task UntilShippedAsync(IReplicatedMap map, long version) =>
+        UntilAsync(async () => (await map.ListCopiesAsync()).All(c => c.Position >= version));
+
+    /// <summary>Waits until a node reads a value: from another copy, if its own is slow or not ready.</summary>
     public static Task UntilReadAsync(IReplicatedMap map, string key, string value) => UntilAsync(async () =>
         (await map.GetAsync(key, Consistency.Eventual, timeout: TestCluster.Patience)).Text() == value);
 

@@ -15,8 +15,8 @@ public sealed class ReadLevelsSpec
     public async Task A_copy_that_is_behind_should_answer_those_who_may_see_it(string strategy)
     {
         await using var cluster = await MapCluster.StartAsync($"strategy = {strategy}", canBeCut: true);
-        await cluster[0].PutAsync("ada", "old");
-        await MapCluster.UntilReadAsync(cluster[2], "ada", "old");
+        var old = await cluster[0].PutAsync("ada", "old");
+        await (strategy == "paxos" ? cluster.UntilAppliedAsync(2, cluster[0].Seen) : MapCluster.UntilShippedAsync(cluster[2], old));
         await cluster.CutAsync(2);
         await cluster[0].PutAsync("ada", "new");
         var told = cluster[0].Seen;

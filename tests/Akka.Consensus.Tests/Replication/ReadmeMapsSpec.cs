@@ -26,7 +26,8 @@ public abstract class ReadmeMapsSpec(int voters)
     [InlineData("strategy = backups, backup-interval = 100ms")]
     public async Task The_failover_should_let_another_copy_serve(string map)
     {
-        await using var cluster = await MapCluster.StartAsync(map, voters: voters);
+        // The list of what was discarded waits this long for the node that is lost.
+        await using var cluster = await MapCluster.StartAsync(map, voters: voters, further: "client.request-timeout = 5s");
         var last = await cluster[0].PutAsync("ada", "100");
         await MapCluster.UntilAsync(async () => (await cluster[1].ListCopiesAsync()).All(c => c.Position == last));
         await cluster.StopAsync(0);

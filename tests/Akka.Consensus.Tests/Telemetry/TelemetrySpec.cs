@@ -88,7 +88,8 @@ public sealed class TelemetrySpec
         using var recording = new Recording("cut");
         await using var cluster = TestCluster.With("group = cut");
         await cluster.InitializeAsync();
-        var locks = ReplicatedLocks.Get(cluster.Outsider("akka.consensus { group = cut, client.session-ttl = 3s }"));
+        var process = cluster.Outsider("akka.consensus { group = cut, client { session-ttl = 6s, request-timeout = 1s } }");
+        var locks = ReplicatedLocks.Get(process);
         await using var held = await locks.Get("cut").AcquireAsync(Patience);
 
         for (var i = 0; i < 3; i++)

@@ -61,14 +61,20 @@ public sealed class ThreadsSpec
         var alarm = new TimerThread("alarm", e => failure = e);
 
         alarm.Set(TimeSpan.MaxValue, () => done.Add(9));
-        alarm.Set(TimeSpan.FromMilliseconds(80), () =>
+        alarm.Set(TimeSpan.Zero, () =>
         {
-            done.Add(2);
-            all.Set();
+            // On the alarm's own thread, and counted from one moment: a stall between two of these does not change their order.
+            var start = TimerThread.Now;
+            TimeSpan At(int milliseconds) => start + TimeSpan.FromMilliseconds(milliseconds) - TimerThread.Now;
+            alarm.Set(At(80), () =>
+            {
+                done.Add(2);
+                all.Set();
+            });
+            alarm.Set(At(40), () => throw new InvalidOperationException("of a callback"));
+            alarm.Set(At(0), () => done.Add(1));
+            alarm.Set(At(1), () => done.Add(0), isCancelled: () => true);
         });
-        alarm.Set(TimeSpan.FromMilliseconds(40), () => throw new InvalidOperationException("of a callback"));
-        alarm.Set(TimeSpan.Zero, () => done.Add(1));
-        alarm.Set(TimeSpan.FromMilliseconds(1), () => done.Add(0), isCancelled: () => true);
 
         Assert.True(all.Wait(Patience));
         Assert.Equal([1, 2], done);

@@ -6,10 +6,22 @@ using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
+/// <summary>Voters that do not take a stalled coordinator for lost: that may abort a transaction that nobody refuses.</summary>
+public sealed class PatientVoters : IAsyncLifetime
+{
+    public TestCluster Cluster { get; } = TestCluster.With("transactions { retry-interval = 2s, suspicion-timeout = 10s }");
+
+    public Task InitializeAsync() => Cluster.InitializeAsync();
+
+    public Task DisposeAsync() => Cluster.DisposeAsync();
+}
+
 /// <summary>Transactions over actors of two nodes, by each of the protocols.</summary>
-public sealed class AtomicCommitSpec(TestCluster cluster) : IClassFixture<TestCluster>
+public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<PatientVoters>
 {
     private static readonly TimeSpan Patience = TestCluster.Patience;
+
+    private readonly TestCluster _cluster = voters.Cluster;
 
     public static TheoryData<CommitProtocol> Protocols => [.. Enum.GetValues<CommitProtocol>()];
 
@@ -44,7 +56,7 @@ public sealed class AtomicCommitSpec(TestCluster cluster) : IClassFixture<TestCl
     {
         var (here, _) = Banks($"silent-{protocol}");
         await here.Ask<string>(new PayIn("ada", 100), Patience);
-        var nobody = cluster.Node(1).ActorOf(Props.Create(() => new Silent()), $"silent-{protocol}");
+        var nobody = _cluster.Node(1).ActorOf(Props.Create(() => new Silent()), $"silent-{protocol}");
 
         var outcome = await TransferAsync(protocol, here, nobody, 40, TimeSpan.FromSeconds(1));
 
@@ -101,22 +113,24 @@ public sealed class AtomicCommitSpec(TestCluster cluster) : IClassFixture<TestCl
     {
         var (here, there) = Banks("member");
         await here.Ask<string>(new PayIn("ada", 100), Patience);
-        var member = cluster.Member();
+        var member = _cluster.Member();
         await using var held = await ReplicatedLocks.Get(member).Get("is it in").AcquireAsync(Patience);
 
         var transaction = AtomicCommit.Get(member).Begin();
-        transaction.Enlist(On(cluster.Node(0), here, member), new Move("ada", -40));
-        transaction.Enlist(On(cluster.Node(1), there, member), new Move("bob", 40));
+        transaction.Enlist(On(_cluster.Node(0), here, member), new Move("ada", -40));
+        transaction.Enlist(On(_cluster.Node(1), there, member), new Move("bob", 40));
 
         Assert.Equal(new Committed(), await transaction.CommitAsync(Patience));
         await AssertBalancesAsync(here, 60, there, 40);
         var placed = await ((AtomicCommit)AtomicCommit.Get(member)).PlaceAsync(new("placed"), ["x"], new TransactionOptions(), default);
         Assert.Equal(3, placed.Acceptors.Length);
+        var left = 60;
         foreach (var longest in new[] { Timeout.InfiniteTimeSpan, TimeSpan.MaxValue, TimeSpan.FromDays(2) })
         {
             var endless = AtomicCommit.Get(member).Begin();
-            endless.Enlist(On(cluster.Node(0), here, member), new Move("ada", -1));
+            endless.Enlist(On(_cluster.Node(0), here, member), new Move("ada", -1));
             Assert.Equal(new Committed(), await endless.CommitAsync(longest).WaitAsync(Patience));
+            await AssertBalanceAsync(here, "ada", --left); // until then the account is held, and the next one would be refused
         }
     }
 
@@ -125,8 +139,8 @@ public sealed class AtomicCommitSpec(TestCluster cluster) : IClassFixture<TestCl
     {
         var (here, _) = Banks("forgotten");
         await here.Ask<string>(new PayIn("ada", 100), Patience);
-        var commit = (AtomicCommit)AtomicCommit.Get(cluster.Node(0));
-        var path = here.Path.ToStringWithAddress(((ExtendedActorSystem)cluster.Node(0)).Provider.DefaultAddress);
+        var commit = (AtomicCommit)AtomicCommit.Get(_cluster.Node(0));
+        var path = here.Path.ToStringWithAddress(((ExtendedActorSystem)_cluster.Node(0)).Provider.DefaultAddress);
         var placed = await commit.PlaceAsync(new("forgotten"), [path], new TransactionOptions { Protocol = CommitProtocol.TwoPhase },
             default);
 
@@ -141,7 +155,7 @@ public sealed class AtomicCommitSpec(TestCluster cluster) : IClassFixture<TestCl
     {
         var (here, there) = Banks("wrong");
         await here.Ask<string>(new PayIn("ada", 100), Patience);
-        var commit = AtomicCommit.Get(cluster.Node(0));
+        var commit = AtomicCommit.Get(_cluster.Node(0));
         var transaction = Begin(new() { Id = "once" }, here, there, 1);
 
         Assert.Contains("enlisted already",
@@ -167,12 +181,12 @@ public sealed class AtomicCommitSpec(TestCluster cluster) : IClassFixture<TestCl
     }
 
     private (IActorRef Here, IActorRef There) Banks(string name) => (
-        cluster.Node(0).ActorOf(Props.Create(() => new Bank($"here-{name}")), $"here-{name}"),
-        cluster.Node(1).ActorOf(Props.Create(() => new Bank($"there-{name}")), $"there-{name}"));
+        _cluster.Node(0).ActorOf(Props.Create(() => new Bank($"here-{name}")), $"here-{name}"),
+        _cluster.Node(1).ActorOf(Props.Create(() => new Bank($"there-{name}")), $"there-{name}"));
 
     private IAtomicTransaction Begin(TransactionOptions options, IActorRef from, IActorRef to, long amount)
     {
-        var transaction = AtomicCommit.Get(cluster.Node(0)).Begin(options);
+        var transaction = AtomicCommit.Get(_cluster.Node(0)).Begin(options);
         transaction.Enlist(from, new Move("ada", -amount));
         transaction.Enlist(Elsewhere(to), new Move("bob", amount));
         return transaction;
@@ -183,7 +197,7 @@ public sealed class AtomicCommitSpec(TestCluster cluster) : IClassFixture<TestCl
         Begin(new() { Protocol = protocol }, from, to, amount).CommitAsync(timeout ?? Patience);
 
     /// <summary>An actor of the second node, as the first one knows it.</summary>
-    private IActorRef Elsewhere(IActorRef actor) => On(cluster.Node(1), actor, cluster.Node(0));
+    private IActorRef Elsewhere(IActorRef actor) => On(_cluster.Node(1), actor, _cluster.Node(0));
 
     /// <summary>An actor of one process, as another one knows it.</summary>
     private static IActorRef On(ActorSystem process, IActorRef actor, ActorSystem other)

@@ -22,8 +22,12 @@ public sealed class DatabaseAwaySpec(TransactionNode node) : IClassFixture<Trans
 
         await AbortAsync(participant, Transactions);
 
-        lock (Made)
-            Assert.True(Made.Count >= 2 * Transactions, $"{Made.Count} operations were made and read");
+        // Each is made once and read once; a participant that starts slowly reads them after the aborts.
+        await TransactionNode.WaitUntilAsync(() =>
+        {
+            lock (Made)
+                return Made.Count >= 2 * Transactions;
+        });
         await TransactionNode.WaitUntilAsync(() =>
         {
             GC.Collect();

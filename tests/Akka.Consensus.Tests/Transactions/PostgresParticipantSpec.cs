@@ -325,7 +325,7 @@ public sealed class PostgresParticipantSpec(PostgresServer server, TransactionNo
     public async Task Many_transactions_at_once_should_keep_the_total()
     {
         var (here, there) = (Bank(), Bank());
-        var (a, b) = (here.Start(), there.Start());
+        var (a, b) = (here.Start(MoveOrGiveUpAsync), there.Start(MoveOrGiveUpAsync));
 
         // Each may hold the row of one database and wait for that of the other, until the lock times out: then it is tried again.
         const int Clerks = 8;
@@ -398,6 +398,12 @@ public sealed class PostgresParticipantSpec(PostgresServer server, TransactionNo
         await using var command = (NpgsqlCommand)transaction.Connection!.CreateCommand();
         command.CommandText = sql;
         await command.ExecuteNonQueryAsync();
+    }
+
+    private static async Task<string?> MoveOrGiveUpAsync(DbTransaction transaction, object operation, CancellationToken cancellation)
+    {
+        await ExecuteAsync(transaction, "SET LOCAL lock_timeout = '200ms'");
+        return await SqlBank.MoveAsync(transaction, operation, cancellation);
     }
 
     private static async Task<string?> DoWrongAsync(DbTransaction transaction, string how)

@@ -14,12 +14,12 @@ internal sealed class SqlBank : IAsyncDisposable
     private readonly TransactionNode _node;
     private IActorRef? _participant;
 
-    public SqlBank(PostgresServer server, TransactionNode node)
+    public SqlBank(PostgresServer server, TransactionNode node, string connection = "")
     {
         _server = server;
         _node = node;
         _database = server.CreateDatabase();
-        Source = NpgsqlDataSource.Create(server.ConnectionTo(_database) + ";Timeout=2;Maximum Pool Size=20");
+        Source = NpgsqlDataSource.Create(server.ConnectionTo(_database) + ";Timeout=30;Maximum Pool Size=20;" + connection);
         Execute("CREATE TABLE accounts (name TEXT PRIMARY KEY, balance BIGINT NOT NULL CHECK (balance >= 0))");
         Execute("INSERT INTO accounts VALUES ('ada', 100)");
     }
@@ -45,8 +45,6 @@ internal sealed class SqlBank : IAsyncDisposable
     {
         var move = (Move)operation;
         await using var command = (NpgsqlCommand)transaction.Connection!.CreateCommand();
-        command.CommandText = "SET LOCAL lock_timeout = '200ms'";
-        await command.ExecuteNonQueryAsync(cancellation);
         command.CommandText = "UPDATE accounts SET balance = balance + @amount WHERE name = @name AND balance + @amount >= 0";
         command.Parameters.AddWithValue("amount", move.Amount);
         command.Parameters.AddWithValue("name", move.Account);
