@@ -133,8 +133,7 @@ public sealed class PostgresParticipant : ParticipantActor
             }
 
             Sweep(begun.Found);
-            _hasBegun = true;
-            GoOn();
+            BeginIfClean();
         });
     }
 
@@ -191,6 +190,18 @@ public sealed class PostgresParticipant : ParticipantActor
             _ = abort.CancelAsync();
         _ = _life.CancelAsync();
         base.PostStop();
+    }
+
+    /// <summary>
+    /// Begins when all earlier attempts without a vote are rolled back. If one outlived a new attempt at the same transaction, the next
+    /// incarnation could take it for that attempt, and commit the transaction a second time.
+    /// </summary>
+    private void BeginIfClean()
+    {
+        if (_hasBegun || _undoing.Count > 0)
+            return;
+        _hasBegun = true;
+        GoOn();
     }
 
     /// <summary>
@@ -294,10 +305,10 @@ public sealed class PostgresParticipant : ParticipantActor
     private void Sweep(IReadOnlyList<string> found)
     {
         var known = _names.Values.Concat(_preparing.Keys.Select(_prepared.NameOf)).Concat(_undoing).ToHashSet();
-        foreach (var name in found.Where(n => !known.Contains(n)))
+        foreach (var name in found.Where(n => !known.Contains(n) && !_prepared.IsOfLaterIncarnation(n)))
         {
             _log.Warning("{0} rolls back '{1}', which was prepared in an earlier life and not voted for", PersistenceId, name);
-            Undo(name, static () => { });
+            Undo(name, BeginIfClean);
         }
 
         Timers.StartSingleTimer(SweepTime.Instance, SweepTime.Instance, SweepInterval);

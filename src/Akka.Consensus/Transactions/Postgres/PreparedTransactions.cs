@@ -66,6 +66,9 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     public string? FindLatest(IEnumerable<string> names, TransactionId id) =>
         names.Select(Parse).Where(n => n.Part == PartOf(id)).OrderBy(n => n.Life).Select(n => n.Name).LastOrDefault();
 
+    /// <summary>Whether a name from <see cref="ListAsync"/> belongs to an incarnation that has replaced this one.</summary>
+    public bool IsOfLaterIncarnation(string name) => Parse(name).Life > Volatile.Read(ref _life);
+
     /// <summary>Begins a new incarnation of the participant. From now on, no earlier incarnation can prepare anything.</summary>
     /// <exception cref="DbException">The database cannot be reached, or the table of incarnations cannot be created.</exception>
     /// <exception cref="InvalidOperationException">The connection does not keep its session.</exception>
@@ -77,10 +80,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
             if (await ScalarAsync(connection, "SELECT to_regclass('akka_consensus_participant')::text",
                 cancellation).ConfigureAwait(false) is not string)
                 await ScalarAsync(connection, LivesTable, cancellation).ConfigureAwait(false);
-            var life = await ScalarAsync(connection, $"""
-                INSERT INTO akka_consensus_participant AS p (participant, life) VALUES ('{_self}', 1)
-                ON CONFLICT (participant) DO UPDATE SET life = p.life + 1 RETURNING life
-                """, cancellation).ConfigureAwait(false);
+            var life = await CountIncarnationAsync(connection, cancellation).ConfigureAwait(false);
             while (await ScalarAsync(connection, $"SELECT pg_try_advisory_lock({_lock})", cancellation).ConfigureAwait(false) is not true)
             {
                 // Sessions of an earlier incarnation, perhaps on a machine that no longer exists. Their work will get no vote.
@@ -95,7 +95,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
 
             if (await ScalarAsync(connection, $"SELECT pg_advisory_unlock({_lock})", cancellation).ConfigureAwait(false) is not true)
                 throw new InvalidOperationException(SessionChanged);
-            Volatile.Write(ref _life, (long)life!);
+            Volatile.Write(ref _life, life);
         }
     }
 
@@ -142,6 +142,22 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
         catch (Exception failure)
         {
             return new Preparation(attempt.IsSent ? Explain(failure) : failure.Message, attempt.IsSent);
+        }
+    }
+
+    // By compare-and-set, and durably. A statement that timed out may still arrive, and must not replace the incarnation of its retry.
+    private async Task<long> CountIncarnationAsync(DbConnection connection, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            var last = await ScalarAsync(connection, ReadLife, cancellation).ConfigureAwait(false) as long? ?? 0;
+            var counted = await ScalarAsync(connection, $"""
+                INSERT INTO akka_consensus_participant AS p (participant, life) VALUES ('{_self}', {last + 1})
+                ON CONFLICT (participant) DO UPDATE SET life = {last + 1} WHERE p.life = {last}
+                RETURNING life, set_config('synchronous_commit', 'on', true)
+                """, cancellation).ConfigureAwait(false);
+            if (counted is long life)
+                return life;
         }
     }
 
