@@ -26,6 +26,11 @@ public sealed class ExpectedResultsSpec
         Assert.Empty(campaign.Missed);
     }
 
+    [Theory(DisplayName = "The simulator should not blame the protocol for a fenced vote, or for an abort whose reason is not passed on")]
+    [InlineData(5202)]
+    [InlineData(2629)]
+    public void The_simulator_should_raise_no_false_alarm(ulong seed) => Assert.Null(new TransactionsSubject(null).Run(seed).Failure);
+
     [Fact(DisplayName = "2PC AC5 should fail in the crash of the coordinator with participants in doubt, and heal when it is back")]
     public void AC5_should_fail_in_two_phase_commit_and_heal()
     {

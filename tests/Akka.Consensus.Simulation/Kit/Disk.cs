@@ -28,6 +28,7 @@ internal sealed class Disk(RoleHost role)
     private int _mark;
     private int _known;
     private int _write;
+    private int _fences;
     private bool _isWriting;
 
     private readonly record struct Pending(IEvent? Event, RoleAddress To = default, IMessage? Message = null, IOutcome? Outcome = null);
@@ -93,6 +94,9 @@ internal sealed class Disk(RoleHost role)
         else
             _pending.Enqueue(new Pending(null, to, message));
     }
+
+    /// <summary>No failed write can land from now on, as after a row that has taken its place.</summary>
+    public void Fence() => _fences++;
 
     /// <summary>Tells the application when every event before it is durable. Only if one is not.</summary>
     public void TellWhenDurable(IOutcome outcome) => _pending.Enqueue(new Pending(null, Outcome: outcome));
@@ -263,16 +267,16 @@ internal sealed class Disk(RoleHost role)
         }
         else if (fate == 2)
         {
-            var (place, process) = (_rows.All.Count, _node.Life);
-            _world.Schedule.After(_random.Between(1, LatestLanding), () => _node.Run(() => Land(batch, place, process)));
+            var (place, process, fences) = (_rows.All.Count, _node.Life, _fences);
+            _world.Schedule.After(_random.Between(1, LatestLanding), () => _node.Run(() => Land(batch, place, process, fences)));
         }
 
         role.Supervisor.Failed();
     }
 
-    private void Land(List<IEvent> batch, int place, int process)
+    private void Land(List<IEvent> batch, int place, int process, int fences)
     {
-        if (process != _node.Life || place != _rows.All.Count || _world.Conditions.IsHealthy(_node.Number))
+        if (process != _node.Life || place != _rows.All.Count || fences != _fences || _world.Conditions.IsHealthy(_node.Number))
             return;
         _world.Probes.Hit(Probe.FailedWriteWasStoredLater);
         _world.Trace.Note(role.Name, $"finds {batch.Count} events in its journal that it was told had failed");

@@ -17,6 +17,9 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng luck, Tran
     /// <summary>Why it refuses where another transaction holds the account.</summary>
     public const string IsHeld = "the account is held";
 
+    /// <summary>Why it refuses to pay more than it has.</summary>
+    public const string IsTooLow = "there is not enough in the account";
+
     private static readonly string[] Account = ["account"];
 
     private readonly Dictionary<TransactionId, long> _seen = [];
@@ -75,7 +78,11 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng luck, Tran
         }
 
         foreach (var id in _prepared.Keys.Where(id => known.Find(id) is null).ToList())
+        {
+            // The actor stores ParticipantStarted before it rolls anything back, so that no vote of an earlier life can land later.
+            Role.Disk.Fence();
             _prepared.Remove(id);
+        }
     }
 
     private static (long Amount, int Refusals) Read(Operation operation)
@@ -95,7 +102,7 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng luck, Tran
             return (core, now, effects) => core.Answer(now, id, Vote.ReadOnly, reason: null, effects);
         var free = Balance + _prepared.Values.Where(p => p.Amount < 0).Sum(p => p.Amount);
         if (!_prepared.ContainsKey(id) && free + asked.Amount < 0)
-            return (core, now, effects) => core.Answer(now, id, Vote.No, "there is not enough in the account", effects);
+            return (core, now, effects) => core.Answer(now, id, Vote.No, IsTooLow, effects);
         _prepared[id] = (transaction.Nonce, asked.Amount);
         return (core, now, effects) => core.Answer(now, id, Vote.Yes, reason: null, effects);
     }

@@ -164,9 +164,14 @@ internal sealed class Transfers(Bank bank)
     private void Judge(long? number)
     {
         var answer = bank.Answers.Find(a => a.Request.Number == number);
-        if (answer is { Decision: not Decision.Commit, Reason: not ("there is not enough in the account" or Ledger.IsHeld) })
+        if (answer is { Decision: not Decision.Commit } && !WasRefusedByALedger(answer.Request.Transaction))
             World.Violate("AC3", $"{answer.Request.Transaction.Id} was aborted after all faults: {answer.Reason}");
     }
+
+    // Not by the reason in the answer: a node that has learned the decision from another one does not know it.
+    private bool WasRefusedByALedger(Transaction transaction) =>
+        transaction.Participants.SelectMany(p => bank.Participant(p).Disk.Durable).OfType<Refused>()
+            .Any(r => r.Id == transaction.Id && r.Reason is Ledger.IsTooLow or Ledger.IsHeld);
 
     private void CountMoney()
     {
