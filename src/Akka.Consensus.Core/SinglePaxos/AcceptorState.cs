@@ -1,10 +1,11 @@
 namespace Akka.Consensus.Core.SinglePaxos;
 
 /// <summary>The durable state of an acceptor: the promise and the last vote of each instance. Not thread-safe.</summary>
-internal class AcceptorState
+/// <param name="minGarbage">With fewer obsolete entries than this, it is not worth rewriting the journal.</param>
+internal class AcceptorState(int minGarbage = AcceptorState.MinGarbage)
 {
-    // With fewer obsolete entries than this, it is not worth rewriting the journal.
-    private const int MinGarbage = 1024;
+    /// <summary>The usual number of obsolete entries from which the journal is rewritten.</summary>
+    public const int MinGarbage = 1024;
 
     private readonly SortedDictionary<InstanceId, (Ballot Promised, Vote? Accepted)> _instances = [];
     private int _garbage;
@@ -72,7 +73,7 @@ internal class AcceptorState
             return;
         var forgotten = new Forgotten(known);
         Apply(forgotten);
-        if (_garbage > MinGarbage + _instances.Count)
+        if (_garbage > minGarbage + _instances.Count)
         {
             effects.Persist(Rewritten([.. _instances.Select(i => new InstanceState(i.Key, i.Value.Promised, i.Value.Accepted))]));
             _garbage = 0;

@@ -11,8 +11,9 @@ internal class VoteState : AcceptorState
     private readonly ForgottenSerials _forgotten;
     private readonly RecentOutcomes<string, VotesEnded> _ended;
 
-    /// <summary>An acceptor's memory, empty.</summary>
+    /// <summary>An acceptor's memory, empty. With few outcomes to remember, checkpoints are small and come sooner.</summary>
     public VoteState(CommitSettings settings)
+        : base((int)Math.Min(MinGarbage, 8L * settings.MaxOutcomes))
     {
         _forgotten = new ForgottenSerials();
         _ended = new RecentOutcomes<string, VotesEnded>(settings.MaxOutcomes, _forgotten, StringComparer.Ordinal);
