@@ -203,9 +203,9 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         await using var got = await next;
     }
 
-    [Fact(DisplayName = "What was requested a part of a lock should be so for all of it too: its longest hold, the delay after a loss, "
+    [Fact(DisplayName = "What was requested for a part of a lock should be so for all of it too: its longest hold, the delay after a loss, "
         + "its value")]
-    public async Task What_was_requested_a_part_should_be_so_for_all_of_it()
+    public async Task What_was_requested_for_a_part_should_be_so_for_all_of_it()
     {
         var requested = new LockOptions
         {

@@ -109,7 +109,7 @@ internal sealed record Acknowledged(Transaction Transaction, Decision Decision) 
 /// <summary>Every participant has acknowledged, so the decision need not be remembered.</summary>
 internal sealed record Forget(TransactionId Id) : IMessage;
 
-/// <summary>A participant that voted yes does not know the decision.</summary>
+/// <summary>Asks for the decision: sent by a participant in doubt, another coordinator, or an acceptor with old votes.</summary>
 internal sealed record NeedDecision(Transaction Transaction) : ITransactionMessage;
 
 /// <summary>

@@ -5,7 +5,7 @@ namespace Akka.Consensus.Core.Replica;
 /// <summary>
 /// Passes commands to the proposer, but no retry of a command in progress. A client that waits long for an answer retries. If its command
 /// is pending, or proposed in this ballot and not yet chosen, the first copy will be answered. Without this, a queue that takes longer than
-/// clients wait would fill up with retries. Not thread-safe.
+/// clients wait would fill up with retries. Also limits slow commands: see <see cref="MaxSlow"/>. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// Exactly-once semantics do not depend on this: the session's window of answers provides them. Commands proposed in an earlier ballot may

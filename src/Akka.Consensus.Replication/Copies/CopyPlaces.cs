@@ -28,11 +28,11 @@ internal sealed class CopyPlaces(ExtendedActorSystem system, Consensus consensus
     /// Whether a message comes from where it says: from that node's copy or, if it names none, from a member of the cluster. Akka.Remote
     /// believes the address that a process gives for itself: with <c>akka.consensus.group-key</c> only members can send at all.
     /// </summary>
-    public bool IsFrom(MapMessage payload, IActorRef sender)
+    public bool IsFrom(MapMessage message, IActorRef sender)
     {
         var address = sender.Path.Address;
-        return address.HasLocalScope || address == system.Provider.DefaultAddress || (payload.From.Length > 0
-            ? consensus.Peers.Find(new NodeId(payload.From)) == address
+        return address.HasLocalScope || address == system.Provider.DefaultAddress || (message.From.Length > 0
+            ? consensus.Peers.Find(new NodeId(message.From)) == address
             : consensus.Peers.Members.Concat(consensus.Peers.Places).Contains(address));
     }
 }

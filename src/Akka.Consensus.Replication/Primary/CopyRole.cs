@@ -95,20 +95,20 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
     }
 
     /// <summary>Handles a message of another node's copy.</summary>
-    public void Receive(TimeSpan now, MapMessage payload)
+    public void Receive(TimeSpan now, MapMessage message)
     {
-        if (!_followers.ContainsKey(payload.From))
+        if (!_followers.ContainsKey(message.From))
             return;
-        switch (payload.ContentCase)
+        switch (message.ContentCase)
         {
             case MapMessage.ContentOneofCase.Ship:
-                Take(payload, payload.Ship);
+                Take(message, message.Ship);
                 break;
             case MapMessage.ContentOneofCase.Piece:
-                Take(payload, payload.Piece);
+                Take(message, message.Piece);
                 break;
             case MapMessage.ContentOneofCase.Have:
-                Learn(now, payload, payload.Have);
+                Learn(now, message, message.Have);
                 break;
         }
     }
@@ -207,9 +207,9 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         return true;
     }
 
-    private void Take(MapMessage payload, Ship ship)
+    private void Take(MapMessage message, Ship ship)
     {
-        if (Follows(payload.From, ship.Epochs) && ship.Previous == _next.Map.Position
+        if (Follows(message.From, ship.Epochs) && ship.Previous == _next.Map.Position
             && Positions.Contains([.. ship.Epochs], ship.Previous, _next.Map.Position))
         {
             if (!_next.Epochs.SequenceEqual(ship.Epochs))
@@ -218,14 +218,14 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
                 Store(new MapEvent { Written = entry });
         }
 
-        shell.WhenDurable(() => Answer(payload));
+        shell.WhenDurable(() => Answer(message));
     }
 
-    private void Take(MapMessage payload, Piece piece)
+    private void Take(MapMessage message, Piece piece)
     {
-        if (!Follows(payload.From, piece.Epochs))
+        if (!Follows(message.From, piece.Epochs))
         {
-            Answer(payload);
+            Answer(message);
             return;
         }
 
@@ -240,16 +240,16 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
                 Store(new MapEvent { Piece = part });
             _incoming.Clear();
             if (_next.Discarded.Count - discarded is var further and > 0)
-                shell.Warn($"{further} keys had writes here that {payload.From} does not have: they are set aside");
+                shell.Warn($"{further} keys had writes here that {message.From} does not have: they are set aside");
         }
 
-        shell.WhenDurable(() => Answer(payload));
+        shell.WhenDurable(() => Answer(message));
     }
 
-    private void Answer(MapMessage payload) => shell.Send(payload.From, new MapMessage
+    private void Answer(MapMessage message) => shell.Send(message.From, new MapMessage
     {
         From = self,
-        Number = payload.Number,
+        Number = message.Number,
         Have = new Have
         {
             Position = Data.Map.Position,
@@ -260,10 +260,10 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         },
     });
 
-    private void Learn(TimeSpan now, MapMessage payload, Have have)
+    private void Learn(TimeSpan now, MapMessage message, Have have)
     {
-        var (from, follower) = (payload.From, _followers[payload.From]);
-        var isLast = follower.IsAsked && follower.Number == payload.Number;
+        var (from, follower) = (message.From, _followers[message.From]);
+        var isLast = follower.IsAsked && follower.Number == message.Number;
         if (isLast)
             (follower.IsAsked, follower.Position) = (false, have.Position);
         if (have.IsFormed && have.Latest.Number > _next.Latest.Number)
@@ -318,25 +318,25 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
 
     private void Ship(TimeSpan now, string node, Follower follower)
     {
-        var payload = new MapMessage { From = self, Ship = new Ship { Previous = Data.Map.Position } };
-        payload.Ship.Epochs.AddRange(Data.Epochs);
+        var message = new MapMessage { From = self, Ship = new Ship { Previous = Data.Map.Position } };
+        message.Ship.Epochs.AddRange(Data.Epochs);
         if (Ships && follower.Pieces.Count == 0 && follower.Position is { } position && position != Data.Map.Position)
-            Fill(now, payload, follower, position);
-        Send(now, node, follower, payload);
+            Fill(now, message, follower, position);
+        Send(now, node, follower, message);
     }
 
     /// <summary>Adds what the follower lacks: the last writes or, if it lacks more than those, the first part of the whole map.</summary>
-    private void Fill(TimeSpan now, MapMessage payload, Follower follower, long position)
+    private void Fill(TimeSpan now, MapMessage message, Follower follower, long position)
     {
         if (backupInterval is null && Data.Contains(position) && _recent.After(position).ToList() is { Count: > 0 } entries)
         {
-            payload.Ship.Previous = position;
-            payload.Ship.Entries.AddRange(entries);
+            message.Ship.Previous = position;
+            message.Ship.Entries.AddRange(entries);
         }
         else if (IsDue(now, follower))
         {
             follower.Pieces = Pieces.Of(Data, hasDiscarded: false);
-            payload.Piece = follower.Pieces[0];
+            message.Piece = follower.Pieces[0];
         }
     }
 
@@ -346,11 +346,11 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
     private static Dictionary<string, Follower> FollowersOf(string self, ImmutableArray<string> nodes) =>
         nodes.Where(n => n != self).ToDictionary(n => n, _ => new Follower());
 
-    private void Send(TimeSpan now, string node, Follower follower, MapMessage payload)
+    private void Send(TimeSpan now, string node, Follower follower, MapMessage message)
     {
         if (!follower.IsAsked)
             follower.Number++; // otherwise this repeats a question, and the answer to either counts
-        (follower.IsAsked, follower.AskedAt, payload.Number) = (true, now, follower.Number);
-        shell.Send(node, payload);
+        (follower.IsAsked, follower.AskedAt, message.Number) = (true, now, follower.Number);
+        shell.Send(node, message);
     }
 }

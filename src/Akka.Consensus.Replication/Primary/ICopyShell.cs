@@ -12,7 +12,7 @@ internal interface ICopyShell
     void WhenDurable(Action then);
 
     /// <summary>Sends to the copy of another node. The message may be lost.</summary>
-    void Send(string node, MapMessage payload);
+    void Send(string node, MapMessage message);
 
     /// <summary>Writes a line to the log, for an operator.</summary>
     void Warn(string text);

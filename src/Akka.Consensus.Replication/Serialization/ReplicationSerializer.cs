@@ -15,8 +15,8 @@ namespace Akka.Consensus.Replication.Serialization;
 /// </summary>
 internal sealed class ReplicationSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
-    private const string Payload = "L1";
-    private const string SealedPayload = "L2";
+    private const string MessageManifest = "L1";
+    private const string SealedMessageManifest = "L2";
     private const string Event = "E1";
     private const string Command = "C1";
     private const string State = "S1";
@@ -32,7 +32,7 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
     /// <inheritdoc/>
     public override string Manifest(object o) => o switch
     {
-        MapMessage => _key is null ? Payload : SealedPayload,
+        MapMessage => _key is null ? MessageManifest : SealedMessageManifest,
         MapEvent => Event,
         MapCommand => Command,
         MapState => State,
@@ -59,9 +59,9 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
         {
             return manifest switch
             {
-                Payload when _key is null => MapMessage.Parser.ParseFrom(bytes),
-                SealedPayload when _key?.Open(bytes) is { } opened => MapMessage.Parser.ParseFrom(opened),
-                Payload or SealedPayload => throw new SerializationException(
+                MessageManifest when _key is null => MapMessage.Parser.ParseFrom(bytes),
+                SealedMessageManifest when _key?.Open(bytes) is { } opened => MapMessage.Parser.ParseFrom(opened),
+                MessageManifest or SealedMessageManifest => throw new SerializationException(
                     "a message for a map was not sealed with the akka.consensus.group-key of this process: every member needs the same"),
                 Event => MapEvent.Parser.ParseFrom(bytes),
                 Command => MapCommand.Parser.ParseFrom(bytes),

@@ -27,6 +27,8 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     private static readonly TimeSpan Forgotten = TimeSpan.FromMinutes(1);
 
     private readonly IActorRef?[] _local = new IActorRef?[Enum.GetValues<Role>().Length];
+
+    // A fixed number of locks: Count takes all of them, and is read for each new client.
     private readonly ConcurrentDictionary<string, (IActorRef Reference, TimeSpan At)> _clients = new(concurrencyLevel: 4, 32);
 
     /// <summary>The actor of this node's role; null if it is not running.</summary>

@@ -189,7 +189,7 @@ public sealed class ProposerSpec
         Assert.Empty(_proposer.Attempts);
     }
 
-    [Fact(DisplayName = "A question should be answered by an read that began after it, not by one that is under way")]
+    [Fact(DisplayName = "A question should be answered by a read that began after it, not by one that is under way")]
     public void A_later_question_should_not_be_answered_by_an_earlier_inquiry()
     {
         var get = Assert.IsType<GetVotes>(Ask(Colour, 5)[0].Message);

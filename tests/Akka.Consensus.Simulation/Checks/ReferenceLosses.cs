@@ -38,7 +38,7 @@ internal sealed class ReferenceLosses
 
         foreach (var loss in losses)
         {
-            // Whoever had it several times requested several times: the longest counts, from the last loss on.
+            // Each re-entry has its own delay: the longest counts, from the last loss on.
             var longest = _keptBack.TryGetValue(loss.Token, out var before)
                 && before.Loss.Delay > loss.Delay ? before.Loss.Delay : loss.Delay;
             _keptBack[loss.Token] = (loss with { Delay = longest }, index);
