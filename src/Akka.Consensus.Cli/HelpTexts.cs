@@ -13,6 +13,12 @@ internal static class HelpTexts
         "lock" => Lock,
         "cluster" or "cluster show" => Show,
         "leader" => Leader,
+        "leader transfer" => OperatorHelpTexts.Transfer,
+        "node drain" => OperatorHelpTexts.Drain,
+        "members" or "members add" or "members promote" or "members remove" or "members replace" => OperatorHelpTexts.Members,
+        "backup" or "backup verify" => OperatorHelpTexts.Backup,
+        "restore" => OperatorHelpTexts.Restore,
+        "recover" => OperatorHelpTexts.Recover,
         "health" => Health,
         "locks" => Locks,
         "sessions" => Sessions,
@@ -60,6 +66,7 @@ internal static class HelpTexts
 
         Examples:
           akka-consensus node --id node-2 --data akka-consensus-data/node-2      start again a node that `up` had started
+          akka-consensus node --id node-4 --join                                 a new node beside those; then: members add node-4
           akka-consensus node --id a --config site.conf --config a.conf --data /var/lib/akka-consensus
 
         Ctrl+C or SIGTERM stops the node. Exit codes: 0 stopped by a signal, 1 could not start or go on, 64 wrong configuration.
@@ -72,6 +79,7 @@ internal static class HelpTexts
 
         Examples:
           akka-consensus up
+          akka-consensus up --nodes 5                    if DIR holds three nodes, two voters are added
           akka-consensus up --nodes 5 --base-port 6000 --data five-nodes
 
         Ctrl+C or SIGTERM stops all nodes. Exit codes: 0 stopped by a signal, 1 could not start or no node is left.

@@ -25,6 +25,24 @@ internal abstract record NumberedRequest(ClientId Client, long Number) : ClientM
     public override bool IsSound => base.IsSound && Command.IsNumber(Number);
 }
 
+/// <summary>A request that may need the operator secret.</summary>
+internal abstract record OperatorRequest(ClientId Client, long Number) : NumberedRequest(Client, Number)
+{
+    /// <summary>The operator secret; none if the client is not an operator's.</summary>
+    public ClientSecret Operator { get; init; }
+
+    /// <summary>Whether a group with this operator secret permits the request.</summary>
+    public bool IsPermittedBy(ClientSecret secret) => secret.IsNone || secret.Matches(Operator);
+}
+
+/// <summary>The request needs the operator secret.</summary>
+internal sealed record Forbidden(long Number) : IReply;
+
+/// <summary>An operator's request was not carried out.</summary>
+/// <param name="Number">The number of the request.</param>
+/// <param name="Reason">What is wrong, and what to do.</param>
+internal sealed record RequestRefused(long Number, string Reason) : IReply;
+
 /// <summary>The answer to a <see cref="NumberedRequest"/>.</summary>
 internal interface IReply : IMessage
 {

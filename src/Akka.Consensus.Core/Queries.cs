@@ -46,4 +46,8 @@ internal sealed record VoterStatus(NodeId Node, bool IsHeard, string? Location, 
 
 /// <summary>What a node knows about the group.</summary>
 internal sealed record StatusAnswer(long Id, NodeId Node, Ballot Leader, bool IsLeaderHeard, IReadOnlyList<VoterStatus> Voters)
-    : IQueryAnswer;
+    : IQueryAnswer
+{
+    /// <summary>The newest version whose formats the members may write.</summary>
+    public int Level { get; init; } = 1;
+}

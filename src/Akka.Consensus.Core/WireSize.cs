@@ -19,7 +19,7 @@ internal static class WireSize
     public static int Of(string? text) => text is null ? 0 : Nesting + Encoding.UTF8.GetByteCount(text);
 
     /// <summary>A ballot.</summary>
-    public static int Of(Ballot ballot) => Nesting + Number + Of(ballot.Node.Value);
+    public static int Of(Ballot ballot) => Nesting + (ballot.Configuration == 0 ? 1 : 2) * Number + Of(ballot.Node.Value);
 
     /// <summary>A nested part with this many numbers and these texts.</summary>
     public static int Of(int numbers, params ReadOnlySpan<string?> texts)

@@ -69,6 +69,8 @@ public static class ConsensusHostingExtensions
         if (node.Length == 0)
             return;
         IEnumerable<string> needed = [configured.GetString("akka.consensus.role", ""), ConsensusSettings.RoleOf(new NodeId(node))];
+        if (configured.GetBoolean("akka.consensus.join"))
+            needed = needed.Append(ConsensusSettings.RoleOfGroup(configured.GetString("akka.consensus.group")));
         var roles = configured.GetStringList(RolesKey, []).Union(needed).ToList();
         builder.AddHocon(new Hocon("akka.cluster").Add("roles", roles).ToConfig(), HoconAddMode.Prepend);
     }

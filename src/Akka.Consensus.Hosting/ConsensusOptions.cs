@@ -9,8 +9,11 @@ public sealed class ConsensusOptions
     /// <summary>This node's id among the members. A node with an id votes, and gets the cluster roles that a voter needs.</summary>
     public string? NodeId { get; set; }
 
-    /// <summary>The ids of the voters: an odd number, the same on every voter.</summary>
+    /// <summary>The ids of the first voters: an odd number, the same on each of them.</summary>
     public IReadOnlyList<string>? Members { get; set; }
+
+    /// <summary>Whether this node is to be added to a running group, by <see cref="IConsensusMembers"/>, instead of founding one.</summary>
+    public bool? Join { get; set; }
 
     /// <summary>The folder of this voter's journal, on a local disk. Voters must not share it.</summary>
     public string? DataDirectory { get; set; }
@@ -40,6 +43,7 @@ public sealed class ConsensusOptions
         .Add("group", Group)
         .Add("node-id", NodeId)
         .Add("members", Members)
+        .Add("join", Join is { } joins ? (joins ? "on" : "off") : null)
         .Add("data-dir", DataDirectory)
         .Add("group-key", GroupKey)
         .Add("client.session-ttl", SessionTimeToLive)

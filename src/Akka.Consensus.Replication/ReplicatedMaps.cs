@@ -60,7 +60,8 @@ public sealed class ReplicatedMaps : IExtension
     internal static Config DefaultConfig() =>
         ConfigurationFactory.FromResource<ReplicatedMaps>("Akka.Consensus.Replication.reference.conf");
 
-    private static bool HasCopies(Consensus consensus) => consensus.Settings.NodeId.Value.Length > 0;
+    // Only maps by Paxos follow a change of members. The copies of other maps stay on the founders.
+    private static bool HasCopies(Consensus consensus) => consensus.Settings.Members.Contains(consensus.Settings.NodeId);
 
     private static ReplicatedMap Create(ExtendedActorSystem system, MapSettings settings, Consensus consensus)
     {

@@ -110,17 +110,22 @@ public sealed class Consensus : IExtension
         var node = Settings.NodeId;
         if (node.Value.Length == 0)
             throw new ConsensusConfigurationException($"a node with the cluster role '{Settings.Role}' votes: set akka.consensus.node-id");
-        if (!Settings.Members.Contains(node))
+        if (!Settings.Members.Contains(node) && !Settings.Join)
         {
             throw new ConsensusConfigurationException(
-                $"'{node}' is not one of akka.consensus.members ({string.Join(", ", Settings.Members)}): correct node-id or members");
+                $"'{node}' is not one of akka.consensus.members ({string.Join(", ", Settings.Members)}): correct node-id or members, "
+                + "or set akka.consensus.join = on (node --join) to add this node to a running group");
         }
 
-        if (!cluster.SelfRoles.Contains(ConsensusSettings.RoleOf(node)))
-        {
-            throw new ConsensusConfigurationException(
-                $"add \"{ConsensusSettings.RoleOf(node)}\" to akka.cluster.roles: by it the other voters find this node");
-        }
+        RequireRole(cluster, ConsensusSettings.RoleOf(node));
+        if (Settings.Join)
+            RequireRole(cluster, ConsensusSettings.RoleOfGroup(Settings.Group));
+    }
+
+    private static void RequireRole(Cluster.Cluster cluster, string role)
+    {
+        if (!cluster.SelfRoles.Contains(role))
+            throw new ConsensusConfigurationException($"add \"{role}\" to akka.cluster.roles: by it the other voters find this node");
     }
 }
 

@@ -35,6 +35,7 @@ public sealed class ConsensusSettings
         Group = Required(config, "group");
         NodeId = new NodeId(config.GetString("node-id", ""));
         Members = [.. config.GetStringList("members", []).Select(m => new NodeId(m))];
+        Join = Read("join", () => config.GetBoolean("join"));
         Role = Required(config, "role");
         DataDirectory = Required(config, "data-dir");
         HasGroupKey = hasGroupKey;
@@ -49,6 +50,7 @@ public sealed class ConsensusSettings
         Limits = new GroupSettings
         {
             ElectionTimeout = Positive(config, "election-timeout"),
+            AutoReplaceAfter = config.GetString("auto-replace-after") == "off" ? null : Positive(config, "auto-replace-after"),
             MaxBatchBytes = Bytes(config, "max-batch-bytes"),
             MaxInFlightBytes = Bytes(config, "max-in-flight-bytes"),
             MaxPendingEntries = AtLeastOne(config, "max-pending"),
@@ -94,8 +96,11 @@ public sealed class ConsensusSettings
     /// <summary>This node's id among the voters; empty if it does not vote.</summary>
     public NodeId NodeId { get; }
 
-    /// <summary>The ids of the voters.</summary>
+    /// <summary>The ids of the group's first voters. <see cref="IConsensusMembers"/> knows the present ones.</summary>
     public ImmutableArray<NodeId> Members { get; }
+
+    /// <summary>Whether this node, if its journal is empty, waits to be added to a running group instead of founding one.</summary>
+    public bool Join { get; }
 
     /// <summary>The cluster role of the voters.</summary>
     public string Role { get; }
@@ -162,21 +167,25 @@ public sealed class ConsensusSettings
     /// <summary>The cluster role by which other nodes find the address of this voter.</summary>
     public static string RoleOf(NodeId node) => RolePrefix + node;
 
+    /// <summary>The cluster role by which other nodes recognize a node that has joined a group after its founding.</summary>
+    public static string RoleOfGroup(string group) => "consensus-group." + group;
+
     /// <summary>
     /// The voter that has these cluster roles; null if none. A node without configured members accepts every node that has such a role.
     /// </summary>
-    internal NodeId? VoterWith(IEnumerable<string> roles)
+    internal NodeId? VoterWith(IReadOnlyCollection<string> roles)
     {
         foreach (var role in roles)
         {
-            if (role.StartsWith(RolePrefix, StringComparison.Ordinal) && new NodeId(role[RolePrefix.Length..]) is var node && MayVote(node))
+            if (role.StartsWith(RolePrefix, StringComparison.Ordinal) && new NodeId(role[RolePrefix.Length..]) is var node
+                && (MayVote(node) || roles.Contains(RoleOfGroup(Group))))
                 return node;
         }
 
         return null;
     }
 
-    /// <summary>Whether a node may be a voter. Always true if no members are configured.</summary>
+    /// <summary>Whether a node may be a founder. Always true if no members are configured.</summary>
     internal bool MayVote(NodeId node) => Members.IsEmpty || Members.Contains(node);
 
     /// <summary>Reads the settings from an ActorSystem's configuration. It must contain the library's defaults as a fallback.</summary>
@@ -205,6 +214,8 @@ public sealed class ConsensusSettings
             throw new ConsensusConfigurationException("akka.consensus.members lists a node twice: every voter has an id of its own");
         if (Limits.ElectionTimeout < HeartbeatInterval * 3)
             throw new ConsensusConfigurationException("akka.consensus.election-timeout must be at least three times heartbeat-interval");
+        if (Limits.AutoReplaceAfter < Limits.ElectionTimeout * 3)
+            throw new ConsensusConfigurationException("akka.consensus.auto-replace-after must be at least three times election-timeout");
         if (Client.SessionTimeToLive < SessionTable.MinTimeToLive || Client.SessionTimeToLive > SessionTable.MaxTimeToLive)
             throw new ConsensusConfigurationException("akka.consensus.client.session-ttl must lie between 500ms and 1 day");
         if (Limits.TailEntries < 0)

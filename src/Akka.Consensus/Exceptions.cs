@@ -40,3 +40,6 @@ public sealed class DeadlockException(string message, string cycle) : Exception(
     /// <summary>The cycle of owners that wait for each other.</summary>
     public string Cycle { get; } = cycle;
 }
+
+/// <summary>The group has refused what an operator asked for. The message says why, and what to do.</summary>
+public sealed class OperationRefusedException(string message) : InvalidOperationException(message);

@@ -205,7 +205,10 @@ public sealed partial class ReplicatedLocks : IReplicatedLocks, IExtension
         var leader = status.IsLeaderHeard ? status.Leader.Node.Value : null;
         var members = status.Voters.Select(v => new MemberStatus(v.Node.Value, v.Location, v.IsHeard, v.IsMember,
             v.Node.Value == leader ? "leader" : "follower"));
-        return new GroupStatus(_settings.Group, leader, leader is null ? null : status.Leader.ToString(), status.Node.Value, [.. members]);
+        return new GroupStatus(_settings.Group, leader, leader is null ? null : status.Leader.ToString(), status.Node.Value, [.. members])
+        {
+            Level = status.Level,
+        };
     }
 
     /// <inheritdoc/>

@@ -28,9 +28,9 @@ public sealed class RealCluster : IAsyncDisposable
     private ClusterConnection? _connection;
     private LoggedProcess? _up;
 
-    private RealCluster(int nodes, IReadOnlyList<string>? environment = null, string command = "node")
+    private RealCluster(int nodes, IReadOnlyList<string>? environment = null, string command = "node", int spares = 0)
     {
-        _ports = [.. Enumerable.Range(FreePorts.Take(nodes), nodes)];
+        _ports = [.. Enumerable.Range(FreePorts.Take(nodes + spares), nodes + spares)];
         _environment = environment ?? [];
         _command = command;
         Nodes = [.. Enumerable.Range(1, nodes).Select(i => $"node-{i}")];
@@ -40,7 +40,13 @@ public sealed class RealCluster : IAsyncDisposable
     public string Folder { get; } = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
 
     /// <summary>The ids of the nodes.</summary>
-    public IReadOnlyList<string> Nodes { get; }
+    public IReadOnlyList<string> Nodes { get; private set; }
+
+    /// <summary>The program with which nodes are started from now on.</summary>
+    public string Program { get; set; } = Tool.Executable;
+
+    /// <summary>The members, as this process sees and changes them.</summary>
+    public IConsensusMembers Members => new ConsensusMembers(Connection.System, Tool.Patience);
 
     /// <summary>What a client is told in AKKA_CONSENSUS_CONTACT.</summary>
     public string Contacts => string.Join(',', Nodes.Select(ContactOf));
@@ -54,9 +60,9 @@ public sealed class RealCluster : IAsyncDisposable
     internal Access Access => new([.. Contacts.Split(',').Select(Actor.Address.Parse)], Config.Empty);
 
     /// <summary>Starts a cluster by <c>up</c>, and waits until it is ready.</summary>
-    public static async Task<RealCluster> StartAsync(int nodes = 3)
+    public static async Task<RealCluster> StartAsync(int nodes = 3, int spares = 0)
     {
-        var cluster = new RealCluster(nodes);
+        var cluster = new RealCluster(nodes, spares: spares);
         await cluster.UpAsync();
         return cluster;
     }
@@ -66,10 +72,12 @@ public sealed class RealCluster : IAsyncDisposable
     /// <param name="environment">What <c>env</c> is told besides.</param>
     /// <param name="nodes">How many nodes.</param>
     /// <param name="command">What runs a node.</param>
+    /// <param name="spares">For how many further nodes there are ports.</param>
+    /// <param name="program">See <see cref="Program"/>.</param>
     public static async Task<RealCluster> StartNodesAsync(Func<string, int, string>? settings = null,
-        IReadOnlyList<string>? environment = null, int nodes = 3, string command = "node")
+        IReadOnlyList<string>? environment = null, int nodes = 3, string command = "node", int spares = 0, string? program = null)
     {
-        var cluster = new RealCluster(nodes, environment, command);
+        var cluster = new RealCluster(nodes, environment, command, spares) { Program = program ?? Tool.Executable };
         new LocalCluster(cluster.Folder, nodes, cluster._ports[0]).Write();
         foreach (var (node, port) in cluster.Nodes.Zip(cluster._ports))
         {
@@ -226,19 +234,37 @@ public sealed class RealCluster : IAsyncDisposable
     /// <summary>
     /// Starts a node again as a user does: with <c>node</c>, on its old folder. What it says goes to its log, as under <c>up</c>.
     /// </summary>
-    public LoggedProcess Restart(string node)
+    public LoggedProcess Restart(string node, params string[] options)
     {
         string[] further = File.Exists(FurtherSettings(node))
             ? ["--config", Path.Combine(FolderOf(node), NodeSettings.ConfigFileName), "--config", FurtherSettings(node)] : [];
         var process = LoggedProcess.Start("env",
         [
             .. _environment, "sh", "-c", "log=$1; shift; exec \"$@\" >>\"$log\" 2>&1", "sh", LogFileOf(node),
-            Tool.Executable, _command, "--id", node, "--data", FolderOf(node), .. further,
+            Program, _command, "--id", node, "--data", FolderOf(node), .. further, .. options,
         ]);
         _processes.Add(process);
         _lastStarted[node] = process;
         return process;
     }
+
+    /// <summary>Gives the next id and port to a node that is not started yet.</summary>
+    public string NewNode() => (Nodes = [.. Nodes, $"node-{Nodes.Count + 1}"])[^1];
+
+    /// <summary>Starts a new node with <c>--join</c>, and waits until it waits to be added.</summary>
+    public async Task<string> StartSpareAsync()
+    {
+        var node = NewNode();
+        PrivateAccess.CreateFolder(FolderOf(node));
+        Restart(node, "--join");
+        await UntilLoggedAsync(node, "waits to be added");
+        await UntilLoggedAsync(node, "Welcome from");
+        return node;
+    }
+
+    /// <summary>Waits until a node has logged these words.</summary>
+    public Task UntilLoggedAsync(string node, string words) =>
+        Wait.UntilAsync(() => LogOf(node).Contains(words, StringComparison.Ordinal), () => LogOf(node));
 
     /// <summary>Starts a node again at another port.</summary>
     public async Task RestartElsewhereAsync(string node)

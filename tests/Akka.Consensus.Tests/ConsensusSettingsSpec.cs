@@ -65,7 +65,8 @@ public sealed partial class ConsensusSettingsSpec
     [MemberData(nameof(Keys))]
     public void Every_key_should_be_read(string key)
     {
-        var (usual, changed) = (Everything(Create("")), Everything(Create($"{key} = {Another(Reference(key))}")));
+        var another = key == "auto-replace-after" ? "10m" : Another(Reference(key));
+        var (usual, changed) = (Everything(Create("")), Everything(Create($"{key} = {another}")));
 
         Assert.NotEqual(usual, changed);
     }

@@ -167,7 +167,10 @@ public sealed class PeersSpec : IAsyncLifetime
 
     private Peers Peers(string config = "") => new((ExtendedActorSystem)_system,
         ConsensusSettings.Create(ConfigurationFactory.ParseString(config).WithFallback(_system.Settings.Config)
-            .WithFallback(Consensus.DefaultConfig())));
+            .WithFallback(Consensus.DefaultConfig())))
+    {
+        Identity = { Membership = Core.Configuration.Membership.Founded([Other]) },
+    };
 
     private static Packet Said(Core.RoleAddress? from) => new(from ?? Core.RoleAddress.Proposer(Other), new Heartbeat());
 

@@ -41,8 +41,18 @@ internal static class PairBench
             extent, hot, stop);
 
     /// <summary>One acquire and its release.</summary>
-    public static Func<Task> PairOf(IReplicatedLock wanted, CancellationToken stop) =>
-        async () => await (await wanted.AcquireAsync(AcquirePatience, stop)).ReleaseAsync(stop);
+    public static Func<Task> PairOf(IReplicatedLock wanted, CancellationToken stop)
+    {
+        var last = 0L;
+        return async () =>
+        {
+            var held = await wanted.AcquireAsync(AcquirePatience, stop);
+            if (held.Token.Value <= last)
+                throw new CliException($"token {held.Token} was granted after {last}: two groups answer, or this is a bug.");
+            last = held.Token.Value;
+            await held.ReleaseAsync(stop);
+        };
+    }
 
     /// <summary>Repeats the pair of each client, all at the same time.</summary>
     public static async Task<BenchJson> MeasureAsync(IReadOnlyList<Func<Task>> pairs, BenchExtent extent, bool hot, CancellationToken stop)

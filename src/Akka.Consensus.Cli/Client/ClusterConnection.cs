@@ -26,6 +26,8 @@ internal sealed class ClusterConnection : IAsyncDisposable
 
     public IReplicatedLocks Locks { get; }
 
+    public IConsensusMembers Members => new ConsensusMembers(_system, ClusterQuery.Patience);
+
     /// <summary>The client's ActorSystem.</summary>
     public ActorSystem System => _system;
 

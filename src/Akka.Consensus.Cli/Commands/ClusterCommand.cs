@@ -36,11 +36,12 @@ internal static class ClusterCommand
             .. status.Members.Select(m => new[] { m.Id, m.Address ?? Unknown, StatusOf(m), m.Role }),
         ]);
         Terminal.Out.Line($"Count: {status.Members.Count} nodes");
+        Terminal.Out.Line($"Level: {status.Level}");
     }
 
     private static ClusterJson ToJson(GroupStatus status) => new(
         status.Group, status.Leader, status.AnsweredBy, status.Members.Count,
-        [.. status.Members.Select(m => new MemberJson(m.Id, m.Address, StatusOf(m), m.Role))]);
+        [.. status.Members.Select(m => new MemberJson(m.Id, m.Address, StatusOf(m), m.Role))], status.Level);
 
     private static string StatusOf(MemberStatus member) => member switch
     {

@@ -8,11 +8,14 @@ internal static class LeaderCommand
     public static Command Create()
     {
         var json = ClusterQuery.JsonOption();
-        var command = new Command("leader", "Say which node leads.") { json };
+        var command = new Command("leader", "Say which node leads.") { json, CreateTransfer() };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => RunAsync(access.From(parsed), parsed.GetValue(json)));
         return command;
     }
+
+    private static Command CreateTransfer() => MembersCommand.AboutNode("transfer", "Make another voter the leader.",
+        (members, node, stop) => members.TransferLeadershipAsync(node, stop), done: "leads");
 
     private static async Task<int> RunAsync(Access access, bool json)
     {

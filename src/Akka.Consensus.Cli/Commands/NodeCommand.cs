@@ -8,23 +8,13 @@ internal static class NodeCommand
 {
     public static Command Create()
     {
-        var id = new Option<string>("--id")
-        {
-            Description = "The node's id, one of akka.consensus.members.",
-            HelpName = "ID",
-            Required = true,
-        };
-        var config = new Option<string[]>("--config") { Description = "A HOCON file; repeatable, a later one wins.", HelpName = "FILE" };
-        var data = new Option<string>("--data")
-        {
-            Description = $"The node's folder: its journal, node.pid, node.conf [default: {LocalCluster.UsualFolder}/ID]",
-            HelpName = "DIR",
-        };
-        var command = new Command("node", "Run one node in the foreground.") { id, config, data };
-        var tls = new TlsOptions();
-        tls.AddTo(command);
-        command.SetAction(parsed => RunAsync(NodeSettings.Load(
-            parsed.GetRequiredValue(id), parsed.GetValue(config) ?? [], parsed.GetValue(data), tls.Given(parsed))));
+        var drain = MembersCommand.AboutNode("drain", "Prepare a node to be stopped, and say when it may be.",
+            (members, id, stop) => members.DrainAsync(id, stop), done: "may be stopped");
+        var command = new Command("node", "Run one node in the foreground.") { drain };
+        var node = new NodeOptions(command);
+        var join = new Option<bool>("--join") { Description = "Wait to be added to a running group, instead of founding one." };
+        command.Add(join);
+        command.SetAction(parsed => RunAsync(node.Load(parsed, parsed.GetValue(join) ? NodeStart.Join : NodeStart.AsConfigured)));
         return command;
     }
 

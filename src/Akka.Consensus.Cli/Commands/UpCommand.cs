@@ -10,7 +10,9 @@ internal static class UpCommand
 
     public static Command Create()
     {
-        var nodes = Numbers.Option("--nodes", "How many nodes.", LocalCluster.UsualNodes, 1, 9);
+        var nodes = Numbers.Option(
+            "--nodes", "How many nodes; more than DIR holds are added [default: as many as it holds, or 3]", 0, 1, 9);
+        nodes.DefaultValueFactory = null;
         var data = new Option<string>("--data")
         {
             Description = "Where the nodes keep everything, each in a folder of its own.",
@@ -20,12 +22,15 @@ internal static class UpCommand
         var basePort = Numbers.Option(
             "--base-port", "The first node's port; the next node has the next.", LocalCluster.UsualBasePort, 1, 65000);
         var command = new Command("up", "Run a local cluster, one process a node, until interrupted.") { nodes, data, basePort };
-        command.SetAction(parsed => RunAsync(new LocalCluster(
-            parsed.GetRequiredValue(data), parsed.GetValue(nodes), parsed.GetValue(basePort))));
+        command.SetAction(parsed =>
+        {
+            int? wanted = parsed.GetValue(nodes) is > 0 and var given ? given : null;
+            return RunAsync(LocalCluster.In(parsed.GetRequiredValue(data), wanted, parsed.GetValue(basePort)), grows: wanted is not null);
+        });
         return command;
     }
 
-    private static async Task<int> RunAsync(LocalCluster cluster)
+    private static async Task<int> RunAsync(LocalCluster cluster, bool grows)
     {
         LocalClusterChecks.Require(cluster);
         cluster.Write();
@@ -38,7 +43,7 @@ internal static class UpCommand
                 Terminal.Out.Line($"{process.Node}, process {process.Pid}, log in {process.Node.LogFile}");
 
             var noneLeft = ReportEndsAsync(processes, interruption.Token);
-            if (await WaitForLeaderAsync(cluster, noneLeft, interruption.Token))
+            if (await WaitForLeaderAsync(cluster, grows, noneLeft, interruption.Token))
                 Terminal.Out.Line($"ready: --contact {string.Join(" --contact ", cluster.Contacts)}");
             await noneLeft.WaitAsync(interruption.Token);
         }
@@ -69,7 +74,7 @@ internal static class UpCommand
     /// help.
     /// </summary>
     /// <returns>False if no node is left.</returns>
-    private static async Task<bool> WaitForLeaderAsync(LocalCluster cluster, Task noneLeft, CancellationToken stop)
+    private static async Task<bool> WaitForLeaderAsync(LocalCluster cluster, bool grows, Task noneLeft, CancellationToken stop)
     {
         await using var connection = ClusterConnection.Open(Access.To(cluster));
         var leads = Leaders.WaitAsync(connection.Locks, stop);
@@ -80,8 +85,43 @@ internal static class UpCommand
             return false;
         var status = await leads;
         Terminal.Out.Line($"{status.Leader} leads");
+        if (grows && cluster.Nodes.Any(node => node.Joins))
+            await GrowAsync(cluster, connection.Members, stop);
         if (!await Leaders.WaitForMembersAsync(connection.Locks, stop))
             Terminal.Out.Line("not all nodes have come into the cluster yet; `akka-consensus cluster show` tells which");
         return true;
+    }
+
+    /// <summary>Adds the nodes that are not members yet. A failure does not stop the cluster: the old voters serve.</summary>
+    private static async Task GrowAsync(LocalCluster cluster, IConsensusMembers members, CancellationToken stop)
+    {
+        const int Attempts = 6;
+        for (var attempt = 1; attempt <= Attempts; attempt++)
+        {
+            try
+            {
+                var group = await WaitForChangeAsync(members, stop);
+                var missing = cluster.Nodes.Select(node => node.Id).Except(group.Members.Select(m => m.Id)).ToList();
+                await MembersCommand.ChangeAsync(members, MemberChange.Add([.. missing.Except(group.Removed)]), stop);
+                Terminal.Out.Lines(missing.Intersect(group.Removed).Select(id => $"{id} was removed from the group, and does not vote"));
+                return;
+            }
+            catch (Exception failure) when (failure is OperationRefusedException or ConsensusUnavailableException)
+            {
+                // On a busy machine a new node may still be starting.
+                Terminal.Out.Line($"the group has not grown, attempt {attempt} of {Attempts}: {failure.Message}");
+            }
+        }
+    }
+
+    private static async Task<GroupMembers> WaitForChangeAsync(IConsensusMembers members, CancellationToken stop)
+    {
+        await foreach (var group in members.WatchAsync(stop))
+        {
+            if (!group.IsChanging)
+                return group;
+        }
+
+        throw new OperationCanceledException(stop);
     }
 }

@@ -21,12 +21,13 @@ internal static class ClusterFormation
     {
         var cluster = Cluster.Cluster.Get(system);
         var locks = ReplicatedLocks.Get(system);
+        var seeds = cluster.Settings.SeedNodes;
         var outside = new HashSet<string>();
         var since = Stopwatch.StartNew();
         while (cluster.SelfMember.Status == Cluster.MemberStatus.Removed)
         {
             // Each query goes to another voter, which reports the members as it sees them itself.
-            if (await Leaders.TryAskAsync(locks, stop) is { } status)
+            if (await Leaders.TryAskAsync(locks, stop) is { Members.Count: > 0 } status)
             {
                 if (status.Leader != id || status.Members.Any(m => m.IsMember))
                 {
@@ -37,6 +38,12 @@ internal static class ClusterFormation
                 {
                     outside.Add(status.AnsweredBy);
                 }
+
+                // The seed nodes may have been replaced since this node was configured.
+                var inside = status.Members.Where(m => m is { IsMember: true, Reachable: true, Address: not null } && m.Id != id)
+                    .Select(m => Address.Parse(m.Address)).ToList();
+                if (inside.Count > 0 && !inside.Any(seeds.Contains))
+                    cluster.JoinSeedNodes(seeds = seeds.AddRange(inside));
 
                 if (MayForm(status, outside, since.Elapsed))
                 {

@@ -16,13 +16,13 @@ internal static class LocalClusterChecks
     /// <summary>Whether every port is free.</summary>
     public static bool PortsAreFree(LocalCluster cluster) => cluster.Nodes.All(node => Ports.IsFree(node.Port));
 
-    // The voters of a log are fixed when it begins. An additional node would not count, and a missing one would be a lost voter.
+    // An additional founder would not count, and a missing one would be a lost voter.
     private static void RequireSameSize(LocalCluster cluster)
     {
         var before = Directory.Exists(cluster.Folder)
             ? Directory.EnumerateDirectories(cluster.Folder, "node-*").Count(IsNodeFolder)
             : 0;
-        if (before != 0 && before != cluster.Nodes.Count)
+        if (before != 0 && before != cluster.Nodes.Count && !cluster.Nodes.Any(node => node.Joins))
         {
             throw new CliException(
                 $"{cluster.Folder} holds a cluster of {before} nodes; give --nodes {before}, or another folder with --data.",

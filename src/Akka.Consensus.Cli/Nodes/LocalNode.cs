@@ -8,6 +8,9 @@ internal sealed record LocalNode(string Id, int Port, string Folder)
 {
     public Address Address { get; } = new("akka.tcp", LocalCluster.SystemName, LocalCluster.Host, Port);
 
+    /// <summary>Whether it is added to the group later, and is not a founder.</summary>
+    public bool Joins { get; init; }
+
     public string LogFile => Path.Combine(Folder, "node.log");
 
     public string ConfigFile => Path.Combine(Folder, NodeSettings.ConfigFileName);

@@ -20,11 +20,15 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
     private static readonly string[] Needed =
         ["akka.remote.dot-netty.tcp.hostname", "akka.remote.dot-netty.tcp.port", SeedsKey, "akka.consensus.members"];
 
-    public static NodeSettings Load(string id, IReadOnlyList<string> files, string? data, Config options)
+    public static NodeSettings Load(string id, IReadOnlyList<string> files, string? data, Config options,
+        NodeStart start = NodeStart.AsConfigured)
     {
+        var join = start != NodeStart.AsConfigured;
         var given = HoconFiles.Stack(files.Reverse().Select(HoconFiles.Read));
         var folder = Path.GetFullPath(data ?? given.GetString(DataKey) ?? Path.Combine(LocalCluster.UsualFolder, id));
         var own = Path.Combine(folder, ConfigFileName);
+        if (files.Count == 0 && join)
+            LocalCluster.WriteJoining(id, folder, isFirst: start == NodeStart.Restore);
         if (files.Count == 0 && File.Exists(own))
         {
             files = [own];
@@ -32,7 +36,8 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
         }
 
         var (tls, nameOf) = TlsOptions.Choose(options, given, Environment.GetEnvironmentVariable);
-        var below = HoconFiles.Stack(tls, given, HoconFiles.Node(), LocalDefaults(id));
+        var below = HoconFiles.Stack(join ? ConfigurationFactory.ParseString(LocalCluster.JoinSetting) : Config.Empty, tls, given,
+            HoconFiles.Node(), LocalDefaults(id));
         foreach (var key in Needed)
         {
             if (!below.HasPath(key))
@@ -59,6 +64,8 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
     private static Config Own(string id, string folder, Config below)
     {
         var roles = below.GetStringList(RolesKey).Concat(["consensus", $"consensus-node.{id}"]).Distinct();
+        if (below.GetString("akka.consensus.join") is "on" or "true" or "yes")
+            roles = roles.Union([ConsensusSettings.RoleOfGroup(below.GetString("akka.consensus.group", "default"))]);
         var tcp = below.GetConfig("akka.remote.dot-netty.tcp");
         var scheme = TlsSettings.Create(below) is null ? "akka.tcp" : "akka.ssl.tcp";
         var seeds = below.GetStringList(SeedsKey).Where(seed => !IsSelf(SeedOf(seed, scheme), tcp));

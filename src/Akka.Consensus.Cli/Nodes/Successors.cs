@@ -19,12 +19,17 @@ internal sealed class Successors : ReceiveActor
     private readonly VoterPlaces _places = new(VoterOf);
     private readonly HashSet<UniqueAddress> _removed = [];
 
-    public Successors() => Receive<ClusterEvent.IClusterDomainEvent>(happened =>
+    public Successors()
     {
-        _places.Observe(happened);
-        foreach (var place in _places.Replaced.Where(_removed.Add))
-            Remove(place);
-    });
+        Receive<ClusterEvent.IClusterDomainEvent>(happened =>
+        {
+            _places.Observe(happened);
+            foreach (var place in _places.Replaced.Where(_removed.Add))
+                Remove(place);
+            SetReceiveTimeout(_places.Unreachable.Count > 0 ? TimeSpan.FromSeconds(1) : null);
+        });
+        Receive<ReceiveTimeout>(_ => RemoveRetired());
+    }
 
     protected override void PreStart() => _cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
         typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
@@ -40,5 +45,13 @@ internal sealed class Successors : ReceiveActor
     {
         Terminal.Out.Line($"{_places.VoterAt(place)} is no longer at {place.Address}: it has come back elsewhere");
         _cluster.Down(place.Address);
+    }
+
+    /// <summary>A dead node that the group has removed will not come back, and would keep new nodes from becoming members.</summary>
+    private void RemoveRetired()
+    {
+        var retired = Consensus.Get(Context.System).Peers.Identity.Membership.Retired;
+        foreach (var place in _places.Unreachable.Where(p => _places.VoterAt(p) is { } node && retired.Contains(node)).Where(_removed.Add))
+            _cluster.Down(place.Address);
     }
 }

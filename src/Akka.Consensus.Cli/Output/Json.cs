@@ -29,7 +29,13 @@ internal sealed record HealthsJson(int Count, bool Healthy, IReadOnlyList<Health
 
 internal sealed record MemberJson(string Id, string? Address, string Status, string Role);
 
-internal sealed record ClusterJson(string Group, string? Leader, string AnsweredBy, int Count, IReadOnlyList<MemberJson> Members);
+internal sealed record ClusterJson(string Group, string? Leader, string AnsweredBy, int Count, IReadOnlyList<MemberJson> Members,
+    int Level);
+
+internal sealed record MembersJson(long Configuration, string Leader, bool IsChanging, IReadOnlyList<GroupMemberJson> Members,
+    IReadOnlyList<string> Removed);
+
+internal sealed record GroupMemberJson(string Id, string Role, long Since, bool Answers, long Behind);
 
 /// <summary>A lock with its first holder. If the lock was requested by name, also all its holders and waiters.</summary>
 internal sealed record LockJson(
@@ -128,6 +134,7 @@ internal sealed record CompareJson(
 [JsonSerializable(typeof(LeaderJson))]
 [JsonSerializable(typeof(HealthsJson))]
 [JsonSerializable(typeof(ClusterJson))]
+[JsonSerializable(typeof(MembersJson))]
 [JsonSerializable(typeof(LocksJson))]
 [JsonSerializable(typeof(SessionsJson))]
 [JsonSerializable(typeof(EventJson))]

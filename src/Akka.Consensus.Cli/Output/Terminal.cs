@@ -8,6 +8,9 @@ internal static class Terminal
 
     public static LineWriter Error { get; } = new(Console.Error);
 
+    /// <summary>The next line of standard input; null at its end.</summary>
+    public static string? ReadLine() => Console.ReadLine();
+
     public static Stream OpenInput() => Console.OpenStandardInput();
 
     /// <summary>Whether the output goes to a file or a pipe.</summary>

@@ -21,6 +21,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     private readonly SeededRandom _random = new(seed);
     private readonly SortedDictionary<TransactionId, Coordinator> _active = [];
     private readonly OutcomeWaiters _waiters = new(settings);
+    private Membership _membership = Membership.Founded(voters);
     private bool _isAdmitted;
 
     /// <summary>The active transactions of this node.</summary>
@@ -62,7 +63,8 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         {
             coordinator.Tick(now, effects);
             CompleteIfDecided(coordinator, effects);
-            if (coordinator is Resolver && now - coordinator.BegunAt >= settings.Patience)
+            var isHopeless = coordinator.Decision is null && coordinator.Transaction.HasLostAcceptors(_membership);
+            if ((coordinator is Resolver || isHopeless) && now - coordinator.BegunAt >= settings.Patience)
                 _active.Remove(coordinator.Transaction.Id); // a silent participant may never return; a client that still waits asks again
         }
     }
@@ -71,7 +73,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         if (message is VotingStatus standing && from == RoleAddress.Acceptor(self))
-            _isAdmitted = standing.IsAdmitted;
+            (_isAdmitted, _membership) = (standing.IsAdmitted, standing.Membership.IsKnown ? standing.Membership : _membership);
         else if (_isAdmitted)
             Take(now, from, message, effects);
     }
@@ -110,11 +112,18 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     {
         switch (message)
         {
-            case TakeSerial { IsSound: true } take:
+            case TakeSerial { IsSound: true } take when _membership.IsVoter(self):
                 OnTakeSerial(take, effects);
                 break;
+            case GetReadiness asked:
+                if (asked.Configuration == _membership.Configuration && !_active.Values.Any(c => c.Transaction.NeedsLeaving(_membership)))
+                    effects.Send(from, new Ready(asked.Configuration));
+                break;
             case Run { IsSound: true } run when run.Transaction.Coordinator == self && memory.MayHaveGivenOut(run.Transaction.Serial):
-                OnRun(now, run, effects);
+                if (HasOnlyVoters(run.Transaction))
+                    OnRun(now, run, effects);
+                else
+                    OnAsk(now, new Ask(run.Client, run.Number, run.Transaction), effects);
                 break;
             case Ask { IsSound: true } ask when MayExist(ask.Transaction):
                 OnAsk(now, ask, effects);
@@ -146,13 +155,17 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     protected virtual bool MayExist(Transaction transaction) =>
         transaction.Coordinator != self || memory.MayHaveGivenOut(transaction.Serial);
 
+    /// <summary>A transaction does not begin with a node that has left since its number was taken: that node may stop any time.</summary>
+    private bool HasOnlyVoters(Transaction transaction) =>
+        _membership.Configuration == 0 || transaction.Acceptors.Append(self).All(_membership.IsVoter);
+
     private void OnTakeSerial(TakeSerial take, Effects effects)
     {
         var client = RoleAddress.Client(take.Client);
         if (Load >= settings.MaxActive)
             effects.Send(client, new Overloaded(Taken: 0));
         else
-            effects.SendWhenDurable(client, new SerialTaken(take.Number, memory.NextSerial(effects), self, voters));
+            effects.SendWhenDurable(client, new SerialTaken(take.Number, memory.NextSerial(effects), self, _membership.Voters));
     }
 
     /// <summary>A request that arrives so late that its transaction may have ended and been forgotten does not begin it again.</summary>

@@ -55,6 +55,7 @@ internal class CoordinatorState
     /// <summary>
     /// Makes sure that a transaction that may have been forgotten still counts as such after a crash. Replay alone does not ensure that:
     /// the outcomes that have pushed it out may never have been stored. Tell others only when this is durable.
+    /// A checkpoint from before a restart does not count: a commit that seemed to have failed may still land, until a new row is written.
     /// </summary>
     public virtual void StoreForgotten(Transaction transaction, Effects effects)
     {
@@ -168,7 +169,6 @@ internal class CoordinatorState
         _active.Clear();
         _ended.Clear();
         _forgotten.Restore(kept.Forgotten);
-        _checkpointed.Restore(kept.Forgotten);
         _rows = 0;
         _rounds.Recover(new SinglePaxos.RoundsReserved(kept.Round));
         foreach (var begun in kept.Begun)

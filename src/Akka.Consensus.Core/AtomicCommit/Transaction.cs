@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Akka.Consensus.Core.Configuration;
 
 namespace Akka.Consensus.Core.AtomicCommit;
 
@@ -85,6 +86,14 @@ internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol 
         && Participants.All(p => p.Length > 0 && PlainText.IsValid(p, MaxNameLength)) && Size <= MaxBytes
         && Participants.Distinct(StringComparer.Ordinal).Count() == Participants.Length
         && (Protocol == CommitProtocol.PaxosCommit) == (Acceptors.Length > 0) && Acceptors.Distinct().Count() == Acceptors.Length;
+
+    /// <summary>Whether its coordinator or an acceptor is leaving. A transaction keeps the nodes with which it began.</summary>
+    public bool NeedsLeaving(Membership membership) =>
+        Acceptors.Append(Coordinator).Any(n => membership.Find(n)?.Role == MemberRole.Leaving) && !HasLostAcceptors(membership);
+
+    /// <summary>Whether a decision would need acceptors that were removed. They answer only if an operator starts them again.</summary>
+    public bool HasLostAcceptors(Membership membership) =>
+        !Acceptors.IsEmpty && 2 * Acceptors.Count(membership.Retired.Contains) >= Acceptors.Length;
 
     /// <inheritdoc/>
     public bool Equals(Transaction? other) => other is not null && (Id, Nonce, Protocol, Coordinator, Serial)

@@ -3,7 +3,8 @@ namespace Akka.Consensus.Core.Configuration;
 /// <summary>
 /// Decides whether an acceptor may vote. An empty journal may mean that the old one was lost, with promises on which other nodes rely. So
 /// the acceptor first registers its new journal at every node. A node refuses if it knows another journal of this acceptor. A new group can
-/// vote as soon as all of its voters have been started. A voter that has lost its journal can never vote again. Not thread-safe.
+/// vote as soon as all of its voters have been started. A voter that has lost its journal can never vote again. A node that joins
+/// later is admitted by the log, which names its journal. Not thread-safe.
 /// </summary>
 internal sealed class Admission(NodeId self, Quorum quorum)
 {
@@ -16,27 +17,30 @@ internal sealed class Admission(NodeId self, Quorum quorum)
     /// <summary>Whether the acceptor may vote.</summary>
     public bool IsAdmitted { get; private set; }
 
-    /// <summary>Whether there is no other voter. Then no other node can know what this node has lost.</summary>
-    public bool IsAlone => quorum.Members.Length == 1;
-
     /// <summary>The node that knows another journal of this node; null if none has said so.</summary>
     public NodeId? DisownedBy { get; private set; }
 
     /// <summary>The nodes that have not registered this journal yet.</summary>
-    public IEnumerable<NodeId> Missing => IsAdmitted ? [] : quorum.Members.Where(m => !_introducedTo.Contains(m));
+    public IEnumerable<NodeId> Missing => IsAdmitted ? [] : Founders.Where(m => !_introducedTo.Contains(m));
+
+    private IReadOnlyList<NodeId> Founders => _genesis?.Members ?? quorum.Members;
 
     /// <summary>Restores the first event.</summary>
     public void Recover(Genesis genesis)
     {
         if (genesis.Node != self)
             throw new ForeignJournalException($"the journal belongs to node '{genesis.Node}', this is node '{self}'");
-        if (!genesis.Members.Order().SequenceEqual(quorum.Members))
+        _genesis = genesis;
+    }
+
+    /// <summary>Checks the configured founders against the journal's. They matter only until the voters change.</summary>
+    public void RequireSameFounders()
+    {
+        if (Founders.Count > 0 && !quorum.Members.IsEmpty && !Founders.Order().SequenceEqual(quorum.Members))
         {
-            throw new ForeignJournalException($"the journal belongs to a group of {string.Join(", ", genesis.Members)}; "
+            throw new ForeignJournalException($"the journal belongs to a group of {string.Join(", ", Founders)}; "
                 + $"configured are {string.Join(", ", quorum.Members)}");
         }
-
-        _genesis = genesis;
     }
 
     /// <summary>The acceptor may vote, either as restored from the journal or from now on.</summary>
@@ -56,10 +60,10 @@ internal sealed class Admission(NodeId self, Quorum quorum)
     /// <returns>Whether this was the last missing node, so that the acceptor may vote from now on.</returns>
     public bool Register(NodeId from, JournalRegistered introduced)
     {
-        if (IsAdmitted || introduced.Incarnation != _genesis?.Incarnation)
+        if (IsAdmitted || introduced.Incarnation != _genesis?.Incarnation || !Founders.Contains(from))
             return false;
         _introducedTo.Add(from);
-        if (_introducedTo.Count < quorum.Members.Length)
+        if (_introducedTo.Count < Founders.Count)
             return false;
         DisownedBy = null;
         return IsAdmitted = true;
@@ -78,9 +82,9 @@ internal sealed class Admission(NodeId self, Quorum quorum)
         throw new AmnesiaException(known.Incarnation == _genesis?.Incarnation
             ? $"the journal of '{self}' holds {position} events, and '{from}' has counted votes from it when it held {known.Position}: it "
                 + "was set back, "
-                + "and has forgotten what it promised. Stop this voter, and put back the journal that it had last; if that is lost, leave "
-                    + "it stopped"
+                + "and has forgotten what it promised. Stop this voter, and put back the journal that it had last; if that is lost, "
+                + "replace it: akka-consensus members replace --help"
             : $"'{from}' knows '{self}' with another journal: this one is not the one that voted. Stop this voter, and put back its own "
-                + "journal; if that is lost, leave it stopped");
+                + "journal; if that is lost, replace it: akka-consensus members replace --help");
     }
 }

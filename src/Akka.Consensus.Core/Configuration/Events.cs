@@ -2,7 +2,7 @@ namespace Akka.Consensus.Core.Configuration;
 
 /// <summary>The first event of an acceptor's journal: its identity.</summary>
 /// <param name="Node">The node.</param>
-/// <param name="Members">The voters of the group.</param>
+/// <param name="Members">The founders of the group; none if the node has joined later.</param>
 /// <param name="Incarnation">A number drawn when the journal was started. It distinguishes a new journal from one that was lost.</param>
 internal sealed record Genesis(NodeId Node, IReadOnlyList<NodeId> Members, long Incarnation) : IEvent;
 

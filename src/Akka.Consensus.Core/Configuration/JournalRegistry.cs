@@ -44,6 +44,16 @@ internal class JournalRegistry
     /// <summary>Registers the journal of a node that has none yet.</summary>
     public void Add(NodeId node, long incarnation) => _known.Add(node, new JournalMark(incarnation, 0));
 
+    /// <summary>Registers the journals that the log names.</summary>
+    public void Add(Membership membership)
+    {
+        foreach (var member in membership.Members)
+        {
+            if (member.Journal is { } journal && Find(member.Id)?.Incarnation != journal)
+                _known[member.Id] = new JournalMark(journal, 0);
+        }
+    }
+
     /// <summary>Starts a ballot. Promises and votes in it count only from journals with at least as many events as are known now.</summary>
     public void BeginBallot()
     {

@@ -22,6 +22,14 @@ internal sealed class Quorum
         Invariant.Require(phase1 <= Members.Length && phase2 <= Members.Length, "a quorum is no larger than the group");
     }
 
+    private Quorum() => (Members, Phase1, Phase2) = ([], 1, 1);
+
+    /// <summary>Of a node that joins a group, and knows no voters yet. No set of nodes is a quorum.</summary>
+    public static Quorum None { get; } = new();
+
+    /// <summary>The number of the configuration. Only votes for its ballots count.</summary>
+    public long Configuration { get; private init; }
+
     /// <summary>The voters, ordered by id.</summary>
     public ImmutableArray<NodeId> Members { get; }
 
@@ -32,7 +40,8 @@ internal sealed class Quorum
     public int Phase2 { get; }
 
     /// <summary>Majority quorums in both phases.</summary>
-    public static Quorum Majority(IReadOnlyCollection<NodeId> members) => new(members, members.Count / 2 + 1, members.Count / 2 + 1);
+    public static Quorum Majority(IReadOnlyCollection<NodeId> members, long configuration = 0) =>
+        members.Count == 0 ? None : new(members, members.Count / 2 + 1, members.Count / 2 + 1) { Configuration = configuration };
 
     /// <summary>Whether these nodes include a phase-1 quorum.</summary>
     public bool IsPhase1(IReadOnlySet<NodeId> nodes) => CountMembers(nodes) >= Phase1;

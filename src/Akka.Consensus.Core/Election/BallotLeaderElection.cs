@@ -15,6 +15,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     private readonly SortedDictionary<NodeId, (TimeSpan Until, HeartbeatReply Reply, bool IsSuspected)> _heard = [];
     private Ballot _highest = Ballot.Zero;
     private Ballot _latest = Ballot.Zero;
+    private long _usedRound;
     private bool _hasResigned;
 
     // The last tick found that a suspected leader, but not the quorum, is silent. The answers to its heartbeats decide at once.
@@ -30,7 +31,19 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     public bool IsContent { get; private set; }
 
     /// <summary>Restores the highest round that this node had reserved before it restarted.</summary>
-    public void Recover(long reservedRound) => _highest = new Ballot(reservedRound, self);
+    public void Recover(long reservedRound) => (_highest, _usedRound) = (new Ballot(reservedRound, self), reservedRound);
+
+    /// <summary>Begins the election of another configuration. Nothing that was heard in the previous one counts.</summary>
+    public void Reconfigure(Quorum next)
+    {
+        quorum = next;
+        _heard.Clear();
+        _highest = _latest = Ballot = Leader = Ballot.Zero;
+        IsContent = _hasJustLostLeader = false;
+    }
+
+    /// <summary>The version that a voter last reported; null if it has not answered in this configuration.</summary>
+    public int? VersionOf(NodeId node) => node == self ? Versions.Current : _heard.GetValueOrDefault(node).Reply?.Version;
 
     /// <summary>Reports a ballot seen in the log's messages. The next ballot of this node will be higher.</summary>
     public void See(Ballot ballot)
@@ -51,7 +64,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
         if (!_heard.TryGetValue(node, out var last) || last.Until <= now + Grace)
             return;
         _heard[node] = (now + Grace, last.Reply, IsSuspected: true);
-        effects.Send(RoleAddress.Proposer(node), new Heartbeat());
+        effects.Send(RoleAddress.Proposer(node), new Heartbeat(quorum.Configuration));
     }
 
     /// <summary>Whether the leader is suspected, and has not answered since.</summary>
@@ -68,12 +81,23 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
             case Heartbeat:
                 // If this node has just reserved a ballot, this waits for the disk: the ballot must be stored before another node hears of
                 // it.
-                effects.SendWhenDurable(RoleAddress.Proposer(from), new HeartbeatReply(Ballot, Leader, IsContent));
+                effects.SendWhenDurable(RoleAddress.Proposer(from),
+                    new HeartbeatReply(Ballot, Leader, IsContent) { Configuration = quorum.Configuration });
                 break;
-            case HeartbeatReply reply:
+            case HeartbeatReply reply when reply.Configuration == quorum.Configuration:
                 _heard[from] = (now + timeout, reply, IsSuspected: false);
                 _latest = Later(_latest, Later(reply.Ballot, reply.Leader));
                 break;
+        }
+    }
+
+    /// <summary>Sends heartbeats.</summary>
+    public void Ask(Effects effects)
+    {
+        foreach (var member in quorum.Members)
+        {
+            if (member != self)
+                effects.Send(RoleAddress.Proposer(member), new Heartbeat(quorum.Configuration));
         }
     }
 
@@ -85,12 +109,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     /// <returns>The ballot with which this node takes over; null if it does not.</returns>
     public Ballot? Tick(TimeSpan now, bool isStalled, Effects effects)
     {
-        foreach (var member in quorum.Members)
-        {
-            if (member != self)
-                effects.Send(RoleAddress.Proposer(member), new Heartbeat());
-        }
-
+        Ask(effects);
         var wasContent = IsContent;
         var ballot = Decide(now, isStalled);
         _hasJustLostLeader = wasContent && !IsContent && !isStalled && SuspectsLeader && Heard(now).Count + 1 >= quorum.Phase1;
@@ -106,10 +125,21 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     /// quorum.</returns>
     public Ballot? TakeOver(TimeSpan now, Ballot from)
     {
-        if (!IsLatest(from) || Heard(now).Count + 1 < quorum.Phase1)
+        if (from.Configuration != quorum.Configuration || !IsLatest(from) || Heard(now).Count + 1 < quorum.Phase1)
             return null;
         See(from);
         return Lead();
+    }
+
+    /// <summary>This node takes over, whatever the others think.</summary>
+    /// <returns>Its ballot.</returns>
+    public Ballot Lead()
+    {
+        _usedRound = Math.Max(_usedRound, _highest.Round) + 1;
+        _highest = Ballot = Leader = new Ballot(_usedRound, self, quorum.Configuration);
+        IsContent = true;
+        _hasResigned = false;
+        return Ballot;
     }
 
     /// <summary>Whether no later leader is known, not even from the reports of other nodes.</summary>
@@ -132,14 +162,6 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
         if (IsContent || isStalled || heard.Any(r => r.IsContent) || heard.Count + 1 < quorum.Phase1)
             return null;
         return Lead();
-    }
-
-    private Ballot Lead()
-    {
-        _highest = Ballot = Leader = new Ballot(_highest.Round + 1, self);
-        IsContent = true;
-        _hasResigned = false;
-        return Ballot;
     }
 
     private List<HeartbeatReply> Heard(TimeSpan now) =>

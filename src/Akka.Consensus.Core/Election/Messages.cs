@@ -1,13 +1,22 @@
+using Akka.Consensus.Core.Configuration;
+
 namespace Akka.Consensus.Core.Election;
 
 /// <summary>Sent to every other member once per heartbeat interval. Asks for its view of the leader.</summary>
-internal sealed record Heartbeat : IMessage;
+internal sealed record Heartbeat(long Configuration = 0) : IMessage;
 
 /// <summary>The answer to <see cref="Heartbeat"/>. Its arrival shows that the connection works in both directions.</summary>
 /// <param name="Ballot">The ballot that the answering node leads, or led last.</param>
 /// <param name="Leader">The highest ballot that it knows to have a leader.</param>
 /// <param name="IsContent">Whether the answering node is content with that leader. For the leader itself, whether it can lead.</param>
-internal sealed record HeartbeatReply(Ballot Ballot, Ballot Leader, bool IsContent) : IMessage;
+internal sealed record HeartbeatReply(Ballot Ballot, Ballot Leader, bool IsContent) : IMessage
+{
+    /// <summary>The configuration in which the answering node votes.</summary>
+    public long Configuration { get; init; }
+
+    /// <summary>The version of the answering node.</summary>
+    public int Version { get; init; } = Versions.Current;
+}
 
 /// <summary>The leader of a ballot is about to stop, and asks the receiver to take over, even if the receiver is content.</summary>
 /// <param name="Ballot">The ballot of the leader that hands over. A receiver that knows a later leader refuses.</param>

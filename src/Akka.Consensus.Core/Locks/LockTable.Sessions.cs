@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Core.Locks;
@@ -59,9 +60,12 @@ internal partial class LockTable : IRequestStateMachine
     /// <inheritdoc/>
     public void Apply(LogIndex index, Command command)
     {
-        if (command is not EndDelay end)
+        if (command is EndDelay end)
+            EndDelay(index, end);
+        else if (command is BeginEpoch begin)
+            _lastNumber = Math.Max(_lastNumber, FencingToken.Of(begin.Epoch, index.Value).Value);
+        else
             throw new InvariantException($"a command of an unknown kind is in the log: {command.GetType().Name}");
-        EndDelay(index, end);
     }
 
     /// <inheritdoc/>

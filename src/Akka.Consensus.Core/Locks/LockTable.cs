@@ -317,7 +317,7 @@ internal partial class LockTable
     protected virtual FencingToken NextToken(LogIndex index)
     {
         _lastNumber = Math.Max(_lastNumber + 1, index.Value);
-        return FencingToken.Of(0, _lastNumber);
+        return new FencingToken(_lastNumber);
     }
 
     /// <summary>Writes a token, or the number of the last one, into a snapshot (S4).</summary>

@@ -13,10 +13,17 @@ namespace Akka.Consensus.Core.MultiPaxos;
 /// </remarks>
 internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memory) : IRole
 {
+    private static readonly Role[] OtherRoles =
+        [Role.Learner, Role.RegisterAcceptor, Role.RegisterProposer, Role.CommitAcceptor, Role.Coordinator];
+
     private readonly Staging _staging = new();
     private readonly EntryTransfer _transfer = new();
     private readonly ChosenFeed _feed = new(self, settings);
+    private readonly LogFollower _follower = new(self, memory);
     private LogIndex _snapshotted;
+
+    // The first ballot of a configuration often arrives just before the stop-sign does.
+    private Prepare? _early;
 
     /// <summary>An acceptor with an empty journal.</summary>
     public Acceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation)
@@ -45,6 +52,9 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
     /// <summary>Decides whether this acceptor may vote.</summary>
     public Admission Admission => memory.Admission;
 
+    /// <summary>The membership at the commit index.</summary>
+    public Membership Membership => memory.Membership;
+
     /// <summary>The entry at an index after <see cref="LogStart"/> and up to <see cref="Last"/>.</summary>
     public Command this[LogIndex index] => Log[index];
 
@@ -59,15 +69,18 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
         memory.Begin(effects);
         Admission.Ask(effects);
         SendVotingStatus(effects);
+        if (Membership.Revision > 0)
+            TellOtherRoles(effects);
     }
 
     /// <inheritdoc/>
-    public Pace Pace => Admission.IsAdmitted && _transfer.Ballot is null ? Pace.Idle : Pace.Busy;
+    public Pace Pace => Admission.IsAdmitted && _transfer.Ballot is null && !_follower.IsActive ? Pace.Idle : Pace.Busy;
 
     /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
         _transfer.Tick();
+        _follower.Tick(effects);
         Admission.Ask(effects);
         SendVotingStatus(effects);
     }
@@ -75,25 +88,48 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
     /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
+        var before = Membership;
+        Handle(from, message, effects);
+        if (Membership.Revision != before.Revision)
+            OnReconfigured(before, effects);
+    }
+
+    /// <summary>Handles a message.</summary>
+    protected virtual void Handle(RoleAddress from, IMessage message, Effects effects)
+    {
+        // A learner stores no membership of its own, and must know whom to ask for what this acceptor lacks.
+        if (message is Fetch asked && from == RoleAddress.Learner(self) && Membership.Revision > 0
+            && (asked.Ballot.Configuration != Membership.Configuration || asked.Previous < Log.Start))
+            effects.Send(from, Status(MayVote));
         switch (message)
         {
-            case Prepare prepare when MayVote:
+            case Prepare prepare when VotesIn(prepare.Ballot):
                 OnPrepare(from, prepare, effects);
                 break;
-            case Accept accept when MayVote && Stands(from, accept.Ballot, effects):
+            case Prepare prepare when prepare.Ballot.Configuration > Membership.Configuration:
+                _early = prepare;
+                break;
+            case Accept accept when VotesIn(accept.Ballot) && Stands(from, accept.Ballot, effects):
                 OnAccept(from, accept, effects);
                 break;
-            case Commit commit when MayVote && Stands(from, commit.Ballot, effects):
+            case Commit commit when VotesIn(commit.Ballot) && Stands(from, commit.Ballot, effects):
                 OnCommit(from, commit, effects);
                 break;
-            case CatchUp catchUp when MayVote && Stands(from, catchUp.Ballot, effects):
+            case CatchUp catchUp when VotesIn(catchUp.Ballot) && Stands(from, catchUp.Ballot, effects):
                 if (_transfer.Begin(catchUp))
                     FetchMissing(effects);
                 break;
             case Fetched fetched when fetched.Ballot == Promised && _transfer.Ballot == Promised:
                 OnFetched(fetched, effects);
                 break;
-            case Compacted gone when _transfer.Ballot is not null:
+            case MembershipNotice notice:
+                _follower.Receive(from, notice, effects);
+                break;
+            case Chosen chosen:
+                _follower.Receive(from.Node, chosen, effects);
+                _feed.Push(memory, effects);
+                break;
+            case Compacted gone when _transfer.Ballot is not null || _follower.IsActive:
                 effects.Send(RoleAddress.Learner(self), new NeedSnapshot(gone.Start, from.Node));
                 break;
             case Fetch fetch when fetch.Previous < Log.Start:
@@ -112,7 +148,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
                 SendVotingStatus(effects);
                 break;
             case GetVotingStatus:
-                effects.SendWhenDurable(from, new VotingStatus(MayOthersVote));
+                effects.SendWhenDurable(from, Status(MayOthersVote));
                 break;
             case JournalMismatch disown:
                 memory.ReportMismatch(from.Node, disown.Known);
@@ -122,6 +158,10 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
 
     /// <summary>Whether this acceptor may promise and accept.</summary>
     protected virtual bool MayVote => Admission.IsAdmitted;
+
+    /// <summary>Whether it may vote in a ballot: only as a voter, and only in the configuration that its log has reached.</summary>
+    protected virtual bool VotesIn(Ballot ballot) =>
+        MayVote && ballot.Configuration == Membership.Configuration && Membership.IsVoter(self);
 
     /// <summary>
     /// Whether the acceptors of registers and transactions on this node may vote. Their journals are lost together with this one.
@@ -141,10 +181,31 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
     /// </summary>
     protected virtual LogIndex TrimPoint(LogIndex ofQuorum, LogIndex own) => IsTooLong ? ofQuorum : LogIndex.Min(ofQuorum, own);
 
-    private bool IsTooLong => !Admission.IsAlone && Log.BytesBetween(Log.Start, Last) > settings.MaxLogBytes;
+    private bool IsTooLong => Membership.Members.Length > 1 && Log.BytesBetween(Log.Start, Last) > settings.MaxLogBytes;
 
-    private void SendVotingStatus(Effects effects) =>
-        effects.SendWhenDurable(RoleAddress.Proposer(self), new VotingStatus(MayVote));
+    private void SendVotingStatus(Effects effects) => effects.SendWhenDurable(RoleAddress.Proposer(self), Status(MayVote));
+
+    private VotingStatus Status(bool isAdmitted) => new(isAdmitted) { Membership = Membership };
+
+    private void TellOtherRoles(Effects effects)
+    {
+        foreach (var role in OtherRoles)
+            effects.SendWhenDurable(new RoleAddress(role, self.Value), Status(MayOthersVote));
+    }
+
+    private void OnReconfigured(Membership before, Effects effects)
+    {
+        memory.StoreCommitted(effects);
+        SendVotingStatus(effects);
+        TellOtherRoles(effects);
+        if (Membership.Configuration == before.Configuration)
+            return;
+        _transfer.Stop();
+        foreach (var member in Membership.Members.Where(m => m.Id != self))
+            effects.Send(RoleAddress.Acceptor(member.Id), Membership.NoticeFor(member.Id));
+        if (_early is { } early && VotesIn(early.Ballot))
+            OnPrepare(RoleAddress.Proposer(early.Ballot.Node), early, effects);
+    }
 
     private void OnPrepare(RoleAddress from, Prepare prepare, Effects effects)
     {
@@ -163,8 +224,11 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
         SendPromise(from, effects);
     }
 
-    private void SendPromise(RoleAddress to, Effects effects) =>
-        effects.SendWhenDurable(to, new Promise(Promised, Accepted, Last, Committed, Log.FingerprintAt(Committed), memory.Mark));
+    private void SendPromise(RoleAddress to, Effects effects)
+    {
+        if (VotesIn(Promised))
+            effects.SendWhenDurable(to, new Promise(Promised, Accepted, Last, Committed, Log.FingerprintAt(Committed), memory.Mark));
+    }
 
     /// <summary>
     /// Whether the ballot is the promised one. A higher ballot must be promised first: its proposer sends the Prepare again.
@@ -251,28 +315,14 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
             SendPromise(RoleAddress.Proposer(reached.Ballot.Node), effects);
     }
 
-    /// <summary>
-    /// Stores chosen entries from another acceptor without accepting its ballot. That is safe: if they extend or contradict the log here,
-    /// they were chosen in a higher ballot, and every phase-1 quorum has a member that accepted in it. Entries here that agree with them
-    /// stay, and so do the entries that follow, because they may be chosen.
-    /// </summary>
     private void OnFetched(Fetched fetched, Effects effects)
     {
         if (fetched.Previous > Committed)
             return;
-        var before = Committed;
-        var count = (int)Math.Min(fetched.Entries.Count, fetched.Committed - fetched.Previous);
-        var same = (int)Math.Clamp(Log.Start - fetched.Previous, 0, count);
-        while (same < count && fetched.Previous + (same + 1) <= Last && Log[fetched.Previous + (same + 1)] == fetched.Entries[same])
-            same++;
-        var agreed = fetched.Previous + same;
-        Invariant.Require(same == count || agreed >= Committed, "M1: a chosen entry never changes");
-        var upTo = LogIndex.Max(Committed, fetched.Previous + count);
-        if (same < count)
-            memory.Store(Accepted, agreed, [.. fetched.Entries.Take(count).Skip(same)], upTo, effects);
-        memory.Commit(upTo);
+        var count = (int)Math.Clamp(fetched.Committed - fetched.Previous, 0, fetched.Entries.Count);
+        var hasMoved = memory.StoreChosen(fetched.Previous, [.. fetched.Entries.Take(count)], effects);
         _feed.Push(memory, effects);
-        if (Committed == before)
+        if (!hasMoved)
             return;
         _transfer.Moved();
         FetchMissing(effects);
@@ -281,7 +331,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
     /// <summary>A proposer in phase 1 adopts this log, so it may also get entries that are not known to be chosen.</summary>
     private void OnFetch(RoleAddress from, Fetch fetch, Effects effects)
     {
-        if (MayVote && Stands(from, fetch.Ballot, effects) && Accepted < fetch.Ballot && fetch.UpTo <= Last)
+        if (VotesIn(fetch.Ballot) && Stands(from, fetch.Ballot, effects) && Accepted < fetch.Ballot && fetch.UpTo <= Last)
             effects.Send(from, new Fetched(fetch.Ballot, fetch.Previous, Log.Slice(fetch.Previous, fetch.UpTo, settings), Committed));
     }
 
@@ -302,9 +352,9 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
         }
 
         Invariant.Require(index > Committed || index < Log.Start, "M2: this node's snapshot and its journal have the same past");
-        if (index < Log.Start || !MayVote)
+        if (index < Log.Start || !(MayVote || _follower.IsActive))
             return;
-        memory.RestartAfter(index, snapshotted.Log, effects);
+        memory.RestartAfter(snapshotted, effects);
         _feed.Skip(memory);
 
         // The proposer sends entries from the point given in the promise, so it must learn that this point has moved.
@@ -316,7 +366,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
 
     private void Trim(Effects effects)
     {
-        var point = LogIndex.Min(Committed, TrimPoint(_snapshotted, Snapshot));
+        var point = LogIndex.Min(Committed, Membership.IsVoter(self) ? TrimPoint(_snapshotted, Snapshot) : Snapshot);
         if (point <= Log.Start)
             return;
         var upTo = LogIndex.Max(new LogIndex(point.Value - settings.TailEntries), Log.StartOfLast(settings.TailBytes, point));

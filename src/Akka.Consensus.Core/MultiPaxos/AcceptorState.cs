@@ -26,6 +26,9 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
     /// <summary>Decides whether the acceptor may vote.</summary>
     public Admission Admission { get; } = new(self, quorum);
 
+    /// <summary>The membership at the commit index. So an acceptor knows a configuration only with the log before it (R3).</summary>
+    public Membership Membership { get; private set; } = Membership.Founded(quorum.Members);
+
     /// <summary>The identity of the journal, and its number of events. Not available before <see cref="Begin"/>.</summary>
     public JournalMark Mark => new(Admission.Genesis!.Incarnation, _position);
 
@@ -37,6 +40,7 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
         {
             case Genesis genesis:
                 Admission.Recover(genesis);
+                Membership = Membership.Founded(genesis.Members);
                 break;
             case Admitted:
                 Admission.Admit();
@@ -47,7 +51,7 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
             case Appended appended:
                 Replace(appended.Previous, appended.Entries);
                 Accepted = appended.Ballot;
-                Committed = LogIndex.Max(Committed, appended.Committed);
+                Commit(appended.Committed);
                 break;
             case AcceptorCheckpoint trimmed:
                 Recover(trimmed);
@@ -61,7 +65,12 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
         Invariant.Require(Accepted <= Promised, "P2: nothing is accepted above the promise");
         if (Admission.Genesis is null)
             Persist(Admission.Begin(incarnation), effects);
+        if (Membership.Configuration == 0)
+            Admission.RequireSameFounders();
     }
+
+    /// <summary>Stores the commit index now, because the membership depends on it.</summary>
+    public virtual void StoreCommitted(Effects effects) => Persist(new Appended(Accepted, _log.Last, [], Committed), effects);
 
     /// <summary>A node has registered this journal.</summary>
     /// <returns>Whether this was the last missing node, so that the acceptor may vote from now on.</returns>
@@ -98,7 +107,33 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
     }
 
     /// <summary>Raises the commit index, but not beyond the end of the log.</summary>
-    public void Commit(LogIndex committed) => Committed = LogIndex.Max(Committed, LogIndex.Min(committed, _log.Last));
+    public void Commit(LogIndex committed)
+    {
+        for (var upTo = LogIndex.Min(committed, _log.Last); Committed < upTo; Committed = Committed.Next)
+        {
+            if (_log[Committed.Next] is Reconfigure change)
+                Adopt(change.Next);
+        }
+    }
+
+    /// <summary>
+    /// Stores chosen entries from another acceptor without accepting its ballot. That is safe: if they extend or contradict the log here,
+    /// they were chosen in a higher ballot, and every phase-1 quorum has a member that accepted in it. Entries here that agree with them
+    /// stay, and so do the entries that follow, because they may be chosen.
+    /// </summary>
+    /// <returns>Whether the commit index has risen.</returns>
+    public bool StoreChosen(LogIndex previous, IReadOnlyList<Command> entries, Effects effects)
+    {
+        var (before, count) = (Committed, entries.Count);
+        var same = (int)Math.Clamp(_log.Start - previous, 0, count);
+        while (same < count && previous + (same + 1) <= _log.Last && _log[previous + (same + 1)] == entries[same])
+            same++;
+        Invariant.Require(same == count || previous + same >= Committed, "M1: a chosen entry never changes");
+        if (same < count)
+            Store(Accepted, previous + same, [.. entries.Skip(same)], previous + count, effects);
+        Commit(previous + count);
+        return Committed > before;
+    }
 
     /// <summary>Drops the entries up to an index. Snapshots replace them.</summary>
     public void TrimUpTo(LogIndex index, Effects effects)
@@ -111,13 +146,32 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
     /// Replaces the whole log by a snapshot that goes further. In which ballots its entries were chosen is unknown here, so the log has no
     /// accepted ballot any more.
     /// </summary>
-    public void RestartAfter(LogIndex index, Fingerprint log, Effects effects)
+    public void RestartAfter(Snapshotted snapshot, Effects effects)
     {
         Accepted = Ballot.Zero;
-        _log = new ChainedLog(index, log);
-        Committed = index;
+        _log = new ChainedLog(snapshot.Index, snapshot.Log);
+        Committed = snapshot.Index;
+        if (snapshot.Membership is { } membership)
+            Adopt(membership);
         PersistWhole(effects);
     }
+
+    /// <summary>
+    /// Takes a membership from the log. A node that joins skips those from before its time: they may be of the group that this one was
+    /// restored from, and name another node with the same id.
+    /// </summary>
+    public void Adopt(Membership next)
+    {
+        Versions.RequireReadable(next.Level);
+        var isNamed = next.Find(self) is { } member && IsOwn(member.Journal);
+        if (isNamed)
+            Admission.Admit();
+        if (isNamed || Membership.IsKnown)
+            Membership = next;
+    }
+
+    /// <summary>Whether this is the incarnation of this journal.</summary>
+    public virtual bool IsOwn(long? journal) => journal == Mark.Incarnation;
 
     /// <summary>Stores a promise. It must be durable before it is sent.</summary>
     protected virtual void PersistPromise(Ballot ballot, Effects effects) => Persist(new Promised(ballot), effects);
@@ -129,12 +183,19 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
     }
 
     private void PersistWhole(Effects effects) => Persist(new AcceptorCheckpoint(Admission.Genesis!, _position + 1, Promised, Accepted,
-        _log.Start, _log.FingerprintAt(_log.Start), _log.After(_log.Start), Committed), effects);
+        _log.Start, _log.FingerprintAt(_log.Start), _log.After(_log.Start), Committed)
+    {
+        Membership = Membership.Revision > 0 ? Membership : null,
+        IsAdmitted = Admission.IsAdmitted,
+    }, effects);
 
     private void Recover(AcceptorCheckpoint trimmed)
     {
         Admission.Recover(trimmed.Genesis);
-        Admission.Admit();
+        if (trimmed.IsAdmitted)
+            Admission.Admit();
+        Membership = trimmed.Membership ?? Membership.Founded(trimmed.Genesis.Members);
+        Versions.RequireReadable(Membership.Level);
         _position = trimmed.Position;
         Promised = trimmed.Promised;
         Accepted = trimmed.Accepted;

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Configuration;
+
 namespace Akka.Consensus.Core.MultiPaxos;
 
 /// <summary>
@@ -23,6 +25,9 @@ internal sealed class BallotLog(LogIndex committed, Fingerprint before, LogIndex
 
     /// <summary>The commit index: the log up to here is known to be chosen.</summary>
     public LogIndex Committed { get; private set; } = committed;
+
+    /// <summary>Whether the last entry is a stop-sign that is not known to be chosen.</summary>
+    public bool EndsWithStopSign => Last > Committed && _entries[Last] is Reconfigure { IsStopSign: true };
 
     /// <summary>Whether the window has room for more proposals.</summary>
     public bool HasRoom => Last - Committed < settings.MaxInFlightEntries && _uncommittedBytes < settings.MaxInFlightBytes;

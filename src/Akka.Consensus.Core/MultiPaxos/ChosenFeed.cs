@@ -21,6 +21,7 @@ internal sealed class ChosenFeed(NodeId self, GroupSettings settings)
                 Push(memory, effects);
                 break;
             case Role.Learner when fetch.Previous < memory.Committed:
+            case Role.Acceptor when fetch.Previous < memory.Committed && fetch.Ballot == Ballot.Zero:
                 effects.Send(from, ChosenAfter(fetch.Previous, memory));
                 break;
             case Role.Acceptor when fetch.Previous < memory.Committed:

@@ -24,7 +24,14 @@ internal sealed record Appended(Ballot Ballot, LogIndex Previous, IReadOnlyList<
 /// <param name="Entries">The entries after <paramref name="Start"/>.</param>
 /// <param name="Committed">The commit index.</param>
 internal sealed record AcceptorCheckpoint(Genesis Genesis, long Position, Ballot Promised, Ballot Accepted, LogIndex Start, Fingerprint Log,
-    IReadOnlyList<Command> Entries, LogIndex Committed) : ICheckpoint;
+    IReadOnlyList<Command> Entries, LogIndex Committed) : ICheckpoint
+{
+    /// <summary>The membership at the commit index; null if it is still that of <see cref="Genesis"/>.</summary>
+    public Membership? Membership { get; init; }
+
+    /// <summary>Whether the group has registered this journal.</summary>
+    public bool IsAdmitted { get; init; } = true;
+}
 
 /// <summary>
 /// The proposer may use ballots up to this round, and knows these journals of the voters. Stored before the first of the ballots is sent.

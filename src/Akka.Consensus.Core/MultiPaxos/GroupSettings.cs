@@ -55,6 +55,9 @@ internal sealed record GroupSettings : QueryLimits
     /// <summary>How long a leader may be silent, or its disk may hang, before the other nodes elect a new leader.</summary>
     public TimeSpan ElectionTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long a voter may be silent before a learner takes its place; null for ever.</summary>
+    public TimeSpan? AutoReplaceAfter { get; init; }
+
     /// <summary>How many entries lie between two snapshots. If snapshots are large, there are more.</summary>
     public int SnapshotInterval { get; init; } = 20_000;
 

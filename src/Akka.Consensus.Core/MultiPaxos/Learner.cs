@@ -45,6 +45,27 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     /// </summary>
     public string? Obstacle { get; private set; }
 
+    /// <summary>The membership at <see cref="Applied"/>; null if the log has not changed it.</summary>
+    public Membership? Membership { get; private set; }
+
+    /// <summary>The acceptor on this node has told who the voters are. They are asked for what this node lacks.</summary>
+    public void Reconfigure(Membership membership)
+    {
+        if (membership.Supersedes(quorum))
+            (quorum, _nextPeer) = (membership.ToQuorum(), 0);
+    }
+
+    /// <summary>A snapshot of the present state.</summary>
+    /// <exception cref="NotSavedException">The state cannot be written now.</exception>
+    public Snapshot Capture()
+    {
+        var writer = new StateWriter(_snapshot?.State.Length ?? 0);
+        if (Membership is { } membership)
+            MembershipCodec.Write(writer, membership);
+        state.Write(writer);
+        return Core.Snapshot.Of(Applied, _log, writer.ToArray());
+    }
+
     /// <summary>Restores the stored snapshot. A damaged one is ignored, because another node has one.</summary>
     public void Recover(Snapshot snapshot)
     {
@@ -52,7 +73,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
             return;
         Become(snapshot);
         _snapshot = snapshot;
-        _stored = new Snapshotted(snapshot.Index, snapshot.Log);
+        _stored = Describe(snapshot);
     }
 
     /// <summary>Asks the acceptor on this node for the next entries.</summary>
@@ -142,7 +163,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     /// <summary>The next entries are dropped, so this learner needs a snapshot.</summary>
     public void Receive(NodeId from, Compacted gone, Effects effects)
     {
-        Invariant.Require(from != self || quorum.Members.Length > 1,
+        Invariant.Require(from != self || quorum.Members is not [var only] || only != self,
             $"the journal is trimmed up to {gone.Start}, and the snapshot that stands for it is missing or damaged");
         if (gone.Start > Applied && transfer.Source is null)
             FetchSnapshotOf(from, effects);
@@ -168,12 +189,8 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     /// <summary>Sends a piece of the newest snapshot.</summary>
     public void Receive(RoleAddress from, FetchSnapshot fetch, Effects effects)
     {
-        if (_snapshot is not { } snapshot)
-            return;
-        var offset = fetch.Index == snapshot.Index && fetch.Offset >= 0 && fetch.Offset < snapshot.State.Length ? fetch.Offset : 0;
-        var piece = snapshot.State.AsSpan(offset, Math.Min(settings.MaxBatchBytes, snapshot.State.Length - offset)).ToArray();
-        effects.Send(from, new SnapshotChunk(snapshot.Index, snapshot.Log, snapshot.State.Length, snapshot.Checksum, offset, piece,
-            Core.Snapshot.ChecksumOf(piece)));
+        if (_snapshot is { } snapshot)
+            effects.Send(from, SnapshotTransfer.ChunkOf(snapshot, fetch, settings.MaxBatchBytes));
     }
 
     /// <summary>Takes a piece of another node's snapshot.</summary>
@@ -199,7 +216,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         (_saving, _snapshot) = (null, saving);
         if (!saved.IsDurable)
             return;
-        _stored = new Snapshotted(saving.Index, saving.Log);
+        _stored = Describe(saving);
         TellSnapshot(effects);
     }
 
@@ -214,8 +231,13 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         Applied = index;
         entry.AddTo(ref _log);
         _bytesSince += entry.Size;
+        if (entry is Reconfigure change)
+            Membership = change.Next;
         state.Apply(now, index, entry, effects);
     }
+
+    private static Snapshotted Describe(Snapshot snapshot) =>
+        new(snapshot.Index, snapshot.Log) { Membership = MembershipCodec.Read(new StateReader(snapshot.State)) };
 
     /// <summary>
     /// Takes a snapshot if one is due. All replicas do so at about the same indexes, so that a transfer can continue from another node. A
@@ -240,19 +262,15 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
             return;
         }
 
-        var writer = new StateWriter(_snapshot?.State.Length ?? 0);
         try
         {
-            state.Write(writer);
+            Save(Capture(), effects);
         }
         catch (NotSavedException)
         {
             // The log keeps the entries until the next snapshot is due.
             _bytesSince = 0;
-            return;
         }
-
-        Save(Core.Snapshot.Of(Applied, _log, writer.ToArray()), effects);
     }
 
     private void Save(Snapshot snapshot, Effects effects)
@@ -264,10 +282,12 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
 
     private void Become(Snapshot snapshot)
     {
+        var reader = new StateReader(snapshot.State);
+        Membership = MembershipCodec.Read(reader);
         try
         {
             if (Obstacle is null)
-                state.Read(snapshot.Index, new StateReader(snapshot.State));
+                state.Read(snapshot.Index, reader);
         }
         catch (CannotApplyException lacking)
         {
@@ -286,7 +306,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     }
 
     private void Ask(NodeId node, Effects effects) =>
-        effects.Send(RoleAddress.Acceptor(node), new Fetch(Ballot.Zero, Applied, LogIndex.Zero));
+        effects.Send(RoleAddress.Acceptor(node), new Fetch(Ballot.Zero with { Configuration = quorum.Configuration }, Applied, default));
 
     private void FetchSnapshotOf(NodeId node, Effects effects) => transfer.AskOf(node == self ? NextPeer() : node, effects);
 

@@ -12,6 +12,7 @@ namespace Akka.Consensus.Core.MultiPaxos;
 //             proposer --Commit--> acceptors --Chosen--> learner         each follower's acceptor informs the learner on its node
 //   lagging   proposer --CatchUp--> acceptor --Fetch--> any acceptor that has the entries --Fetched--> acceptor
 //             learner --Fetch--> any acceptor --Chosen--> learner        after a gap, or when nothing has arrived for a while
+//   no vote   acceptor --Fetch--> any acceptor --Chosen--> acceptor      if its node does not vote, or has missed a stop-sign
 //   trimmed   acceptor --Compacted--> sender of the Fetch; learner --FetchSnapshot--> any learner --SnapshotChunk--> learner
 //             learner --Snapshotted--> acceptor                          each learner informs the acceptor on its node
 //   refusal   acceptor --Reject--> proposer                              a higher ballot is promised
@@ -68,9 +69,9 @@ internal sealed record Commit(Ballot Ballot, LogIndex Committed, long Round, Log
 internal sealed record CatchUp(Ballot Ballot, LogIndex UpTo, NodeId Source) : IMessage;
 
 /// <summary>Asks an acceptor for entries. A proposer in phase 1 gets any entries, others only those known to be chosen.</summary>
-/// <param name="Ballot">The ballot that needs the entries. Ignored for a learner.</param>
+/// <param name="Ballot">The ballot that needs the entries; of round 0 if none does.</param>
 /// <param name="Previous">The index before the first entry wanted.</param>
-/// <param name="UpTo">The last index wanted. Ignored for a learner.</param>
+/// <param name="UpTo">The last index wanted. Ignored without a ballot.</param>
 internal sealed record Fetch(Ballot Ballot, LogIndex Previous, LogIndex UpTo) : IMessage;
 
 /// <summary>A part of an acceptor's log.</summary>
@@ -95,7 +96,11 @@ internal sealed record NeedSnapshot(LogIndex AtLeast, NodeId Source) : IMessage;
 /// <summary>This node has a durable snapshot.</summary>
 /// <param name="Index">The index of the snapshot.</param>
 /// <param name="Log">The fingerprint of the log up to that index.</param>
-internal sealed record Snapshotted(LogIndex Index, Fingerprint Log) : IMessage;
+internal sealed record Snapshotted(LogIndex Index, Fingerprint Log) : IMessage
+{
+    /// <summary>The membership in the snapshot; null if the log has not changed it.</summary>
+    public Membership? Membership { get; init; }
+}
 
 /// <summary>Asks a learner for a piece of its newest snapshot.</summary>
 /// <param name="Index">The snapshot in transfer; 0 for none. If the learner has another one now, it sends that from the beginning.</param>

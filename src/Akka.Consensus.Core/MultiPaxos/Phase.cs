@@ -35,6 +35,9 @@ internal abstract class Phase
         /// <summary>Whether a quorum has accepted, in this ballot, everything that phase 1 adopted.</summary>
         public bool IsEstablished { get; set; }
 
+        /// <summary>Whether a stop-sign is pending, or in the ballot's log. Nothing may follow it.</summary>
+        public bool IsSealed { get; set; } = adopted.Log.EndsWithStopSign;
+
         /// <summary>The last commit index for which a quorum round was begun.</summary>
         public LogIndex ToldUpTo { get; set; }
     }

@@ -15,7 +15,7 @@ internal class PhaseOne(NodeId self, Quorum quorum, GroupSettings settings)
     public Ballot Ballot { get; private set; } = Ballot.Zero;
 
     /// <summary>Starts a ballot.</summary>
-    public void Begin(Ballot ballot) => Ballot = ballot;
+    public void Begin(Ballot ballot, Quorum voters) => (Ballot, quorum) = (ballot, voters);
 
     /// <summary>Asks an acceptor for its promise.</summary>
     public void Ask(NodeId acceptor, Effects effects) => effects.SendWhenDurable(RoleAddress.Acceptor(acceptor), new Prepare(Ballot));

@@ -41,6 +41,9 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     /// </summary>
     public bool IsEstablished => Phase is Phase.Leading { IsEstablished: true };
 
+    /// <summary>Whether this ballot ends with a stop-sign. Other voters may choose the entries after it, without its knowledge.</summary>
+    public virtual bool IsSealed => Phase is Phase.Leading { IsSealed: true };
+
     /// <summary>The quorum rounds by which this leader checks that it still leads.</summary>
     public QuorumRounds Rounds { get; private set; } = new(quorum);
 
@@ -75,7 +78,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     {
         Invariant.Require(ballot.Node == self && ballot > Ballot, "P3: a proposer never uses a ballot twice");
         Resign();
-        phaseOne.Begin(ballot);
+        phaseOne.Begin(ballot, quorum);
         Phase = new Phase.Preparing();
         Rounds = new QuorumRounds(quorum);
         Journals.BeginBallot();
@@ -84,6 +87,13 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
         memory.Reserve(ballot, effects);
         foreach (var member in quorum.Members)
             phaseOne.Ask(member, effects);
+    }
+
+    /// <summary>Stops leading, and asks the voters of another configuration from now on.</summary>
+    public virtual void Reconfigure(Quorum next)
+    {
+        Resign();
+        quorum = next;
     }
 
     /// <summary>Stops leading. Proposed commands may still be chosen. Pending commands are dropped, and clients retry them.</summary>
@@ -109,8 +119,14 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     }
 
     /// <summary>Puts a command into the next batch. Call <see cref="Flush"/> after the last one.</summary>
-    /// <returns>False if this proposer does not lead, or if too much is pending.</returns>
-    public bool Propose(Command command) => Phase is Phase.Leading && _pending.TryAdd(command);
+    /// <returns>False if this proposer does not lead, has proposed a stop-sign, or if too much is pending.</returns>
+    public bool Propose(Command command)
+    {
+        if (Phase is not Phase.Leading leading || IsSealed || !_pending.TryAdd(command))
+            return false;
+        leading.IsSealed |= command is Reconfigure { IsStopSign: true };
+        return true;
+    }
 
     /// <summary>Handles a message from an acceptor.</summary>
     /// <returns>The higher ballot that ended this one; null if this one goes on.</returns>
@@ -339,7 +355,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
             _feed.Push(leading.Adopted.Log, effects);
 
             // Later changes of the commit index reach the acceptors with the next batch or quorum round.
-            if (!wasEstablished)
+            if (!wasEstablished || leading.IsSealed)
                 TellCommitted(effects);
         }
 

@@ -16,6 +16,18 @@ internal class SnapshotTransfer
     /// <summary>Whether a piece has arrived since this was last reset.</summary>
     public bool HasMoved { get; set; }
 
+    /// <summary>The request for the next piece.</summary>
+    public FetchSnapshot Next => new(_first?.Index ?? LogIndex.Zero, _received);
+
+    /// <summary>The piece that answers a request. If that is about another snapshot, it is the first piece.</summary>
+    public static SnapshotChunk ChunkOf(Snapshot snapshot, FetchSnapshot fetch, int maxBytes)
+    {
+        var offset = fetch.Index == snapshot.Index && fetch.Offset >= 0 && fetch.Offset < snapshot.State.Length ? fetch.Offset : 0;
+        var piece = snapshot.State.AsSpan(offset, Math.Min(maxBytes, snapshot.State.Length - offset)).ToArray();
+        return new SnapshotChunk(snapshot.Index, snapshot.Log, snapshot.State.Length, snapshot.Checksum, offset, piece,
+            Snapshot.ChecksumOf(piece));
+    }
+
     /// <summary>Starts a transfer, or continues it from another node.</summary>
     public void AskOf(NodeId source, Effects effects)
     {
@@ -27,7 +39,7 @@ internal class SnapshotTransfer
     public void Ask(Effects effects)
     {
         if (Source is { } source)
-            effects.Send(RoleAddress.Learner(source), new FetchSnapshot(_first?.Index ?? LogIndex.Zero, _received));
+            effects.Send(RoleAddress.Learner(source), Next);
     }
 
     /// <summary>Handles a piece.</summary>

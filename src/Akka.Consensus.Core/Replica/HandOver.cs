@@ -23,6 +23,7 @@ internal class HandOver(GroupSettings settings)
     private TimeSpan _began;
     private TimeSpan? _askedAt;
     private NodeId _successor;
+    private NodeId? _wanted;
 
     private enum Step
     {
@@ -46,8 +47,11 @@ internal class HandOver(GroupSettings settings)
     /// <summary>Starts the transfer: this node is about to stop.</summary>
     /// <param name="now">The time on the node's monotonic clock.</param>
     /// <param name="isLeader">Whether this node leads. If not, there is nothing to transfer.</param>
-    public void Begin(TimeSpan now, bool isLeader)
+    /// <param name="wanted">The only node to ask, if this node stays and an operator wants another leader; otherwise null.</param>
+    public void Begin(TimeSpan now, bool isLeader, NodeId? wanted = null)
     {
+        if (!IsLeaving || wanted is null)
+            _wanted = wanted;
         if (IsLeaving)
             return;
         _step = isLeader ? Step.Draining : Step.Over;
@@ -66,7 +70,7 @@ internal class HandOver(GroupSettings settings)
         if (!IsUnderWay)
             return;
         if (!proposer.IsEstablished || now - _began >= _limit)
-            _step = Step.Over;
+            End();
         else if (_step == Step.Draining)
             Drain(now, proposer, hears, effects);
         else if (_askedAt is not { } asked || now - asked >= _patience)
@@ -92,6 +96,8 @@ internal class HandOver(GroupSettings settings)
     protected virtual void SendTakeOver(NodeId successor, Ballot ballot, Effects effects) =>
         effects.Send(RoleAddress.Proposer(successor), new TakeOver(ballot));
 
+    private void End() => _step = _wanted is null ? Step.Over : Step.Staying;
+
     private void Drain(TimeSpan now, Proposer proposer, Func<NodeId, bool> hears, Effects effects)
     {
         var next = Next(proposer, hears);
@@ -103,7 +109,7 @@ internal class HandOver(GroupSettings settings)
     {
         if (next is null)
         {
-            _step = Step.Over;
+            End();
             return;
         }
 
@@ -116,5 +122,6 @@ internal class HandOver(GroupSettings settings)
 
     /// <summary>The follower with the longest log, of those that are alive and were not asked yet.</summary>
     private Progress? Next(Proposer proposer, Func<NodeId, bool> hears) =>
-        proposer.Followers.Where(f => f.IsAlive && hears(f.Member) && !_asked.Contains(f.Member)).MaxBy(f => f.Matched);
+        proposer.Followers.Where(f => f.IsAlive && hears(f.Member) && !_asked.Contains(f.Member) && f.Member == (_wanted ?? f.Member))
+            .MaxBy(f => f.Matched);
 }

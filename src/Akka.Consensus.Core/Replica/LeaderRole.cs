@@ -11,18 +11,24 @@ namespace Akka.Consensus.Core.Replica;
 internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, BallotLeaderElection election, Proposer proposer,
     ProposalDeduplicator requests, IReadOnlyList<ILeaderWatch> watches, HandOver handOver, ReadIndexQueue questions) : IRole
 {
-    // A learner stops applying entries while it writes a snapshot. With a million held locks, that takes about a second.
-    private const int TimeoutsToStandStill = 3;
-
-    private readonly StallDetector _behind = new(settings.ElectionTimeout);
-    private readonly StallDetector _standstill = new(TimeoutsToStandStill * settings.ElectionTimeout);
+    private readonly MuteLeaderDetector _mute = new(settings.ElectionTimeout);
     private readonly WaitingClients _waiting = new();
-    private (LogIndex Applied, long Finished) _learned;
     private LogIndex _applied;
-    private TimeSpan _muteUntil = TimeSpan.MinValue;
     private bool _hasWhole;
     private bool _wasEstablished;
     private bool _isAdmitted;
+
+    // Until then, the first leader of a new configuration has precedence.
+    private TimeSpan _deferUntil = TimeSpan.MinValue;
+
+    /// <summary>The membership that is durable on this node.</summary>
+    public Membership Membership { get; private set; } = Membership.Unknown;
+
+    /// <summary>The election.</summary>
+    public BallotLeaderElection Election => election;
+
+    /// <summary>Whether this node was asked to give up its leadership.</summary>
+    public bool IsLeaving => handOver.IsLeaving;
 
     /// <summary>The highest ballot that is known to have a leader.</summary>
     public Ballot Leader => election.Leader;
@@ -68,10 +74,10 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <summary>An external failure detector, such as that of the cluster, reports that a node has failed.</summary>
     public void Suspect(TimeSpan now, NodeId node, Effects effects) => election.Suspect(now, node, effects);
 
-    /// <summary>This node is about to stop. If it leads, it first hands over to another node.</summary>
-    public void Leave(TimeSpan now, Effects effects)
+    /// <summary>Hands over the leadership: to the wanted node, or to any because this node is about to stop.</summary>
+    public void Leave(TimeSpan now, Effects effects, NodeId? wanted = null)
     {
-        handOver.Begin(now, proposer.IsEstablished);
+        handOver.Begin(now, proposer.IsEstablished, wanted);
         HandOver(now, effects);
     }
 
@@ -82,15 +88,22 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         {
             case VotingStatus standing:
                 _isAdmitted = standing.IsAdmitted;
+                Reconfigure(now, standing.Membership, effects);
                 break;
             case RegisterJournal introduce:
                 proposer.Receive(from, introduce, effects);
                 break;
-            case Heartbeat when !_isAdmitted:
+            case Heartbeat beat when beat.Configuration < quorum.Configuration:
+                effects.Send(RoleAddress.Acceptor(from.Node), Membership.NoticeFor(from.Node));
+                break;
+            case Heartbeat beat when beat.Configuration > quorum.Configuration:
+                effects.Send(from, new Heartbeat(quorum.Configuration)); // answered as in the case above
+                break;
+            case Heartbeat when !Votes:
                 break; // a node that may not vote must not count towards a quorum
             case Heartbeat or HeartbeatReply:
                 election.Receive(now, from.Node, message, effects);
-                if (_isAdmitted && !handOver.IsLeaving && election.Reconsider(now) is { } ballot)
+                if (Votes && !handOver.IsLeaving && election.Reconsider(now) is { } ballot)
                     Lead(ballot, handedOverBy: null, effects);
                 break;
             case TakeOver request:
@@ -119,7 +132,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             case Query { IsLinearizable: false } query when _applied >= FloorOf(query):
                 Ask(FloorOf(query), query, questions.HasRoomAtLearner(isForLeader: false), effects);
                 break;
-            case ClientMessage ask when proposer.Phase is not Phase.Leading:
+            case ClientMessage ask when proposer.Phase is not Phase.Leading || IsSealed:
                 Refer(now, ask, effects);
                 break;
             case ClientCommands ask when handOver.IsUnderWay:
@@ -152,7 +165,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         if (!_isAdmitted)
             effects.Send(RoleAddress.Acceptor(self), new GetVotingStatus());
         handOver.Tick(now, election.IsContent);
-        if (election.Tick(now, !_isAdmitted || proposer.IsStalled(now) || IsMute(now) || handOver.IsOver, effects) is { } ballot)
+        var defers = now < _deferUntil && Membership.FirstLeader != self && proposer.Phase is Phase.Idle;
+        if (election.Tick(now, !Votes || defers || proposer.IsStalled(now) || IsMute(now) || handOver.IsOver, effects) is { } ballot)
         {
             Lead(ballot, handedOverBy: null, effects);
         }
@@ -186,27 +200,40 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// </summary>
     protected virtual LogIndex FloorOf(Query query) => query.AtLeast;
 
-    /// <summary>A leader answers no client before it has applied everything that phase 1 adopted (M5).</summary>
-    private bool CanAnswer() => proposer.IsEstablished && _applied >= proposer.Adopted && _wasEstablished;
+    /// <summary>Whether the next configuration may have begun. A quorum round of this one would not show that.</summary>
+    protected virtual bool IsSealed => proposer.IsSealed;
 
-    /// <summary>
-    /// Whether this node leads but cannot answer clients: it has led for an election timeout and its learner is still too far behind, or
-    /// its learner makes no progress. Another node should lead then, because sessions would expire although their clients are alive.
-    /// This lasts for an election timeout after the node is deposed, so that it does not outbid its successor.
-    /// </summary>
-    private bool IsMute(TimeSpan now)
+    /// <summary>The quorums of a membership. Learners are in none.</summary>
+    protected virtual Quorum QuorumOf(Membership membership) => membership.ToQuorum();
+
+    private bool Votes => _isAdmitted && quorum.Members.Contains(self);
+
+    /// <summary>To sessions and clients, a new configuration is a change of leader.</summary>
+    private void Reconfigure(TimeSpan now, Membership membership, Effects effects)
     {
-        var learned = (_applied, questions.Learner.Finished);
-        _behind.Observe(now, isWaiting: proposer.IsEstablished && !CanAnswer(), hasMoved: false);
-        _standstill.Observe(now, isWaiting: proposer.IsEstablished && questions.AreForLearner(proposer.Committed, _applied),
-            hasMoved: learned != _learned);
-        if (_behind.IsStalled(now) || _standstill.IsStalled(now))
-            _muteUntil = now + settings.ElectionTimeout;
-        else if (learned != _learned || proposer.IsEstablished)
-            _muteUntil = TimeSpan.MinValue;
-        _learned = learned;
-        return now < _muteUntil;
+        var hasJustBegun = Membership.IsKnown && !membership.Former.IsEmpty;
+        Membership = membership;
+        proposer.Journals.Add(membership);
+        if (!membership.Supersedes(quorum))
+            return;
+        quorum = QuorumOf(membership);
+        election.Reconfigure(quorum);
+        proposer.Reconfigure(quorum);
+        Resigned();
+        if (!hasJustBegun || membership.FirstLeader is not { } first)
+            return;
+        _deferUntil = now + settings.ElectionTimeout / 2;
+        if (first != self)
+            _waiting.Redirect(first, effects);
+        else if (Votes && !handOver.IsLeaving)
+            Lead(election.Lead(), handedOverBy: null, effects);
+        election.Ask(effects);
     }
+
+    /// <summary>A leader answers no client before it has applied everything that phase 1 adopted (M5).</summary>
+    private bool CanAnswer() => proposer.IsEstablished && _applied >= proposer.Adopted && _wasEstablished && !IsSealed;
+
+    private bool IsMute(TimeSpan now) => _mute.Observe(now, proposer, questions, _applied, CanAnswer());
 
     private void Lead(Ballot ballot, Ballot? handedOverBy, Effects effects)
     {
@@ -221,7 +248,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     {
         if (handing == HandedOverBy)
             return;
-        if (_isAdmitted && !handOver.IsLeaving && election.TakeOver(now, handing) is { } ballot)
+        if (Votes && !handOver.IsLeaving && election.TakeOver(now, handing) is { } ballot)
             Lead(ballot, handing, effects);
         else
             effects.Send(from, new TakeOverRefused(handing));
@@ -313,13 +340,15 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     }
 
     /// <summary>Forwards a client's message to the leader, or tells the client that there is none.</summary>
-    private void Refer(TimeSpan now, ClientMessage ask, Effects effects)
+    public void Refer(TimeSpan now, ClientMessage ask, Effects effects)
     {
         var leader = election.Leader.Node;
         var knowsLeader = leader != self && election.Leader > Ballot.Zero && election.Hears(now, leader) && !election.SuspectsLeader;
+        if (now < _deferUntil && election.Leader == Ballot.Zero && Membership.FirstLeader is { } first)
+            (leader, knowsLeader) = (first, first != self);
         if (knowsLeader)
             _waiting.Clear();
-        else if (election.SuspectsLeader)
+        else if (election.SuspectsLeader || IsSealed || now < _deferUntil)
             _waiting.Add(ask.Client);
         if (knowsLeader && !ask.IsForwarded)
             effects.Send(RoleAddress.Proposer(leader), ask with { IsForwarded = true });
@@ -332,6 +361,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         var voters = quorum.Members.Select(m => new VoterStatus(m, m == self ? _isAdmitted : election.Hears(now, m), null, IsMember: false))
             .ToList();
         var leads = election.IsContent && (election.Leader.Node != self || proposer.IsEstablished);
-        effects.Send(RoleAddress.Client(query.Client), new StatusAnswer(query.Id, self, election.Leader, leads, voters));
+        effects.Send(RoleAddress.Client(query.Client), new StatusAnswer(query.Id, self, election.Leader, leads, voters)
+        {
+            Level = Membership.Level,
+        });
     }
 }

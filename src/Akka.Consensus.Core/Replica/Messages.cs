@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Configuration;
+
 namespace Akka.Consensus.Core.Replica;
 
 // Between the proposer and the learner of one node; never on the wire. The learner reports with Applied what it has applied.
@@ -19,3 +21,6 @@ internal sealed record AnswerMore : IMessage;
 
 /// <summary>The learner has finished a request for a client.</summary>
 internal sealed record LearnerDone(long Number) : IMessage;
+
+/// <summary>The learner has applied a membership. It says so before it reports the entries as applied.</summary>
+internal sealed record MembershipApplied(Membership Membership) : IMessage;

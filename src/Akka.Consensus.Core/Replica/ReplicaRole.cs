@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.MultiPaxos;
 
 namespace Akka.Consensus.Core.Replica;
@@ -9,6 +10,7 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
 {
     private readonly List<AnswerClient> _early = [];
     private readonly Queue<AnswerClient> _due = new();
+    private readonly BackupSource _backups = new(self, settings, learner);
     private int _mayAnswer = settings.MaxAnswersInTurn;
     private bool _isGoingOn;
 
@@ -50,6 +52,7 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     public void Tick(TimeSpan now, Effects effects)
     {
         learner.Tick(now, effects);
+        _backups.Tick(now);
         if (Obstacle is null)
             AnswerSome(now, effects);
     }
@@ -62,13 +65,22 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     {
         switch (message)
         {
+            case VotingStatus status:
+                learner.Reconfigure(status.Membership);
+                break;
             case not (Compacted or NeedSnapshot or FetchSnapshot or SnapshotChunk or SnapshotSaved) when Obstacle is not null:
                 break;
+            case FetchBackup { IsSound: true } backup:
+                _backups.Serve(now, backup, effects);
+                break;
             case Chosen chosen:
+                var known = learner.Membership;
                 learner.Receive(now, from.Node, chosen, effects);
                 if (Obstacle is not null)
                     break;
                 state.TellClients(effects);
+                if (!ReferenceEquals(known, learner.Membership))
+                    TellMembership(effects);
                 effects.Send(RoleAddress.Proposer(self), new Applied(Applied, IsWhole: false, state.TakeChanges()));
                 AnswerSome(now, effects);
                 break;
@@ -114,8 +126,17 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
         }
     }
 
-    private void TellWhole(Effects effects) =>
+    private void TellWhole(Effects effects)
+    {
+        TellMembership(effects);
         effects.Send(RoleAddress.Proposer(self), new Applied(Applied, IsWhole: true, state.Watched()));
+    }
+
+    private void TellMembership(Effects effects)
+    {
+        if (learner.Membership is { } membership)
+            effects.Send(RoleAddress.Proposer(self), new MembershipApplied(membership));
+    }
 
     /// <summary>
     /// Answers waiting clients, up to a limit. The mailbox may hold many requests of clients, and chosen entries take precedence over them.

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Configuration;
+
 namespace Akka.Consensus.Core.Sessions;
 
 /// <summary>
@@ -21,7 +23,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
     private readonly SortedDictionary<SessionId, Session> _sessions = [];
     private readonly List<SessionId> _order = [];
     private readonly List<IWatched> _changes = [];
-    private readonly ClientAnswers _answers = new();
+    private ClientAnswers _answers = new();
     private LogIndex _applied;
 
     private sealed class Session(SessionView view, ClientSecret secret)
@@ -104,6 +106,11 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
                 break;
             case SessionRequest request:
                 Execute(index, request, effects);
+                break;
+            case Reconfigure:
+                break;
+            case BeginEpoch:
+                EndAll(index, command, effects);
                 break;
             default:
                 inner.Apply(index, command);
@@ -229,6 +236,15 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         _changes.Add(opened.Watched);
         inner.Opened(index, view);
         effects.Send(RoleAddress.Client(open.Client), new SessionOpened(view.Session, open.Nonce));
+    }
+
+    /// <summary>A lock may pass to a waiter whose session ends next. That waiter must not hear of it.</summary>
+    private void EndAll(LogIndex index, Command beginEpoch, Effects effects)
+    {
+        foreach (var session in Enumerable.Reverse(_order).ToList())
+            End(index, session, SessionEnd.Expired, effects);
+        _answers = new ClientAnswers();
+        inner.Apply(index, beginEpoch);
     }
 
     private void Add(SessionId id, Session session)

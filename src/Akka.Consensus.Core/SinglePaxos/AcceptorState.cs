@@ -13,6 +13,9 @@ internal class AcceptorState(int minGarbage = AcceptorState.MinGarbage)
     /// <summary>The number of stored instances.</summary>
     public int Count => _instances.Count;
 
+    /// <summary>The stored instances, in order.</summary>
+    public IEnumerable<InstanceId> Instances => _instances.Keys;
+
     /// <summary>The promised ballot of an instance: lower ballots are refused. Never decreases (P1).</summary>
     public Ballot PromisedIn(InstanceId instance) => _instances.TryGetValue(instance, out var known) ? known.Promised : Ballot.Zero;
 
@@ -33,6 +36,9 @@ internal class AcceptorState(int minGarbage = AcceptorState.MinGarbage)
                 break;
             case Voted voted:
                 Apply(voted);
+                break;
+            case VotesCopied copied:
+                Apply(copied);
                 break;
             case Forgotten forgotten:
                 Apply(forgotten);
@@ -63,6 +69,16 @@ internal class AcceptorState(int minGarbage = AcceptorState.MinGarbage)
         var voted = NewVoted(ballot, proposals);
         effects.Persist(voted);
         Apply(voted);
+    }
+
+    /// <summary>Stores those votes of another acceptor that are higher than this one's.</summary>
+    public void Copy(IEnumerable<AcceptedState> votes, Effects effects)
+    {
+        var copied = new VotesCopied([.. votes.Where(v => v.Accepted?.Ballot > (AcceptedIn(v.Instance)?.Ballot ?? Ballot.Zero))]);
+        if (copied.Votes.Count == 0)
+            return;
+        effects.Persist(copied);
+        Apply(copied);
     }
 
     /// <summary>Drops instances that are no longer needed.</summary>
@@ -112,6 +128,12 @@ internal class AcceptorState(int minGarbage = AcceptorState.MinGarbage)
     {
         foreach (var (instance, value) in voted.Proposals)
             _instances[instance] = (voted.Ballot, new Vote(voted.Ballot, value));
+    }
+
+    private void Apply(VotesCopied copied)
+    {
+        foreach (var (instance, vote) in copied.Votes)
+            _instances[instance] = (vote!.Value.Ballot > PromisedIn(instance) ? vote.Value.Ballot : PromisedIn(instance), vote);
     }
 
     private void Apply(Forgotten forgotten)

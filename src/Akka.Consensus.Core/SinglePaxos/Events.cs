@@ -23,3 +23,9 @@ internal sealed record RoundsReserved(long Round) : ICheckpoint;
 
 /// <summary>Values that the learner knows to be chosen.</summary>
 internal sealed record Learned(IReadOnlyList<Proposal> Values) : IEvent;
+
+/// <summary>The acceptor has copied these votes from another. Each is higher than its own.</summary>
+internal sealed record VotesCopied(IReadOnlyList<AcceptedState> Votes) : IEvent;
+
+/// <summary>The acceptor has every value that may have been chosen before this configuration, and so may vote in it.</summary>
+internal sealed record VotesMerged(long Configuration) : IEvent;

@@ -11,6 +11,8 @@ namespace Akka.Consensus.Core.SinglePaxos;
 //   learning  proposer --Chosen--> every learner
 //   refusal   acceptor --Reject--> proposer                                a higher ballot is promised: the proposer retries above it
 //   reading   proposer --GetVotes--> acceptors --Report--> proposer        whether a value may be chosen, without a ballot
+//   merging   acceptor --FetchVotes--> former acceptors --VotesPage--> acceptor   before it votes in a new configuration
+//   backup    client --ListVotes--> acceptors --VotesListed--> client
 
 /// <summary>Phase 1a: asks for a promise to refuse every lower ballot in these instances.</summary>
 internal sealed record Prepare(Ballot Ballot, IReadOnlyList<InstanceId> Instances) : IMessage;
@@ -44,7 +46,8 @@ internal sealed record Reject(Ballot Ballot, IReadOnlyList<Refusal> Instances) :
 /// <summary>A quorum read: asks for the last votes, without a ballot.</summary>
 /// <param name="Number">Identifies the read. The reports repeat it.</param>
 /// <param name="Instances">The instances.</param>
-internal sealed record GetVotes(long Number, IReadOnlyList<InstanceId> Instances) : IMessage;
+/// <param name="Configuration">Only acceptors that vote in this configuration answer.</param>
+internal sealed record GetVotes(long Number, IReadOnlyList<InstanceId> Instances, long Configuration = 0) : IMessage;
 
 /// <summary>The answer to <see cref="GetVotes"/>: the last votes, which are durable.</summary>
 internal sealed record Report(long Number, IReadOnlyList<AcceptedState> Instances) : IMessage;
@@ -95,3 +98,25 @@ internal sealed record Undecided(long Number) : IReply;
 
 /// <summary>The limits on registers are reached, so the value was not proposed.</summary>
 internal sealed record NoMoreRegisters(long Number) : IReply;
+
+/// <summary>Asks an acceptor for its last votes, if it no longer votes in any earlier configuration than this one.</summary>
+/// <param name="Configuration">The configuration in which the sender is to vote.</param>
+/// <param name="After">The last register of the previous page; empty for the first page.</param>
+internal sealed record FetchVotes(long Configuration, string After) : IMessage;
+
+/// <summary>The answer to <see cref="FetchVotes"/>.</summary>
+/// <param name="Asked">The request.</param>
+/// <param name="IsMerged">Whether the sender has merged for that configuration. Then its votes alone are enough.</param>
+/// <param name="Votes">The next votes, ordered by register; empty after the last.</param>
+internal sealed record VotesPage(FetchVotes Asked, bool IsMerged, IReadOnlyList<AcceptedState> Votes) : IMessage;
+
+/// <summary>Asks the acceptor of a node for a page of its last votes, for a backup.</summary>
+internal sealed record ListVotes(ClientId Client, long Number, NodeId Node, FetchVotes Page) : OperatorRequest(Client, Number)
+{
+    /// <inheritdoc/>
+    public override bool IsSound => base.IsSound && Node.IsSound && Command.IsNumber(Page.Configuration)
+        && (Page.After.Length == 0 || RegisterLimits.IsName(Page.After));
+}
+
+/// <summary>The answer to <see cref="ListVotes"/>: the next votes; none after the last.</summary>
+internal sealed record VotesListed(long Number, IReadOnlyList<AcceptedState> Votes) : IReply;

@@ -73,6 +73,8 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
         {
             case VotingStatus standing when from == RoleAddress.Acceptor(self):
                 _isAdmitted = standing.IsAdmitted;
+                if (standing.Membership.Supersedes(quorum))
+                    Reconfigure(standing.Membership.ToQuorum());
                 break;
             case Propose propose when from == LearnerOf(self) && MayPropose && HasRoom(_proposals, propose.Instance):
                 GetOrAddProposal(propose.Instance).Own ??= propose.Value;
@@ -118,6 +120,15 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
     protected virtual bool HasRoom<T>(SortedDictionary<InstanceId, T> asked, InstanceId instance) =>
         asked.Count < limits.Waiting || asked.ContainsKey(instance);
 
+    /// <summary>The former acceptors freeze, so ballots begin again. The learner repeats the questions of a read.</summary>
+    private void Reconfigure(Quorum next)
+    {
+        (quorum, _read) = (next, null);
+        _attempts.Clear();
+        foreach (var pending in _proposals.Values.Where(p => !p.IsWaiting))
+            Await(pending);
+    }
+
     private PendingProposal GetOrAddProposal(InstanceId instance)
     {
         if (!_proposals.TryGetValue(instance, out var pending))
@@ -149,7 +160,7 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
         BeginRead(now, effects);
         while (_attempts.Count < limits.Attempts && TakeWaiting(now) is [_, ..] taken)
         {
-            var attempt = NewAttempt(rounds.Next(_seen, effects));
+            var attempt = NewAttempt(rounds.Next(_seen, effects) with { Configuration = quorum.Configuration });
             foreach (var pending in taken)
             {
                 attempt.Add(pending.Instance, pending.Own);
@@ -300,7 +311,7 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
 
         foreach (var part in MessageBatch.Split(chosen))
         {
-            foreach (var member in quorum.Members)
+            foreach (var member in quorum.Members.Union([self]))
                 effects.Send(LearnerOf(member), new Chosen(part));
         }
     }

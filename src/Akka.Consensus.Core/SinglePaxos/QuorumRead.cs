@@ -45,7 +45,7 @@ internal class QuorumRead(long number, Quorum quorum)
     public TimeSpan SentAt { get; set; }
 
     /// <summary>The messages to send to every acceptor.</summary>
-    public IEnumerable<GetVotes> Messages() => MessageBatch.Split(_items.Keys).Select(i => new GetVotes(number, i));
+    public IEnumerable<GetVotes> Messages() => MessageBatch.Split(_items.Keys).Select(i => new GetVotes(number, i, quorum.Configuration));
 
     /// <summary>Adds an instance. Call this before the first message is sent.</summary>
     public void Add(InstanceId instance, long question) => _items.Add(instance, new Item(question));
@@ -80,7 +80,9 @@ internal class QuorumRead(long number, Quorum quorum)
             return new Finding(instance, item.Question, Result.Open, null);
         var newest = votes.MaxBy(v => v.Ballot);
         var voters = item.Reports.Where(r => r.Value?.Ballot == newest.Ballot).Select(r => r.Key).ToHashSet();
-        return quorum.IsPhase2(voters)
+
+        // Votes of an earlier configuration are copies. A quorum can have copied one that was never chosen.
+        return quorum.IsPhase2(voters) && newest.Ballot.Configuration == quorum.Configuration
             ? new Finding(instance, item.Question, Result.Chosen, newest.Value)
             : new Finding(instance, item.Question, Result.Unclear, null);
     }

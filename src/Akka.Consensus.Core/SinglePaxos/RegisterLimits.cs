@@ -14,6 +14,9 @@ internal sealed record RegisterLimits
     /// <summary>The largest total size of instances and values in one message, in bytes.</summary>
     public const int BatchBytes = Pieces.MaxBytes;
 
+    /// <summary>The largest number of votes in one page of a merge or a backup.</summary>
+    public const int PageSize = 1024;
+
     /// <summary>The default limits.</summary>
     public static RegisterLimits Standard { get; } = new();
 

@@ -14,8 +14,7 @@ internal sealed class CopyPlaces(ExtendedActorSystem system, Consensus consensus
     /// <summary>
     /// The ids of the nodes that have a copy, in order. A member that has no configured voters learns them from the cluster.
     /// </summary>
-    public ImmutableArray<string> Nodes => [.. (consensus.Settings.Members.IsEmpty ? consensus.Peers.Known : consensus.Settings.Members)
-        .Select(m => m.Value).Order(StringComparer.Ordinal)];
+    public ImmutableArray<string> Nodes => [.. consensus.Peers.Founders.Select(m => m.Value)];
 
     /// <summary>The copy of a node; null if nobody knows where the node is.</summary>
     public IActorRef? Find(string node)

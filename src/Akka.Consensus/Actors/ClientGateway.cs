@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.SinglePaxos;
 using Akka.Consensus.Serialization;
 using Akka.Event;
@@ -61,6 +62,8 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers
     private static Role RoleFor(ClientMessage asked) => asked switch
     {
         RegisterRequest => Role.RegisterLearner,
+        FetchBackup => Role.Learner,
+        ListVotes => Role.RegisterAcceptor,
         _ => Role.Proposer,
     };
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.Configuration;
@@ -33,12 +34,13 @@ internal sealed class Group : UntypedActor
         _router = new Router(consensus.Settings.NodeId, consensus.Peers, JournalExtension.Get(Context.System).Store.Hold);
         var settings = consensus.Settings;
         var self = settings.NodeId;
-        var quorum = Quorum.Majority(settings.Members);
+        var quorum = settings.Join ? Quorum.None : Quorum.Majority(settings.Members);
         var limits = settings.Limits;
         Supervise(Role.Acceptor, log => NewAcceptor(self, quorum, limits, log));
         Supervise(Role.Learner, log => NewLearner(self, quorum, limits, log));
         Supervise(Role.Proposer, log => NewProposer(self, quorum, limits, log));
-        Supervise(Role.RegisterAcceptor, () => new SinglePaxos.Acceptor(self));
+        Supervise(Role.RegisterAcceptor, () => new SinglePaxos.RegisterAcceptor(self, new SinglePaxos.Acceptor(self),
+            limits.OperatorSecret, SinglePaxos.RegisterLimits.PageSize));
         Supervise(Role.RegisterProposer,
             () => new SinglePaxos.Proposer(self, quorum, SinglePaxos.RegisterLimits.Standard, (ulong)Random.Shared.NextInt64()));
         Supervise(Role.RegisterLearner, () => new SinglePaxos.Learner(self, SinglePaxos.RegisterLimits.Standard));
@@ -61,7 +63,9 @@ internal sealed class Group : UntypedActor
             new ProposalDeduplicator(proposer),
             [new SessionMonitor(), new DelayMonitor(), new StateMachineInstaller(_consensus.StateMachines)], new HandOver(limits),
                 new ReadIndexQueue(limits));
-        return new RoleIncarnation(role, new LeaderHooks(role, _consensus, _router, log));
+        var reconfigurer = new Reconfigurer(self, role, limits) { FoundsAlone = quorum.Members.Length == 1 };
+        var administered = new AdministeredLeader(self, limits, role, reconfigurer);
+        return new RoleIncarnation(administered, new LeaderHooks(role, _consensus, _router, log));
     }
 
     private static RoleIncarnation NewCoordinator(NodeId self, Quorum quorum, CommitSettings settings, TransactionBoard board)
@@ -103,11 +107,11 @@ internal sealed class Group : UntypedActor
     /// </summary>
     private void Announce(NodeAnnouncement greeting)
     {
-        if (_router.Local(Role.Proposer) is not { } proposer)
+        if (_router.Local(Role.Proposer) is not { } proposer || _consensus.Peers.Identity is not { Stamp: { } stamp } identity)
             return;
         var from = Core.RoleAddress.Proposer(_consensus.Settings.NodeId);
-        _consensus.Peers.At(greeting.Seed, Role.Proposer)
-            .Tell(new Packet(from, new Heartbeat()).Local().For(new Core.RoleAddress(Role.Proposer, "")), proposer);
+        var heartbeat = new Packet(from, new Heartbeat(identity.Membership.Configuration)) { Stamp = stamp };
+        _consensus.Peers.At(greeting.Seed, Role.Proposer).Tell(heartbeat.Local().For(new Core.RoleAddress(Role.Proposer, "")), proposer);
     }
 
     private RoleIncarnation NewLearner(NodeId self, Quorum quorum, GroupSettings limits, ILoggingAdapter log)

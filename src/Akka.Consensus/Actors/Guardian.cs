@@ -109,8 +109,11 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     {
         if (_places.IsReplaced(member.UniqueAddress))
             return; // an event about the former address
-        if (Voter(member) is { } node)
-            _consensus.Peers.Add(node, member.Address);
+        if (Voter(member) is not { } node)
+            return;
+        if (member.HasRole(ConsensusSettings.RoleOfGroup(_consensus.Settings.Group)))
+            _consensus.Peers.AddJoined(node);
+        _consensus.Peers.Add(node, member.Address);
         SetMembership(member);
     }
 
@@ -152,8 +155,8 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     /// </summary>
     private void SeekVoters()
     {
-        var settings = _consensus.Settings;
-        if (settings.Members.All(m => _consensus.Peers.Find(m) is not null))
+        var peers = _consensus.Peers;
+        if (peers.Identity.Membership is { IsKnown: true } membership && membership.Voters.All(m => peers.Find(m) is not null))
             return;
         foreach (var seed in _cluster.Settings.SeedNodes.Where(s => s != _cluster.SelfAddress))
             _group.Tell(new NodeAnnouncement(seed));

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Serialization;
 using Akka.Event;
 
 namespace Akka.Consensus.Actors;
@@ -30,6 +32,25 @@ internal sealed class LeaderHooks(LeaderRole proposer, Consensus consensus, Rout
                 return true;
             default:
                 return false;
+        }
+    }
+
+    /// <summary>A recovered node answers the heartbeats of its old group, whose nodes then stop: they might be a majority.</summary>
+    public override void Refused(Packet packet, IActorRef sender)
+    {
+        var (peers, self, other) = (consensus.Peers, consensus.Settings.NodeId, packet.From.Node);
+        var isAuthentic = consensus.Settings.HasGroupKey ? packet.IsSealed : peers.Find(other) == sender.Path.Address;
+        if (packet is not { Message: Heartbeat, Stamp.Epoch: var epoch } || !isAuthentic || !peers.Identity.Knows(other))
+            return;
+        if (epoch < peers.Identity.Membership.Epoch)
+        {
+            var answer = new Packet(RoleAddress.Proposer(self), new Heartbeat()) { Stamp = peers.Identity.Stamp };
+            sender.Tell(answer.Local().For(packet.From), router.Local(Role.Proposer));
+        }
+        else if (epoch > peers.Identity.Membership.Epoch)
+        {
+            consensus.Fail($"{self} is refused: {other} was recovered as a new group, in epoch {epoch}. To use this machine again, start "
+                + "it with --join, a new id and an empty folder");
         }
     }
 

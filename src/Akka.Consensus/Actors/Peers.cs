@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Authorization;
+using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Serialization;
 using NodeAddress = Akka.Actor.Address;
 
@@ -22,12 +23,15 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     // In election timeouts. While a voter is heard at its known address, messages from elsewhere do not move it.
     private const int SilenceBeforeMoving = 5;
 
+    private const int AbsentEvery = 8;
+
     private readonly ConcurrentDictionary<NodeId, Place> _places = new();
 
     // The voters that are members of the cluster, and whether each is known to have seen its own admission.
     private readonly ConcurrentDictionary<NodeId, bool> _members = new();
     private readonly ConcurrentDictionary<(NodeAddress, Role), IActorRef> _references = new();
     private readonly ConcurrentDictionary<NodeId, TimeSpan> _avoidedUntil = new();
+    private readonly ConcurrentDictionary<NodeId, bool> _joined = new();
     private int _next;
 
     /// <summary>The location of a voter.</summary>
@@ -38,10 +42,27 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     /// </param>
     private readonly record struct Place(NodeAddress Address, bool IsMembers, TimeSpan HeardAt);
 
+    /// <summary>The group of this node.</summary>
+    public GroupIdentity Identity { get; } = new(() => system.Log);
+
+    /// <summary>The voters as far as this process knows, ordered by id. A process that is only a client may include others.</summary>
+    public ImmutableArray<NodeId> Voters => Identity.Membership is { IsKnown: true } membership
+        ? membership.Voters
+        : [.. settings.Members.Union(_places.Keys).Order()];
+
+    /// <summary>This node's id if it is a learner; otherwise null.</summary>
+    public NodeId? OwnLearner => Identity.Membership.Find(settings.NodeId) is { Role: MemberRole.Learner } own ? own.Id : null;
+
+    /// <summary>The founders as far as this process knows, ordered by id.</summary>
+    public IEnumerable<NodeId> Founders => settings.Members.IsEmpty ? Known.Except(_joined.Keys) : settings.Members.Order();
+
+    /// <summary>Records that a node is not a founder.</summary>
+    public void AddJoined(NodeId node) => _joined[node] = true;
+
     /// <summary>Records a voter's address according to cluster membership.</summary>
     public void Add(NodeId node, NodeAddress address)
     {
-        if (address.HasGlobalScope && settings.MayVote(node))
+        if (address.HasGlobalScope)
             _places[node] = new Place(address, IsMembers: true, HeardAt: default);
     }
 
@@ -72,7 +93,7 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
         {
             Role.Participant => packet.IsSealed || (IsAt(from.Name, sender) && IsMembers(place)),
             Role.Client => packet.Message is CoordinatorRequest && (packet.IsSealed || IsMembers(place)),
-            _ => from.Node != settings.NodeId && IsVoterAt(from.Node, place, packet.IsSealed),
+            _ => from.Node != settings.NodeId && Identity.Accepts(packet, self) && IsVoterAt(from.Node, place, packet.IsSealed),
         };
         return (isThere, from.Role) switch
         {
@@ -153,10 +174,20 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     /// <summary>The role on some voter, a different one with each call; null if no voter's address is known.</summary>
     public IActorRef? Any(Role role)
     {
-        var known = _places.Keys.Order().ToList();
-        var nodes = known.FindAll(n => _avoidedUntil.GetValueOrDefault(n) <= Clock.Now) is { Count: > 0 } connected ? connected : known;
-        return nodes.Count == 0 ? null : Find(nodes[(Interlocked.Increment(ref _next) & int.MaxValue) % nodes.Count], role);
+        // Some messages still go to absent nodes: the cluster may have removed the majority of the voters.
+        var turn = Interlocked.Increment(ref _next) & int.MaxValue;
+        var nodes = Prefer([.. Known], Identity.Membership.IsVoter);
+        if (turn % AbsentEvery == 0)
+            turn /= AbsentEvery;
+        else
+            (nodes, turn) = (Prefer(nodes, IsPresent), turn - turn / AbsentEvery);
+        nodes = Prefer(nodes, n => _avoidedUntil.GetValueOrDefault(n) <= Clock.Now);
+        return nodes.Count == 0 ? null : Find(nodes[turn % nodes.Count], role);
     }
+
+    /// <summary>False for a node that has left the cluster and was not heard since. It may have been replaced.</summary>
+    public bool IsPresent(NodeId node) => _places.TryGetValue(node, out var place)
+        && (place.IsMembers || Identity.Membership.IsVoter(node) || Clock.Now - place.HeardAt < settings.Limits.ElectionTimeout);
 
     /// <summary>The path of a role's actor, without the node's address.</summary>
     /// <remarks>This is the role's actor, not its supervisor: that would add a mailbox to each message's way.</remarks>
@@ -178,6 +209,9 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
         Role.Coordinator => "coordinator",
         _ => throw new ArgumentOutOfRangeException(nameof(role)),
     };
+
+    private static List<NodeId> Prefer(List<NodeId> nodes, Predicate<NodeId> better) =>
+        nodes.FindAll(better) is { Count: > 0 } preferred ? preferred : nodes;
 
     // Read for each question. It may lag behind the cluster events, which does no harm.
 #pragma warning disable RS0030
@@ -205,7 +239,7 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     /// </summary>
     private bool IsVoterAt(NodeId node, NodeAddress address, bool isSealed)
     {
-        if (!address.HasGlobalScope || !settings.MayVote(node))
+        if (!address.HasGlobalScope || !(isSealed || _places.ContainsKey(node) || settings.MayVote(node) || Identity.Knows(node)))
             return false;
         var now = Clock.Now;
         if (_places.TryGetValue(node, out var place))

@@ -42,9 +42,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         _self = new RoleAddress(role, consensus.Settings.NodeId.Value);
         var cell = (ActorCell)Context;
         _backlog = new Backlog(consensus.Settings.NodeId, consensus.Settings.MaxBacklog, () => cell.NumberOfMessages);
-        PersistenceId = $"{consensus.Settings.Group}-{Peers.NameOf(role)}";
-        JournalPluginId = "akka.consensus.journal";
-        SnapshotPluginId = role == Role.Learner ? "akka.consensus.snapshot-store" : "akka.persistence.no-snapshot-store";
+        (PersistenceId, JournalPluginId, SnapshotPluginId) = PersistenceOf(consensus.Settings.Group, role);
         _meter = new RoleMeter(consensus.Settings, Peers.NameOf(role));
         _refusals = new RefusalLog(_log);
         _calm = consensus.Settings.Limits.ElectionTimeout / 4;
@@ -59,13 +57,20 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
+    /// <summary>The persistence id of a role, and its plugins.</summary>
+    public static (string Id, string Journal, string Snapshots) PersistenceOf(string group, Role role) => ($"{group}-{Peers.NameOf(role)}",
+        "akka.consensus.journal", role == Role.Learner ? "akka.consensus.snapshot-store" : "akka.persistence.no-snapshot-store");
+
     protected override bool AroundReceive(Receive receive, object message)
     {
         if (message is not Packet packet)
             return base.AroundReceive(receive, message);
         if (!_router.LetsIn(packet, Sender, _self))
         {
-            _refusals.Log(packet, Sender);
+            if (_consensus.Peers.Identity.Refuses(packet))
+                _hooks.Refused(packet, Sender);
+            else
+                _refusals.Log(packet, Sender);
             return true;
         }
 
@@ -169,6 +174,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
             _journal.Complete(LastSequenceNr);
             _sweeper.Start();
             _core.Start(Clock.Now, _effects);
+            _hooks.Started();
             Execute();
             SetTick();
         }
@@ -216,7 +222,8 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     }
 
     private void Refuse(ClientMessage asked) =>
-        Sender.Tell(new Packet(_self, new Overloaded(Taken: 0)).Local().For(RoleAddress.Client(asked.Client)));
+        Sender.Tell(new Packet(_self, new Overloaded(Taken: 0)) { Stamp = _consensus.Peers.Identity.Stamp }.Local()
+            .For(RoleAddress.Client(asked.Client)));
 
     /// <summary>An idle role gets no ticks, so an idle node uses almost no CPU.</summary>
     private void SetTick()

@@ -64,12 +64,13 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     public void Send(RoleAddress from, IActorRef fromReference, RoleAddress to, IMessage message)
     {
         var target = Find(to);
-        if (target is null || !(IsOwn(to) || hold.IsConfirmed))
+        var stamp = peers.Identity.Stamp;
+        if (target is null || !(IsOwn(to) || (hold.IsConfirmed && stamp is not null)))
             return;
         var sender = message is ClientMessage passedOn && _clients.TryGetValue(passedOn.Client.Value, out var client)
             ? client.Reference
             : fromReference;
-        target.Tell(new Packet(from, message is StatusAnswer status ? Locate(status) : message).Local().For(to), sender);
+        target.Tell(new Packet(from, message is StatusAnswer status ? Locate(status) : message) { Stamp = stamp }.Local().For(to), sender);
     }
 
     /// <summary>Forgets the clients that have been silent for so long that their sessions must have expired.</summary>

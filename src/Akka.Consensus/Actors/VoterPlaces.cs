@@ -13,6 +13,9 @@ internal sealed class VoterPlaces(Func<Member, NodeId?> voter)
     private readonly Dictionary<UniqueAddress, NodeId> _voters = [];
     private readonly HashSet<UniqueAddress> _unreachable = [];
 
+    /// <summary>The unreachable members.</summary>
+    public IReadOnlyCollection<UniqueAddress> Unreachable => _unreachable;
+
     /// <summary>The unreachable members whose voters are reachable at another address.</summary>
     public IReadOnlyList<UniqueAddress> Replaced => [.. _unreachable.Where(IsReplaced)];
 

@@ -25,11 +25,16 @@ internal interface IClientTransport
     /// <summary>The connection to an address was closed. Messages for any node avoid it for a while.</summary>
     /// <returns>The voter at that address; null if none is known.</returns>
     NodeId? Disconnected(Address address) => null;
+
+    /// <summary>The learner in this process, which answers its reads that need no leader; null if there is none.</summary>
+    NodeId? Nearby => null;
 }
 
 /// <summary>Used by members of the cluster: sends directly to the target node.</summary>
 internal sealed class MemberTransport(Peers peers) : IClientTransport
 {
+    private readonly NewestEpoch _epoch = new();
+
     public void Send(RoleAddress target, Packet packet, IActorRef sender)
     {
         if (target.Node != LockClient.AnyNode && peers.Find(target.Node, target.Role) is { } meant)
@@ -39,9 +44,11 @@ internal sealed class MemberTransport(Peers peers) : IClientTransport
     }
 
     public bool Believes(Packet packet, IActorRef sender, RoleAddress self) =>
-        peers.OriginOf(packet, sender, self) is Origin.OwnNode or Origin.ItsVoter;
+        peers.OriginOf(packet, sender, self) is Origin.OwnNode or Origin.ItsVoter && _epoch.Admits(packet);
 
     public NodeId? Disconnected(Address address) => peers.Disconnected(address);
+
+    public NodeId? Nearby => peers.OwnLearner;
 }
 
 /// <summary>The transport between an ActorSystem and the voters, shared by all its clients.</summary>

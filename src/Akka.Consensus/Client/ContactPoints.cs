@@ -33,6 +33,9 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
     /// <summary>Whether a node is known.</summary>
     public bool Knows(NodeAddress node) => _states.ContainsKey(node);
 
+    /// <summary>Whether the address of a voter is known.</summary>
+    public bool Knows(NodeId voter) => _voters.ContainsKey(voter);
+
     /// <summary>Chooses the node for a message: the target voter if it is answering, otherwise another node.</summary>
     /// <param name="now">The time on the client's monotonic clock.</param>
     /// <param name="target">The voter; null for any.</param>
@@ -92,14 +95,18 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
     }
 
     /// <summary>Updates the voters' locations. Previous locations are removed, except the configured contact points.</summary>
-    public void Learn(IEnumerable<KeyValuePair<NodeId, NodeAddress>> voters)
+    public void Learn(IEnumerable<KeyValuePair<NodeId, NodeAddress>> named)
     {
+        var voters = named.ToDictionary();
         foreach (var (voter, place) in voters)
         {
             _voters[voter] = place;
             _states.TryAdd(place, new ContactState());
         }
 
+        // A replaced voter is forgotten when it has stopped. Until then it may be the only node that answers.
+        foreach (var former in _voters.Where(v => !_states[v.Value].HasAnswered).Select(v => v.Key).Except(voters.Keys).ToList())
+            _voters.Remove(former);
         foreach (var gone in _states.Keys.Where(w => !_contacts.Contains(w) && !_voters.ContainsValue(w)).ToList())
             _states.Remove(gone);
     }

@@ -20,6 +20,8 @@ internal sealed class OutsideTransport : IClientTransport
     private readonly ExtendedActorSystem _system;
     private readonly string _group;
     private readonly ContactPoints _contactPoints;
+    private readonly NewestEpoch _epoch = new();
+    private bool _hasMissed;
 
     public OutsideTransport(ExtendedActorSystem system, ConsensusSettings settings)
     {
@@ -43,12 +45,14 @@ internal sealed class OutsideTransport : IClientTransport
         var node = sender.Path.Address;
         lock (_lock)
         {
+            if (!_contactPoints.Knows(node) || !_epoch.Admits(packet))
+                return false;
             _contactPoints.Hear(node);
             if (packet.Message is Unavailable { Leader: null })
                 _contactPoints.HearOfNoLeader(Clock.Now, node);
             else if (packet.Message is Unavailable)
                 _contactPoints.HearOfLeader(node);
-            return _contactPoints.Knows(node);
+            return true;
         }
     }
 
@@ -67,6 +71,9 @@ internal sealed class OutsideTransport : IClientTransport
                 return _contactPoints.IsInTouch(Clock.Now);
         }
     }
+
+    /// <summary>Whether a message since the last call was for a node whose address is unknown: the voters may have changed.</summary>
+    public bool TakeMissed() => Interlocked.Exchange(ref _hasMissed, false);
 
     /// <summary>Sends to all known nodes.</summary>
     public void SendToAll(Packet packet, IActorRef sender)
@@ -113,7 +120,10 @@ internal sealed class OutsideTransport : IClientTransport
     private NodeAddress Choose(NodeId? target)
     {
         lock (_lock)
+        {
+            _hasMissed |= target is { } voter && !_contactPoints.Knows(voter);
             return _contactPoints.Choose(Clock.Now, target);
+        }
     }
 
     private IActorRef GatewayOf(NodeAddress node) =>

@@ -42,7 +42,7 @@ internal sealed class VoterFinder(OutsideTransport transport) : UntypedActor, IW
             case Tick when !transport.IsInTouch:
                 transport.SendToAll(Question(), Self);
                 break;
-            case Tick when Clock.Now >= _refreshAt:
+            case Tick when transport.TakeMissed() || Clock.Now >= _refreshAt:
                 _refreshAt = Clock.Now + RefreshInterval;
                 transport.Send(RoleAddress.Proposer(LockClient.AnyNode), Question(), Self);
                 transport.SendToSilent(Question(), Self);

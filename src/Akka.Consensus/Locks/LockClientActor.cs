@@ -180,7 +180,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
                 break;
             case QueryCall query:
                 _calls.Add(query);
-                _core.Ask(now, query.Query, query.Timeout, _effects, query.Only);
+                _core.Ask(now, query.Query, query.Timeout, _effects, query.Only ?? (query.Query.IsLinearizable ? null : _transport.Nearby));
                 break;
             case StatusCall status:
                 _calls.Add(status);

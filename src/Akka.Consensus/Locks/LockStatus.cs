@@ -77,10 +77,14 @@ public sealed record EventPage(EventPosition Since, EventPosition UpTo, IReadOnl
 /// <summary>What one node knows of the group.</summary>
 /// <param name="Group">The group's name.</param>
 /// <param name="Leader">The id of the leader; null if unknown.</param>
-/// <param name="Ballot">The leader's ballot, <c>round.node</c>; null if unknown.</param>
+/// <param name="Ballot">The leader's ballot, <c>round.node</c>, or <c>configuration:round.node</c>; null if unknown.</param>
 /// <param name="AnsweredBy">The id of the node that answered.</param>
 /// <param name="Members">The voters, in the order of the configuration.</param>
-public sealed record GroupStatus(string Group, string? Leader, string? Ballot, string AnsweredBy, IReadOnlyList<MemberStatus> Members);
+public sealed record GroupStatus(string Group, string? Leader, string? Ballot, string AnsweredBy, IReadOnlyList<MemberStatus> Members)
+{
+    /// <summary>The newest version whose formats the members write. It rises once all voters have a new version.</summary>
+    public int Level { get; init; }
+}
 
 /// <summary>What one node knows of a voter.</summary>
 /// <param name="Id">The voter's id.</param>

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
@@ -59,6 +60,7 @@ internal static class AnswerMapping
                     Node = status.Node.Value,
                     Leader = CommandMapping.ToProto(status.Leader),
                     IsLeaderHeard = status.IsLeaderHeard,
+                    Level = status.Level,
                 };
                 to.StatusAnswer.Voters.AddRange(status.Voters.Select(ToProto));
                 return true;
@@ -99,7 +101,10 @@ internal static class AnswerMapping
         Body.StatusAnswer => new StatusAnswer(from.StatusAnswer.Id, new NodeId(from.StatusAnswer.Node),
             CommandMapping.FromProto(from.StatusAnswer.Leader), from.StatusAnswer.IsLeaderHeard,
             [.. from.StatusAnswer.Voters.Select(v =>
-                new VoterStatus(new NodeId(v.Node), v.IsHeard, v.HasLocation ? v.Location : null, v.IsMember))]),
+                new VoterStatus(new NodeId(v.Node), v.IsHeard, v.HasLocation ? v.Location : null, v.IsMember))])
+        {
+            Level = Math.Max(Versions.First, from.StatusAnswer.Level),
+        },
         Body.StateMachineQueryAnswer => new StateMachineQueryAnswer(from.StateMachineQueryAnswer.Id,
             StateMachineMapping.FromProto(from.StateMachineQueryAnswer.Answer)),
         _ => throw CommandMapping.Unknown("message"),

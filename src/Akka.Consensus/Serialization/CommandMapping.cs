@@ -12,9 +12,10 @@ namespace Akka.Consensus.Serialization;
 /// <summary>Maps commands, ballots and journal marks to protobuf and back.</summary>
 internal static class CommandMapping
 {
-    public static Proto.Ballot ToProto(Ballot ballot) => new() { Round = ballot.Round, Node = ballot.Node.Value };
+    public static Proto.Ballot ToProto(Ballot ballot) =>
+        new() { Round = ballot.Round, Node = ballot.Node.Value, Configuration = ballot.Configuration };
 
-    public static Ballot FromProto(Proto.Ballot? ballot) => new(Whole(ballot).Round, new NodeId(ballot.Node));
+    public static Ballot FromProto(Proto.Ballot? ballot) => new(Whole(ballot).Round, new NodeId(ballot.Node), ballot.Configuration);
 
     public static Proto.ClientSecret ToProto(ClientSecret secret) => new() { High = secret.High, Low = secret.Low };
 
@@ -73,6 +74,11 @@ internal static class CommandMapping
         {
             InstallStateMachine = new Proto.InstallStateMachine { Name = install.Name, Kind = install.Kind },
         },
+        Reconfigure change => new Proto.Command
+        {
+            Reconfigure = new Proto.Reconfigure { Next = MembershipMapping.ToProto(change.Next), IsStopSign = change.IsStopSign },
+        },
+        BeginEpoch begin => new Proto.Command { BeginEpoch = begin.Epoch },
         EndDelay end => new Proto.Command { EndDelay = end.Token.Value, EndDelayAt = end.At.Value },
         _ => throw new SerializationException($"{command.GetType()} is not a known command"),
     };
@@ -98,6 +104,9 @@ internal static class CommandMapping
         Proto.Command.BodyOneofCase.EndDelay => new EndDelay(new FencingToken(command.EndDelay), new LogIndex(command.EndDelayAt)),
         Proto.Command.BodyOneofCase.InstallStateMachine =>
             new InstallStateMachine(command.InstallStateMachine.Name, command.InstallStateMachine.Kind),
+        Proto.Command.BodyOneofCase.Reconfigure =>
+            new Reconfigure(MembershipMapping.FromProto(command.Reconfigure.Next), command.Reconfigure.IsStopSign),
+        Proto.Command.BodyOneofCase.BeginEpoch => new BeginEpoch(command.BeginEpoch),
         _ => throw Unknown("command"),
     };
 

@@ -27,8 +27,16 @@ internal static class EventMapping
                 };
                 CommandMapping.AddTo(entries.Entries, appended.Entries);
                 return new Proto.Event { Appended = entries };
-            case AcceptorCheckpoint trimmed:
+            case AcceptorCheckpoint { Membership: null, IsAdmitted: true } trimmed:
                 return new Proto.Event { AcceptorCheckpoint = ToProto(trimmed) };
+            case AcceptorCheckpoint trimmed:
+                var member = new Proto.MemberCheckpoint
+                {
+                    Log = ToProto(trimmed),
+                    Membership = trimmed.Membership is { } membership ? MembershipMapping.ToProto(membership) : null,
+                    IsAdmitted = trimmed.IsAdmitted,
+                };
+                return new Proto.Event { MemberCheckpoint = member };
             case ProposerCheckpoint reserved:
                 var known = new Proto.ProposerCheckpoint { Round = reserved.Round };
                 known.Journals.AddRange(reserved.Journals.Select(j =>
@@ -52,8 +60,12 @@ internal static class EventMapping
         Proto.Event.BodyOneofCase.AcceptorCheckpoint => FromProto(stored.AcceptorCheckpoint),
         Proto.Event.BodyOneofCase.ProposerCheckpoint => new ProposerCheckpoint(stored.ProposerCheckpoint.Round,
             [.. stored.ProposerCheckpoint.Journals.Select(j => new KnownJournal(new NodeId(j.Node), CommandMapping.FromProto(j.Mark)))]),
-        Proto.Event.BodyOneofCase.Snapshot => new Snapshot(new LogIndex(stored.Snapshot.Index), new Fingerprint(stored.Snapshot.Log),
-            stored.Snapshot.State.ToByteArray(), new Fingerprint(stored.Snapshot.Checksum)),
+        Proto.Event.BodyOneofCase.Snapshot => FromProto(stored.Snapshot),
+        Proto.Event.BodyOneofCase.MemberCheckpoint => FromProto(CommandMapping.Whole(stored.MemberCheckpoint.Log)) with
+        {
+            Membership = stored.MemberCheckpoint.Membership is { } membership ? MembershipMapping.FromProto(membership) : null,
+            IsAdmitted = stored.MemberCheckpoint.IsAdmitted,
+        },
         Proto.Event.BodyOneofCase.Register => RegisterMapping.FromProto(stored.Register),
         Proto.Event.BodyOneofCase.Transaction => TransactionEventMapping.FromProto(stored.Transaction),
         _ => throw CommandMapping.Unknown("journal event"),
@@ -98,7 +110,10 @@ internal static class EventMapping
         CommandMapping.FromProto(trimmed.Promised), CommandMapping.FromProto(trimmed.Accepted), new LogIndex(trimmed.Start),
         new Fingerprint(trimmed.Log), CommandMapping.FromProto(trimmed.Entries), new LogIndex(trimmed.Committed));
 
-    private static Proto.Snapshot ToProto(Snapshot snapshot) => new()
+    public static Snapshot FromProto(Proto.Snapshot snapshot) =>
+        new(new LogIndex(snapshot.Index), new Fingerprint(snapshot.Log), snapshot.State.ToByteArray(), new Fingerprint(snapshot.Checksum));
+
+    public static Proto.Snapshot ToProto(Snapshot snapshot) => new()
     {
         Index = snapshot.Index.Value,
         Log = snapshot.Log.Value,

@@ -96,8 +96,8 @@ internal static class LogMapping
             case JournalMismatch disown:
                 to.JournalMismatch = CommandMapping.ToProto(disown.Known);
                 return true;
-            case Heartbeat:
-                to.Heartbeat = new Proto.Empty();
+            case Heartbeat beat:
+                to.Heartbeat = new Proto.Heartbeat { Configuration = beat.Configuration };
                 return true;
             case HeartbeatReply reply:
                 to.HeartbeatReply = new Proto.HeartbeatReply
@@ -105,6 +105,8 @@ internal static class LogMapping
                     Ballot = CommandMapping.ToProto(reply.Ballot),
                     Leader = CommandMapping.ToProto(reply.Leader),
                     IsContent = reply.IsContent,
+                    Configuration = reply.Configuration,
+                    Version = reply.Version,
                 };
                 return true;
             case TakeOver request:
@@ -144,15 +146,17 @@ internal static class LogMapping
         { HasMore = from.Chosen.HasMore },
         Body.Compacted => new Compacted(new LogIndex(from.Compacted)),
         Body.FetchSnapshot => new FetchSnapshot(new LogIndex(from.FetchSnapshot.Index), from.FetchSnapshot.Offset),
-        Body.SnapshotChunk => new SnapshotChunk(new LogIndex(from.SnapshotChunk.Index), new Fingerprint(from.SnapshotChunk.Log),
-            from.SnapshotChunk.Length, new Fingerprint(from.SnapshotChunk.Whole), from.SnapshotChunk.Offset,
-            from.SnapshotChunk.Bytes.ToByteArray(), new Fingerprint(from.SnapshotChunk.Checksum)),
+        Body.SnapshotChunk => Read(from.SnapshotChunk),
         Body.RegisterJournal => new RegisterJournal((long)from.RegisterJournal),
         Body.JournalRegistered => new JournalRegistered((long)from.JournalRegistered),
         Body.JournalMismatch => new JournalMismatch(CommandMapping.FromProto(from.JournalMismatch)),
-        Body.Heartbeat => new Heartbeat(),
+        Body.Heartbeat => new Heartbeat(from.Heartbeat.Configuration),
         Body.HeartbeatReply => new HeartbeatReply(CommandMapping.FromProto(from.HeartbeatReply.Ballot),
-            CommandMapping.FromProto(from.HeartbeatReply.Leader), from.HeartbeatReply.IsContent),
+            CommandMapping.FromProto(from.HeartbeatReply.Leader), from.HeartbeatReply.IsContent)
+        {
+            Configuration = from.HeartbeatReply.Configuration,
+            Version = Math.Max(Versions.First, from.HeartbeatReply.Version),
+        },
         Body.TakeOver => new TakeOver(CommandMapping.FromProto(from.TakeOver)),
         Body.TakeOverRefused => new TakeOverRefused(CommandMapping.FromProto(from.TakeOverRefused)),
         _ => null,
@@ -181,7 +185,10 @@ internal static class LogMapping
         return proto;
     }
 
-    private static Proto.SnapshotChunk Write(SnapshotChunk chunk) => new()
+    public static SnapshotChunk Read(Proto.SnapshotChunk chunk) => new(new LogIndex(chunk.Index), new Fingerprint(chunk.Log), chunk.Length,
+        new Fingerprint(chunk.Whole), chunk.Offset, chunk.Bytes.ToByteArray(), new Fingerprint(chunk.Checksum));
+
+    public static Proto.SnapshotChunk Write(SnapshotChunk chunk) => new()
     {
         Index = chunk.Index.Value,
         Log = chunk.Log.Value,

@@ -10,6 +10,8 @@ internal static class MessageMapping
     public static Proto.Packet ToProto(Packet packet)
     {
         var proto = new Proto.Packet { FromRole = (int)packet.From.Role, FromName = packet.From.Name };
+        if (packet.Stamp is { } stamp)
+            proto.Stamp = MembershipMapping.ToProto(stamp);
         if (packet.Message is ClientMessage asked)
             proto.Secret = CommandMapping.ToProto(asked.Secret);
         if (packet.Message is Query query)
@@ -17,7 +19,8 @@ internal static class MessageMapping
         if (packet.Message is ReplicaAnswer answer)
             proto.Applied = answer.Applied.Value;
         if (!LogMapping.TryWrite(packet.Message, proto) && !ClientMapping.TryWrite(packet.Message, proto)
-            && !RegisterMapping.TryWrite(packet.Message, proto) && !TransactionMapping.TryWrite(packet.Message, proto))
+            && !RegisterMapping.TryWrite(packet.Message, proto) && !TransactionMapping.TryWrite(packet.Message, proto)
+            && !MembershipMapping.TryWrite(packet.Message, proto) && !OperatorMapping.TryWrite(packet.Message, proto))
             throw new SerializationException($"{packet.Message.GetType()} never leaves its node");
         return proto;
     }
@@ -33,13 +36,16 @@ internal static class MessageMapping
             message = query with { AtLeast = new LogIndex(proto.AtLeast) };
         if (message is ReplicaAnswer answer)
             message = answer with { Applied = new LogIndex(proto.Applied) };
-        return new Packet(from, message);
+        return new Packet(from, message) { Stamp = proto.Stamp is { } stamp ? MembershipMapping.FromProto(stamp) : null };
     }
 
     private static IMessage Read(Proto.Packet proto) => proto.BodyCase switch
     {
         Body.Register => RegisterMapping.Read(proto.Register),
         Body.Transaction => TransactionMapping.Read(proto.Transaction),
+        Body.Membership => MembershipMapping.Read(proto.Membership),
+        Body.OperatorRequest => OperatorMapping.Read(proto.OperatorRequest),
+        Body.OperatorAnswer => OperatorMapping.Read(proto.OperatorAnswer),
         _ => LogMapping.TryRead(proto) ?? ClientMapping.Read(proto),
     };
 }

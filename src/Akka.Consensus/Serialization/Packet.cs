@@ -1,4 +1,5 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Configuration;
 
 namespace Akka.Consensus.Serialization;
 
@@ -16,6 +17,9 @@ internal sealed record Packet(RoleAddress From, IMessage Message)
     /// process sealed, and only that receiver accepts it. Null for messages from processes outside the cluster, which have no key.
     /// </summary>
     public RoleAddress? To { get; private init; }
+
+    /// <summary>The group and version of the sender; null from clients, participants, and nodes of version 1.</summary>
+    public Stamp? Stamp { get; init; }
 
     /// <summary>
     /// Whether this process created the message. The sender's path does not prove that: a remote sender can forge any path, even that of a

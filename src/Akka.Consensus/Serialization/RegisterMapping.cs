@@ -41,7 +41,7 @@ internal static class RegisterMapping
         Body.Accepted => new Accepted(CommandMapping.FromProto(from.Accepted.Ballot), FromProto(from.Accepted.Instances_)),
         Body.Reject => new Reject(CommandMapping.FromProto(from.Reject.Ballot),
             [.. from.Reject.Items.Select(i => new Refusal(FromProto(i.Instance), CommandMapping.FromProto(i.Ballot)))]),
-        Body.GetVotes => new GetVotes(from.GetVotes.Number, FromProto(from.GetVotes.Instances)),
+        Body.GetVotes => new GetVotes(from.GetVotes.Number, FromProto(from.GetVotes.Instances), from.GetVotes.Configuration),
         Body.Report => new Report(from.Report.Number, AcceptedStates(from.Report)),
         Body.Chosen => new Chosen(Proposals(from.Chosen)),
         Body.Decide =>
@@ -60,6 +60,8 @@ internal static class RegisterMapping
         Forgotten forgotten => new Proto.RegisterEvent { Forgotten = ToProto(null, forgotten.Instances) },
         AcceptorCheckpoint kept => new Proto.RegisterEvent { Kept = ToProto(kept.Instances) },
         RoundsReserved reserved => new Proto.RegisterEvent { ReservedRound = reserved.Round },
+        VotesCopied copied => new Proto.RegisterEvent { Copied = ToProto(copied.Votes) },
+        VotesMerged merged => new Proto.RegisterEvent { Merged = merged.Configuration },
         Learned learned => new Proto.RegisterEvent { Learned = ToProto(null, learned.Values) },
         _ => null,
     };
@@ -71,6 +73,8 @@ internal static class RegisterMapping
         EventBody.Forgotten => new Forgotten(FromProto(stored.Forgotten.Instances_)),
         EventBody.Kept => new AcceptorCheckpoint(FromProto(stored.Kept)),
         EventBody.ReservedRound => new RoundsReserved(stored.ReservedRound),
+        EventBody.Copied => new VotesCopied(FromProto(stored.Copied)),
+        EventBody.Merged => new VotesMerged(stored.Merged),
         EventBody.Learned => new Learned(Proposals(stored.Learned)),
         _ => throw CommandMapping.Unknown("journal event of a register"),
     };
@@ -105,6 +109,12 @@ internal static class RegisterMapping
     private static IReadOnlyList<AcceptedState> AcceptedStates(Proto.InstanceValues values) =>
         [.. values.Items.Select(i => new AcceptedState(FromProto(i.Instance), VoteOf(i)))];
 
+    public static Proto.Votes ToProto(IReadOnlyList<AcceptedState> votes) =>
+        new() { Items = { votes.Select(v => ToProto(v.Instance, v.Accepted)) } };
+
+    public static IReadOnlyList<AcceptedState> FromProto(Proto.Votes votes) =>
+        [.. votes.Items.Select(i => new AcceptedState(FromProto(i.Instance), VoteOf(i)))];
+
     private static Vote? VoteOf(Proto.InstanceValue value) =>
         value.HasValue ? new Vote(CommandMapping.FromProto(value.Ballot), new Value(value.Value.Span)) : null;
 
@@ -126,7 +136,7 @@ internal static class RegisterMapping
 
     private static Proto.GetInstanceVotes ToProto(GetVotes get)
     {
-        var proto = new Proto.GetInstanceVotes { Number = get.Number };
+        var proto = new Proto.GetInstanceVotes { Number = get.Number, Configuration = get.Configuration };
         proto.Instances.AddRange(get.Instances.Select(ToProto));
         return proto;
     }

@@ -136,11 +136,10 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         var first = voters.IndexOf(_preferred is { } preferred && Clock.Now < preferred.Until ? preferred.Voter : self);
         if (first < 0)
             first = Random.Shared.Next(voters.Length);
-        return [.. voters.Skip(first), .. voters.Take(first)];
+        return [.. voters.Skip(first).Concat(voters.Take(first)).OrderByDescending(_consensus.Peers.IsPresent)];
     }
 
-    private ImmutableArray<NodeId> Voters =>
-        _consensus.Settings.Members.IsEmpty ? _consensus.Peers.Known : [.. _consensus.Settings.Members.Order()];
+    private ImmutableArray<NodeId> Voters => _consensus.Peers.Voters;
 
     /// <summary>
     /// Asks the coordinator first. While it does not answer, the other voters are asked for the outcome. With Paxos Commit, each of them

@@ -28,13 +28,13 @@ public sealed class ExploreCommandSpec
     }
 
     [Theory]
-    [InlineData("--spec raft", "--spec raft: there is no such specification; there are paxos, two-phase, t-commit")]
+    [InlineData("--spec raft", "--spec raft: there is no such specification; there are paxos, two-phase, t-commit, stop-sign")]
     [InlineData("--spec paxos --participants 3", "--participants: paxos has no such size; it has --acceptors, --ballots, --values")]
     [InlineData("--spec two-phase --values 3", "--values: two-phase has no such size; it has --participants")]
     [InlineData("--spec paxos --ballots 0", "--ballots 0: must be 1 or more")]
     [InlineData("--spec t-commit --participants -1", "--participants -1: must be 1 or more")]
     [InlineData("--spec paxos --acceptors 16", "--acceptors 16: must be 15 or less")]
-    [InlineData("--acceptors 3", "--acceptors needs --spec: one of paxos, two-phase, t-commit")]
+    [InlineData("--acceptors 3", "--acceptors needs --spec: one of paxos, two-phase, t-commit, stop-sign")]
     public void A_wrong_call_should_be_answered_in_one_line(string arguments, string expected)
     {
         Assert.Equal((64, "", expected + Environment.NewLine), Explore(arguments));

@@ -52,7 +52,9 @@ public sealed class ExtremeCommandsSpec
 
         for (var i = 0; i < 300; i++)
         {
-            leader.Role.Requests.Propose(values.Command(type));
+            // After a stop-sign a leader must not go on.
+            var command = values.Command(type);
+            leader.Role.Requests.Propose(command is Configuration.Reconfigure change ? change with { IsStopSign = false } : command);
             leader.Tick();
             foreach (var member in LeaderRoleOfThree.Members)
                 leader.Accept(member, leader.Role.Proposer.Last.Value);

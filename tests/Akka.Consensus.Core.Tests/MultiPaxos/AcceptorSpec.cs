@@ -38,7 +38,8 @@ public sealed class AcceptorSpec
     public void A_journal_of_another_node_or_group_should_be_refused()
     {
         Assert.Throws<ForeignJournalException>(() => _acceptor.Recover(new Genesis(new NodeId("b"), Group.Members, Incarnation)));
-        Assert.Throws<ForeignJournalException>(() => _acceptor.Recover(new Genesis(Self, [Self], Incarnation)));
+        _acceptor.Recover(new Genesis(Self, [Self], Incarnation));
+        Assert.Throws<ForeignJournalException>(() => _acceptor.Start(TimeSpan.Zero, new Effects()));
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using System.CommandLine.Invocation;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Simulation.Log.Hostile;
 using Akka.Consensus.Simulation.Log.Runs;
+using Akka.Consensus.Simulation.Members;
 using Akka.Consensus.Simulation.Registers;
 using Akka.Consensus.Simulation.Together;
 using Akka.Consensus.Simulation.Transactions;
@@ -46,6 +47,8 @@ internal static class CommandTree
             .All("Runs the log beside clients that mean ill, in many seeds; fails if a voter stops, or an honest client loses anything"));
         root.Add(new SubjectCommands(new TogetherSubject(), output)
             .All("Runs the log, registers and transactions on the same nodes, in many seeds; fails if anything does not hold"));
+        root.Add(new SubjectCommands(new MembersSubject(), output)
+            .All("Changes the members under load, and restores lost groups, in many seeds; fails if anything does not hold"));
         return root;
     }
 

@@ -13,7 +13,7 @@ internal static class ExploreCommand
 
     private static readonly Option<string?> Spec = new("--spec")
     {
-        Description = "What to explore: paxos, two-phase or t-commit.",
+        Description = "What to explore: paxos, two-phase, t-commit or stop-sign.",
         HelpName = "NAME",
     };
 
@@ -31,6 +31,7 @@ internal static class ExploreCommand
             p => new PaxosSpec(p.GetValue(Acceptors) ?? 3, p.GetValue(Ballots) ?? 2, p.GetValue(Values) ?? 2)),
         new("two-phase", [Participants], p => new TwoPhaseSpec(p.GetValue(Participants) ?? 3)),
         new("t-commit", [Participants], p => new TransactionCommitSpec(p.GetValue(Participants) ?? 3)),
+        new("stop-sign", [], _ => new StopSignSpec()),
     ];
 
     private sealed record Known(string Name, Option<int?>[] Sizes, Func<ParseResult, ISpec> Create);
@@ -75,7 +76,7 @@ internal static class ExploreCommand
         if (Find(parsed) is not { } spec)
             return $"--spec {name}: there is no such specification; there are {NamesOfSpecs()}";
         return given.FirstOrDefault(o => o != Limit && !spec.Sizes.Contains(o)) is { } foreign
-            ? $"{foreign.Name}: {name} has no such size; it has {string.Join(", ", spec.Sizes.Select(o => o.Name))}"
+            ? $"{foreign.Name}: {name} has no such size; it has {string.Join(", ", spec.Sizes.Select(o => o.Name).DefaultIfEmpty("none"))}"
             : null;
     }
 

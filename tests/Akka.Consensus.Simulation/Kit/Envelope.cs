@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Authorization;
+using Akka.Consensus.Core.Configuration;
 
 namespace Akka.Consensus.Simulation.Kit;
 
@@ -37,6 +38,9 @@ internal sealed class Envelope(Network network, (int Number, string Name) from, 
 
     /// <inheritdoc cref="RoleHost.Hops"/>
     public int Hops { get; init; }
+
+    /// <summary>The stamp of the sending node, if it has one.</summary>
+    public Stamp? Stamp { get; init; }
 
     public Origin Origin => origin;
 

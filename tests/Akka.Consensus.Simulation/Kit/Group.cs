@@ -108,7 +108,13 @@ internal sealed class Group(World world, string name = "")
     public void Carry(Process from, IRecipient to, RoleAddress sender, Origin origin, IMessage message, int hops = 0)
     {
         if ((world.AreOne(from, to.Process) ? message : OnTheWire.Pass(sender, message, ItemLimits)) is { } read)
-            world.Network.Carry(new Envelope(world.Network, (from.Number, from.Name), to, sender, origin, read) { Hops = hops });
+        {
+            world.Network.Carry(new Envelope(world.Network, (from.Number, from.Name), to, sender, origin, read)
+            {
+                Hops = hops,
+                Stamp = (from as Node)?.Stamp,
+            });
+        }
     }
 
     internal void Received(RoleHost to, RoleAddress from, IMessage message)

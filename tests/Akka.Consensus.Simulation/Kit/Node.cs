@@ -1,4 +1,5 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Configuration;
 
 namespace Akka.Consensus.Simulation.Kit;
 
@@ -18,6 +19,9 @@ internal sealed class Node : Process
     }
 
     public NodeId Id => new(Name);
+
+    /// <summary>The stamp of its messages; null where a run has only one group and one version.</summary>
+    public Stamp? Stamp { get; set; }
 
     public IReadOnlyList<RoleHost> Roles => _roles;
 

@@ -106,6 +106,9 @@ internal sealed class RoleHost : IRecipient
             return;
         }
 
+        if (envelope is { Stamp: { } stamp, Message: not ClientMessage } && Node.World.Shell.ChecksStamps
+            && Node.Stamp?.FindRefusal(stamp, envelope.Sender) is not null)
+            return;
         if (envelope.Message is ClientMessage { IsProven: true } known)
             Node.KnownClients.Add(known.Client.Value);
         if (envelope.IsForAFormerLife)

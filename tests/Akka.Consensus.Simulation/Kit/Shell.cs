@@ -23,6 +23,9 @@ internal class Shell
     /// <summary>Whether it lets in from outside the group what says that it is from within.</summary>
     public virtual bool BelievesFrom => false;
 
+    /// <summary>Whether the messages of another group are refused.</summary>
+    public virtual bool ChecksStamps => true;
+
     // There is no actor system here, and to write and read events it needs none: so no constructor is called.
     internal static ConsensusSerializer Serializer { get; } =
         (ConsensusSerializer)RuntimeHelpers.GetUninitializedObject(typeof(ConsensusSerializer));

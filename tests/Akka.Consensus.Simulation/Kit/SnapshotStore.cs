@@ -14,7 +14,7 @@ internal sealed class SnapshotStore(RoleHost role)
     private int _life;
 
     /// <summary>What a restart finds; null for nothing.</summary>
-    public Snapshot? Durable { get; private set; }
+    public Snapshot? Durable { get; set; }
 
     /// <summary>Stores a snapshot, and tells the role when it is durable.</summary>
     public void Save(Snapshot snapshot)

@@ -17,7 +17,7 @@ public sealed class StructureSpec
             ["StateMachines"],
             ["Locks"],
             ["Replica"],
-            ["AtomicCommit"],
+            ["AtomicCommit", "Administration"],
             ["Authorization"],
             ["Client"]));
 
@@ -33,7 +33,7 @@ public sealed class StructureSpec
             ["Actors"],
             ["Client"],
             ["Locks"],
-            ["Lease", "Transactions"]));
+            ["Lease", "Transactions", "Administration"]));
 
     [Fact]
     public void A_folder_of_the_maps_should_refer_only_to_those_below_it() => Check(
@@ -58,7 +58,7 @@ public sealed class StructureSpec
             ["Checks", "Faults"],
             ["Log", "Registers"],
             ["Transactions"],
-            ["Together"],
+            ["Together", "Members"],
             ["Exploration"],
             ["Campaigns"],
             ["Commands"]));

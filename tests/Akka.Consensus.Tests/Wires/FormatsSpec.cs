@@ -1,4 +1,7 @@
 using System.Runtime.CompilerServices;
+using Akka.Consensus.Administration;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.SinglePaxos;
 using Akka.Consensus.Tests.Journal;
 using Xunit;
 
@@ -20,7 +23,8 @@ public sealed class FormatsSpec
     {
         using var wire = new Wire();
         object[] samples =
-            [.. ConsensusSerializerSpec.Messages, .. ConsensusSerializerSpec.Events, .. RegisterWireSpec.All, .. TransactionWireSpec.All];
+            [.. ConsensusSerializerSpec.Messages, .. ConsensusSerializerSpec.Events, .. RegisterWireSpec.All, .. TransactionWireSpec.All,
+                .. MembershipWireSpec.All];
         var now = samples.Select(wire.Describe).ToList();
         var file = Path.Combine(Folder(), "formats.txt");
         if (IsRewriting)
@@ -53,6 +57,28 @@ public sealed class FormatsSpec
     }
 
     /// <summary>A short life of a voter: long enough for a snapshot and for what came after it.</summary>
+    [Fact(DisplayName = "A backup should be the bytes that are written down, and be refused if it is cut or flipped anywhere")]
+    public void A_backup_should_be_the_bytes_that_are_written_down()
+    {
+        var (stored, file) = (Path.Combine(Folder(), "version-2.backup"), Path.GetTempFileName());
+        var backup = new Backup(MembershipWireSpec.Membership, Snapshot.Of(new LogIndex(9), new Fingerprint(1), [1, 2]),
+            [new Proposal(new InstanceId("r"), Value.Of("v"))]);
+        BackupFile.Write(file, backup);
+        if (IsRewriting)
+            File.Copy(file, stored, overwrite: true);
+        var bytes = File.ReadAllBytes(stored);
+
+        Assert.Equal(bytes, File.ReadAllBytes(file));
+        Assert.Equal(backup.Registers, BackupFile.Read(stored).Registers);
+        foreach (var wrong in bytes.SelectMany((b, i) => new byte[][] { bytes[..i], [.. bytes[..i], (byte)(b ^ 1), .. bytes[(i + 1)..]] }))
+        {
+            File.WriteAllBytes(file, wrong);
+            Assert.Throws<InvalidDataException>(() => BackupFile.Read(file));
+        }
+
+        File.Delete(file);
+    }
+
     private static async Task WriteJournalAsync(string target)
     {
         var folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;

@@ -19,6 +19,11 @@ public sealed class RegisterWireSpec : IDisposable
     private static readonly IMessage[] Sent =
     [
         new Prepare(Ballot, Instances),
+        new FetchVotes(3, "ä"),
+        new VotesPage(new FetchVotes(3, ""), IsMerged: true, AcceptedStates),
+        new ListVotes(Client, 4, Ballot.Node, new FetchVotes(3, "b")) { Operator = new ClientSecret(1, 2) },
+        new VotesListed(4, AcceptedStates),
+        new GetVotes(5, Instances, Configuration: 3),
         new Promise(Ballot, AcceptedStates),
         new Accept(Ballot, Proposals),
         new Accepted(Ballot, Instances),
@@ -35,6 +40,8 @@ public sealed class RegisterWireSpec : IDisposable
 
     private static readonly IEvent[] Stored =
     [
+        new VotesCopied(AcceptedStates),
+        new VotesMerged(3),
         new Promised(Ballot, Instances),
         new Voted(Ballot, Proposals),
         new Forgotten(Instances),

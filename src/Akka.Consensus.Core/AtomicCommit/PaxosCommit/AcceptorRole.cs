@@ -21,6 +21,7 @@ internal class AcceptorRole : Acceptor
     private readonly CommitSettings _settings;
     private readonly VoteState _votes;
     private readonly Leftovers _leftovers;
+    private Membership _membership = Membership.Unknown;
 
     /// <summary>Creates the acceptor of a node.</summary>
     public AcceptorRole(NodeId self, CommitSettings settings)
@@ -95,7 +96,11 @@ internal class AcceptorRole : Acceptor
             case Waiting waiting when from.Role == Role.Coordinator:
                 _leftovers.IsUnderWay(waiting.Id);
                 break;
-            case VotingStatus:
+            case GetReadiness asked when asked.Configuration == _membership.Configuration && !_votes.Open.Any(KeepsLeaving):
+                effects.Send(from, new Ready(asked.Configuration));
+                break;
+            case VotingStatus status:
+                _membership = status.Membership;
                 base.Receive(now, from, message, effects);
                 break;
         }
@@ -122,6 +127,9 @@ internal class AcceptorRole : Acceptor
             .ToList();
         effects.SendWhenDurable(new RoleAddress(Role.Coordinator, transaction.Coordinator.Value), new Collected(transaction, votes));
     }
+
+    // Only its coordinator can end a transaction here. If that was removed, to wait for it would keep members for ever.
+    private bool KeepsLeaving(Transaction open) => open.NeedsLeaving(_membership) && _membership.Find(open.Coordinator) is not null;
 
     private static bool AreOf(Transaction transaction, IEnumerable<InstanceId> instances)
     {

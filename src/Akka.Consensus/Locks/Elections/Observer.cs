@@ -54,6 +54,8 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval)
         {
             var page = await AskAsync(() => log.ReadAsync(_position, isNewest: false, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
+            if (page.UpTo < _position && await HasLogShrunkAsync(cancellationToken).ConfigureAwait(false))
+                return null;
             if (Follows(page))
                 return page;
             var others = await AskAsync(() => log.OthersAsync(_position, cancellationToken), cancellationToken).ConfigureAwait(false);
@@ -95,6 +97,11 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval)
             await Task.Delay(interval, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Whether even the leader is before the present position: the group was restored from an older state.</summary>
+    private async Task<bool> HasLogShrunkAsync(CancellationToken cancellationToken) =>
+        (await TryAskAsync(() => log.ReadAsync(EventPosition.End, isNewest: true, cancellationToken)).ConfigureAwait(false))?.UpTo
+            < _position;
 
     /// <summary>Whether no events are missing between the present position and a page.</summary>
     private bool Follows(EventPage page) => page.Since <= _position;

@@ -1,0 +1,103 @@
+using System.CommandLine;
+using Akka.Consensus.Administration;
+using Akka.Consensus.Core.Configuration;
+
+namespace Akka.Consensus.Cli;
+
+/// <summary><c>restore</c> and <c>recover</c>: begin a new group in the folder of a stopped node.</summary>
+internal static class NewGroupCommands
+{
+    private const string Sentence = "the other voters are lost for good";
+
+    public static Command CreateRestore()
+    {
+        var (file, epoch) = (BackupCommand.FileArgument(), EpochOption());
+        var command = new Command("restore", "Begin a new group from a backup, in an empty folder.") { file, epoch };
+        var node = new NodeOptions(command);
+        command.SetAction(parsed =>
+        {
+            var backup = BackupCommand.Read(parsed.GetRequiredValue(file));
+            var next = EpochAfter(backup.Membership, parsed.GetValue(epoch));
+            return backup.Membership.UsedIds.Any(id => id.Value == node.IdIn(parsed))
+                ? throw new CliException($"the old group has used the ids {string.Join(", ", backup.Membership.UsedIds)}; give a new --id.")
+                : RestoreAsync(backup, node.Load(parsed, NodeStart.Restore), next);
+        });
+        return command;
+    }
+
+    public static Command CreateRecover()
+    {
+        var epoch = EpochOption();
+        var command = new Command("recover", "Begin a new group from a stopped survivor, when a majority is lost for good.") { epoch };
+        var node = new NodeOptions(command);
+        command.SetAction(parsed => RecoverAsync(node.Load(parsed, NodeStart.AsConfigured), parsed.GetValue(epoch)));
+        return command;
+    }
+
+    private static Option<int> EpochOption()
+    {
+        var option = Numbers.Option("--epoch", "The epoch of the new tokens [default: the next one]", 0, 1, BeginEpoch.Max);
+        option.DefaultValueFactory = null;
+        return option;
+    }
+
+    private static int EpochAfter(Membership old, int given)
+    {
+        var epoch = given == 0 ? old.Epoch + 1 : given;
+        return epoch > old.Epoch && epoch <= BeginEpoch.Max ? epoch : throw new CliException(
+            $"the new epoch must be above the old one, {old.Epoch}, and at most {BeginEpoch.Max}.", ExitCodes.Usage);
+    }
+
+    private static async Task<int> RestoreAsync(Backup backup, NodeSettings settings, int epoch)
+    {
+        using var pid = PidFile.Claim(settings.Id, settings.Folder);
+        await using var node = new OfflineNode(settings.Config);
+        await node.RestoreAsync(backup, epoch);
+        return SayWhatIsNext(settings, epoch);
+    }
+
+    private static async Task<int> RecoverAsync(NodeSettings settings, int given)
+    {
+        var nothing = new CliException($"{settings.Folder} has no journal of a member; name a survivor's folder with --data.");
+        using var pid = Directory.Exists(settings.Folder) ? PidFile.Claim(settings.Id, settings.Folder) : throw nothing;
+        await using var node = new OfflineNode(settings.Config);
+        var survivor = await node.ReadAsync();
+        var epoch = survivor.Acceptor.Admission.IsAdmitted ? EpochAfter(survivor.Acceptor.Membership, given) : throw nothing;
+        Warn(settings.Id, survivor, epoch);
+        if (Terminal.ReadLine()?.Trim() != Sentence)
+            throw new CliException("that is not the sentence; nothing was changed.");
+        await node.RecoverAsync(survivor, epoch);
+        return SayWhatIsNext(settings, epoch);
+    }
+
+    private static void Warn(string id, Survivor survivor, int epoch)
+    {
+        var (log, saved) = (survivor.Acceptor, survivor.Snapshot?.Index.Value ?? 0);
+        var (last, chosen) = (Math.Max(log.Log.Last.Value, saved), Math.Max(log.Committed.Value, saved));
+        var others = log.Membership.Members.Select(m => m.Id.Value).Where(other => other != id).DefaultIfEmpty("none");
+        Terminal.Out.Lines(
+        [
+            $"{id} has the log up to entry {last}, accepted in ballot {log.Accepted}; up to entry {chosen} it is known to be chosen.",
+            $"Entries after {chosen} may differ from those that clients have seen. Entries after {last} are lost.",
+            log.Membership.IsVoter(new Core.NodeId(id))
+                ? "Registers that were decided without this node are lost, too."
+                : "This node does not vote, so it lacks most registers. Recover a voter if one has survived.",
+            $"All sessions end. These members are refused from now on: {string.Join(", ", others)}.",
+            $"Tokens get epoch {epoch}. If another recovery or restore has used that epoch, stop here, and give a higher --epoch.",
+            $"To go on, type: {Sentence}",
+        ]);
+    }
+
+    private static int SayWhatIsNext(NodeSettings settings, int epoch)
+    {
+        var files = settings.Files.Where(f => f != Path.Combine(settings.Folder, NodeSettings.ConfigFileName));
+        Terminal.Out.Lines(
+        [
+            $"{settings.Id} is the only voter of a new group, in epoch {epoch}",
+            $"start it: akka-consensus node --id {settings.Id} --join --data {settings.Folder}"
+                + string.Concat(files.Select(f => $" --config {f}")),
+            "then start other nodes with --join, new ids and empty folders, and add them: akka-consensus members add ID ID",
+        ]);
+        return ExitCodes.Success;
+    }
+}

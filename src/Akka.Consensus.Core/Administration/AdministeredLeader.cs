@@ -1,0 +1,134 @@
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.Sessions;
+
+namespace Akka.Consensus.Core.Administration;
+
+/// <summary>
+/// A <see cref="LeaderRole"/> that also serves operators: it changes members, transfers the leadership, and drains its node.
+/// </summary>
+internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, LeaderRole leader, Reconfigurer reconfigurer) : IRole
+{
+    // Only operators and observers ask, and an answer can be large.
+    private const int MaxRequests = 256;
+
+    private readonly ReadIndexQueue _requests = new(settings with { MaxQuestions = MaxRequests });
+    private Ballot _ballot = Ballot.Zero;
+    private bool _isDrained;
+
+    /// <summary>The role that serves all other clients.</summary>
+    public LeaderRole Leader => leader;
+
+    /// <inheritdoc/>
+    public Pace Pace => leader.IsEstablished && reconfigurer.IsBusy ? Pace.Busy : leader.Pace;
+
+    /// <inheritdoc/>
+    public void Recover(IEvent stored) => leader.Recover(stored);
+
+    /// <inheritdoc/>
+    public void Start(TimeSpan now, Effects effects) => leader.Start(now, effects);
+
+    /// <inheritdoc/>
+    public void Tick(TimeSpan now, Effects effects)
+    {
+        leader.Tick(now, effects);
+        if (leader.IsServing)
+            reconfigurer.Tick(now, effects);
+        AnswerConfirmed(now, effects);
+    }
+
+    /// <inheritdoc/>
+    public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
+    {
+        switch (message)
+        {
+            case MembershipApplied or MemberReport or Ready:
+                reconfigurer.Receive(now, from, message);
+                break;
+            case OperatorRequest request:
+                Take(now, request, effects);
+                break;
+            case ClientCommands asked when _isDrained && leader.HasLeft && asked.Commands.Any(c => c is OpenSession):
+                // A forwarded message is not forwarded again: its client is sent to the leader.
+                leader.Receive(now, from, asked with { IsForwarded = true }, effects);
+                break;
+            default:
+                leader.Receive(now, from, message, effects);
+                break;
+        }
+
+        AnswerConfirmed(now, effects);
+    }
+
+    private void Take(TimeSpan now, OperatorRequest request, Effects effects)
+    {
+        var client = RoleAddress.Client(request.Client);
+        switch (request)
+        {
+            case { IsSound: false }:
+                break;
+            case not ChangeMembers { Change.IsEmpty: true } when !request.IsPermittedBy(settings.OperatorSecret):
+                effects.Send(client, new Forbidden(request.Number));
+                break;
+            case Drain drain when drain.Node == self:
+                effects.Send(client, Drain(now, drain.Number, effects));
+                break;
+            case Drain { IsForwarded: false } drain when leader.Membership.Find(drain.Node) is not null:
+                effects.Send(RoleAddress.Proposer(drain.Node), drain with { IsForwarded = true });
+                break;
+            case ChangeMembers or TransferLeadership when leader.IsServing:
+                _requests.Add(request, leader.Proposer, effects);
+                break;
+            case ChangeMembers or TransferLeadership:
+                leader.Refer(now, request, effects);
+                break;
+        }
+    }
+
+    private void AnswerConfirmed(TimeSpan now, Effects effects)
+    {
+        if (!leader.IsServing || _ballot != leader.Proposer.Ballot)
+            _requests.Clear();
+        _ballot = leader.Proposer.Ballot;
+        if (_requests.Count > 0)
+            AnswerWaiting(now, effects);
+    }
+
+    private void AnswerWaiting(TimeSpan now, Effects effects) =>
+        _requests.AnswerConfirmed(leader.Proposer, leader.Applied, (_, asked) => Answer(now, (OperatorRequest)asked, effects), effects);
+
+    private void Answer(TimeSpan now, OperatorRequest request, Effects effects)
+    {
+        // The request before this one may have ended the ballot.
+        if (!leader.IsServing)
+            return;
+        var refusal = request is ChangeMembers change
+            ? reconfigurer.Begin(now, change.Change, effects)
+            : Transfer(now, ((TransferLeadership)request).To, effects);
+        effects.Send(RoleAddress.Client(request.Client),
+            refusal is null ? reconfigurer.Describe(now, request.Number) : new RequestRefused(request.Number, refusal));
+    }
+
+    private string? Transfer(TimeSpan now, NodeId to, Effects effects)
+    {
+        if (!leader.Membership.IsVoter(to))
+            return $"{to} is not a voter; the voters are {string.Join(", ", leader.Membership.Voters)}";
+        if (to != self && leader.Election.Hears(now, to))
+            leader.Leave(now, effects, to);
+        return null;
+    }
+
+    private IReply Drain(TimeSpan now, long number, Effects effects)
+    {
+        var voters = leader.Membership.Voters;
+        var others = voters.Count(id => id != self && leader.Election.Hears(now, id));
+        if (!leader.Election.IsContent || reconfigurer.Membership.IsChanging)
+            return new DrainAnswer(number, MayStop: false);
+        if (others <= voters.Length / 2 && voters.Contains(self))
+            return new RequestRefused(number, $"without {self}, only {others} of {voters.Length} voters answer: start or add others first");
+        _isDrained = true;
+        leader.Leave(now, effects);
+        return new DrainAnswer(number, leader.HasLeft && leader.Leader.Node != self);
+    }
+}

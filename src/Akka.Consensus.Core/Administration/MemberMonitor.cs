@@ -1,0 +1,114 @@
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Replica;
+
+namespace Akka.Consensus.Core.Administration;
+
+/// <summary>
+/// What the leader of one ballot knows about the other nodes. It learns about voters from their votes, and asks the others. Only
+/// progress depends on this, except for <see cref="IsReady"/>. Not thread-safe.
+/// </summary>
+internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, TimeSpan electedAt)
+{
+    // In election timeouts: a node that has not answered for this long counts as stopped.
+    private const int TimeoutsToGiveUp = 5;
+
+    private readonly SortedDictionary<NodeId, (TimeSpan At, MemberReport Report)> _reports = [];
+    private readonly SortedDictionary<NodeId, TimeSpan> _heardAt = [];
+    private readonly SortedDictionary<NodeId, (TimeSpan First, TimeSpan Last)> _sought = [];
+    private readonly HashSet<RoleAddress> _ready = [];
+    private (TimeSpan At, LogIndex Committed) _sample = (electedAt, leader.Proposer.Committed);
+
+    // The commit index of a moment ago. Under load, no node has the present one.
+    private LogIndex _recent = leader.Proposer.Committed;
+
+    /// <summary>The ballot.</summary>
+    public Ballot Ballot { get; } = leader.Proposer.Ballot;
+
+    private TimeSpan GiveUpAfter => TimeoutsToGiveUp * settings.ElectionTimeout;
+
+    /// <summary>Asks the members that do not vote how far they are, and the roles whether they still need former voters.</summary>
+    public void Tick(TimeSpan now, Membership membership, Effects effects)
+    {
+        if (now - _sample.At >= settings.ElectionTimeout / 2)
+            (_recent, _sample) = (_sample.Committed, (now, leader.Proposer.Committed));
+        foreach (var (id, _) in _sought.Where(s => now - s.Value.Last >= 2 * settings.ElectionTimeout).ToList())
+            _sought.Remove(id);
+        foreach (var id in _reports.Keys.Where(id => membership.Find(id) is null && !_sought.ContainsKey(id)).ToList())
+            _reports.Remove(id);
+        Role[] asked = !membership.Former.IsEmpty ? [Role.RegisterAcceptor]
+            : membership.With(MemberRole.Leaving).Any() ? [Role.Coordinator, Role.CommitAcceptor]
+            : [];
+        foreach (var member in membership.Members)
+        {
+            if (ProgressOf(now, member).IsHeard)
+                _heardAt[member.Id] = now;
+            if (member.Role != MemberRole.Voter)
+                effects.Send(RoleAddress.Acceptor(member.Id), membership.NoticeFor(member.Id));
+            foreach (var role in asked.Where(role => !IsReady(member, role)))
+                effects.Send(new RoleAddress(role, member.Id.Value), new GetReadiness(Ballot.Configuration));
+        }
+    }
+
+    /// <summary>Takes an answer.</summary>
+    public void Receive(TimeSpan now, RoleAddress from, IMessage message)
+    {
+        if (message is MemberReport report)
+            _reports[from.Node] = (now, report);
+        else if (message is Ready ready && ready.Configuration == Ballot.Configuration)
+            _ready.Add(from);
+    }
+
+    /// <summary>Asks a node that is not a member whether it runs.</summary>
+    /// <returns>False if it has been asked in vain for too long.</returns>
+    public bool Seek(TimeSpan now, NodeId id, Effects effects)
+    {
+        if (!_sought.TryGetValue(id, out var asked))
+        {
+            if (_sought.Count == Membership.MaxMembers)
+                return false;
+            asked.First = now;
+        }
+
+        _sought[id] = (asked.First, now);
+        effects.Send(RoleAddress.Acceptor(id), new MembershipNotice(Ballot.Configuration, Journal: null));
+        if (now - asked.First < GiveUpAfter)
+            return true;
+        _sought.Remove(id);
+        return false;
+    }
+
+    /// <summary>A recent report of a node that does not vote; null if there is none.</summary>
+    public MemberReport? ReportOf(TimeSpan now, NodeId id) =>
+        _reports.TryGetValue(id, out var last) && now - last.At < settings.ElectionTimeout ? last.Report : null;
+
+    /// <summary>What is known about a member.</summary>
+    public MemberProgress ProgressOf(TimeSpan now, Member member)
+    {
+        if (member.Role != MemberRole.Voter)
+        {
+            var report = _reports.GetValueOrDefault(member.Id).Report;
+            return new MemberProgress(member.Id, ReportOf(now, member.Id) is { } fresh && fresh.Journal == member.Journal,
+                report?.Committed ?? LogIndex.Zero);
+        }
+
+        var matched = leader.Proposer.Followers.FirstOrDefault(f => f.Member == member.Id)?.Matched ?? leader.Proposer.Committed;
+        return new MemberProgress(member.Id, leader.Election.Hears(now, member.Id), LogIndex.Max(matched, LogIndex.Zero));
+    }
+
+    /// <summary>Whether a member answers, knows that it is one, and lacks only the newest entries.</summary>
+    public bool IsCaughtUp(TimeSpan now, Member member) =>
+        ProgressOf(now, member) is { IsHeard: true } progress && progress.Reached >= LogIndex.Max(_recent, member.Since);
+
+    /// <summary>Whether this leader has led for so long that every running voter has answered it.</summary>
+    public bool KnowsWhoRuns(TimeSpan now) => now - electedAt >= settings.ElectionTimeout;
+
+    /// <summary>For how long this leader has not heard from a member.</summary>
+    public TimeSpan SilenceOf(TimeSpan now, Member member) => now - _heardAt.GetValueOrDefault(member.Id, electedAt);
+
+    /// <summary>Whether a member has been silent for so long that nobody should wait for it.</summary>
+    public bool IsStopped(TimeSpan now, Member member) => SilenceOf(now, member) >= GiveUpAfter;
+
+    /// <summary>Whether a member's role has said that it needs no voter of an earlier configuration.</summary>
+    public bool IsReady(Member member, Role role) => _ready.Contains(new RoleAddress(role, member.Id.Value));
+}

@@ -1,0 +1,42 @@
+using Akka.Consensus.Core.Configuration;
+
+namespace Akka.Consensus.Core.Administration;
+
+// What operators ask for. Each request may be repeated: the client does so until the answer shows what it wants.
+//
+//   client --ChangeMembers, TransferLeadership--> leader --MembersAnswer, RequestRefused, Forbidden--> client
+//   client --Drain--> that node --DrainAnswer--> client
+
+/// <summary>Asks for a change of members. With an empty change it only asks who they are, which every client may do.</summary>
+internal sealed record ChangeMembers(ClientId Client, long Number, MembershipChange Change) : OperatorRequest(Client, Number)
+{
+    /// <inheritdoc/>
+    public override bool IsSound => base.IsSound && Change.IsSound;
+}
+
+/// <summary>Asks the leader to hand over to a voter.</summary>
+internal sealed record TransferLeadership(ClientId Client, long Number, NodeId To) : OperatorRequest(Client, Number)
+{
+    /// <inheritdoc/>
+    public override bool IsSound => base.IsSound && To.IsSound;
+}
+
+/// <summary>Asks a node to hand over its leadership, and to take no new sessions.</summary>
+internal sealed record Drain(ClientId Client, long Number, NodeId Node) : OperatorRequest(Client, Number)
+{
+    /// <inheritdoc/>
+    public override bool IsSound => base.IsSound && Node.IsSound;
+}
+
+/// <summary>Whether the node follows another leader, and a majority is left without it.</summary>
+internal sealed record DrainAnswer(long Number, bool MayStop) : IReply;
+
+/// <summary>What the leader knows about a member.</summary>
+/// <param name="Id">The member.</param>
+/// <param name="IsHeard">Whether it has answered lately, with its registered journal.</param>
+/// <param name="Reached">How much of the log it is known to have.</param>
+internal sealed record MemberProgress(NodeId Id, bool IsHeard, LogIndex Reached);
+
+/// <summary>The members, after a quorum round.</summary>
+internal sealed record MembersAnswer(long Number, Membership Membership, NodeId Leader, LogIndex Committed,
+    IReadOnlyList<MemberProgress> Progress) : IReply;

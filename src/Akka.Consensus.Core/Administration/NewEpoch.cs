@@ -1,0 +1,67 @@
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.SinglePaxos;
+using AcceptorCheckpoint = Akka.Consensus.Core.MultiPaxos.AcceptorCheckpoint;
+using AcceptorState = Akka.Consensus.Core.MultiPaxos.AcceptorState;
+
+namespace Akka.Consensus.Core.Administration;
+
+/// <summary>
+/// Begins a new group from what is left of another: a backup, or the journal of a survivor. The new group has one voter, and grows by
+/// ordinary changes of members. Its log is the old one, followed by <see cref="BeginEpoch"/> and a stop-sign. So the application's state
+/// machines are not needed until the node starts.
+/// </summary>
+/// <param name="Epoch">The new epoch. It must be above every epoch that the old group has had.</param>
+/// <param name="Group">A random number that identifies the new group.</param>
+internal sealed record NewEpoch(int Epoch, long Group)
+{
+    // Above the configurations and revisions of all earlier epochs, including those that the survivor has not heard of. A group
+    // runs out of ids after a few thousand changes.
+    private long First => Epoch * 1_000_000L;
+
+    /// <summary>The events that make the acceptor of registers keep decided values. Store them before the log's checkpoint.</summary>
+    public IEnumerable<IEvent> Keep(IEnumerable<Proposal> decided) =>
+        MessageBatch.Split(decided).Select(part => new Voted(Ballot.Zero with { Configuration = First }, part));
+
+    /// <summary>
+    /// The log of a new journal that continues a backup. The snapshot must be stored before it. The old ids stay used: participants of old
+    /// transactions would take a new node for the one that has their decision.
+    /// </summary>
+    public AcceptorCheckpoint Restore(NodeId self, long incarnation, Snapshot snapshot, Membership old) =>
+        Continue(new Genesis(self, [], incarnation), position: 0, new ChainedLog(snapshot.Index, snapshot.Log), old.UsedIds);
+
+    /// <summary>
+    /// The log that continues a survivor's. Entries that it has only accepted are kept, because clients may have seen them succeed.
+    /// </summary>
+    /// <returns>Null if the log is trimmed, and no snapshot stands for the missing entries.</returns>
+    public AcceptorCheckpoint? Recover(AcceptorState survivor, Snapshot? snapshot)
+    {
+        var (log, genesis) = (survivor.Log, survivor.Admission.Genesis!);
+        if ((snapshot?.Index ?? LogIndex.Zero) < log.Start)
+            return null;
+        if (snapshot is not null && (snapshot.Index > log.Last || log.FingerprintAt(snapshot.Index) != snapshot.Log))
+            log = new ChainedLog(snapshot.Index, snapshot.Log);
+        return Continue(genesis, survivor.Mark.Position, log, survivor.Membership.UsedIds.Where(id => id != genesis.Node));
+    }
+
+    private AcceptorCheckpoint Continue(Genesis genesis, long position, ChainedLog log, IEnumerable<NodeId> retired)
+    {
+        var last = log.Last + 2;
+        var membership = new Membership
+        {
+            Group = Group,
+            Epoch = Epoch,
+            Level = Versions.Current,
+            Revision = First,
+            Configuration = First,
+            Members = [new Member(genesis.Node, MemberRole.Voter, last, genesis.Incarnation)],
+            Former = [genesis.Node],
+            Retired = [.. retired],
+        };
+        return new AcceptorCheckpoint(genesis, position + 1, Ballot.Zero, Ballot.Zero, log.Start, log.FingerprintAt(log.Start),
+            [.. log.After(log.Start), new BeginEpoch(Epoch), new Reconfigure(membership, IsStopSign: true)], last)
+        {
+            Membership = membership,
+        };
+    }
+}

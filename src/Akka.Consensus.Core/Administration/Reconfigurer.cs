@@ -1,0 +1,169 @@
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Replica;
+
+namespace Akka.Consensus.Core.Administration;
+
+/// <summary>
+/// Takes the steps of a change of members while this node leads: see <see cref="Configuration.Membership"/>. The plan
+/// is in the log, so any leader completes a change that another has begun. Not thread-safe.
+/// </summary>
+internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settings)
+{
+    private Membership? _applied;
+    private MemberMonitor? _monitor;
+    private long _proposed;
+
+    /// <summary>Whether this node would found a group alone if it lost its disk. Its group must not grow, or there could be two.</summary>
+    public bool FoundsAlone { get; init; }
+
+    /// <summary>The newest membership that this node knows. While it serves as the leader, there is no newer one.</summary>
+    public Membership Membership => _applied?.Revision > leader.Membership.Revision ? _applied : leader.Membership;
+
+    /// <summary>Whether steps remain.</summary>
+    public bool IsBusy => Membership.IsChanging || Membership.With(MemberRole.Leaving).Any();
+
+    /// <summary>Whether the last entry that this leader has proposed is applied. Each entry builds on the one before.</summary>
+    protected virtual bool MayPropose => Membership.Revision >= _proposed && !leader.IsLeaving;
+
+    private LogIndex NextIndex => leader.Proposer.Last + (leader.Proposer.Pending.Count + 1);
+
+    /// <summary>Takes a message of the learner, or an answer of another node.</summary>
+    public void Receive(TimeSpan now, RoleAddress from, IMessage message)
+    {
+        if (message is MembershipApplied { Membership: var applied } && applied.Revision > (_applied?.Revision ?? 0))
+            _applied = applied;
+        else if (leader.IsServing)
+            Monitor(now).Receive(now, from, message);
+    }
+
+    /// <summary>Proposes the next step, if one is due. Call this only while the node serves as the leader.</summary>
+    public void Tick(TimeSpan now, Effects effects)
+    {
+        Monitor(now).Tick(now, Membership, effects);
+        if (MayPropose && NextStep(now) is { } next)
+            Propose(next, effects);
+    }
+
+    /// <summary>Begins a change if that is possible now. Call this only while the node serves as the leader.</summary>
+    /// <returns>Why the change is refused; null if it is begun, or may be when it is asked for again.</returns>
+    public string? Begin(TimeSpan now, MembershipChange change, Effects effects)
+    {
+        var (monitor, present) = (Monitor(now), Membership);
+        if (change.IsBegun(present) || !MayPropose)
+            return null;
+        if ((FindRefusal(change) ?? FindOldVoter(now)) is { } refusal)
+            return refusal;
+        if (FoundsAlone && !change.Voters.IsEmpty)
+            return $"{self} would found a second group if it lost its disk: restart it with `node --join` (akka.consensus.join = on) first";
+        var missing = change.NewTo(present).Where(id => monitor.ReportOf(now, id) is not { IsMember: false }).ToList();
+        if (missing.FindAll(id => !monitor.Seek(now, id, effects)) is [var silent, ..])
+            return $"no new node {silent} answers: start it first, with an empty folder and `node --join` (akka.consensus.join = on)";
+        if (missing.Count > 0 || (present.Level < Versions.Current && !monitor.KnowsWhoRuns(now)))
+            return null;
+
+        var next = change.Begin(present, NextIndex, id => monitor.ReportOf(now, id)!.Journal);
+        if (present.Target.IsEmpty && FindSilentVoters(now, next) is { } unheard)
+            return monitor.KnowsWhoRuns(now) ? unheard : null;
+
+        // Only a change that waits for a learner is recorded before its stop-sign, because only such a change can be cancelled.
+        if (TrySeal(now, next) is { } sealedAtOnce)
+            Propose(sealedAtOnce, effects);
+        else if (next.Target.IsEmpty || !next.Target.All(present.IsVoter))
+            Propose(next, effects);
+        return null;
+    }
+
+    /// <summary>The members, and how far each is.</summary>
+    public MembersAnswer Describe(TimeSpan now, long number) =>
+        new(number, Membership, self, leader.Proposer.Committed, [.. Membership.Members.Select(m => Monitor(now).ProgressOf(now, m))]);
+
+    /// <summary>Why the membership does not allow a change; null if it does.</summary>
+    protected virtual string? FindRefusal(MembershipChange change) => change.FindRefusal(Membership);
+
+    /// <summary>Whether so many voters have the log and the registers that every quorum includes one of them.</summary>
+    protected virtual bool IsHandedOver(int ready) => ready > Membership.Voters.Length / 2;
+
+    private MemberMonitor Monitor(TimeSpan now)
+    {
+        if (_monitor?.Ballot != leader.Proposer.Ballot)
+            (_monitor, _proposed) = (new MemberMonitor(leader, settings, now), 0);
+        return _monitor;
+    }
+
+    private Membership? NextStep(TimeSpan now)
+    {
+        var present = Membership;
+        if (present.Level < Versions.Current)
+            return present.Voters.All(id => leader.Election.VersionOf(id) >= Versions.Current && Hears(now, id)) ? present : null;
+        if (present.Former.IsEmpty)
+            return TrySeal(now, present) ?? TryRetire(now) ?? TryReplace(now);
+        var ready = present.With(MemberRole.Voter).Count(m => Monitor(now).IsReady(m, Role.RegisterAcceptor));
+        return IsHandedOver(ready) ? present with { Former = [] } : null;
+    }
+
+    /// <summary>The next configuration, if all its new voters have caught up, and a majority of all its voters.</summary>
+    private Membership? TrySeal(TimeSpan now, Membership planned)
+    {
+        var voters = planned.Members.Where(m => planned.Target.Contains(m.Id)).ToList();
+        var ready = voters.FindAll(m => Monitor(now).IsCaughtUp(now, m));
+        if (ready.Count <= voters.Count / 2 || voters.Except(ready).Any(m => m.Role != MemberRole.Voter))
+            return null;
+        return planned.Seal(NextIndex, ready.MaxBy(m => (m.Id == self, m.Role == MemberRole.Voter))!.Id);
+    }
+
+    /// <summary>A leaving member stays while it runs and a transaction may need it.</summary>
+    private Membership? TryRetire(TimeSpan now)
+    {
+        var monitor = Monitor(now);
+        var isNeeded = Membership.Members.Any(m => m.Role != MemberRole.Learner && !monitor.IsStopped(now, m)
+            && !(monitor.IsReady(m, Role.Coordinator) && monitor.IsReady(m, Role.CommitAcceptor)));
+        var done = Membership.With(MemberRole.Leaving).Where(m => !isNeeded || monitor.IsStopped(now, m)).Select(m => m.Id).ToList();
+        return done.Count == 0 ? null : Membership.Retire(done);
+    }
+
+    private Membership? TryReplace(TimeSpan now)
+    {
+        var monitor = Monitor(now);
+        if (settings.AutoReplaceAfter is not { } limit || Membership.IsChanging)
+            return null;
+        var silent = Membership.With(MemberRole.Voter).FirstOrDefault(m => monitor.SilenceOf(now, m) >= limit);
+        var spare = Membership.With(MemberRole.Learner).Where(m => monitor.IsCaughtUp(now, m)).MinBy(m => m.Since);
+        return silent is null || spare is null
+            ? null
+            : TrySeal(now, Membership with { Target = Membership.Voters.Replace(silent.Id, spare.Id) });
+    }
+
+    private bool Hears(TimeSpan now, NodeId id) => leader.Election.Hears(now, id);
+
+    // A silent voter does not count, or a voter that died during an upgrade could not be replaced.
+    private string? FindOldVoter(TimeSpan now) =>
+        Membership.Voters.Where(id => Hears(now, id) && leader.Election.VersionOf(id) < Versions.Current).ToList() is [var old, ..]
+            ? $"{old} has an older version, which cannot change members: upgrade it first"
+            : null;
+
+    private string? FindSilentVoters(TimeSpan now, Membership next)
+    {
+        var silent = next.Target.Where(id => !Monitor(now).ProgressOf(now, next.Find(id)!).IsHeard).ToList();
+        if (silent.FindAll(id => !next.IsVoter(id)) is [var learner, ..])
+            return $"the learner {learner} does not answer: start it; if it has lost its journal, remove it";
+        return silent.Count > 0 && 2 * silent.Count >= next.Target.Length
+            ? $"the group would lose its quorum: of {next.Target.Length} voters, {string.Join(", ", silent)} would not answer; "
+                + "start, replace or remove the silent ones first"
+            : null;
+    }
+
+    /// <summary>Every entry raises the level, and records the founders' journals, of which later members know nothing.</summary>
+    private void Propose(Membership next, Effects effects)
+    {
+        next = next with
+        {
+            Revision = Membership.Revision + 1,
+            Level = Versions.Current,
+            Members = [.. next.Members.Select(m => m with { Journal = m.Journal ?? leader.Proposer.Journals.Find(m.Id)?.Incarnation })],
+        };
+        if (leader.Requests.Propose(new Reconfigure(next, IsStopSign: next.Configuration != Membership.Configuration)))
+            _proposed = next.Revision;
+        leader.Proposer.Flush(effects);
+    }
+}

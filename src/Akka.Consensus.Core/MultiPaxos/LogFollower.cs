@@ -1,0 +1,69 @@
+using Akka.Consensus.Core.Configuration;
+
+namespace Akka.Consensus.Core.MultiPaxos;
+
+/// <summary>
+/// Fetches chosen entries for an acceptor to which no leader sends them: its node does not vote, or has missed the end of its
+/// configuration. Not thread-safe.
+/// </summary>
+internal sealed class LogFollower(NodeId self, AcceptorState memory)
+{
+    private long _newest;
+    private NodeId? _source;
+    private bool _hasMoved;
+    private int _turn;
+
+    /// <summary>Whether the acceptor needs entries from others.</summary>
+    public bool IsActive => Membership.Find(self) switch
+    {
+        null => !Membership.IsKnown && _source is not null,
+        { Role: MemberRole.Voter } => _newest > Membership.Configuration,
+        _ => true,
+    };
+
+    private Membership Membership => memory.Membership;
+
+    /// <summary>Another node has more of the log. A node that joins follows only a group that has added it.</summary>
+    /// <exception cref="AmnesiaException">The log names another journal for this node, and this one has voted.</exception>
+    public void Receive(RoleAddress from, MembershipNotice notice, Effects effects)
+    {
+        if (notice.Journal is { } journal && !memory.IsOwn(journal))
+        {
+            memory.ReportMismatch(from.Node, new JournalMark(journal, 0));
+        }
+        else if (Membership.IsKnown || notice.Journal is not null)
+        {
+            (_newest, _source) = (Math.Max(_newest, notice.Configuration), from.Node);
+            Ask(effects);
+        }
+
+        if (from.Role == Role.Proposer)
+            effects.SendWhenDurable(from, new MemberReport(memory.Mark.Incarnation, memory.Committed, Membership.IsKnown));
+    }
+
+    /// <summary>Stores entries that continue this log, and asks for more.</summary>
+    public void Receive(NodeId from, Chosen chosen, Effects effects)
+    {
+        if (!IsActive || chosen.Previous < memory.Log.Start || chosen.Previous > memory.Committed
+            || memory.Log.FingerprintAt(chosen.Previous) != chosen.Log || !memory.StoreChosen(chosen.Previous, chosen.Entries, effects))
+            return;
+        (_source, _hasMoved) = (from, true);
+        if (chosen.HasMore)
+            Ask(effects);
+    }
+
+    /// <summary>Asks again. After a tick without news it asks the next voter, because only that one may know of a stop-sign.</summary>
+    public void Tick(Effects effects)
+    {
+        if (IsActive && !_hasMoved && Membership.Voters.Remove(self) is { IsEmpty: false } others)
+            _source = others[_turn = (_turn + 1) % others.Length];
+        _hasMoved = false;
+        Ask(effects);
+    }
+
+    private void Ask(Effects effects)
+    {
+        if (IsActive && _source is { } source)
+            effects.SendWhenDurable(RoleAddress.Acceptor(source), new Fetch(Ballot.Zero, memory.Committed, LogIndex.Zero));
+    }
+}

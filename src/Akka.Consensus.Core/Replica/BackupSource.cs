@@ -1,0 +1,55 @@
+using Akka.Consensus.Core.MultiPaxos;
+
+namespace Akka.Consensus.Core.Replica;
+
+/// <summary>Asks the learner of a node for a piece of a snapshot that includes an index.</summary>
+internal sealed record FetchBackup(ClientId Client, long Number, NodeId Node, LogIndex AtLeast, FetchSnapshot Piece)
+    : OperatorRequest(Client, Number)
+{
+    /// <inheritdoc/>
+    public override bool IsSound => base.IsSound && Node.IsSound && Command.IsNumber(AtLeast.Value) && Command.IsNumber(Piece.Index.Value)
+        && Piece.Offset is >= 0 and <= 1 << 30;
+}
+
+/// <summary>The answer to <see cref="FetchBackup"/>.</summary>
+internal sealed record BackupChunk(long Number, SnapshotChunk Chunk) : IReply;
+
+/// <summary>Takes a snapshot for a backup, and keeps it while an operator fetches it. Not thread-safe.</summary>
+internal sealed class BackupSource(NodeId self, GroupSettings settings, Learner learner)
+{
+    private static readonly TimeSpan Retention = TimeSpan.FromSeconds(30);
+
+    private Snapshot? _snapshot;
+    private TimeSpan _askedAt;
+
+    /// <summary>Answers a request, unless this node has not applied enough yet. The client repeats it.</summary>
+    public void Serve(TimeSpan now, FetchBackup fetch, Effects effects)
+    {
+        if (!fetch.IsPermittedBy(settings.OperatorSecret))
+            effects.Send(RoleAddress.Client(fetch.Client), new Forbidden(fetch.Number));
+        else if (fetch.Node == self && learner.Applied >= fetch.AtLeast)
+            effects.Send(RoleAddress.Client(fetch.Client), Answer(now, fetch));
+    }
+
+    /// <summary>Drops a snapshot that nobody fetches.</summary>
+    public void Tick(TimeSpan now)
+    {
+        if (now - _askedAt >= Retention)
+            _snapshot = null;
+    }
+
+    private IReply Answer(TimeSpan now, FetchBackup fetch)
+    {
+        _askedAt = now;
+        try
+        {
+            if (_snapshot is null || _snapshot.Index < fetch.AtLeast)
+                _snapshot = learner.Capture();
+            return new BackupChunk(fetch.Number, SnapshotTransfer.ChunkOf(_snapshot, fetch.Piece, settings.MaxBatchBytes));
+        }
+        catch (NotSavedException)
+        {
+            return new RequestRefused(fetch.Number, $"a state machine on {self} cannot write its snapshot: see that node's log");
+        }
+    }
+}

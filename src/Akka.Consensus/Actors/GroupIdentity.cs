@@ -1,0 +1,54 @@
+using System.Collections.Concurrent;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Serialization;
+using Akka.Event;
+
+namespace Akka.Consensus.Actors;
+
+/// <summary>
+/// The group to which this node belongs according to its journal. Refuses the nodes of other groups, and those of a version that it cannot
+/// work with. Thread-safe.
+/// </summary>
+internal sealed class GroupIdentity(Func<ILoggingAdapter> log)
+{
+    private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentDictionary<string, bool> _logged = new();
+    private volatile Membership _membership = Membership.Unknown;
+    private volatile Stamp? _stamp;
+    private long _interval;
+
+    /// <summary>The membership; unknown in a process that is only a client.</summary>
+    public Membership Membership
+    {
+        get => _membership;
+        set => (_membership, _stamp) = (value, Stamp.Of(value));
+    }
+
+    /// <summary>The stamp of this node's messages; null until its journal is read, and in a process that is only a client.</summary>
+    public Stamp? Stamp => _stamp;
+
+    /// <summary>Whether a node is, or was, a member.</summary>
+    public bool Knows(NodeId node) => _membership.Find(node) is not null || _membership.Retired.Contains(node);
+
+    /// <summary>Whether a stamped message is refused here, and so needs no other line in the log.</summary>
+    public bool Refuses(Packet packet) =>
+        packet.Stamp is { } stamp && (_stamp is not { } own || own.FindRefusal(stamp, packet.From) is not null);
+
+    /// <summary>Whether to take the message of another node's role. Logs a refusal once a minute for each node.</summary>
+    public bool Accepts(Packet packet, RoleAddress receiver)
+    {
+        var own = _stamp;
+        if (own?.Group is null && receiver.Role is Role.Client or Role.Participant)
+            return true;
+        if (own?.FindRefusal(packet.Stamp ?? Stamp.Absent, packet.From) is not { } refusal)
+            return own is not null;
+        var interval = Clock.Now.Ticks / LogInterval.Ticks;
+        if (Interlocked.Exchange(ref _interval, interval) != interval)
+            _logged.Clear();
+        if (_logged.Count < Membership.MaxMembers && _logged.TryAdd(packet.From.Name, true))
+            log().Warning("{0} is refused: {1}", Printable.Text(packet.From.Name), refusal);
+        return false;
+    }
+}

@@ -1,0 +1,61 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.SinglePaxos;
+
+namespace Akka.Consensus.Administration;
+
+/// <summary>The state of a group: all that was complete when the backup began.</summary>
+/// <param name="Membership">The members, and the epoch of the tokens.</param>
+/// <param name="Snapshot">The replicated state at one index.</param>
+/// <param name="Registers">Every decided register, and those that may be.</param>
+internal sealed record Backup(Membership Membership, Snapshot Snapshot, IReadOnlyList<Proposal> Registers)
+{
+    /// <summary>Takes a backup of a running group. It reads from followers, unless no majority answers without the leader.</summary>
+    public static async Task<Backup> TakeAsync(OperatorClient client, Action<string> progress, CancellationToken cancellation)
+    {
+        var (_, membership, leader, committed, members) = await client.ListAsync(cancellation).ConfigureAwait(false);
+        var sources = members.Where(m => membership.IsVoter(m.Id)).OrderByDescending(m => (m.IsHeard, m.Id != leader, m.Reached))
+            .Take(membership.ToQuorum().Phase1).Select(m => m.Id).ToList();
+        progress($"reading the state from {sources[0]}");
+        var snapshot = await FetchSnapshotAsync(client, sources[0], committed, cancellation).ConfigureAwait(false);
+
+        // As in phase 1: if a value is chosen, the highest vote of any majority has it.
+        progress($"reading the registers from {string.Join(", ", sources)}");
+        var highest = new Core.SinglePaxos.AcceptorState();
+        foreach (var source in sources)
+            await CopyVotesAsync(client, source, membership.Configuration, highest, cancellation).ConfigureAwait(false);
+        return new Backup(MembershipCodec.Read(new StateReader(snapshot.State)) ?? membership, snapshot,
+            [.. highest.Instances.Select(i => new Proposal(i, highest.AcceptedIn(i)!.Value.Value))]);
+    }
+
+    private static async Task<Snapshot> FetchSnapshotAsync(OperatorClient client, NodeId source, LogIndex atLeast,
+        CancellationToken cancellation)
+    {
+        var transfer = new SnapshotTransfer();
+        while (true)
+        {
+            // The transfer's own requests are for a learner, and are not sent.
+            var unsent = new Effects();
+            transfer.AskOf(source, unsent);
+            var piece = transfer.Next;
+            var answer = await client.AskAsync<BackupChunk>(RoleAddress.Learner(source),
+                (id, number) => new FetchBackup(id, number, source, atLeast, piece), cancellation).ConfigureAwait(false);
+            if (transfer.Take(answer.Chunk, unsent) is { } snapshot)
+                return snapshot;
+        }
+    }
+
+    private static async Task CopyVotesAsync(OperatorClient client, NodeId source, long configuration,
+        Core.SinglePaxos.AcceptorState highest, CancellationToken cancellation)
+    {
+        var page = new FetchVotes(configuration, After: "");
+        while (await client.AskAsync<VotesListed>(new RoleAddress(Role.RegisterAcceptor, source.Value),
+            (id, number) => new ListVotes(id, number, source, page), cancellation).ConfigureAwait(false) is { Votes: [.., var last] votes })
+        {
+            highest.Copy(votes, new Effects());
+            page = page with { After = last.Instance.Name };
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Security.Cryptography;
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Files;
+using Akka.Consensus.Serialization;
+using Google.Protobuf;
+using Proto = Akka.Consensus.Serialization.Proto;
+
+namespace Akka.Consensus.Administration;
+
+/// <summary>A backup as a file: a line that names the format, a protobuf message, and the SHA-256 of that message.</summary>
+internal static class BackupFile
+{
+    private static ReadOnlySpan<byte> Header => "akka-consensus backup\n"u8;
+
+    /// <summary>Writes the file, readable only by its owner. An earlier file stays until the new one is complete and on the disk.</summary>
+    public static void Write(string path, Backup backup)
+    {
+        var content = new Proto.Backup
+        {
+            Version = Versions.Current,
+            Membership = MembershipMapping.ToProto(backup.Membership),
+            Snapshot = EventMapping.ToProto(backup.Snapshot),
+            Registers = RegisterMapping.ToProto(ballot: null, backup.Registers),
+        }.ToByteArray();
+        var partial = $"{path}.{Path.GetRandomFileName()}";
+        var file = PrivateAccess.Create(partial);
+        try
+        {
+            using (file)
+            {
+                file.Write(Header);
+                file.Write(content);
+                file.Write(SHA256.HashData(content));
+                file.Flush(flushToDisk: true);
+            }
+
+            File.Move(partial, path, overwrite: true);
+        }
+        finally
+        {
+            File.Delete(partial);
+        }
+    }
+
+    /// <summary>Whether a file begins as a backup does.</summary>
+    public static bool HasHeader(string path)
+    {
+        using var file = File.OpenRead(path);
+        Span<byte> first = stackalloc byte[Header.Length];
+        return first[..file.ReadAtLeast(first, first.Length, throwOnEndOfStream: false)].SequenceEqual(Header);
+    }
+
+    /// <summary>Reads the file, and checks it.</summary>
+    /// <exception cref="InvalidDataException">It is not a backup, is damaged, or is of a later version.</exception>
+    public static Backup Read(string path)
+    {
+        if (!HasHeader(path))
+            throw new InvalidDataException($"{path} is not a backup, or its beginning is damaged: use a file that `backup` has written");
+        var bytes = File.ReadAllBytes(path).AsSpan(Header.Length);
+        var content = bytes[..Math.Max(0, bytes.Length - SHA256.HashSizeInBytes)];
+        if (!bytes[content.Length..].SequenceEqual(SHA256.HashData(content)))
+            throw new InvalidDataException($"{path} is cut off or damaged, its checksum is wrong: use another copy, or an earlier backup");
+        var proto = Proto.Backup.Parser.ParseFrom(content);
+        if (proto.Version > Versions.Current)
+            throw new InvalidDataException($"{path} has version {proto.Version}, this program {Versions.Current}: use the newer program");
+        return new Backup(MembershipMapping.FromProto(proto.Membership), EventMapping.FromProto(proto.Snapshot),
+            RegisterMapping.Proposals(proto.Registers));
+    }
+}

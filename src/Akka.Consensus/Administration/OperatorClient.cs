@@ -1,0 +1,50 @@
+using Akka.Consensus.Client;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Client;
+using Akka.Consensus.Core.Configuration;
+
+namespace Akka.Consensus.Administration;
+
+/// <summary>Sends an operator's requests, and turns refusals into exceptions. Thread-safe.</summary>
+internal sealed class OperatorClient(Requests requests, TimeSpan timeout)
+{
+    private volatile string _leader = LockClient.AnyNode.Value;
+
+    /// <summary>How long a request waits for its answer.</summary>
+    public TimeSpan Timeout => timeout;
+
+    /// <summary>Asks the leader who the members are.</summary>
+    public Task<MembersAnswer> ListAsync(CancellationToken cancellation) =>
+        AskLeaderAsync((client, number) => new ChangeMembers(client, number, MembershipChange.None), cancellation);
+
+    /// <summary>Asks the node that led last. While it is silent, asks the others, which forward the request.</summary>
+    public async Task<MembersAnswer> AskLeaderAsync(Func<ClientId, long, OperatorRequest> request, CancellationToken cancellation)
+    {
+        RoleAddress[] targets = [new(Role.Proposer, _leader), RoleAddress.Proposer(LockClient.AnyNode)];
+        var answer = await AskAsync<MembersAnswer>(targets, "no leader with a quorum", request, cancellation).ConfigureAwait(false);
+        _leader = answer.Leader.Value;
+        return answer;
+    }
+
+    /// <summary>Asks a role of one node.</summary>
+    public Task<T> AskAsync<T>(RoleAddress role, Func<ClientId, long, OperatorRequest> request, CancellationToken cancellation) =>
+        AskAsync<T>([role], $"no node {role.Node}", request, cancellation);
+
+    private async Task<T> AskAsync<T>(RoleAddress[] targets, string nobody, Func<ClientId, long, OperatorRequest> request,
+        CancellationToken cancellation)
+    {
+        var secret = requests.Settings.Client.OperatorSecret;
+        var reply = await requests.AskAsync(
+            (client, number) => [.. targets.Select(to => new RequestTarget(to, request(client, number) with { Operator = secret }))],
+            timeout, cancellation).ConfigureAwait(false);
+        return reply switch
+        {
+            T answer => answer,
+            RequestRefused refused => throw new OperationRefusedException(refused.Reason),
+            Forbidden => throw new UnauthorizedAccessException(
+                "only operators may do this: set AKKA_CONSENSUS_OPERATOR_SECRET to the voters' akka.consensus.operator-secret"),
+            _ => throw new ConsensusUnavailableException($"{nobody} answered within {Durations.Text(timeout)}; it is safe to ask again"),
+        };
+    }
+}

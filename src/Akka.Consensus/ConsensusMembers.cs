@@ -1,0 +1,129 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Administration;
+using Akka.Consensus.Client;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Administration;
+
+namespace Akka.Consensus;
+
+/// <summary>The members of an ActorSystem's group. Thread-safe.</summary>
+public sealed class ConsensusMembers : IConsensusMembers
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+
+    private readonly OperatorClient _client;
+    private readonly TimeSpan _observeInterval;
+
+    internal ConsensusMembers(ActorSystem system, TimeSpan? timeout)
+    {
+        var requests = Requests.Get(system);
+        _client = new OperatorClient(requests, timeout ?? requests.Settings.RequestTimeout);
+        _observeInterval = requests.Settings.ObserveInterval;
+    }
+
+    /// <summary>Gets the members of the group that an ActorSystem belongs to, or has contact points of.</summary>
+    public static IConsensusMembers Get(ActorSystem system) => new ConsensusMembers(system, timeout: null);
+
+    /// <inheritdoc/>
+    public async Task<GroupMembers> ListAsync(CancellationToken cancellationToken = default) =>
+        Describe(await _client.ListAsync(cancellationToken).ConfigureAwait(false));
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<GroupMembers> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        long? revision = null;
+        while (true)
+        {
+            if (await TryListAsync(cancellationToken).ConfigureAwait(false) is { } answer && answer.Membership.Revision != revision)
+            {
+                revision = answer.Membership.Revision;
+                yield return Describe(answer);
+            }
+
+            await Task.Delay(_observeInterval, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task<MemberChangePlan> PlanAsync(MemberChange change, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        var wanted = change.ToCore();
+        var answer = await _client.ListAsync(cancellationToken).ConfigureAwait(false);
+        if (wanted.FindRefusal(answer.Membership) is { } refusal)
+            throw new OperationRefusedException(refusal);
+        var voters = wanted.VotersAfter(answer.Membership);
+        return new MemberChangePlan([.. voters.Select(id => id.Value)],
+            [.. answer.Progress.Where(p => !p.IsHeard && voters.Contains(p.Id)).Select(p => p.Id.Value)]);
+    }
+
+    /// <inheritdoc/>
+    public async Task<GroupMembers> ChangeAsync(MemberChange change, IProgress<GroupMembers>? progress = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        var wanted = change.ToCore();
+        while (true)
+        {
+            var answer = await _client.AskLeaderAsync((client, number) => new ChangeMembers(client, number, wanted), cancellationToken)
+                .ConfigureAwait(false);
+            if (wanted.IsDone(answer.Membership))
+                return Describe(answer);
+            progress?.Report(Describe(answer));
+            await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task TransferLeadershipAsync(string node, CancellationToken cancellationToken = default)
+    {
+        var id = MemberChange.IdOf(node);
+        await RepeatAsync(() => _client.AskLeaderAsync((client, number) => new TransferLeadership(client, number, id), cancellationToken),
+            answer => answer.Leader == id, $"{id} does not take over: start it, or restart it if it was drained", cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public async Task DrainAsync(string node, CancellationToken cancellationToken = default)
+    {
+        var id = MemberChange.IdOf(node);
+        var members = (await _client.ListAsync(cancellationToken).ConfigureAwait(false)).Membership.Members.Select(m => m.Id).ToList();
+        if (!members.Contains(id))
+            throw new OperationRefusedException($"{id} is not a member; the members are {string.Join(", ", members)}");
+        await RepeatAsync(
+            () => _client.AskAsync<DrainAnswer>(RoleAddress.Proposer(id), (client, n) => new Drain(client, n, id), cancellationToken),
+            answer => answer.MayStop, $"{id} cannot be spared yet: a change of members is under way, or no other voter takes over",
+            cancellationToken).ConfigureAwait(false);
+    }
+
+    private static GroupMembers Describe(MembersAnswer answer) => new(answer.Membership.Configuration, answer.Leader.Value,
+        answer.Membership.IsChanging,
+        [.. answer.Membership.Members.Zip(answer.Progress, (member, progress) => new GroupMember(member.Id.Value, member.Role,
+            member.Since.Value, progress.IsHeard, Math.Max(0, answer.Committed - progress.Reached)))],
+        [.. answer.Membership.Retired.Select(id => id.Value)]);
+
+    private async Task RepeatAsync<T>(Func<Task<T>> ask, Predicate<T> isDone, string refusal, CancellationToken cancellationToken)
+    {
+        TimeSpan? deadline = null;
+        while (!isDone(await ask().ConfigureAwait(false)))
+        {
+            if (Clock.Now >= (deadline ??= Clock.Now + _client.Timeout))
+                throw new OperationRefusedException(refusal);
+            await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<MembersAnswer?> TryListAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _client.ListAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception passing) when (passing is ConsensusUnavailableException or ConsensusOverloadedException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,20 @@
+using Akka.Consensus.Core.Configuration;
+
+namespace Akka.Consensus;
+
+/// <summary>The members of the group, as its leader knows them.</summary>
+/// <param name="Configuration">The number of the configuration. It rises when the voters change.</param>
+/// <param name="Leader">The id of the leader.</param>
+/// <param name="IsChanging">Whether a change of voters is under way. Another is refused meanwhile.</param>
+/// <param name="Members">The members, ordered by id.</param>
+/// <param name="Removed">The ids of former members, which cannot be used again.</param>
+public sealed record GroupMembers(long Configuration, string Leader, bool IsChanging, IReadOnlyList<GroupMember> Members,
+    IReadOnlyList<string> Removed);
+
+/// <summary>A member of the group.</summary>
+/// <param name="Id">Its id.</param>
+/// <param name="Role">What it does.</param>
+/// <param name="Since">The index of the log entry that gave it this role; 0 for a founder.</param>
+/// <param name="Answers">Whether it has answered the leader within the election timeout. False if it has lost its journal.</param>
+/// <param name="Behind">How many chosen entries it lacked when it last answered.</param>
+public sealed record GroupMember(string Id, MemberRole Role, long Since, bool Answers, long Behind);

@@ -1,0 +1,108 @@
+using System.Collections.Immutable;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.SinglePaxos;
+using Body = Akka.Consensus.Serialization.Proto.MembershipMessage.BodyOneofCase;
+
+namespace Akka.Consensus.Serialization;
+
+/// <summary>Maps the membership, and the messages of its changes, to protobuf and back.</summary>
+internal static class MembershipMapping
+{
+    public static bool TryWrite(IMessage message, Proto.Packet to)
+    {
+        to.Membership = message switch
+        {
+            MembershipNotice notice => new() { Notice = ToProto(notice) },
+            MemberReport(var journal, var committed, var isMember) =>
+                new() { Report = new() { Journal = (ulong)journal, Committed = committed.Value, IsMember = isMember } },
+            GetReadiness asked => new() { GetReadiness = asked.Configuration },
+            Ready ready => new() { Ready = ready.Configuration },
+            FetchVotes fetch => new() { FetchVotes = ToProto(fetch) },
+            VotesPage(var asked, var isMerged, var votes) =>
+                new() { VotesPage = new() { Asked = ToProto(asked), IsMerged = isMerged, Votes = RegisterMapping.ToProto(votes) } },
+            _ => null,
+        };
+        return to.Membership is not null;
+    }
+
+    public static IMessage Read(Proto.MembershipMessage from) => from.BodyCase switch
+    {
+        Body.Notice => new MembershipNotice(from.Notice.Configuration, from.Notice.HasJournal ? (long)from.Notice.Journal : null),
+        Body.Report => new MemberReport((long)from.Report.Journal, new LogIndex(from.Report.Committed), from.Report.IsMember),
+        Body.GetReadiness => new GetReadiness(from.GetReadiness),
+        Body.Ready => new Ready(from.Ready),
+        Body.FetchVotes => FromProto(from.FetchVotes),
+        Body.VotesPage =>
+            new VotesPage(FromProto(from.VotesPage.Asked), from.VotesPage.IsMerged, RegisterMapping.FromProto(from.VotesPage.Votes)),
+        _ => throw CommandMapping.Unknown("message about members"),
+    };
+
+    public static Proto.Membership ToProto(Membership membership)
+    {
+        var proto = new Proto.Membership
+        {
+            Group = (ulong)membership.Group,
+            Epoch = membership.Epoch,
+            Level = membership.Level,
+            Revision = membership.Revision,
+            Configuration = membership.Configuration,
+            Members = { membership.Members.Select(ToProto) },
+            Target = { ToProto(membership.Target) },
+            Former = { ToProto(membership.Former) },
+            Retired = { ToProto(membership.Retired) },
+        };
+        if (membership.FirstLeader is { } leader)
+            proto.FirstLeader = leader.Value;
+        return proto;
+    }
+
+    public static Membership FromProto(Proto.Membership? from) => new()
+    {
+        Group = (long)CommandMapping.Whole(from).Group,
+        Epoch = from.Epoch,
+        Level = Math.Max(Versions.First, from.Level),
+        Revision = from.Revision,
+        Configuration = from.Configuration,
+        FirstLeader = from.HasFirstLeader ? new NodeId(from.FirstLeader) : null,
+        Members = [.. from.Members.Select(m =>
+            new Member(new NodeId(m.Id), (MemberRole)m.Role, new LogIndex(m.Since), m.HasJournal ? (long)m.Journal : null))],
+        Target = FromProto(from.Target),
+        Former = FromProto(from.Former),
+        Retired = FromProto(from.Retired),
+    };
+
+    public static Proto.Stamp ToProto(Stamp stamp)
+    {
+        var proto = new Proto.Stamp { Epoch = stamp.Epoch, Level = stamp.Level, Version = stamp.Version };
+        if (stamp.Group is { } group)
+            proto.Group = (ulong)group;
+        return proto;
+    }
+
+    public static Stamp FromProto(Proto.Stamp from) => new(from.HasGroup ? (long)from.Group : null, from.Epoch, from.Level, from.Version);
+
+    public static Proto.FetchVotes ToProto(FetchVotes fetch) => new() { Configuration = fetch.Configuration, After = fetch.After };
+
+    public static FetchVotes FromProto(Proto.FetchVotes from) => new(from.Configuration, from.After);
+
+    public static IEnumerable<string> ToProto(ImmutableArray<NodeId> ids) => ids.Select(id => id.Value);
+
+    public static ImmutableArray<NodeId> FromProto(IEnumerable<string> ids) => [.. ids.Select(id => new NodeId(id))];
+
+    private static Proto.Member ToProto(Member member)
+    {
+        var proto = new Proto.Member { Id = member.Id.Value, Role = (int)member.Role, Since = member.Since.Value };
+        if (member.Journal is { } journal)
+            proto.Journal = (ulong)journal;
+        return proto;
+    }
+
+    private static Proto.MembershipNotice ToProto(MembershipNotice notice)
+    {
+        var proto = new Proto.MembershipNotice { Configuration = notice.Configuration };
+        if (notice.Journal is { } journal)
+            proto.Journal = (ulong)journal;
+        return proto;
+    }
+}

@@ -1,0 +1,101 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.SinglePaxos;
+using AnswerBody = Akka.Consensus.Serialization.Proto.OperatorAnswer.BodyOneofCase;
+using RequestBody = Akka.Consensus.Serialization.Proto.OperatorRequest.BodyOneofCase;
+
+namespace Akka.Consensus.Serialization;
+
+/// <summary>Maps the requests of operators, and their answers, to protobuf and back.</summary>
+internal static class OperatorMapping
+{
+    public static bool TryWrite(IMessage message, Proto.Packet to)
+    {
+        if (message is OperatorRequest request)
+            to.OperatorRequest = ToProto(request);
+        else if (message is IReply reply && ToProto(reply) is { } answer)
+            (answer.Number, to.OperatorAnswer) = (reply.Number, answer);
+        else
+            return false;
+        return true;
+    }
+
+    public static OperatorRequest Read(Proto.OperatorRequest from)
+    {
+        var (client, number, node) = (new ClientId(from.Client), from.Number, new NodeId(from.Node));
+        OperatorRequest request = from.BodyCase switch
+        {
+            RequestBody.Change => new ChangeMembers(client, number, new MembershipChange(MembershipMapping.FromProto(from.Change.Voters),
+                MembershipMapping.FromProto(from.Change.Learners), MembershipMapping.FromProto(from.Change.Removed))),
+            RequestBody.TransferLeadership => new TransferLeadership(client, number, node),
+            RequestBody.Drain => new Drain(client, number, node),
+            RequestBody.FetchBackup => new FetchBackup(client, number, node, new LogIndex(from.AtLeast),
+                new FetchSnapshot(new LogIndex(from.FetchBackup.Index), from.FetchBackup.Offset)),
+            RequestBody.ListVotes => new ListVotes(client, number, node, MembershipMapping.FromProto(from.ListVotes)),
+            _ => throw CommandMapping.Unknown("request of an operator"),
+        };
+        return request with { IsForwarded = from.IsForwarded, Operator = CommandMapping.FromProto(from.Operator) };
+    }
+
+    public static IReply Read(Proto.OperatorAnswer from) => from.BodyCase switch
+    {
+        AnswerBody.Forbidden => new Forbidden(from.Number),
+        AnswerBody.Refused => new RequestRefused(from.Number, from.Refused),
+        AnswerBody.Members => new MembersAnswer(from.Number, MembershipMapping.FromProto(from.Members.Membership),
+            new NodeId(from.Members.Leader), new LogIndex(from.Members.Committed),
+            [.. from.Members.Progress.Select(p => new MemberProgress(new NodeId(p.Id), p.IsHeard, new LogIndex(p.Reached)))]),
+        AnswerBody.MayStop => new DrainAnswer(from.Number, from.MayStop),
+        AnswerBody.BackupChunk => new BackupChunk(from.Number, LogMapping.Read(from.BackupChunk)),
+        AnswerBody.Votes => new VotesListed(from.Number, RegisterMapping.FromProto(from.Votes)),
+        _ => throw CommandMapping.Unknown("reply to an operator"),
+    };
+
+    private static Proto.OperatorRequest ToProto(OperatorRequest request)
+    {
+        Proto.OperatorRequest proto = request switch
+        {
+            ChangeMembers asked => new() { Change = ToProto(asked.Change) },
+            TransferLeadership transfer => new() { Node = transfer.To.Value, TransferLeadership = new() },
+            Drain drain => new() { Node = drain.Node.Value, Drain = new() },
+            FetchBackup(_, _, var node, var atLeast, var (index, offset)) =>
+                new() { Node = node.Value, AtLeast = atLeast.Value, FetchBackup = new() { Index = index.Value, Offset = offset } },
+            ListVotes list => new() { Node = list.Node.Value, ListVotes = MembershipMapping.ToProto(list.Page) },
+            _ => throw CommandMapping.Unknown("request of an operator"),
+        };
+        (proto.Client, proto.Number, proto.IsForwarded) = (request.Client.Value, request.Number, request.IsForwarded);
+        proto.Operator = CommandMapping.ToProto(request.Operator);
+        return proto;
+    }
+
+    private static Proto.OperatorAnswer? ToProto(IReply reply) => reply switch
+    {
+        Forbidden => new() { Forbidden = new() },
+        RequestRefused refused => new() { Refused = refused.Reason },
+        MembersAnswer members => new() { Members = ToProto(members) },
+        DrainAnswer drained => new() { MayStop = drained.MayStop },
+        BackupChunk backup => new() { BackupChunk = LogMapping.Write(backup.Chunk) },
+        VotesListed listed => new() { Votes = RegisterMapping.ToProto(listed.Votes) },
+        _ => null,
+    };
+
+    private static Proto.MembershipChange ToProto(MembershipChange change) => new()
+    {
+        Voters = { MembershipMapping.ToProto(change.Voters) },
+        Learners = { MembershipMapping.ToProto(change.Learners) },
+        Removed = { MembershipMapping.ToProto(change.Removed) },
+    };
+
+    private static Proto.MembersAnswer ToProto(MembersAnswer answer) => new()
+    {
+        Membership = MembershipMapping.ToProto(answer.Membership),
+        Leader = answer.Leader.Value,
+        Committed = answer.Committed.Value,
+        Progress =
+        {
+            answer.Progress.Select(p => new Proto.MemberProgress { Id = p.Id.Value, IsHeard = p.IsHeard, Reached = p.Reached.Value }),
+        },
+    };
+}

@@ -1,0 +1,38 @@
+using Akka.Consensus.Cli;
+using Xunit;
+
+namespace Akka.Consensus.MultiNode.Tests;
+
+/// <summary>What an operator does with a cluster, and expects of it.</summary>
+internal static class Operating
+{
+    /// <summary>
+    /// For nodes. A leader refuses a change while members seem silent, which must not depend on how busy the machine is.
+    /// </summary>
+    public const string Unhurried = "akka.consensus.election-timeout = 2s";
+
+    /// <summary>Runs a command that must succeed.</summary>
+    /// <returns>What it has printed.</returns>
+    public static async Task<string> DoAsync(this RealCluster cluster, string command)
+    {
+        var ended = await cluster.RunAsync(command.Split(' '));
+        Assert.True(ended.ExitCode == 0, $"{command}: {ended}");
+        return ended.Output.Trim();
+    }
+
+    /// <summary>Runs a command that must fail with one line.</summary>
+    public static async Task RefuseAsync(this RealCluster cluster, string command, string words, int exitCode = ExitCodes.Failure) =>
+        AssertRefused(await cluster.RunAsync(command.Split(' ')), words, exitCode);
+
+    public static void AssertRefused(Ended ended, string words, int exitCode = ExitCodes.Failure)
+    {
+        Assert.True(ended.ExitCode == exitCode, $"{ended}");
+        Assert.Contains(words, Assert.Single(ended.Error.Trim().Split('\n')), StringComparison.Ordinal);
+    }
+
+    public static Task UntilMembersAsync(this RealCluster cluster, Func<GroupMembers, bool> areSo) =>
+        Wait.UntilAsync(async () => areSo(await cluster.Members.ListAsync()));
+
+    public static Task UntilLevelIsRaisedAsync(this RealCluster cluster) =>
+        Wait.UntilAsync(async () => (await cluster.Locks.GetStatusAsync(Tool.Patience)).Level == Core.Configuration.Versions.Current);
+}

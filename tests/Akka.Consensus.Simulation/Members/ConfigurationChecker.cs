@@ -1,0 +1,156 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Members;
+
+/// <summary>
+/// Counts the votes of the log itself, so that it knows what is chosen and by whom. Judges R1 to R7 as far as the nodes show them.
+/// </summary>
+internal sealed class ConfigurationChecker(World world, Membership founded) : Observer
+{
+    private readonly List<Command> _chosen = [];
+    private readonly Dictionary<(Ballot Ballot, long Index), Command> _proposed = [];
+    private readonly Dictionary<(Ballot Ballot, NodeId Node), long> _votes = [];
+    private readonly Dictionary<long, (long StopSign, IReadOnlyList<NodeId> Voters)> _configurations = new() { [0] = (0, founded.Voters) };
+    private readonly Dictionary<NodeId, long> _announced = [];
+    private readonly Dictionary<NodeId, long> _journals = [];
+    private readonly HashSet<NodeId> _gone = [];
+    private readonly HashSet<NodeId> _ofOldGroup = [];
+    private readonly HashSet<(long Configuration, NodeId Node)> _merged = [];
+    private Accept? _handled;
+
+    /// <summary>Raised when a membership is chosen, with the one before.</summary>
+    public event Action<Membership>? Changed;
+
+    /// <summary>The membership at the end of the chosen log.</summary>
+    public Membership Membership { get; private set; } = founded;
+
+    /// <summary>The index of the last chosen entry.</summary>
+    public long Last => _chosen.Count;
+
+    /// <summary>How many configurations have followed the first.</summary>
+    public int Configurations => _configurations.Count - 1;
+
+    /// <summary>The last index that any replica has applied.</summary>
+    public long Applied { get; private set; }
+
+    /// <summary>A new group continues a part of the log. The nodes of the old one may go on, and are no longer judged.</summary>
+    public void Restart(AcceptorCheckpoint log, IEnumerable<NodeId> old)
+    {
+        _ofOldGroup.UnionWith(old);
+        _chosen.RemoveRange((int)log.Start.Value, _chosen.Count - (int)log.Start.Value);
+        _chosen.AddRange(log.Entries);
+        (Membership, Applied) = (log.Membership!, 0);
+        _configurations[Membership.Configuration] = (Last, Membership.Voters);
+    }
+
+    public override void Reverted(RoleHost role) => _announced.Remove(role.Node.Id);
+
+    public override void BecameDurable(RoleHost role, IEvent change)
+    {
+        if (change is Core.SinglePaxos.VotesMerged merged)
+            _merged.Add((merged.Configuration, role.Node.Id));
+    }
+
+    public override void Received(RoleHost to, RoleAddress from, IMessage message)
+    {
+        _handled = message as Accept;
+        if (_ofOldGroup.Contains(from.Node) && Membership.IsVoter(to.Node.Id))
+            world.Violate("R7", $"{to.Name} takes {Wording.Of(message)} from {from}, which is of the old group");
+    }
+
+    public override void Stepped(RoleHost role)
+    {
+        if (role.Core is not Acceptor acceptor || _ofOldGroup.Contains(role.Node.Id))
+            return;
+        if (acceptor.Committed.Value > Last)
+            world.Violate("R4", $"{role.Name} takes {acceptor.Committed} for chosen; the voters have chosen up to {Last}");
+        if (_handled?.Ballot != acceptor.Accepted)
+            return;
+        for (var index = Math.Max(Last, acceptor.LogStart.Value) + 1; index <= acceptor.Last.Value; index++)
+        {
+            _proposed.TryAdd((acceptor.Accepted, index), acceptor[new LogIndex(index)]);
+            if (_proposed.GetValueOrDefault((acceptor.Accepted, index - 1)) is Reconfigure { IsStopSign: true })
+                world.Violate("R2", $"{role.Name} accepts entry {index} in {acceptor.Accepted}, behind that ballot's stop-sign");
+        }
+    }
+
+    public override void Sent(RoleHost from, RoleAddress to, IMessage message)
+    {
+        var node = from.Node.Id;
+        if (_ofOldGroup.Contains(node))
+            return;
+        switch (message)
+        {
+            case VotingStatus { Membership.Configuration: var known } when to.Role == Role.Proposer:
+                if (known < _announced.GetValueOrDefault(node))
+                    world.Violate("R2", $"{node} is back in configuration {known}, which it knew to be sealed");
+                _announced[node] = known;
+                break;
+            case Promise promise:
+                Judge(node, promise.Ballot, promise.Last, promise.Journal);
+                break;
+            case Accepted vote:
+                Judge(node, vote.Ballot, vote.UpTo, vote.Journal);
+                _votes[(vote.Ballot, node)] = Math.Max(vote.UpTo.Value, _votes.GetValueOrDefault((vote.Ballot, node)));
+                Count(vote.Ballot);
+                break;
+        }
+    }
+
+    public override void Delivered(RoleHost role, LogIndex index, Command command)
+    {
+        if (_ofOldGroup.Contains(role.Node.Id))
+            return;
+        Applied = Math.Max(Applied, index.Value);
+        if (index.Value > Last)
+            world.Violate("R4", $"{role.Name} applies {index}, for which no majority of {string.Join(", ", Membership.Voters)} has voted");
+        else if (_chosen[(int)index.Value - 1] != command)
+            world.Violate("R1", $"{role.Name} applies {command} at {index}, where {_chosen[(int)index.Value - 1]} is chosen");
+    }
+
+    private void Judge(NodeId node, Ballot ballot, LogIndex last, JournalMark journal)
+    {
+        if (!_journals.TryAdd(node, journal.Incarnation) && _journals[node] != journal.Incarnation)
+            world.Violate("amnesia", $"{node} votes in {ballot} with its second journal");
+        if (ballot.Configuration < _announced.GetValueOrDefault(node))
+            world.Violate("R2", $"{node} votes in {ballot}, and knows that configuration to be sealed");
+        if (!_configurations.TryGetValue(ballot.Configuration, out var configuration))
+            world.Violate("R3", $"{node} votes in {ballot} before the stop-sign is chosen");
+        else if (last.Value < configuration.StopSign)
+            world.Violate("R3", $"{node} votes in {ballot} with the log up to {last}; the stop-sign is at {configuration.StopSign}");
+        else if (!configuration.Voters.Contains(node))
+            world.Violate("R4", $"{node} votes in {ballot}, and is no voter of that configuration");
+    }
+
+    private void Count(Ballot ballot)
+    {
+        while (ballot.Configuration == Membership.Configuration && _configurations[ballot.Configuration].Voters is var voters
+            && 2 * voters.Count(v => _votes.GetValueOrDefault((ballot, v)) > Last) > voters.Count)
+        {
+            _chosen.Add(_proposed[(ballot, Last + 1)]);
+            if (_chosen[^1] is Reconfigure change)
+                Take(change);
+        }
+    }
+
+    private void Take(Reconfigure change)
+    {
+        var (before, next) = (Membership, change.Next);
+        if (next.Revision != before.Revision + 1 || next.Configuration != before.Configuration + (change.IsStopSign ? 1 : 0)
+            || change.IsStopSign == next.Voters.SequenceEqual(before.Voters))
+            world.Violate("R1", $"at {Last}, {next} does not continue {before}");
+        if (next.Members.FirstOrDefault(m => m.Role != MemberRole.Leaving && _gone.Contains(m.Id)) is { } again)
+            world.Violate("R5", $"{again.Id} has left, and is a {again.Role} again at {Last}");
+        if (next is { Configuration: > 0, Former.IsEmpty: true }
+            && 2 * next.Voters.Count(v => _merged.Contains((next.Configuration, v))) <= next.Voters.Length)
+            world.Violate("R6", $"at {Last} the former voters are let go, and no majority of the new ones has the registers");
+        _gone.UnionWith(before.Voters.Except(next.Voters).Concat(before.Members.Select(m => m.Id).Where(id => next.Find(id) is null)));
+        _configurations.TryAdd(next.Configuration, (Last, next.Voters));
+        Membership = next;
+        world.Trace.Note("chosen", $"at {Last}: {next}");
+        Changed?.Invoke(before);
+    }
+}

@@ -1,0 +1,19 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.SinglePaxos;
+using Akka.Consensus.Simulation.Log;
+using GroupSettings = Akka.Consensus.Core.MultiPaxos.GroupSettings;
+
+namespace Akka.Consensus.Simulation.Members;
+
+/// <summary>Creates the cores of a group whose members change. A mutant overrides one.</summary>
+internal class MembersCores : LogCores
+{
+    public virtual Reconfigurer NewReconfigurer(NodeId self, LeaderRole leader, GroupSettings settings) => new(self, leader, settings);
+
+    public virtual RegisterAcceptor NewRegisterAcceptor(NodeId self, int pageSize) => new(self, new Acceptor(self), default, pageSize);
+
+    /// <summary>What a restore or a recovery writes into the log instead of an entry.</summary>
+    public virtual Command Restored(Command entry) => entry;
+}

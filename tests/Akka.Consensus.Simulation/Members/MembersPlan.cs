@@ -1,0 +1,56 @@
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Members;
+
+/// <summary>How a run ends, after its changes of members.</summary>
+internal enum Ending
+{
+    /// <summary>The group goes on.</summary>
+    None,
+
+    /// <summary>A backup is restored on another node.</summary>
+    Restore,
+
+    /// <summary>One voter is recovered as a new group.</summary>
+    Recover,
+}
+
+/// <summary>What a seed decides about a run with changes of members.</summary>
+/// <param name="Faults">The faults of the network, the disks and the processes.</param>
+/// <param name="Founders">The number of first voters.</param>
+/// <param name="LosesDisks">Whether disks are wiped, one at a time. Then the group keeps three voters or more.</param>
+/// <param name="Group">The settings.</param>
+/// <param name="PageSize">The votes in one page of a merge.</param>
+/// <param name="Ending">How the run ends.</param>
+internal sealed record MembersPlan(FaultPlan Faults, int Founders, bool LosesDisks, GroupSettings Group, int PageSize, Ending Ending)
+{
+    /// <summary>The nodes that may become members while faults strike.</summary>
+    public const int Nodes = 8;
+
+    // Which loss of a disk a group bears depends on its voters, so the operators decide that. Leases need tame clocks.
+    private static readonly Fault[] Excluded =
+        [Fault.WipedDisk, Fault.RevertedDisk, Fault.FlippedBit, Fault.RefusedSnapshot, Fault.LeftBroken, Fault.WildClock];
+
+    public static MembersPlan Draw(Prng random, PlanChanges changes)
+    {
+        var faults = FaultPlan.Draw(random);
+        var rates = Excluded.Aggregate(faults.Rates, (left, fault) => left.Without(fault)).Scaled(random.Pick([30, 70, 100, 100]));
+        var founders = random.Pick([1, 3, 3, 3, 3, 5]);
+        var group = new GroupSettings
+        {
+            MaxBatchEntries = random.Pick([2, 8, 1024]),
+            KeptEntries = random.Pick([2, 16, 8192]),
+            SnapshotInterval = random.Pick([5, 20, 20_000]),
+            TailEntries = random.Pick([0, 4, 30]),
+            TrimInterval = random.Pick([1, 10]),
+            AutoReplaceAfter = random.Percent(30) ? TimeSpan.FromSeconds(3) : null,
+        };
+        return new MembersPlan(changes.Apply(faults with { Rates = rates, FaultyTime = random.Between(6, 14) * Schedule.Second }), founders,
+            founders >= 3 && random.Percent(50), group, random.Pick([2, 8, 1024]),
+            random.Pick([Ending.None, Ending.None, Ending.None, Ending.Restore, Ending.Recover]));
+    }
+
+    public IEnumerable<string> Describe() =>
+        [.. Faults.Describe(), $"{Founders} founders, disks are lost: {LosesDisks}, pages of {PageSize}, ending: {Ending}", $"{Group}"];
+}

@@ -1,0 +1,122 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Simulation.Faults;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Members;
+
+/// <summary>One run: two operators change the members under faults, while clients use a lock, registers and transactions.</summary>
+internal sealed class MembersRun
+{
+    public const string Changes = "every change completes";
+    private const string Serves = "the group serves, and its members catch up";
+
+    private const long Limit = 30 * Schedule.Second;
+
+    private readonly Observations _seen = new();
+    private readonly World _world;
+    private readonly MembersCluster _cluster;
+    private readonly MemberFaults _faults;
+    private readonly string[] _participants;
+    private MembershipChange? _wanted;
+
+    public MembersRun(RunRequest request, MembersCores cores)
+    {
+        var plan = MembersPlan.Draw(new Prng(request.Seed, Dice.Plan), request.Changes);
+        _world = new World(request, plan.Faults);
+        _cluster = new MembersCluster(_world, plan, cores);
+        _faults = new MemberFaults(_cluster);
+        _participants = [AddParticipant(), AddParticipant()];
+        var probes = new MembersProbes(_cluster);
+        _cluster.Group.Observers.Add(probes);
+        _cluster.Log.Changed += probes.Changed;
+    }
+
+    private Membership Membership => _cluster.Membership;
+
+    public RunResult Run(ulong seed) =>
+        RunResult.Of(seed, _world, _cluster.Plan.Describe(), Play, () => _cluster.Log.Configurations);
+
+    private void Play()
+    {
+        var injector = new FaultInjector(_world, _faults);
+        AddClients();
+        injector.Start();
+        injector.Begin();
+        _faults.Begin();
+        _world.PassUntil(_world.Plan.FaultyTime);
+        injector.Heal();
+        if (_faults.Wiped is { } wiped && Membership.Find(wiped.Id)?.Role == MemberRole.Learner)
+            Change(new MembershipChange([], [], [wiped.Id]));
+        Replace(_faults.Wiped?.Id ?? _world.Random.Pick(Membership.Voters));
+        if (_cluster.Plan.Ending == Ending.None || _faults.IsDoomed)
+            return;
+        var disaster = new Disaster(_cluster, _seen);
+        (_cluster.Plan.Ending == Ending.Restore ? disaster.Restore : (Action)disaster.Recover)();
+        foreach (var client in AddClients())
+            client.Start();
+        Replace(Membership.Voters[0]);
+    }
+
+    private void Replace(NodeId old)
+    {
+        var spare = _cluster.AddNode();
+        spare.Start();
+        Change(new MembershipChange([spare.Id], [], [old]));
+        var (token, registers, commits, last) = (_seen.Token, _seen.Registers.Count, _seen.Commits, _cluster.Log.Last);
+        Demand(Serves, () => _seen.Token > token && _seen.Registers.Count > registers && _seen.Commits > commits && !Membership.IsChanging
+            && Membership.Members.Where(m => m.Role != MemberRole.Leaving).All(m => AppliedBy(m.Id) >= last));
+    }
+
+    private void Change(MembershipChange change)
+    {
+        _wanted = change;
+        Demand(Changes, () => change.IsDone(Membership));
+        _wanted = null;
+    }
+
+    private void Demand(string what, Func<bool> condition)
+    {
+        _world.Liveness.Demand(what, Limit, () => _faults.IsDoomed || condition(), missing: () => $"{Membership}; target "
+            + $"[{string.Join(", ", Membership.Target)}], former [{string.Join(", ", Membership.Former)}], wiped {_faults.Wiped?.Name}");
+        _world.Settle();
+    }
+
+    private long? AppliedBy(NodeId id) => ((ReplicaRole?)_cluster.Group.Role(RoleAddress.Learner(id)).Core)?.Applied.Value;
+
+    private List<Node> AddClients()
+    {
+        var first = _world.Clients.Count;
+        AddClient(node => new TransactionUser(_cluster, node, _seen, _participants));
+        for (var i = 0; i < 2; i++)
+        {
+            AddClient(node => new LockUser(_cluster, node, _seen));
+            AddClient(node => new RegisterUser(_cluster, node, _seen));
+            AddClient(node => new Operator(_cluster, node, () => _wanted));
+        }
+
+        return [.. _world.Clients.Skip(first).Cast<Node>()];
+    }
+
+    private void AddClient(Func<Node, IRole> create)
+    {
+        var node = _world.AddClient($"c{_world.Clients.Count}");
+        _cluster.Group.Add(node, new RoleAddress(Role.Client, node.Name), () => create(node), hasJournal: false);
+    }
+
+    private string AddParticipant()
+    {
+        var node = _world.AddNode($"p{_world.Nodes.Count + 1}");
+        var address = new RoleAddress(Role.Participant, node.Name);
+        _cluster.Group.Add(node, address, () => new ParticipantRole(node.Name, new CommitSettings(), isOneJournal: true), outcome =>
+        {
+            if (outcome is FinishBranch finish)
+                _seen.Decide(_world, finish.Transaction.Id, finish.Decision);
+            else if (outcome is PrepareBranch { Transaction.Id: var id })
+                _cluster.Group.Role(address).Call<ParticipantRole>((core, now, effects) => core.Answer(now, id, Vote.Yes, null, effects));
+        });
+        return node.Name;
+    }
+}

@@ -1,0 +1,45 @@
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Members;
+
+/// <summary>Changes of members, lost disks, restore and recovery, beside a lock, registers and transactions.</summary>
+internal sealed class MembersSubject : Subject
+{
+    public override string Name => "members";
+
+    public override string Unit => "configurations begun";
+
+    public override IReadOnlyList<Enum> Probes { get; } = [.. Kit.Probes.Of<MembersProbe>()];
+
+    // L1, L2 and AC1 are judged here too. Their mutants are with the log and with transactions.
+    public override IReadOnlyList<string> Oracles { get; } =
+        ["R1", "R2", "R3", "R4", "R5", "R6", "R7", "M5", "amnesia", Liveness.Rule(MembersRun.Changes)];
+
+    public override IReadOnlyList<Mutant> Mutants { get; } =
+    [
+        New("new configuration votes before the stop-sign is chosen", new VotesBeforeTheStopSignIsChosen(), 200, "R3"),
+        New("old acceptor votes after the stop-sign", new VotesAfterTheStopSign(), 50, "R2"),
+        New("leader proposes behind the stop-sign", new ProposesBehindTheStopSign(), 50, "R2"),
+        New("two changes at once", new TwoChangesAtOnce(), 50, "R1"),
+        New("end of a configuration not stored", new SealNotStored(), 200, "R2"),
+        New("quorums of two configurations mixed", new QuorumsMixed(), 50, "R4"),
+        New("new voter votes without the sealed log", new VotesWithoutTheSealedLog(), 50, "R3"),
+        New("learner counted as a voter", new LearnerCounted(), 100, "R4"),
+        New("wiped node admitted", new WipedNodeAdmitted(), 300, "amnesia"),
+        New("removed leader answers a read", new RemovedLeaderAnswers(), 500, "M5"),
+        New("register acceptor votes without the merge", new RegistersNotMerged(), 500, "R6"),
+        New("register acceptor does not freeze", new RegistersNotFrozen(), 500, "R6"),
+        New("registers merged from one acceptor", new RegistersMergedFromOne(), 500, "R6"),
+        New("id used again", new IdUsedAgain(), 500, "R5"),
+        New("former voters leave early", new FormerVotersLeaveEarly(), 50, "R6"),
+        New("former voters never leave", new FormerVotersNeverLeave(), 10, Liveness.Rule(MembersRun.Changes)),
+        New("restored group keeps the old epoch", new OldEpochKept(), 50, "R7"),
+        new("old voter taken back after a recovery", r => Run(r with { Shell = new OldVoterTakenBack() }, new MembersCores()), 50, "R7"),
+    ];
+
+    public override RunResult Run(RunRequest request) => Run(request, new MembersCores());
+
+    private static Mutant New(string name, MembersCores cores, int seeds, string oracle) => new(name, r => Run(r, cores), seeds, oracle);
+
+    private static RunResult Run(RunRequest request, MembersCores cores) => new MembersRun(request, cores).Run(request.Seed);
+}

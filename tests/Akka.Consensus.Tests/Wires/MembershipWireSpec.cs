@@ -1,0 +1,66 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Replica;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Wires;
+
+/// <summary>What version 2 has added to messages and journals comes back as it was.</summary>
+public sealed class MembershipWireSpec
+{
+    private static readonly NodeId A = new("a");
+    private static readonly NodeId B = new("ä");
+    private static readonly ClientId Client = new("host/1/ab");
+    private static readonly Ballot Ballot = new(7, A, Configuration: 3);
+    private static readonly LogIndex Index = new(9);
+
+    internal static Membership Membership { get; } = new()
+    {
+        Group = -5,
+        Epoch = 1,
+        Level = 2,
+        Revision = 8,
+        Configuration = 3,
+        FirstLeader = A,
+        Members = [new Member(A, MemberRole.Voter, LogIndex.Zero, null), new Member(B, MemberRole.Leaving, Index, -1)],
+        Target = [A],
+        Former = [A, B],
+        Retired = [new NodeId("x")],
+    };
+
+    internal static IReadOnlyList<object> All { get; } =
+    [
+        new MembershipNotice(3, -1),
+        new MembershipNotice(0, null),
+        new MemberReport(-1, Index, IsMember: true),
+        new GetReadiness(3),
+        new Ready(3),
+        new Heartbeat(3),
+        new HeartbeatReply(Ballot, Ballot, IsContent: true) { Configuration = 3 },
+        new ChangeMembers(Client, 1, new MembershipChange([A], [B], [new NodeId("c")])) { IsForwarded = true },
+        new TransferLeadership(Client, 2, A) { Operator = new ClientSecret(1, 2) },
+        new Drain(Client, 3, B),
+        new FetchBackup(Client, 4, A, Index, new FetchSnapshot(Index, 5)),
+        new Forbidden(1),
+        new RequestRefused(2, "no"),
+        new DrainAnswer(3, MayStop: true),
+        new MembersAnswer(1, Membership, A, Index, [new MemberProgress(A, IsHeard: true, Index)]),
+        new BackupChunk(4, new SnapshotChunk(Index, new Fingerprint(1), 7, new Fingerprint(2), 5, [1, 2], new Fingerprint(3))),
+        new Appended(Ballot, Index, [new BeginEpoch(1), new Reconfigure(Membership, IsStopSign: true)], Index),
+        new AcceptorCheckpoint(new Genesis(A, [], 1), 2, Ballot, Ballot, Index, new Fingerprint(1), [], Index) { Membership = Membership },
+        new AcceptorCheckpoint(new Genesis(A, [], 1), 2, Ballot, Ballot, Index, new Fingerprint(1), [], Index) { IsAdmitted = false },
+        Snapshot.Of(Index, new Fingerprint(1), MembershipCodec.ToBytes(Membership)),
+    ];
+
+    [Fact]
+    public void Each_message_and_event_should_come_back()
+    {
+        using var wire = new Wire();
+
+        Assert.All(All, wire.AssertComesBack);
+        Assert.Empty(Wire.Missing("Akka.Consensus.Core.Administration", All.OfType<IMessage>()));
+    }
+}
