@@ -346,6 +346,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         var knowsLeader = leader != self && election.Leader > Ballot.Zero && election.Hears(now, leader) && !election.SuspectsLeader;
         if (now < _deferUntil && election.Leader == Ballot.Zero && Membership.FirstLeader is { } first)
             (leader, knowsLeader) = (first, first != self);
+
+        // While nodes disagree about the configuration, a client may be redirected twice. It ignores the second time, and waits long.
+        knowsLeader &= !(ask.IsForwarded && now < _deferUntil);
         if (knowsLeader)
             _waiting.Clear();
         else if (election.SuspectsLeader || IsSealed || now < _deferUntil)

@@ -71,7 +71,7 @@ internal sealed class LeaderHooks(LeaderRole proposer, Consensus consensus, Rout
     public override void Ticked(TimeSpan now)
     {
         router.ForgetSilentClients();
-        if (proposer.Leader == _leader)
+        if (proposer.Leader == _leader || proposer.Leader == Ballot.Zero)
             return;
         _leader = proposer.Leader;
         _meter.LeaderChanged();
