@@ -52,7 +52,7 @@ public sealed class JournalIntegritySpec(MendedCluster mended)
             Assert.Contains($"'{journal}'", refused.Error, StringComparison.Ordinal);
             Assert.Contains(word, refused.Error, StringComparison.Ordinal);
             Assert.Contains("Do not delete", refused.Error, StringComparison.Ordinal);
-            Assert.Contains("Change neither", refused.Error, StringComparison.Ordinal);
+            Assert.Contains("members replace", refused.Error, StringComparison.Ordinal);
             Assert.Single(refused.Error.Trim().Split('\n'));
             await cluster.GrantAsync(how);
         }
