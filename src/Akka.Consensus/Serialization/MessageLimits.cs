@@ -15,8 +15,7 @@ namespace Akka.Consensus.Serialization;
 internal static class MessageLimits<T>
     where T : class, Google.Protobuf.IMessage<T>, new()
 {
-    private static readonly Action<T>[] Checks = [.. new T().Descriptor.Fields.InDeclarationOrder().Select(FieldLimits.CheckOf<T>)
-        .OfType<Action<T>>()];
+    private static readonly Action<T>[] Checks = FieldLimits.ChecksOf<T>(new T().Descriptor);
 
     /// <summary>Checks all fields, including those of nested messages.</summary>
     /// <exception cref="SerializationException">A field exceeds its limit, or a required part is missing.</exception>
@@ -54,8 +53,30 @@ internal static class FieldLimits
         return limit;
     }
 
+    /// <summary>The checks of a message type.</summary>
+    public static Action<T>[] ChecksOf<T>(MessageDescriptor type)
+        where T : class =>
+    [
+        .. type.Fields.InDeclarationOrder().Where(f => f.RealContainingOneof is null).Select(CheckOf<T>).OfType<Action<T>>(),
+        .. type.Oneofs.Where(o => !o.IsSynthetic).Select(CheckOfChoice<T>),
+    ];
+
+    /// <summary>Checks only the field that is set. Its check is created when it is first needed: most processes see few kinds.</summary>
+    private static Action<T> CheckOfChoice<T>(OneofDescriptor choice)
+        where T : class
+    {
+        var name = string.Concat(choice.Name.Split('_').Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
+        var number = typeof(T).GetProperty($"{name}Case")!.GetMethod!.CreateDelegate<Func<T, int>>();
+        var checks = new Action<T>?[choice.Fields.Max(f => f.FieldNumber) + 1];
+        return message =>
+        {
+            if (number(message) is > 0 and var set)
+                (checks[set] ??= CheckOf<T>(choice.ContainingType.FindFieldByNumber(set)) ?? (_ => { }))(message);
+        };
+    }
+
     /// <summary>The check of a field; null if any value is valid.</summary>
-    public static Action<T>? CheckOf<T>(FieldDescriptor field)
+    private static Action<T>? CheckOf<T>(FieldDescriptor field)
         where T : class
     {
         var property = PropertyOf(typeof(T), field);

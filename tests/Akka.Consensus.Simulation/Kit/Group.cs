@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Authorization;
 using Akka.Consensus.Core.MultiPaxos;
@@ -14,6 +15,7 @@ internal sealed class Group(World world, string name = "")
 {
     private readonly Dictionary<RoleAddress, IRecipient> _recipients = [];
     private readonly List<Group> _joined = [];
+    private readonly Dictionary<(int From, Type Kind), (RoleAddress Sender, IMessage Sent, IMessage? Read)> _lastPassed = [];
 
     public World World => world;
 
@@ -107,7 +109,7 @@ internal sealed class Group(World world, string name = "")
     /// <summary>Sends a message from one process to another. Between two that are one in truth it goes through no serializer.</summary>
     public void Carry(Process from, IRecipient to, RoleAddress sender, Origin origin, IMessage message, int hops = 0)
     {
-        if ((world.AreOne(from, to.Process) ? message : OnTheWire.Pass(sender, message, ItemLimits)) is { } read)
+        if ((world.AreOne(from, to.Process) ? message : Pass(from, sender, message)) is { } read)
         {
             world.Network.Carry(new Envelope(world.Network, (from.Number, from.Name), to, sender, origin, read)
             {
@@ -115,6 +117,15 @@ internal sealed class Group(World world, string name = "")
                 Stamp = (from as Node)?.Stamp,
             });
         }
+    }
+
+    /// <summary>Half of all messages are broadcasts or retries. An equal message has the same bytes, so it is read only once.</summary>
+    private IMessage? Pass(Process from, RoleAddress sender, IMessage message)
+    {
+        ref var last = ref CollectionsMarshal.GetValueRefOrAddDefault(_lastPassed, (from.Number, message.GetType()), out _);
+        if (last.Sender != sender || !message.Equals(last.Sent))
+            last = (sender, message, OnTheWire.Pass(sender, message, ItemLimits));
+        return last.Read;
     }
 
     internal void Received(RoleHost to, RoleAddress from, IMessage message)

@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Runtime.Serialization;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.MultiPaxos;
@@ -20,6 +21,8 @@ internal static class OnTheWire
     // What stands in a message beside its items.
     private const int BesideItems = 128;
 
+    private static readonly Assembly Cores = typeof(IMessage).Assembly;
+
     /// <summary>A message as the other process reads it; null if it refuses it.</summary>
     /// <param name="origin">Who sends it.</param>
     /// <param name="message">The message.</param>
@@ -27,7 +30,7 @@ internal static class OnTheWire
     public static IMessage? Pass(RoleAddress origin, IMessage message, ItemLimits limits)
     {
         // Messages that only a spec knows have no form as bytes.
-        if (message.GetType().Assembly != typeof(IMessage).Assembly)
+        if (message.GetType().Assembly != Cores)
             return message;
         var bytes = MessageCodec.Write(new Packet(origin, message));
         var most = Math.Min(Frame, MostItemBytes(message, limits) + BesideItems);
@@ -46,7 +49,7 @@ internal static class OnTheWire
 
     /// <summary>An event as a restart reads it.</summary>
     public static IEvent Restore(IEvent stored) =>
-        stored.GetType().Assembly == typeof(IEvent).Assembly ? MessageCodec.ReadEvent(MessageCodec.Write(stored)) : stored;
+        stored.GetType().Assembly == Cores ? MessageCodec.ReadEvent(MessageCodec.Write(stored)) : stored;
 
     /// <summary>How many bytes of items it may have, if they are more than one.</summary>
     private static int MostItemBytes(IMessage message, ItemLimits limits) => message switch

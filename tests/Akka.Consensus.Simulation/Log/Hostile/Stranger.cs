@@ -26,6 +26,7 @@ internal sealed class Stranger
     private readonly Palette _palette;
     private readonly MessageGenerator _generator;
     private readonly long _pause;
+    private readonly bool _hoards;
 
     public Stranger(LogCluster cluster, int number)
     {
@@ -40,6 +41,7 @@ internal sealed class Stranger
         _palette = new Palette(cluster, names);
         _generator = new MessageGenerator(_random, _palette);
         _pause = _random.Pick([60 * Ms, 150 * Ms, 400 * Ms]);
+        _hoards = _random.Percent(25);
         Later();
     }
 
@@ -62,7 +64,7 @@ internal sealed class Stranger
         if (dice >= 12)
             Send(_random.Pick(Roles), _random.Pick(ExtremePackets.All));
         else if (dice >= 9)
-            Send(Role.Proposer, RoleAddress.Client(_palette.Self), Hoard());
+            Send(Role.Proposer, RoleAddress.Client(_palette.Self), _hoards ? Hoard() : Contend());
         else if (dice < 5)
             Send(Role.Proposer, RoleAddress.Client(_palette.Self), Commands());
         else if (dice < 7)
@@ -91,17 +93,23 @@ internal sealed class Stranger
     /// <summary>As much as one request can take.</summary>
     private ClientCommands Hoard()
     {
-        var session = new SessionId(_palette.Session(_random, isOwn: true));
-        var sequence = _palette.Next(session);
-        string Name(int place) =>
+        string Name(long sequence, int place) =>
             string.Create(CultureInfo.InvariantCulture, $"{_palette.Self.Value[..12]}/{sequence}/{place}/").PadRight(300, 'x');
-        var request = new Acquire(Name(0),
-            Waits: false)
-        { Others = [.. Enumerable.Range(1, Acquire.MaxDemands - 1).Select(i => new LockDemand(Name(i)))] };
-        var secret = _palette.Secret(_random, isOwn: true);
-        return new ClientCommands(_palette.Self,
-            [new SessionRequest(session, sequence, sequence - 1, request) { Secret = secret }])
-        { Secret = secret };
+        return InOwnSession(sequence => new Acquire(Name(sequence, 0), Waits: false)
+        {
+            Others = [.. Enumerable.Range(1, Acquire.MaxDemands - 1).Select(i => new LockDemand(Name(sequence, i)))],
+        });
+    }
+
+    /// <summary>One more request in the queue of a lock that only strangers want.</summary>
+    private ClientCommands Contend() => InOwnSession(_ => new Acquire("strangers", Waits: true));
+
+    private ClientCommands InOwnSession(Func<long, Acquire> request)
+    {
+        var session = new SessionId(_palette.Session(_random, isOwn: true));
+        var (sequence, secret) = (_palette.Next(session), _palette.Secret(_random, isOwn: true));
+        var command = new SessionRequest(session, sequence, sequence - 1, request(sequence)) { Secret = secret };
+        return new ClientCommands(_palette.Self, [command]) { Secret = secret };
     }
 
     /// <summary>Mostly the next request of its session; and sessions that outlive all that anybody does.</summary>
