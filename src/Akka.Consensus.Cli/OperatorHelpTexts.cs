@@ -40,7 +40,7 @@ internal static class OperatorHelpTexts
 
     public const string Backup = """
         The file holds the state machines and Paxos maps at one index, the decided registers, the members and the epoch of the tokens.
-        It is read from followers, and replaces an earlier backup only when it is complete. Keep it private: it has the sessions' secrets.
+        It is read from followers, and replaces an earlier backup only when it is complete. Keep it as private as the group's data.
 
         Examples:
           akka-consensus backup monday.backup

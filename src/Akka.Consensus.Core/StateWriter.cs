@@ -11,6 +11,9 @@ internal sealed class StateWriter(int expected = 0)
 {
     private readonly ArrayBufferWriter<byte> _bytes = new(Math.Max(256, expected + expected / 8));
 
+    /// <summary>Whether the snapshot leaves the voters. Then it must not contain the secrets of sessions.</summary>
+    public bool IsForBackup { get; init; }
+
     /// <summary>The bytes written so far.</summary>
     public byte[] ToArray() => _bytes.WrittenSpan.ToArray();
 

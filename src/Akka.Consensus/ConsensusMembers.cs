@@ -96,6 +96,12 @@ public sealed class ConsensusMembers : IConsensusMembers
             () => _client.AskAsync<DrainAnswer>(RoleAddress.Proposer(id), (client, n) => new Drain(client, n, id), cancellationToken),
             answer => answer.MayStop, $"{id} cannot be spared yet: a change of members is under way, or no other voter takes over",
             cancellationToken).ConfigureAwait(false);
+
+        // A voter answers heartbeats even while it cannot vote, for example with a full disk.
+        var needed = (await _client.ListAsync(cancellationToken).ConfigureAwait(false)).Committed;
+        await RepeatAsync(() => _client.ListAsync(cancellationToken), answer => answer.HasMajorityWithout(id, needed),
+            $"{id} cannot be spared: too few of the other voters keep up with the log; `members` shows which, and their logs say why",
+            cancellationToken).ConfigureAwait(false);
     }
 
     private static GroupMembers Describe(MembersAnswer answer) => new(answer.Membership.Configuration, answer.Leader.Value,

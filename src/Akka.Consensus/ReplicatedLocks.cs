@@ -66,6 +66,9 @@ public sealed partial class ReplicatedLocks : IReplicatedLocks, IExtension
     /// <inheritdoc/>
     public CausalToken Seen => new(_session.Seen);
 
+    /// <inheritdoc cref="IClientTransport.Epoch"/>
+    internal int Epoch => _transport.Epoch;
+
     /// <summary>The polling interval of observers.</summary>
     internal TimeSpan ObserveInterval => _settings.ObserveInterval;
 

@@ -252,10 +252,18 @@ public sealed class RealCluster : IAsyncDisposable
     public string NewNode() => (Nodes = [.. Nodes, $"node-{Nodes.Count + 1}"])[^1];
 
     /// <summary>Starts a new node with <c>--join</c>, and waits until it waits to be added.</summary>
-    public async Task<string> StartSpareAsync()
+    /// <param name="insteadOf">A stopped node whose address and settings the new one gets; null for an address of its own.</param>
+    public async Task<string> StartSpareAsync(string? insteadOf = null)
     {
         var node = NewNode();
         PrivateAccess.CreateFolder(FolderOf(node));
+        if (insteadOf is not null)
+        {
+            _ports[IndexOf(node)] = PortOf(insteadOf);
+            foreach (var file in Directory.GetFiles(FolderOf(insteadOf), "*.conf"))
+                File.Copy(file, Path.Combine(FolderOf(node), Path.GetFileName(file)));
+        }
+
         Restart(node, "--join");
         await UntilLoggedAsync(node, "waits to be added");
         await UntilLoggedAsync(node, "Welcome from");

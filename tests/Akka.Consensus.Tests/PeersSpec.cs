@@ -165,6 +165,66 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Elsewhere.WithPort(2), peers.Find(Other));
     }
 
+    [Fact(DisplayName = "A request that a voter forwards should not move the voter to the client's address")]
+    public void A_forwarded_request_should_not_move_the_voter()
+    {
+        var peers = Peers("akka.consensus.group-key = \"a text that only members know\"");
+        peers.Add(Other, Elsewhere);
+        var forwarded = new Packet(Core.RoleAddress.Proposer(Other), new StatusQuery(new ClientId("c"), 1)).Sealed(Receiver);
+
+        peers.OriginOf(forwarded, ActorAt(Elsewhere.WithPort(2)), Receiver);
+
+        Assert.Equal(Elsewhere, peers.Find(Other));
+    }
+
+    [Fact(DisplayName = "A client that sends a sealed answer again should not move the voter to its own address")]
+    public void A_replayed_answer_should_not_move_the_voter()
+    {
+        var peers = Peers("akka.consensus.group-key = \"a text that only members know\"");
+        var client = Core.RoleAddress.Client(new ClientId("c"));
+        peers.Add(Other, Elsewhere);
+
+        Assert.Equal(Origin.ItsVoter, peers.OriginOf(Said(null).Sealed(client), ActorAt(Elsewhere.WithPort(2)), client));
+        Assert.Equal(Elsewhere, peers.Find(Other));
+    }
+
+    [Fact(DisplayName = "Without a key, a node should refuse what is meant for the node that had its address before")]
+    public void A_node_should_refuse_what_is_meant_for_its_predecessor()
+    {
+        var peers = Peers("akka.consensus.node-id = node-1");
+
+        Assert.Equal(Origin.ItsVoter, OriginWhenFor(Self));
+        Assert.Equal(Origin.Elsewhere, OriginWhenFor(new NodeId("node-0")));
+
+        Origin OriginWhenFor(NodeId node) => peers.OriginOf(
+            MessageCodec.ReadPacket(MessageCodec.Write(Said(null).For(Core.RoleAddress.Acceptor(node)))), ActorAt(Elsewhere), Receiver);
+    }
+
+    [Fact(DisplayName = "A closed connection should raise a suspicion of the voter, not of those that had its address before")]
+    public void A_closed_connection_should_name_the_present_voter()
+    {
+        var peers = Peers();
+        foreach (var node in Enumerable.Range(0, 40).Select(i => new NodeId($"node-{i}")))
+            peers.Add(node, Elsewhere);
+
+        Assert.Equal(Other, peers.Disconnected(Elsewhere));
+    }
+
+    [Fact(DisplayName = "A node that was removed should also ask the voters that came after its time")]
+    public void A_removed_node_should_ask_later_voters()
+    {
+        var (peers, later) = (Peers("akka.consensus.node-id = node-1"), new NodeId("node-5"));
+        peers.Identity.Membership = peers.Identity.Membership with { Retired = [Self] };
+        peers.Add(Other, Elsewhere);
+        peers.Add(later, Elsewhere.WithPort(5));
+
+        Assert.Contains(later, peers.Voters);
+        Assert.Contains(5, new[] { peers.Any(Role.Proposer), peers.Any(Role.Proposer) }.Select(a => a!.Path.Address.Port));
+    }
+
+    private IActorRef ActorAt(NodeAddress address) =>
+        ((ExtendedActorSystem)_system).Provider.ResolveActorRef(new RootActorPath(address) / "system" / "it");
+
     private Peers Peers(string config = "") => new((ExtendedActorSystem)_system,
         ConsensusSettings.Create(ConfigurationFactory.ParseString(config).WithFallback(_system.Settings.Config)
             .WithFallback(Consensus.DefaultConfig())))
@@ -176,8 +236,7 @@ public sealed class PeersSpec : IAsyncLifetime
 
     /// <summary>Of a message that came from an actor of another process: to the receiver, or sealed for somebody.</summary>
     private Origin OriginOf(Peers peers, NodeAddress at, Core.RoleAddress? from = null, Core.RoleAddress? to = null) => peers.OriginOf(
-        to is { } receiver ? Said(from).Sealed(receiver) : Said(from),
-        ((ExtendedActorSystem)_system).Provider.ResolveActorRef(new RootActorPath(at) / "system" / "it"), Receiver);
+        to is { } receiver ? Said(from).Sealed(receiver) : Said(from), ActorAt(at), Receiver);
 
     private static bool IsMember(Peers peers, NodeId node) =>
         peers.Describe(new VoterStatus(node, IsHeard: true, Location: null, IsMember: false)).IsMember;

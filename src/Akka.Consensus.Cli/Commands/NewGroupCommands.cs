@@ -94,6 +94,7 @@ internal static class NewGroupCommands
         Terminal.Out.Lines(
         [
             $"{settings.Id} is the only voter of a new group, in epoch {epoch}",
+            "holders of the old group may still believe in their locks: first stop them, or wait for the longest session-ttl",
             $"start it: akka-consensus node --id {settings.Id} --join --data {settings.Folder}"
                 + string.Concat(files.Select(f => $" --config {f}")),
             "then start other nodes with --join, new ids and empty folders, and add them: akka-consensus members add ID ID",

@@ -15,7 +15,8 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
 
     private readonly ReadIndexQueue _requests = new(settings with { MaxQuestions = MaxRequests });
     private Ballot _ballot = Ballot.Zero;
-    private bool _isDrained;
+    private TimeSpan _drainedAt;
+    private bool _mayStop;
 
     /// <summary>The role that serves all other clients.</summary>
     public LeaderRole Leader => leader;
@@ -49,7 +50,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
             case OperatorRequest request:
                 Take(now, request, effects);
                 break;
-            case ClientCommands asked when _isDrained && leader.HasLeft && asked.Commands.Any(c => c is OpenSession):
+            case ClientCommands asked when leader.Election.IsDrained && leader.HasLeft && asked.Commands.Any(c => c is OpenSession):
                 // A forwarded message is not forwarded again: its client is sent to the leader.
                 leader.Receive(now, from, asked with { IsForwarded = true }, effects);
                 break;
@@ -121,14 +122,23 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
 
     private IReply Drain(TimeSpan now, long number, Effects effects)
     {
-        var voters = leader.Membership.Voters;
-        var others = voters.Count(id => id != self && leader.Election.Hears(now, id));
-        if (!leader.Election.IsContent || reconfigurer.Membership.IsChanging)
+        var (voters, election) = (leader.Membership.Voters, leader.Election);
+        var others = voters.Count(id => election.Stays(now, id));
+        if (!election.IsContent || reconfigurer.Membership.IsChanging)
             return new DrainAnswer(number, MayStop: false);
         if (others <= voters.Length / 2 && voters.Contains(self))
-            return new RequestRefused(number, $"without {self}, only {others} of {voters.Length} voters answer: start or add others first");
-        _isDrained = true;
+        {
+            election.IsDrained = _mayStop;
+            return new RequestRefused(number, $"without {self}, only {others} of {voters.Length} voters answer and are not drained: "
+                + "restart the drained ones, or start or add others first");
+        }
+
+        if (!election.IsDrained)
+            (election.IsDrained, _drainedAt) = (true, now);
         leader.Leave(now, effects);
-        return new DrainAnswer(number, leader.HasLeft && leader.Leader.Node != self);
+
+        // Another node may have been drained at the same moment. Its next heartbeats tell.
+        _mayStop |= leader.HasLeft && leader.Leader.Node != self && now - _drainedAt >= settings.ElectionTimeout;
+        return new DrainAnswer(number, _mayStop);
     }
 }

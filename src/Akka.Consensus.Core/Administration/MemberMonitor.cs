@@ -41,7 +41,9 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
             : [];
         foreach (var member in membership.Members)
         {
-            if (ProgressOf(now, member).IsHeard)
+            // A leaving member that cannot store its stop-sign, with a full disk say, would never get ready.
+            if (ProgressOf(now, member) is { IsHeard: true } progress
+                && (member.Role != MemberRole.Leaving || progress.Reached >= member.Since))
                 _heardAt[member.Id] = now;
             if (member.Role != MemberRole.Voter)
                 effects.Send(RoleAddress.Acceptor(member.Id), membership.NoticeFor(member.Id));
@@ -89,7 +91,7 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
         {
             var report = _reports.GetValueOrDefault(member.Id).Report;
             return new MemberProgress(member.Id, ReportOf(now, member.Id) is { } fresh && fresh.Journal == member.Journal,
-                report?.Committed ?? LogIndex.Zero);
+                report?.Applied ?? LogIndex.Zero);
         }
 
         var matched = leader.Proposer.Followers.FirstOrDefault(f => f.Member == member.Id)?.Matched ?? leader.Proposer.Committed;

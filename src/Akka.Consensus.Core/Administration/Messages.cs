@@ -39,4 +39,9 @@ internal sealed record MemberProgress(NodeId Id, bool IsHeard, LogIndex Reached)
 
 /// <summary>The members, after a quorum round.</summary>
 internal sealed record MembersAnswer(long Number, Membership Membership, NodeId Leader, LogIndex Committed,
-    IReadOnlyList<MemberProgress> Progress) : IReply;
+    IReadOnlyList<MemberProgress> Progress) : IReply
+{
+    /// <summary>Whether a majority of the voters answers and has the log up to an index, not counting one node.</summary>
+    public bool HasMajorityWithout(NodeId node, LogIndex index) =>
+        Progress.Count(p => p.Id != node && Membership.IsVoter(p.Id) && p.IsHeard && p.Reached >= index) > Membership.Voters.Length / 2;
+}

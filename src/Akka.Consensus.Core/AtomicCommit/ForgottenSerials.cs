@@ -9,8 +9,8 @@ namespace Akka.Consensus.Core.AtomicCommit;
 /// </remarks>
 internal sealed class ForgottenSerials
 {
-    /// <summary>The maximum number of coordinators with their own entry, far more than a cluster has. All others share one entry.</summary>
-    public const int MaxCoordinators = 256;
+    /// <summary>How many coordinators have their own entry: more than the ids that a group can ever use. Others share one.</summary>
+    public const int MaxCoordinators = 8192;
 
     // The key of the shared entry: no node has this id.
     private static readonly NodeId Others = new("");

@@ -47,9 +47,9 @@ internal sealed record MembershipNotice(long Configuration, long? Journal) : IMe
 
 /// <summary>How much of the log is durable on a node.</summary>
 /// <param name="Journal">The incarnation of its journal.</param>
-/// <param name="Committed">Its commit index.</param>
-/// <param name="IsMember">Whether its log says that it is, or was, a member.</param>
-internal sealed record MemberReport(long Journal, LogIndex Committed, bool IsMember) : IMessage;
+/// <param name="Applied">The index up to which it has stored and applied the log.</param>
+/// <param name="IsMember">Whether it is, or was, a member of some group.</param>
+internal sealed record MemberReport(long Journal, LogIndex Applied, bool IsMember) : IMessage;
 
 /// <summary>Asks a role whether it can do without the voters of earlier configurations. If not, it does not answer.</summary>
 internal sealed record GetReadiness(long Configuration) : IMessage;

@@ -30,6 +30,12 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     /// <summary>Whether this node is content: its leader works, as far as it knows.</summary>
     public bool IsContent { get; private set; }
 
+    /// <summary>Whether this node tells the others that it is drained.</summary>
+    public bool IsDrained { get; set; }
+
+    /// <summary>Whether another node is heard, and is not drained.</summary>
+    public bool Stays(TimeSpan now, NodeId node) => node != self && Hears(now, node) && !_heard[node].Reply.IsDrained;
+
     /// <summary>Restores the highest round that this node had reserved before it restarted.</summary>
     public void Recover(long reservedRound) => (_highest, _usedRound) = (new Ballot(reservedRound, self), reservedRound);
 
@@ -82,7 +88,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
                 // If this node has just reserved a ballot, this waits for the disk: the ballot must be stored before another node hears of
                 // it.
                 effects.SendWhenDurable(RoleAddress.Proposer(from),
-                    new HeartbeatReply(Ballot, Leader, IsContent) { Configuration = quorum.Configuration });
+                    new HeartbeatReply(Ballot, Leader, IsContent) { Configuration = quorum.Configuration, IsDrained = IsDrained });
                 break;
             case HeartbeatReply reply when reply.Configuration == quorum.Configuration:
                 _heard[from] = (now + timeout, reply, IsSuspected: false);

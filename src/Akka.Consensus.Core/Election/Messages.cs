@@ -16,6 +16,9 @@ internal sealed record HeartbeatReply(Ballot Ballot, Ballot Leader, bool IsConte
 
     /// <summary>The version of the answering node.</summary>
     public int Version { get; init; } = Versions.Current;
+
+    /// <summary>Whether an operator has drained the answering node, and so may stop it at any moment.</summary>
+    public bool IsDrained { get; init; }
 }
 
 /// <summary>The leader of a ballot is about to stop, and asks the receiver to take over, even if the receiver is content.</summary>

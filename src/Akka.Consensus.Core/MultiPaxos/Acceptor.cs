@@ -97,10 +97,8 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
     /// <summary>Handles a message.</summary>
     protected virtual void Handle(RoleAddress from, IMessage message, Effects effects)
     {
-        // A learner stores no membership of its own, and must know whom to ask for what this acceptor lacks.
-        if (message is Fetch asked && from == RoleAddress.Learner(self) && Membership.Revision > 0
-            && (asked.Ballot.Configuration != Membership.Configuration || asked.Previous < Log.Start))
-            effects.Send(from, Status(MayVote));
+        if (message is Fetch asked && from == RoleAddress.Learner(self))
+            OnOwnLearnerAsks(asked, effects);
         switch (message)
         {
             case Prepare prepare when VotesIn(prepare.Ballot):
@@ -125,6 +123,8 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
             case MembershipNotice notice:
                 _follower.Receive(from, notice, effects);
                 break;
+            case Chosen when IsTooLong && !Membership.IsVoter(self):
+                break; // its learner takes no snapshots, so the log would grow without end
             case Chosen chosen:
                 _follower.Receive(from.Node, chosen, effects);
                 _feed.Push(memory, effects);
@@ -182,6 +182,15 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
     protected virtual LogIndex TrimPoint(LogIndex ofQuorum, LogIndex own) => IsTooLong ? ofQuorum : LogIndex.Min(ofQuorum, own);
 
     private bool IsTooLong => Membership.Members.Length > 1 && Log.BytesBetween(Log.Start, Last) > settings.MaxLogBytes;
+
+    private void OnOwnLearnerAsks(Fetch asked, Effects effects)
+    {
+        _follower.Applied = asked.Previous;
+
+        // A learner stores no membership of its own, and must know whom to ask for what this acceptor lacks.
+        if (Membership.Revision > 0 && (asked.Ballot.Configuration != Membership.Configuration || asked.Previous < Log.Start))
+            effects.Send(RoleAddress.Learner(self), Status(MayVote));
+    }
 
     private void SendVotingStatus(Effects effects) => effects.SendWhenDurable(RoleAddress.Proposer(self), Status(MayVote));
 

@@ -57,9 +57,9 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
 
     /// <summary>A snapshot of the present state.</summary>
     /// <exception cref="NotSavedException">The state cannot be written now.</exception>
-    public Snapshot Capture()
+    public Snapshot Capture(bool isForBackup = false)
     {
-        var writer = new StateWriter(_snapshot?.State.Length ?? 0);
+        var writer = new StateWriter(_snapshot?.State.Length ?? 0) { IsForBackup = isForBackup };
         if (Membership is { } membership)
             MembershipCodec.Write(writer, membership);
         state.Write(writer);
@@ -87,7 +87,8 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     public void Tick(TimeSpan now, Effects effects)
     {
         // The acceptor may have restarted. Then it knows neither the applied index nor the snapshot.
-        if (!_hasAsked && !_isFed && Obstacle is null)
+        // On a node that does not vote, it reports the applied index to the leader.
+        if (((!_hasAsked && !_isFed) || !quorum.Members.Contains(self)) && Obstacle is null)
             Ask(effects);
         _hasAsked = _isFed = false;
         TellSnapshot(effects);

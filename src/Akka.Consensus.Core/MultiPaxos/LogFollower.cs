@@ -8,6 +8,7 @@ namespace Akka.Consensus.Core.MultiPaxos;
 /// </summary>
 internal sealed class LogFollower(NodeId self, AcceptorState memory)
 {
+    private readonly HashSet<NodeId> _contradicting = [];
     private long _newest;
     private NodeId? _source;
     private bool _hasMoved;
@@ -21,6 +22,9 @@ internal sealed class LogFollower(NodeId self, AcceptorState memory)
         _ => true,
     };
 
+    /// <summary>What the learner on this node has applied. A node that cannot apply the log must not count as caught up.</summary>
+    public LogIndex Applied { get; set; }
+
     private Membership Membership => memory.Membership;
 
     /// <summary>Another node has more of the log. A node that joins follows only a group that has added it.</summary>
@@ -29,7 +33,8 @@ internal sealed class LogFollower(NodeId self, AcceptorState memory)
     {
         if (notice.Journal is { } journal && !memory.IsOwn(journal))
         {
-            memory.ReportMismatch(from.Node, new JournalMark(journal, 0));
+            if (IsOutvoted(from.Node))
+                memory.ReportMismatch(from.Node, new JournalMark(journal, 0));
         }
         else if (Membership.IsKnown || notice.Journal is not null)
         {
@@ -37,8 +42,10 @@ internal sealed class LogFollower(NodeId self, AcceptorState memory)
             Ask(effects);
         }
 
+        // A node fetches only after a group has added it. So one with entries is not new, even if none of them names it yet.
+        var isMember = Membership.IsKnown || memory.Committed > LogIndex.Zero;
         if (from.Role == Role.Proposer)
-            effects.SendWhenDurable(from, new MemberReport(memory.Mark.Incarnation, memory.Committed, Membership.IsKnown));
+            effects.SendWhenDurable(from, new MemberReport(memory.Mark.Incarnation, LogIndex.Min(memory.Committed, Applied), isMember));
     }
 
     /// <summary>Stores entries that continue this log, and asks for more.</summary>
@@ -59,6 +66,19 @@ internal sealed class LogFollower(NodeId self, AcceptorState memory)
             _source = others[_turn = (_turn + 1) % others.Length];
         _hasMoved = false;
         Ask(effects);
+    }
+
+    /// <summary>
+    /// Another node's log names another journal for this node. If the log here names this one, the logs are of two groups with the same
+    /// ids: one of the nodes was started on a wrong folder. That is this node only if most voters say so.
+    /// </summary>
+    private bool IsOutvoted(NodeId by)
+    {
+        if (!memory.IsOwn(Membership.Find(self)?.Journal))
+            return true;
+        if (Membership.IsVoter(by))
+            _contradicting.Add(by);
+        return _contradicting.Count > Membership.Voters.Length / 2;
     }
 
     private void Ask(Effects effects)

@@ -44,7 +44,7 @@ internal sealed class BackupSource(NodeId self, GroupSettings settings, Learner 
         try
         {
             if (_snapshot is null || _snapshot.Index < fetch.AtLeast)
-                _snapshot = learner.Capture();
+                _snapshot = learner.Capture(isForBackup: true);
             return new BackupChunk(fetch.Number, SnapshotTransfer.ChunkOf(_snapshot, fetch.Piece, settings.MaxBatchBytes));
         }
         catch (NotSavedException)

@@ -90,6 +90,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
                 _isAdmitted = standing.IsAdmitted;
                 Reconfigure(now, standing.Membership, effects);
                 break;
+            case RegisterJournal when quorum.Members.IsEmpty:
+                break; // a node without a group may be a founder that has lost its journal, and with it what it knew of the others'
             case RegisterJournal introduce:
                 proposer.Receive(from, introduce, effects);
                 break;
@@ -129,7 +131,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             case StatusQuery query:
                 AnswerStatus(now, query, effects);
                 break;
-            case Query { IsLinearizable: false } query when _applied >= FloorOf(query):
+            case Query { IsLinearizable: false } query when _applied >= FloorOf(query) && !quorum.Members.IsEmpty:
                 Ask(FloorOf(query), query, questions.HasRoomAtLearner(isForLeader: false), effects);
                 break;
             case ClientMessage ask when proposer.Phase is not Phase.Leading || IsSealed:

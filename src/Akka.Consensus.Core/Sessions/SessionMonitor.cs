@@ -190,11 +190,13 @@ internal class SessionMonitor : ILeaderWatch
     /// <summary>The log contains a new record about the silence of a session.</summary>
     private static void Learn(TimeSpan now, Watch watch, SessionIdleness silence)
     {
+        // A snapshot can skip the end of one silence, and show only the next. The deadline of the first is void then.
+        var replacesSilence = watch.Idleness.Lasts;
         watch.Idleness = silence;
         watch.LoggedDeadline = Deadline.After(now, watch.TimeToLive - silence.Length);
         if (!silence.Lasts)
             watch.Deadline = Deadline.After(now, watch.TimeToLive);
-        else if (!watch.IsReporting && watch.LoggedDeadline < watch.Deadline)
+        else if (replacesSilence || (!watch.IsReporting && watch.LoggedDeadline < watch.Deadline))
             watch.Deadline = watch.LoggedDeadline;
         watch.IsReporting = false;
         watch.IsClearing &= silence.Lasts;

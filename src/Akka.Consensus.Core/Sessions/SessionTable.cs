@@ -161,8 +161,11 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
             writer.Write(id.Value);
             writer.Write(session.View.Client.Value);
             writer.Write(session.View.TimeToLive.Ticks);
-            writer.Write(unchecked((long)session.Secret.High));
-            writer.Write(unchecked((long)session.Secret.Low));
+
+            // A restore ends all sessions, so a backup needs no secrets.
+            var secret = writer.IsForBackup ? default : session.Secret;
+            writer.Write(unchecked((long)secret.High));
+            writer.Write(unchecked((long)secret.Low));
             writer.Write(session.View.Idleness.At.Value);
             writer.Write(session.View.Idleness.Length.Ticks);
             writer.Write(session.Forgotten);

@@ -46,7 +46,7 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     public GroupIdentity Identity { get; } = new(() => system.Log);
 
     /// <summary>The voters as far as this process knows, ordered by id. A process that is only a client may include others.</summary>
-    public ImmutableArray<NodeId> Voters => Identity.Membership is { IsKnown: true } membership
+    public ImmutableArray<NodeId> Voters => Current is { IsKnown: true } membership
         ? membership.Voters
         : [.. settings.Members.Union(_places.Keys).Order()];
 
@@ -93,7 +93,11 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
         {
             Role.Participant => packet.IsSealed || (IsAt(from.Name, sender) && IsMembers(place)),
             Role.Client => packet.Message is CoordinatorRequest && (packet.IsSealed || IsMembers(place)),
-            _ => from.Node != settings.NodeId && Identity.Accepts(packet, self) && IsVoterAt(from.Node, place, packet.IsSealed),
+
+            // A voter forwards it with the client as its sender, so it does not tell where the voter is.
+            _ when packet.Message is ClientMessage => false,
+            _ => from.Node != settings.NodeId && !packet.IsForAnotherNode(settings.NodeId) && Identity.Accepts(packet, self)
+                && (IsSealedAnswer(packet) || IsVoterAt(from.Node, place, packet.IsSealed)),
         };
         return (isThere, from.Role) switch
         {
@@ -165,29 +169,30 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     /// <returns>The voter at that address; null if none is known.</returns>
     public NodeId? Disconnected(NodeAddress address)
     {
-        var found = _places.Where(p => p.Value.Address == address).Select(p => (NodeId?)p.Key).FirstOrDefault();
-        if (found is { } node)
+        // A replaced voter keeps its last address, which its successor may have now.
+        List<NodeId> there = [.. _places.Where(p => p.Value.Address == address).Select(p => p.Key)];
+        foreach (var node in there)
             _avoidedUntil[node] = Clock.Now + settings.Limits.ElectionTimeout;
-        return found;
+        return Prefer(Prefer(there, Identity.Membership.IsVoter), IsPresent) is [var found, ..] ? found : null;
     }
 
     /// <summary>The role on some voter, a different one with each call; null if no voter's address is known.</summary>
     public IActorRef? Any(Role role)
     {
-        // Some messages still go to absent nodes: the cluster may have removed the majority of the voters.
+        // Some messages still go to other nodes: the cluster may have removed most voters, or this node's log may have stopped.
         var turn = Interlocked.Increment(ref _next) & int.MaxValue;
-        var nodes = Prefer([.. Known], Identity.Membership.IsVoter);
+        var nodes = Prefer([.. Known], n => !Identity.Membership.Retired.Contains(n));
         if (turn % AbsentEvery == 0)
             turn /= AbsentEvery;
         else
-            (nodes, turn) = (Prefer(nodes, IsPresent), turn - turn / AbsentEvery);
+            (nodes, turn) = (Prefer(Prefer(nodes, Current.IsVoter), IsPresent), turn - turn / AbsentEvery);
         nodes = Prefer(nodes, n => _avoidedUntil.GetValueOrDefault(n) <= Clock.Now);
         return nodes.Count == 0 ? null : Find(nodes[turn % nodes.Count], role);
     }
 
     /// <summary>False for a node that has left the cluster and was not heard since. It may have been replaced.</summary>
     public bool IsPresent(NodeId node) => _places.TryGetValue(node, out var place)
-        && (place.IsMembers || Identity.Membership.IsVoter(node) || Clock.Now - place.HeardAt < settings.Limits.ElectionTimeout);
+        && (place.IsMembers || Current.IsVoter(node) || Clock.Now - place.HeardAt < settings.Limits.ElectionTimeout);
 
     /// <summary>The path of a role's actor, without the node's address.</summary>
     /// <remarks>This is the role's actor, not its supervisor: that would add a mailbox to each message's way.</remarks>
@@ -213,6 +218,10 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     private static List<NodeId> Prefer(List<NodeId> nodes, Predicate<NodeId> better) =>
         nodes.FindAll(better) is { Count: > 0 } preferred ? preferred : nodes;
 
+    // A removed node follows the log no longer, so it finds the voters as a client does.
+    private Membership Current =>
+        Identity.Membership is var known && known.Retired.Contains(settings.NodeId) ? Membership.Unknown : known;
+
     // Read for each question. It may lag behind the cluster events, which does no harm.
 #pragma warning disable RS0030
     private Akka.Cluster.ClusterEvent.CurrentClusterState State => Akka.Cluster.Cluster.Get(system).State;
@@ -231,6 +240,13 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
         _members.TryUpdate(node, newValue: true, comparisonValue: false);
         return true;
     }
+
+    /// <summary>
+    /// A sealed answer comes from its voter, but says nothing about where that runs: any client can get one, and send it again from its own
+    /// address.
+    /// </summary>
+    private bool IsSealedAnswer(Packet packet) =>
+        packet is { IsSealed: true, To.Role: Role.Client or Role.Participant } && _places.ContainsKey(packet.From.Node);
 
     /// <summary>
     /// Whether a voter runs at this address. A sealed message proves it, and moves the voter here if it was elsewhere. Without a group key,

@@ -113,7 +113,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
             SetTick();
             _hooks.Acted();
         }
-        catch (Exception impossible) when (impossible is InvariantException or AmnesiaException)
+        catch (Exception impossible) when (IsFinal(impossible))
         {
             GiveUp(impossible);
         }
@@ -141,7 +141,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null)
     {
-        if (reason is InvariantException or ForeignJournalException or AmnesiaException)
+        if (IsFinal(reason))
             GiveUp(reason);
         else if (_journal.WhyRefused(reason) is { } refusal)
             GiveUp(refusal);
@@ -152,6 +152,10 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr)
     {
         _meter.WriteFailed();
+
+        // Long enough to last until the next attempt, so that a health check does not pass in between.
+        if (_self.Role == Role.Acceptor)
+            _router.ReportFailedVote(2 * _consensus.Settings.MaxBackoff);
         if (_journal.WhyRefused(cause) is { } refusal)
             GiveUp(refusal);
         else
@@ -178,7 +182,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
             Execute();
             SetTick();
         }
-        catch (Exception impossible) when (impossible is InvariantException or JournalException)
+        catch (Exception impossible) when (IsFinal(impossible) || impossible is JournalException)
         {
             GiveUp(impossible);
         }
@@ -297,6 +301,9 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         _meter.Sending(effect.Message!);
         _router.Send(_self, Self, effect.To, effect.Message!);
     }
+
+    /// <summary>Whether a core has found that this node must not vote. A restart would find the same.</summary>
+    private static bool IsFinal(Exception failure) => failure is InvariantException or ForeignJournalException or AmnesiaException;
 
     private void GiveUp(Exception reason)
     {

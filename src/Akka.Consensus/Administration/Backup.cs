@@ -18,8 +18,7 @@ internal sealed record Backup(Membership Membership, Snapshot Snapshot, IReadOnl
         var (_, membership, leader, committed, members) = await client.ListAsync(cancellation).ConfigureAwait(false);
         var sources = members.Where(m => membership.IsVoter(m.Id)).OrderByDescending(m => (m.IsHeard, m.Id != leader, m.Reached))
             .Take(membership.ToQuorum().Phase1).Select(m => m.Id).ToList();
-        progress($"reading the state from {sources[0]}");
-        var snapshot = await FetchSnapshotAsync(client, sources[0], committed, cancellation).ConfigureAwait(false);
+        var snapshot = await FetchSnapshotAsync(client, sources, committed, progress, cancellation).ConfigureAwait(false);
 
         // As in phase 1: if a value is chosen, the highest vote of any majority has it.
         progress($"reading the registers from {string.Join(", ", sources)}");
@@ -28,6 +27,21 @@ internal sealed record Backup(Membership Membership, Snapshot Snapshot, IReadOnl
             await CopyVotesAsync(client, source, membership.Configuration, highest, cancellation).ConfigureAwait(false);
         return new Backup(MembershipCodec.Read(new StateReader(snapshot.State)) ?? membership, snapshot,
             [.. highest.Instances.Select(i => new Proposal(i, highest.AcceptedIn(i)!.Value.Value))]);
+    }
+
+    /// <summary>A voter that lacks a state machine has no state to give, so the next one is asked.</summary>
+    private static async Task<Snapshot> FetchSnapshotAsync(OperatorClient client, List<NodeId> sources, LogIndex atLeast,
+        Action<string> progress, CancellationToken cancellation)
+    {
+        progress($"reading the state from {sources[0]}");
+        try
+        {
+            return await FetchSnapshotAsync(client, sources[0], atLeast, cancellation).ConfigureAwait(false);
+        }
+        catch (ConsensusUnavailableException) when (sources.Count > 1)
+        {
+            return await FetchSnapshotAsync(client, sources[1..], atLeast, progress, cancellation).ConfigureAwait(false);
+        }
     }
 
     private static async Task<Snapshot> FetchSnapshotAsync(OperatorClient client, NodeId source, LogIndex atLeast,

@@ -28,6 +28,9 @@ internal interface IClientTransport
 
     /// <summary>The learner in this process, which answers its reads that need no leader; null if there is none.</summary>
     NodeId? Nearby => null;
+
+    /// <summary>The epoch of the newest group that has answered. It rises with a restore or recovery.</summary>
+    int Epoch => 0;
 }
 
 /// <summary>Used by members of the cluster: sends directly to the target node.</summary>
@@ -49,6 +52,8 @@ internal sealed class MemberTransport(Peers peers) : IClientTransport
     public NodeId? Disconnected(Address address) => peers.Disconnected(address);
 
     public NodeId? Nearby => peers.OwnLearner;
+
+    public int Epoch => _epoch.Value;
 }
 
 /// <summary>The transport between an ActorSystem and the voters, shared by all its clients.</summary>

@@ -8,6 +8,9 @@ internal sealed class NewestEpoch
     private readonly Lock _lock = new();
     private int _epoch;
 
+    /// <summary>The newest epoch of which this process has heard.</summary>
+    public int Value => Volatile.Read(ref _epoch);
+
     /// <summary>Whether to take a voter's answer.</summary>
     public bool Admits(Packet packet)
     {

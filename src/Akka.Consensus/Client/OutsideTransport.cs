@@ -62,6 +62,8 @@ internal sealed class OutsideTransport : IClientTransport
             return _contactPoints.Disconnected(address);
     }
 
+    public int Epoch => _epoch.Value;
+
     /// <summary>Whether any node is answering.</summary>
     public bool IsInTouch
     {

@@ -107,6 +107,7 @@ internal static class LogMapping
                     IsContent = reply.IsContent,
                     Configuration = reply.Configuration,
                     Version = reply.Version,
+                    IsDrained = reply.IsDrained,
                 };
                 return true;
             case TakeOver request:
@@ -156,6 +157,7 @@ internal static class LogMapping
         {
             Configuration = from.HeartbeatReply.Configuration,
             Version = Math.Max(Versions.First, from.HeartbeatReply.Version),
+            IsDrained = from.HeartbeatReply.IsDrained,
         },
         Body.TakeOver => new TakeOver(CommandMapping.FromProto(from.TakeOver)),
         Body.TakeOverRefused => new TakeOverRefused(CommandMapping.FromProto(from.TakeOverRefused)),

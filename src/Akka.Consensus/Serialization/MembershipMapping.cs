@@ -14,8 +14,8 @@ internal static class MembershipMapping
         to.Membership = message switch
         {
             MembershipNotice notice => new() { Notice = ToProto(notice) },
-            MemberReport(var journal, var committed, var isMember) =>
-                new() { Report = new() { Journal = (ulong)journal, Committed = committed.Value, IsMember = isMember } },
+            MemberReport(var journal, var applied, var isMember) =>
+                new() { Report = new() { Journal = (ulong)journal, Applied = applied.Value, IsMember = isMember } },
             GetReadiness asked => new() { GetReadiness = asked.Configuration },
             Ready ready => new() { Ready = ready.Configuration },
             FetchVotes fetch => new() { FetchVotes = ToProto(fetch) },
@@ -29,7 +29,7 @@ internal static class MembershipMapping
     public static IMessage Read(Proto.MembershipMessage from) => from.BodyCase switch
     {
         Body.Notice => new MembershipNotice(from.Notice.Configuration, from.Notice.HasJournal ? (long)from.Notice.Journal : null),
-        Body.Report => new MemberReport((long)from.Report.Journal, new LogIndex(from.Report.Committed), from.Report.IsMember),
+        Body.Report => new MemberReport((long)from.Report.Journal, new LogIndex(from.Report.Applied), from.Report.IsMember),
         Body.GetReadiness => new GetReadiness(from.GetReadiness),
         Body.Ready => new Ready(from.Ready),
         Body.FetchVotes => FromProto(from.FetchVotes),

@@ -14,6 +14,8 @@ internal static class MessageCodec
         var proto = MessageMapping.ToProto(packet);
         if (packet.To is { Role: Role.Client } client)
             proto.ToClient = client.Name;
+        else if (packet.To is { Role: not Role.Participant, Name: { Length: > 0 } node })
+            proto.ToNode = node;
         return proto.ToByteArray();
     }
 
@@ -23,7 +25,9 @@ internal static class MessageCodec
     {
         var proto = Read(Proto.Packet.Parser, bytes);
         var packet = MessageMapping.FromProto(proto);
-        return proto.HasToClient ? packet.For(new RoleAddress(Role.Client, proto.ToClient)).ForOutside() : packet;
+        if (proto.HasToClient)
+            return packet.For(new RoleAddress(Role.Client, proto.ToClient)).ForOutside();
+        return proto.HasToNode ? packet with { ToNode = new NodeId(proto.ToNode) } : packet;
     }
 
     /// <summary>Serializes a message between members of the cluster, including its receiver, before it is sealed.</summary>

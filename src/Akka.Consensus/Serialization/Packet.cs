@@ -18,6 +18,9 @@ internal sealed record Packet(RoleAddress From, IMessage Message)
     /// </summary>
     public RoleAddress? To { get; private init; }
 
+    /// <summary>The node for which a message was meant that arrived unsealed; null if it does not say so.</summary>
+    public NodeId? ToNode { get; init; }
+
     /// <summary>The group and version of the sender; null from clients, participants, and nodes of version 1.</summary>
     public Stamp? Stamp { get; init; }
 
@@ -55,6 +58,9 @@ internal sealed record Packet(RoleAddress From, IMessage Message)
     /// </summary>
     public bool IsForAnotherClient(RoleAddress self) =>
         To is { Role: Role.Client } to && (self.Role != Role.Client || (self.Name.Length > 0 && self.Name != to.Name));
+
+    /// <summary>Whether the message is meant for another node, which had this one's address before.</summary>
+    public bool IsForAnotherNode(NodeId self) => ToNode is { } node && node != self;
 
     /// <summary>Whether the message is for this receiver. An empty name matches any receiver with that role.</summary>
     public bool IsFor(RoleAddress self) =>

@@ -42,6 +42,17 @@ public sealed class ClientSecretSpec
     }
 
     [Fact]
+    public void A_backup_should_not_contain_the_secret()
+    {
+        var (writer, restored) = (new StateWriter { IsForBackup = true }, new SessionTable(new LockTable(TableLimits.Standard)));
+
+        _table.Write(writer);
+        restored.Read(new LogIndex(_index), new StateReader(writer.ToArray()));
+
+        Assert.True(Assert.Single(restored.Watched().OfType<WatchedSession>()).Secret.IsNone);
+    }
+
+    [Fact]
     public void A_request_of_another_client_should_neither_be_carried_out_nor_answered()
     {
         Assert.Empty(Apply(Ask(2, 0, new Release("x", 1, _table.Locks.View("x", "").Single().Token), Anothers)));

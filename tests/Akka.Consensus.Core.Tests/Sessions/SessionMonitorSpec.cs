@@ -172,6 +172,18 @@ public sealed class SessionMonitorSpec
         Assert.True(fresh.IsOpen(Session) && fresh.IsOpen(new SessionId(6)));
     }
 
+    [Fact]
+    public void A_new_leader_that_catches_up_by_a_snapshot_should_count_from_the_newest_silence()
+    {
+        Learn(6, at: 6, silence: 5);
+        _monitor.Elected(At(105.5));
+
+        Learn(106, at: 900, silence: 5);
+
+        Assert.Empty(Expire(110.9));
+        Assert.Equal([Session], Expire(111));
+    }
+
     private List<SessionId> Expire(double seconds)
     {
         _expired.Clear();

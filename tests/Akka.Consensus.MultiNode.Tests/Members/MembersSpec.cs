@@ -79,6 +79,21 @@ public sealed class MembersSpec
 
     [Fact]
     [Trait("Campaign", "yes")]
+    public async Task Without_a_group_key_a_voter_should_be_replaced_at_its_own_address()
+    {
+        await using var cluster = await RealCluster.StartNodesAsync(
+            (_, _) => $"{Operating.Unhurried}, akka.consensus.group-key = \"\"", spares: 1);
+        await cluster.KillAsync("node-2");
+        var node = await cluster.StartSpareAsync(insteadOf: "node-2");
+
+        await cluster.DoAsync($"members replace node-2 --with {node}");
+        await cluster.KillAsync("node-1");
+
+        await cluster.GrantAsync("needs the new voter");
+    }
+
+    [Fact]
+    [Trait("Campaign", "yes")]
     public async Task Up_should_grow_the_group_of_its_folder()
     {
         await using var cluster = await RealCluster.StartAsync(nodes: 1, spares: 2);

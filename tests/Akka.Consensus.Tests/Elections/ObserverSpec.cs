@@ -103,6 +103,20 @@ public sealed class ObserverSpec
         Assert.Equal(replicas.Changes[known], await next);
     }
 
+    [Fact(DisplayName = "After a restore an observer should say that it missed changes, however long the new log is")]
+    public async Task After_a_restore_an_observer_should_say_that_it_missed_changes()
+    {
+        var replicas = new Replicas(new Random(2), count: 1);
+        Until(replicas, r => r.Leader is not null);
+        replicas.CatchUp(0);
+        await using var changes = new Changes(Observe(replicas));
+        await changes.ExpectAsync((LeaderChangeKind.Present, replicas.Leader));
+
+        replicas.Restore();
+
+        await changes.ExpectAsync((LeaderChangeKind.Missed, null));
+    }
+
     [Fact(DisplayName = "While nobody answers an observer should wait, and miss nothing by it")]
     public async Task While_nobody_answers_an_observer_should_wait()
     {

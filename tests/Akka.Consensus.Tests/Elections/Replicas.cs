@@ -20,6 +20,8 @@ internal sealed class Replicas(Random random, int count) : IElectionLog
     /// <summary>Who leads.</summary>
     public ElectedLeader? Leader { get; private set; }
 
+    public int Epoch { get; private set; }
+
     /// <summary>Called before each answer.</summary>
     public Action OnAsked { get; set; } = () => { };
 
@@ -74,6 +76,15 @@ internal sealed class Replicas(Random random, int count) : IElectionLog
     {
         using var scope = _gate.EnterScope();
         _since[node] = _upTo[node];
+    }
+
+    /// <summary>A restored group replaces this one. Its log is as long already, and nobody leads there.</summary>
+    public void Restore()
+    {
+        using var scope = _gate.EnterScope();
+        _all.Clear();
+        Leader = null;
+        Epoch++;
     }
 
     public Task<EventPage> ReadAsync(EventPosition after, bool isNewest, CancellationToken cancellationToken)

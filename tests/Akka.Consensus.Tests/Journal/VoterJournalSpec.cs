@@ -55,6 +55,15 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
         Assert.Contains("Do not delete", reason, StringComparison.Ordinal);
     }
 
+    [Fact(DisplayName = "A voter whose configured founders are not those of its journal should stop, and say so")]
+    public async Task A_voter_with_other_founders_should_stop()
+    {
+        Copy();
+        await using var voter = new SoleVoter(_folder, "members = [node-1, node-2, node-3]");
+
+        Assert.Contains("node-2", await voter.FailedAsync(), StringComparison.Ordinal);
+    }
+
     [Fact(DisplayName = "A journal that was not altered should be used, in life after life")]
     public async Task A_journal_that_was_not_altered_should_be_used()
     {
@@ -92,6 +101,27 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
         await using var next = new SoleVoter(_folder);
         await next.LockOnceAsync();
         Assert.False(next.Consensus.Failed.IsCompleted);
+    }
+
+    [Fact(DisplayName = "A voter whose journal cannot be written should say in its status that it does not vote")]
+    public async Task A_voter_that_cannot_write_should_say_that_it_does_not_vote()
+    {
+        Copy();
+        await using var voter = new SoleVoter(_folder, "restart.max-backoff = 10m");
+        await voter.LockOnceAsync();
+        voter.Restarts.AreExpected = true;
+        var locks = ReplicatedLocks.Get(voter.System);
+        var errors = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        voter.System.EventStream.Subscribe(voter.System.ActorOf(Props.Create(() => new Listener(errors))), typeof(Error));
+        Assert.True((await locks.GetStatusAsync(TestCluster.Patience)).Members[0].Reachable);
+        using var other = Open();
+        using var writing = other.BeginTransaction();
+        var waiting = voter.LockOnceAsync();
+        await errors.Task.WaitAsync(TestCluster.Patience);
+        writing.Rollback();
+        await waiting;
+
+        Assert.False((await locks.GetStatusAsync(TestCluster.Patience)).Members[0].Reachable);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

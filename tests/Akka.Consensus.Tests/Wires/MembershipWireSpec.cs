@@ -39,7 +39,7 @@ public sealed class MembershipWireSpec
         new GetReadiness(3),
         new Ready(3),
         new Heartbeat(3),
-        new HeartbeatReply(Ballot, Ballot, IsContent: true) { Configuration = 3 },
+        new HeartbeatReply(Ballot, Ballot, IsContent: true) { Configuration = 3, IsDrained = true },
         new ChangeMembers(Client, 1, new MembershipChange([A], [B], [new NodeId("c")])) { IsForwarded = true },
         new TransferLeadership(Client, 2, A) { Operator = new ClientSecret(1, 2) },
         new Drain(Client, 3, B),

@@ -47,6 +47,8 @@ internal sealed class Election(string name, ReplicatedLocks locks) : IElection
         /// </summary>
         private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);
 
+        public int Epoch => locks.Epoch;
+
         public Task<EventPage> ReadAsync(EventPosition after, bool isNewest, CancellationToken cancellationToken) =>
             locks.ListEventsAsync(after, lockName, isNewest
                 ? Consistency.Linearizable : consistency, only: null, timeout: null, cancellationToken);

@@ -8,6 +8,9 @@ namespace Akka.Consensus.Locks.Elections;
 /// </summary>
 internal interface IElectionLog
 {
+    /// <summary>The epoch of the group that answers. Positions of different epochs cannot be compared.</summary>
+    int Epoch { get; }
+
     /// <summary>Returns the events after a position, as one node remembers them.</summary>
     Task<EventPage> ReadAsync(EventPosition after, bool isNewest, CancellationToken cancellationToken);
 

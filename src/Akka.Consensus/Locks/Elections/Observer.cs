@@ -16,6 +16,7 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval)
     /// </summary>
     private const int Attempts = 10;
 
+    private int _epoch;
     private EventPosition _position;
     private ElectedLeader? _leader;
 
@@ -26,7 +27,7 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval)
         while (true)
         {
             var (last, page) = (_leader, await NextAsync(cancellationToken).ConfigureAwait(false));
-            if (page is null)
+            if (page is null || _epoch != log.Epoch)
             {
                 // Each grant has its own term. If the same leader still has the same term, nothing has changed.
                 await FindPresentAsync(cancellationToken).ConfigureAwait(false);
@@ -54,8 +55,6 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval)
         {
             var page = await AskAsync(() => log.ReadAsync(_position, isNewest: false, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
-            if (page.UpTo < _position && await HasLogShrunkAsync(cancellationToken).ConfigureAwait(false))
-                return null;
             if (Follows(page))
                 return page;
             var others = await AskAsync(() => log.OthersAsync(_position, cancellationToken), cancellationToken).ConfigureAwait(false);
@@ -76,6 +75,7 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval)
     {
         while (true)
         {
+            _epoch = log.Epoch;
             _position = (await AskAsync(() => log.ReadAsync(EventPosition.End, isNewest: false, cancellationToken),
                 cancellationToken).ConfigureAwait(false)).UpTo;
             _leader = await AskAsync(() => log.LeaderAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
@@ -92,16 +92,11 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval)
             }
             while (!page.IsComplete);
 
-            if (page.IsComplete && Follows(page))
+            if (page.IsComplete && Follows(page) && _epoch == log.Epoch)
                 return;
             await Task.Delay(interval, cancellationToken).ConfigureAwait(false);
         }
     }
-
-    /// <summary>Whether even the leader is before the present position: the group was restored from an older state.</summary>
-    private async Task<bool> HasLogShrunkAsync(CancellationToken cancellationToken) =>
-        (await TryAskAsync(() => log.ReadAsync(EventPosition.End, isNewest: true, cancellationToken)).ConfigureAwait(false))?.UpTo
-            < _position;
 
     /// <summary>Whether no events are missing between the present position and a page.</summary>
     private bool Follows(EventPage page) => page.Since <= _position;
