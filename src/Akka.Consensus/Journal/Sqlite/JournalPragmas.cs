@@ -12,12 +12,13 @@ internal static class JournalPragmas
 {
     private const long Full = 2;
 
-    // How long SQLite itself waits for another connection's lock. Without this, Microsoft.Data.Sqlite polls every 150 ms.
-    private const int BusyTimeoutMilliseconds = 5000;
+    // How long SQLite itself waits for another connection's lock. Without this, Microsoft.Data.Sqlite polls every 150 ms. It
+    // gets the same limit, or it would retry for half a minute.
+    private const int BusySeconds = 5;
 
     /// <summary>A connection to a file, not yet open. It is not pooled, so disposing it closes the file.</summary>
     public static SqliteConnection ConnectionTo(string path) =>
-        new(new SqliteConnectionStringBuilder { DataSource = path, Pooling = false }.ToString());
+        new(new SqliteConnectionStringBuilder { DataSource = path, Pooling = false, DefaultTimeout = BusySeconds }.ToString());
 
     /// <summary>Opens a file with the settings.</summary>
     /// <exception cref="SqliteException">The file cannot be opened.</exception>
@@ -43,7 +44,7 @@ internal static class JournalPragmas
     public static void Apply(SqliteConnection connection)
     {
         using var command = connection.CreateCommand();
-        command.CommandText = $"PRAGMA busy_timeout={BusyTimeoutMilliseconds}; PRAGMA synchronous=FULL;";
+        command.CommandText = $"PRAGMA busy_timeout={1000 * BusySeconds}; PRAGMA synchronous=FULL;";
         command.ExecuteNonQuery();
         Verify(connection.DataSource, Query(command, "PRAGMA journal_mode=WAL"), Query(command, "PRAGMA synchronous"));
     }
