@@ -55,6 +55,37 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         Assert.False(File.Exists(asked));
     }
 
+    [Fact(DisplayName = "When the first process of a command is killed, as with its whole process group, the others should be ended")]
+    public async Task When_the_first_process_is_killed_the_others_should_be_ended()
+    {
+        using var holder = _cluster.Start("lock", "group", "--", "sh", "-c", "setsid sleep 600 >/dev/null 2>&1 & echo $!; kill -9 $$");
+        var left = int.Parse((await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience))!, CultureInfo.InvariantCulture);
+
+        Assert.Equal(137, (await Tool.EndAsync(holder)).ExitCode);
+        Assert.False(IsRunning(left));
+    }
+
+    [Fact(DisplayName = "A guard that goes on after the lock was lost should not start the command")]
+    [Trait("Campaign", "yes")]
+    public async Task A_guard_that_comes_too_late_should_not_start_the_command()
+    {
+        var started = Path.Combine(_cluster.Folder, "started");
+        var before = await _cluster.Locks.Get("unstarted").AcquireAsync(Tool.Patience);
+        using var holder = _cluster.Start("lock", "unstarted", "--ttl", Tool.ShortTtl, "--", "touch", started);
+        await Wait.UntilAsync(async () => (await _cluster.Locks.DescribeAsync("unstarted", Tool.Patience)).Waiting > 0);
+        var guard = ChildrenOf(holder.Id).Single();
+        Tool.Signal(guard, "STOP");
+        await before.DisposeAsync();
+        await UntilWordIsUnreadAsync(guard);
+        Tool.Signal(holder.Id, "KILL");
+        await _cluster.GrantAsync("unstarted");
+
+        Tool.Signal(guard, "CONT");
+        await UntilGoneAsync(guard);
+
+        Assert.False(File.Exists(started));
+    }
+
     [Fact(DisplayName = "A guard that was stopped should go by the last word of lock, and not by how long ago it heard the one before")]
     public async Task A_guard_that_was_stopped_should_go_by_the_last_word()
     {

@@ -118,11 +118,8 @@ public sealed class RealCluster : IAsyncDisposable
 
     /// <summary>Starts the tool against this cluster.</summary>
     /// <remarks>It waits long for answers, too, except in the commands whose tests see that there is none.</remarks>
-    public Process Start(params string[] arguments) => Tool.Start("env",
-    [
-        $"{ClusterQuery.TimeoutVariable}={(arguments is ["health" or "tail", ..] ? "" : "2m")}",
-        Tool.Executable, .. WithPatience(arguments),
-    ], Folder, Contacts);
+    public Process Start(params string[] arguments) =>
+        Tool.Start(WithPatience(arguments), Folder, Contacts, timeout: arguments is ["health" or "tail", ..] ? "" : "2m");
 
     /// <summary>Starts a member in this process, and waits until it is up. The caller ends it.</summary>
     public async Task<Actor.ActorSystem> JoinAsync(Config further)

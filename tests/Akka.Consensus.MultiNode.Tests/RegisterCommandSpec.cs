@@ -28,9 +28,9 @@ public sealed class RegisterCommandSpec(MendedCluster mended)
 
         await cluster.KillAsync("node-1");
         await cluster.KillAsync("node-2");
-        var alone = await cluster.RunAsync("decide", "third", "yes");
+        var alone = await Tool.RunAsync(["decide", "third", "yes"], contacts: cluster.Contacts, timeout: "1s");
         Assert.Equal(75, alone.ExitCode);
-        Assert.Contains("no majority of the voters answered", alone.Error, StringComparison.Ordinal);
+        Assert.Contains("no majority of the voters answered within 1 s", alone.Error, StringComparison.Ordinal);
         Assert.Equal(64, (await cluster.RunAsync("decide", "", "yes")).ExitCode);
     }
 }

@@ -20,9 +20,9 @@ public static class Tool
 
     public static string Executable { get; } = Find();
 
-    /// <summary>Starts the tool; its output is read to the end by <see cref="EndAsync"/>.</summary>
-    public static Process Start(IEnumerable<string> arguments, string? folder = null, string? contacts = null) =>
-        Start(Executable, arguments, folder, contacts);
+    /// <summary>Starts the tool; its output is read to the end by <see cref="EndAsync"/>. Without a timeout it has its default.</summary>
+    public static Process Start(IEnumerable<string> arguments, string? folder = null, string? contacts = null, string timeout = "") =>
+        Start("env", [$"{Cli.ClusterQuery.TimeoutVariable}={timeout}", Executable, .. arguments], folder, contacts);
 
     /// <summary>Starts any program.</summary>
     public static Process Start(string program, IEnumerable<string> arguments, string? folder = null, string? contacts = null)
@@ -40,8 +40,8 @@ public static class Tool
     }
 
     /// <summary>Runs the tool to its end.</summary>
-    public static async Task<Ended> RunAsync(IEnumerable<string> arguments, string? folder = null, string? contacts = null) =>
-        await EndAsync(Start(arguments, folder, contacts));
+    public static async Task<Ended> RunAsync(IEnumerable<string> arguments, string? folder = null, string? contacts = null,
+        string timeout = "") => await EndAsync(Start(arguments, folder, contacts, timeout));
 
     /// <summary>Waits for a process to end.</summary>
     public static async Task<Ended> EndAsync(Process process)

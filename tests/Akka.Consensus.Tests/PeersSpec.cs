@@ -188,6 +188,19 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Elsewhere, peers.Find(Other));
     }
 
+    [Fact(DisplayName = "With a key, clients should be told only of an address at which the voter has sealed a message")]
+    public void Clients_should_be_told_only_of_a_proven_address()
+    {
+        var (peers, impostor) = (Peers("akka.consensus.group-key = \"a text that only members know\""), Elsewhere.WithPort(2));
+        var heartbeat = Said(null).Sealed(Receiver, Packet.FingerprintOf(Elsewhere));
+        peers.OriginOf(heartbeat, ActorAt(Elsewhere), Receiver);
+
+        peers.Add(Other, impostor);
+        peers.OriginOf(heartbeat, ActorAt(impostor), Receiver);
+
+        Assert.Equal($"{Elsewhere}", peers.Describe(new VoterStatus(Other, IsHeard: true, Location: null, IsMember: false)).Location);
+    }
+
     [Fact(DisplayName = "Without a key, a node should refuse what is meant for the node that had its address before")]
     public void A_node_should_refuse_what_is_meant_for_its_predecessor()
     {

@@ -1,8 +1,11 @@
 using System.Collections.Concurrent;
+using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Fencing;
 using Akka.Event;
 using Xunit;
 
@@ -40,6 +43,34 @@ public sealed class UntrustedModeSpec : IDisposable
             await UntilAsync(() => said.Any(e => e.Contains($"{Acceptor} was stopped, and is started again", StringComparison.Ordinal)));
         await using var held = await ReplicatedLocks.Get(voter).Get("still").AcquireAsync(Patience);
         Assert.False(Consensus.Get(voter).Failed.IsCompleted);
+    }
+
+    [Fact(DisplayName = "In untrusted mode a PoisonPill should not get in inside a fenced message")]
+    public void A_fenced_poison_pill_should_be_refused_in_untrusted_mode()
+    {
+        var serializer = new Serialization.ConsensusSerializer(
+            (ExtendedActorSystem)Start("receiver", "akka.actor.provider = remote, akka.remote.untrusted-mode = on"));
+        var fenced = new Fenced(new FencingToken(1), PoisonPill.Instance);
+
+        Assert.Throws<SerializationException>(() => serializer.FromBinary(serializer.ToBinary(fenced), serializer.Manifest(fenced)));
+    }
+
+    [Fact(DisplayName = "A process that joins the cluster in a voter's role should not change where that voter says it is")]
+    public async Task A_member_in_a_voters_role_should_not_move_the_voter()
+    {
+        var voter = await VoterAsync(isUntrusted: true);
+        var peers = Consensus.Get(voter).Peers;
+        await JoinAsync("node-1");
+        await JoinAsync("later");
+
+        // The voter handles the events of the cluster in their order.
+        await UntilAsync(() => peers.Find(new Core.NodeId("later")) is not null);
+
+        Assert.Equal(AddressOf(voter), peers.Find(new Core.NodeId("node-1")));
+
+        Task JoinAsync(string id) => Cluster.Cluster.Get(Start(voter.Name,
+            $"akka.actor.provider = cluster, akka.cluster.roles = [consensus, \"consensus-group.default\", \"consensus-node.{id}\"]"))
+            .JoinAsync(AddressOf(voter));
     }
 
     [Theory(DisplayName = "A process outside should deploy an actor as Akka is, and none in untrusted mode")]

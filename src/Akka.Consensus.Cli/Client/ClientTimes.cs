@@ -6,10 +6,11 @@ namespace Akka.Consensus.Cli;
 /// <param name="SessionTtl">How long the session stays open after its last keep-alive.</param>
 /// <param name="KeepAlive">The maximum time between two keep-alives.</param>
 /// <param name="Tick">How often the client checks its clock.</param>
-internal sealed record ClientTimes(TimeSpan? SessionTtl = null, TimeSpan? KeepAlive = null, TimeSpan? Tick = null)
+/// <param name="Request">How long a request waits for its answer.</param>
+internal sealed record ClientTimes(TimeSpan? SessionTtl = null, TimeSpan? KeepAlive = null, TimeSpan? Tick = null, TimeSpan? Request = null)
 {
-    public string Configuration =>
-        string.Concat(Line("session-ttl", SessionTtl), Line("max-keep-alive-interval", KeepAlive), Line("tick-interval", Tick));
+    public string Configuration => string.Concat(Line("session-ttl", SessionTtl), Line("max-keep-alive-interval", KeepAlive),
+        Line("tick-interval", Tick), Line("request-timeout", Request));
 
     private static string Line(string key, TimeSpan? time) => time is { } given
         ? string.Create(CultureInfo.InvariantCulture, $"akka.consensus.client.{key} = {given.TotalMilliseconds:0}ms\n")

@@ -23,7 +23,7 @@ internal static class ClusterQuery
     public static async Task<T> AskAsync<T>(Access access, Func<ClusterConnection, CancellationToken, Task<T>> ask)
     {
         using var interruption = new Interruption();
-        await using var connection = ClusterConnection.Open(access);
+        await using var connection = ClusterConnection.Open(access, new ClientTimes(Request: Patience));
         try
         {
             return await ask(connection, interruption.Token);

@@ -25,10 +25,15 @@ internal sealed partial class Guard(PipeStream orders, PipeStream news)
     {
         if (ReadOrder() is not { } order || ReadLimits() is not { } limits)
             return;
-        if (Clock.Now >= limits.Ask && !IsToldBefore(limits.Ask))
+        while (Clock.Now >= limits.Ask)
         {
-            Tell(GuardNews.Stopped, 0); // the lock was lost before the command could start
-            return;
+            if (!IsToldBefore(limits.Ask) || ReadLimits() is not { } later)
+            {
+                Tell(GuardNews.Stopped, 0); // the lock was lost before the command could start
+                return;
+            }
+
+            limits = later;
         }
 
         if (Start(order) is not { } first)
@@ -44,6 +49,9 @@ internal sealed partial class Guard(PipeStream orders, PipeStream news)
                 (hasEnded, code) = (true, exitCode);
         }
 
+        // The command has not ended by itself. `lock` may have got the same signal, sent to their process group.
+        if (!_isStopping && code == ExitCodes.OfSignal(Signals.Kill))
+            ProcessTree.End(first: 0, Clock.Now, ChildProcess.HaveAllEnded);
         Tell(_isStopping ? GuardNews.Stopped : GuardNews.Ended, code);
     }
 

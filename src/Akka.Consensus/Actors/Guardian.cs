@@ -109,13 +109,17 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     {
         if (_places.IsReplaced(member.UniqueAddress))
             return; // an event about the former address
-        if (Voter(member) is not { } node)
+        if (Voter(member) is not { } node || (MovesWrongly(node, member) && _consensus.Peers.Find(node) is not null))
             return;
         if (member.HasRole(ConsensusSettings.RoleOfGroup(_consensus.Settings.Group)))
             _consensus.Peers.AddJoined(node);
         _consensus.Peers.Add(node, member.Address);
         SetMembership(member);
     }
+
+    /// <summary>This node knows best where it is. And a voter's former address is downed only after the voter is back elsewhere.</summary>
+    private bool MovesWrongly(NodeId node, Member member) => _consensus.Peers.Find(node) != member.Address
+        && (member.Status is MemberStatus.Down or MemberStatus.Exiting || (node == _consensus.Settings.NodeId && !_group.IsNobody()));
 
     private void Remove(Member member)
     {

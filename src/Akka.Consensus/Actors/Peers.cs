@@ -27,6 +27,9 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
 
     private readonly ConcurrentDictionary<NodeId, Place> _places = new();
 
+    // Where each voter last sealed a message. Any client can join the cluster in a voter's role, so membership proves nothing.
+    private readonly ConcurrentDictionary<NodeId, NodeAddress> _proven = new();
+
     // The voters that are members of the cluster, and whether each is known to have seen its own admission.
     private readonly ConcurrentDictionary<NodeId, bool> _members = new();
     private readonly ConcurrentDictionary<(NodeAddress, Role), IActorRef> _references = new();
@@ -97,7 +100,7 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
             // A voter forwards it with the client as its sender, so it does not tell where the voter is.
             _ when packet.Message is ClientMessage => false,
             _ => from.Node != settings.NodeId && !packet.IsForAnotherNode(settings.NodeId) && Identity.Accepts(packet, self)
-                && (IsSealedAnswer(packet) || IsVoterAt(from.Node, place, packet.IsSealed)),
+                && (IsSealedElsewhere(packet, place) || IsVoterAt(from.Node, place, packet.IsSealed)),
         };
         return (isThere, from.Role) switch
         {
@@ -118,8 +121,12 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     }
 
     /// <summary>Adds a voter's address and membership, which the core does not know.</summary>
-    public VoterStatus Describe(VoterStatus voter) =>
-        voter with { Location = Find(voter.Node)?.ToString(), IsMember = IsMember(voter.Node) };
+    /// <remarks>Clients send their secrets to this address. So with a group key it is one that the voter has proven.</remarks>
+    public VoterStatus Describe(VoterStatus voter)
+    {
+        var address = settings.HasGroupKey && voter.Node != settings.NodeId ? _proven.GetValueOrDefault(voter.Node) : Find(voter.Node);
+        return voter with { Location = address?.ToString(), IsMember = IsMember(voter.Node) };
+    }
 
     /// <summary>The address of a voter; null if unknown.</summary>
     public NodeAddress? Find(NodeId node) => _places.TryGetValue(node, out var place) ? place.Address : null;
@@ -242,11 +249,12 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     }
 
     /// <summary>
-    /// A sealed answer comes from its voter, but says nothing about where that runs: any client can get one, and send it again from its own
-    /// address.
+    /// Whether a message is its voter's, but was passed on by another process. Version 1 does not seal its address: then this holds for
+    /// answers, of which any client can get one.
     /// </summary>
-    private bool IsSealedAnswer(Packet packet) =>
-        packet is { IsSealed: true, To.Role: Role.Client or Role.Participant } && _places.ContainsKey(packet.From.Node);
+    private bool IsSealedElsewhere(Packet packet, NodeAddress place) => packet.IsSealed && (packet.SealedAt == 0
+        ? packet.To is { Role: Role.Client or Role.Participant } && _places.ContainsKey(packet.From.Node)
+        : packet.SealedAt != Packet.FingerprintOf(place));
 
     /// <summary>
     /// Whether a voter runs at this address. A sealed message proves it, and moves the voter here if it was elsewhere. Without a group key,
@@ -257,6 +265,8 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     {
         if (!address.HasGlobalScope || !(isSealed || _places.ContainsKey(node) || settings.MayVote(node) || Identity.Knows(node)))
             return false;
+        if (isSealed && _proven.GetValueOrDefault(node) != address)
+            _proven[node] = address;
         var now = Clock.Now;
         if (_places.TryGetValue(node, out var place))
         {

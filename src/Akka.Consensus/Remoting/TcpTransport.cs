@@ -23,6 +23,7 @@ internal sealed class TcpTransport : Transport
 {
     // Each connection needs one or two threads. A client of a group has one connection.
     private const int MaxConnections = 4096;
+    private const int MaxPending = 256;
     private static readonly TimeSpan AcceptPause = TimeSpan.FromSeconds(1);
 
     /// <summary>The class name, as <c>transport-class</c> needs it.</summary>
@@ -30,6 +31,8 @@ internal sealed class TcpTransport : Transport
 
     private readonly TcpSettings _settings;
     private readonly TlsHandshake? _tls;
+    private readonly PendingConnections _inbound;
+    private readonly PendingConnections _outbound;
     private readonly HashSet<TcpConnection> _connections = [];
     private readonly TaskCompletionSource<IAssociationEventListener> _listener = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Socket? _server;
@@ -52,6 +55,8 @@ internal sealed class TcpTransport : Transport
         _settings = TcpSettings.Create(config);
         Alarm = new TimerThread("akka.remote.alarm", failure => Log.Error(failure, "closing a connection failed"));
         _tls = TlsHandshake.Create(system, Alarm);
+        _inbound = new PendingConnections(Alarm, _settings.ConnectTimeout, MaxPending);
+        _outbound = new PendingConnections(Alarm, _settings.ConnectTimeout, MaxPending);
         SchemeIdentifier = _tls is null ? "tcp" : "ssl.tcp";
         MaximumPayloadBytes = _settings.MaxFrameSize;
     }
@@ -91,7 +96,8 @@ internal sealed class TcpTransport : Transport
     public override Task<AssociationHandle> Associate(Address remoteAddress)
     {
         var result = new TaskCompletionSource<AssociationHandle>(TaskCreationOptions.RunContinuationsAsynchronously);
-        TcpConnection.Start("akka.remote.reader", () => Connect(remoteAddress, result));
+        if (!TryStartReader(() => Connect(remoteAddress, result)))
+            result.SetException(new InvalidAssociationException($"no thread for a connection to {remoteAddress}"));
         return result.Task;
     }
 
@@ -170,30 +176,41 @@ internal sealed class TcpTransport : Transport
 
     private void Accept(Socket socket, IAssociationEventListener listener)
     {
-        if (Volatile.Read(ref _accepted) >= MaxConnections)
-        {
-            Log.Warning("refused a connection of {0}: {1} are open already", socket.RemoteEndPoint, MaxConnections);
-            socket.Dispose();
+        if (Interlocked.Increment(ref _accepted) <= MaxConnections && TryStartReader(ServeAndCount))
             return;
-        }
+        Log.Warning("refused a connection of {0}: {1} are open already", socket.RemoteEndPoint, Interlocked.Decrement(ref _accepted));
+        socket.Dispose();
 
-        Interlocked.Increment(ref _accepted);
-        TcpConnection.Start("akka.remote.reader", () =>
+        void ServeAndCount()
         {
             Serve(socket, listener);
             Interlocked.Decrement(ref _accepted);
-        });
+        }
+    }
+
+    /// <returns>False if the operating system allows this process no further thread.</returns>
+    private static bool TryStartReader(Action read)
+    {
+        try
+        {
+            TcpConnection.Start("akka.remote.reader", read);
+            return true;
+        }
+        catch (OutOfMemoryException)
+        {
+            return false;
+        }
     }
 
     private void Serve(Socket socket, IAssociationEventListener listener)
     {
-        var isInTime = Within(_settings.ConnectTimeout, socket);
+        _inbound.Add(socket);
         try
         {
             if (socket.RemoteEndPoint is not IPEndPoint peer)
                 return;
             var tls = _tls?.Accept(socket, peer);
-            if ((_tls is not null && tls is null) || !isInTime())
+            if ((_tls is not null && tls is null) || !_inbound.Remove(socket))
                 return;
             var connection = new TcpConnection(socket, tls, _local!,
                 new Address(SchemeIdentifier, System.Name, HostOf(peer.Address), peer.Port), this);
@@ -223,14 +240,14 @@ internal sealed class TcpTransport : Transport
             var where = _settings.Resolve(remote.Host!.Trim('[', ']'),
                 remote.Port ?? throw new InvalidAssociationException($"{remote} has no port"));
             using var socket = new Socket(where.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            var isInTime = Within(_settings.ConnectTimeout, socket);
+            _outbound.Add(socket);
             _settings.Configure(socket);
             socket.Connect(where);
             var tls = _tls?.Connect(socket, remote);
             if (_tls is not null && tls is null)
                 throw new InvalidAssociationException($"no TLS with {remote}");
             var connection = new TcpConnection(socket, tls, _local!, remote, this);
-            if (!isInTime() || !Keep(connection))
+            if (!_outbound.Remove(socket) || !Keep(connection))
                 throw new InvalidAssociationException($"no connection to {remote} within {_settings.ConnectTimeout.TotalSeconds} s");
             result.SetResult(connection);
             connection.Read();
@@ -240,22 +257,6 @@ internal sealed class TcpTransport : Transport
             result.TrySetException(failure as InvalidAssociationException ?? new InvalidAssociationException($"{failure.Message} {remote}",
                 failure));
         }
-    }
-
-    /// <summary>Closes a socket if its connection is not established within the limit.</summary>
-    /// <returns>A function to call when the connection is established. It returns whether that was in time.</returns>
-    private Func<bool> Within(TimeSpan limit, Socket socket)
-    {
-        const int Open = 0;
-        const int Done = 1;
-        const int Late = 2;
-        var state = Open;
-        Alarm.Set(limit, () =>
-        {
-            if (Interlocked.CompareExchange(ref state, Late, Open) == Open)
-                socket.Dispose();
-        });
-        return () => Interlocked.CompareExchange(ref state, Done, Open) == Open;
     }
 
     private bool Keep(TcpConnection connection)

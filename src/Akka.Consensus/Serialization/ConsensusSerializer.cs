@@ -30,6 +30,9 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
 
     private readonly GroupKey? _key = GroupKey.TextOf(system.Settings.Config) is { Length: > 0 } text ? new GroupKey(text) : null;
 
+    private readonly bool _isUntrusted = system.Settings.Config.GetBoolean("akka.remote.untrusted-mode", false);
+    private ulong _address;
+
     /// <inheritdoc/>
     public override int Identifier => 2711;
 
@@ -51,7 +54,7 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
     /// <inheritdoc/>
     public override byte[] ToBinary(object obj) => obj switch
     {
-        Packet packet => IsToBeSealed(packet) ? _key!.Seal(MessageCodec.WriteWithReceiver(packet)) : MessageCodec.Write(packet),
+        Packet packet => IsToBeSealed(packet) ? Seal(packet) : MessageCodec.Write(packet),
         IEvent stored => MessageCodec.Write(stored),
         StoredRow row => row.Bytes,
         IFencingMessage fencing => FencingMapping.ToProto(fencing, system).ToByteArray(),
@@ -86,12 +89,24 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
         _nesting++;
         try
         {
-            return system.Serialization.Deserialize(payload.Message.ToByteArray(), payload.Serializer, payload.Manifest);
+            // Akka.Remote looks only at the outermost message.
+            var inner = system.Serialization.Deserialize(payload.Message.ToByteArray(), payload.Serializer, payload.Manifest);
+            return _isUntrusted && inner is IPossiblyHarmful
+                ? throw new SerializationException($"a fenced {inner.GetType().Name} is refused in untrusted mode")
+                : inner;
         }
         finally
         {
             _nesting--;
         }
+    }
+
+    private byte[] Seal(Packet packet)
+    {
+        // Not in the constructor: the address is known only when remoting has started.
+        if (_address == 0)
+            _address = Packet.FingerprintOf(system.Provider.DefaultAddress);
+        return _key!.Seal(MessageCodec.WriteWithReceiver(packet, _address));
     }
 
     private bool IsToBeSealed(Packet packet) => _key is not null && packet.IsToBeSealed;

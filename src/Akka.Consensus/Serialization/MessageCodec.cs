@@ -31,9 +31,12 @@ internal static class MessageCodec
     }
 
     /// <summary>Serializes a message between members of the cluster, including its receiver, before it is sealed.</summary>
+    /// <param name="packet">The message.</param>
+    /// <param name="address">See <see cref="Packet.SealedAt"/>.</param>
     /// <exception cref="SerializationException">The message is only for use within a node.</exception>
-    public static byte[] WriteWithReceiver(Packet packet) => new Proto.SealedPacket
+    public static byte[] WriteWithReceiver(Packet packet, ulong address = 0) => new Proto.SealedPacket
     {
+        SealedAt = address,
         ToRole = (int)packet.To!.Value.Role,
         ToName = packet.To.Value.Name,
         Packet = MessageMapping.ToProto(packet),
@@ -44,7 +47,7 @@ internal static class MessageCodec
     public static Packet ReadWithReceiver(byte[] bytes)
     {
         var proto = Read(Proto.SealedPacket.Parser, bytes);
-        return MessageMapping.FromProto(proto.Packet).Sealed(new RoleAddress((Role)proto.ToRole, proto.ToName));
+        return MessageMapping.FromProto(proto.Packet).Sealed(new RoleAddress((Role)proto.ToRole, proto.ToName), proto.SealedAt);
     }
 
     /// <summary>Serializes an event for the journal.</summary>

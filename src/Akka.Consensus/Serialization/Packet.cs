@@ -33,6 +33,12 @@ internal sealed record Packet(RoleAddress From, IMessage Message)
     /// <summary>Whether the message was sealed with the group key, which proves that it comes from a member of the cluster.</summary>
     public bool IsSealed => ReferenceEquals(Proof, FromAMember);
 
+    /// <summary>
+    /// The <see cref="FingerprintOf"/> the process that sealed the message; 0 from version 1. The sender that Akka names is not sealed:
+    /// whoever has got the message can send it again from elsewhere.
+    /// </summary>
+    public ulong SealedAt { get; private init; }
+
     /// <summary>Whether the message is sealed when it leaves a process that has a group key.</summary>
     public bool IsToBeSealed => To is not null && !IsPlain;
 
@@ -50,7 +56,16 @@ internal sealed record Packet(RoleAddress From, IMessage Message)
     public Packet Local() => this with { Proof = FromHere };
 
     /// <summary>A copy of this message, marked as received sealed.</summary>
-    public Packet Sealed(RoleAddress to) => this with { Proof = FromAMember, To = to };
+    public Packet Sealed(RoleAddress to, ulong at = 0) => this with { Proof = FromAMember, To = to, SealedAt = at };
+
+    /// <summary>A short form of a process's address.</summary>
+    public static ulong FingerprintOf(Actor.Address address)
+    {
+        var fingerprint = Fingerprint.Empty;
+        fingerprint.Add(address.Host ?? "");
+        fingerprint.Add(address.Port ?? 0);
+        return fingerprint.Value;
+    }
 
     /// <summary>
     /// Whether this is the answer to another client's request. That client can name any actor as its sender, so its answers can arrive

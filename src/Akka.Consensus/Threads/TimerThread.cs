@@ -11,11 +11,14 @@ namespace Akka.Consensus.Threads;
 /// <param name="failed">Receives the exceptions that actions throw. The other actions still run.</param>
 internal sealed class TimerThread(string name, Action<Exception> failed)
 {
+    private const int FirstSweep = 1024;
+
     // Monitor.Wait does not accept much longer timeouts.
     private static readonly TimeSpan LongestWait = TimeSpan.FromHours(1);
 
     private readonly object _gate = new();
     private readonly PriorityQueue<Entry, (long Due, long Number)> _entries = new();
+    private int _sweepAt = FirstSweep;
     private long _number;
     private long _wakesAt = long.MaxValue;
     private bool _isStarted;
@@ -30,11 +33,8 @@ internal sealed class TimerThread(string name, Action<Exception> failed)
     /// <param name="interval">The delay from the end of one run to the next; zero to run once.</param>
     /// <param name="isCancelled">Returns whether the action is cancelled; null if it cannot be cancelled.</param>
     /// <returns>Whether the action was scheduled: false after <see cref="Stop"/>.</returns>
-    public bool Set(TimeSpan delay, Action action, TimeSpan interval = default, Func<bool>? isCancelled = null)
-    {
-        var now = Now.Ticks;
-        return Add(new Entry(action, interval, isCancelled), delay.Ticks < long.MaxValue - now ? now + delay.Ticks : long.MaxValue);
-    }
+    public bool Set(TimeSpan delay, Action action, TimeSpan interval = default, Func<bool>? isCancelled = null) =>
+        Add(new Entry(action, interval, isCancelled), delay);
 
     /// <summary>Ends the thread, without waiting for a running action.</summary>
     /// <returns>The actions that have not run.</returns>
@@ -50,12 +50,16 @@ internal sealed class TimerThread(string name, Action<Exception> failed)
         }
     }
 
-    private bool Add(Entry entry, long due)
+    private bool Add(Entry entry, TimeSpan delay)
     {
+        var now = Now.Ticks;
+        var due = delay.Ticks < long.MaxValue - now ? now + delay.Ticks : long.MaxValue;
         lock (_gate)
         {
             if (_isOver)
                 return false;
+            if (_entries.Count >= _sweepAt)
+                Sweep();
             _entries.Enqueue(entry, (due, _number++));
             if (!_isStarted)
             {
@@ -69,6 +73,15 @@ internal sealed class TimerThread(string name, Action<Exception> failed)
 
             return true;
         }
+    }
+
+    /// <summary>Drops cancelled actions: an actor with a receive timeout cancels one for each message.</summary>
+    private void Sweep()
+    {
+        var kept = _entries.UnorderedItems.Where(e => !e.Element.IsCancelled).ToList();
+        _entries.Clear();
+        _entries.EnqueueRange(kept);
+        _sweepAt = Math.Max(FirstSweep, 2 * kept.Count);
     }
 
     private void Run()
@@ -90,7 +103,7 @@ internal sealed class TimerThread(string name, Action<Exception> failed)
 
             // Counted from now, not from the due time: runs missed during a pause of the process are not made up for.
             if (entry.Interval > TimeSpan.Zero)
-                Add(entry, Now.Ticks + entry.Interval.Ticks);
+                Add(entry, entry.Interval);
         }
     }
 

@@ -107,6 +107,20 @@ public sealed class TcpTransportSpec : IAsyncLifetime
         Assert.Equal(SocketError.TimedOut, broken.SocketErrorCode);
     }
 
+    [Fact(DisplayName = "Of too many connections that are not established, the oldest should be closed")]
+    public void The_oldest_pending_connection_should_make_room()
+    {
+        var alarm = new Akka.Consensus.Threads.TimerThread("alarm", _ => { });
+        var pending = new PendingConnections(alarm, TimeSpan.FromDays(1), most: 2);
+        List<MemoryStream> sockets = [new(), new(), new()];
+
+        sockets.ForEach(pending.Add);
+
+        Assert.Equal([false, true, true], sockets.Select(s => s.CanRead));
+        Assert.Equal([false, true, true], sockets.Select(pending.Remove));
+        alarm.Stop();
+    }
+
     private static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
 
     private ActorSystem Start(string transport, int port = 0)

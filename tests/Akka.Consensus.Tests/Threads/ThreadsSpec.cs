@@ -34,6 +34,30 @@ public sealed class ThreadsSpec
         workers.Stop();
     }
 
+    [Fact(DisplayName = "A timer thread should let go of cancelled actions long before they are due")]
+    public void Cancelled_actions_should_not_pile_up()
+    {
+        var (timers, isOver) = (new TimerThread("timers", _ => { }), false);
+
+        for (var i = 0; i < 100_000; i++)
+            timers.Set(TimeSpan.FromDays(1), () => { }, isCancelled: () => !isOver);
+        isOver = true;
+
+        Assert.InRange(timers.Stop().Count, 1, 2000);
+    }
+
+    [Fact(DisplayName = "An action with the longest interval should not hold up the others")]
+    public void The_longest_interval_should_not_stop_the_timers()
+    {
+        using var done = new ManualResetEventSlim();
+        var timers = new TimerThread("timers", _ => { });
+
+        timers.Set(TimeSpan.Zero, () => timers.Set(TimeSpan.Zero, done.Set), interval: TimeSpan.MaxValue);
+
+        Assert.True(done.Wait(Patience));
+        timers.Stop();
+    }
+
     [Fact(DisplayName = "What waits should be done by a thread that becomes free, and a thread that waits be woken by new work")]
     public void What_waits_should_be_done_when_a_thread_becomes_free()
     {
