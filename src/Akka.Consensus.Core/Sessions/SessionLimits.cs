@@ -44,7 +44,8 @@ internal record SessionLimits
 
     /// <summary>
     /// How many bytes all clients may take together. A snapshot is not larger, and must fit into one database row: SQLite allows
-    /// 1,000,000,000 bytes. Some things, such as one answer per session, may exceed this limit, but stay below that of SQLite.
+    /// 1,000,000,000 bytes. Some things, such as one answer per session, may exceed this limit. With locks alone they stay below that of
+    /// SQLite; the largest answers of an application's state machine, in all sessions at once, do not.
     /// </summary>
     public long Bytes { get; init; } = 640 * MiB;
 }

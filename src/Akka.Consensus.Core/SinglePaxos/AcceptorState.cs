@@ -90,14 +90,16 @@ internal class AcceptorState(int minGarbage = AcceptorState.MinGarbage)
         var forgotten = new Forgotten(known);
         Apply(forgotten);
         if (_garbage > minGarbage + _instances.Count)
-        {
-            effects.Persist(Rewritten([.. _instances.Select(i => new InstanceState(i.Key, i.Value.Promised, i.Value.Accepted))]));
-            _garbage = 0;
-        }
+            Checkpoint(effects);
         else
-        {
             effects.Persist(forgotten);
-        }
+    }
+
+    /// <summary>Stores the whole state.</summary>
+    protected void Checkpoint(Effects effects)
+    {
+        effects.Persist(Rewritten([.. _instances.Select(i => new InstanceState(i.Key, i.Value.Promised, i.Value.Accepted))]));
+        _garbage = 0;
     }
 
     /// <summary>Creates the event of a promise.</summary>

@@ -17,7 +17,10 @@ internal sealed class ProcessFailure(LogIndex index, string name, Exception caus
 
         // A library is missing, or has another version.
         TypeLoadException or TypeInitializationException or MissingMemberException or BadImageFormatException => true,
-        FileNotFoundException or FileLoadException => true,
+        FileLoadException => true,
+
+        // The loader gives an assembly's display name. Any other file is the state machine's own word.
+        FileNotFoundException { FileName: { } file } when file.Contains(", Culture=", StringComparison.Ordinal) => true,
         AggregateException several => several.InnerExceptions.Any(Is),
         _ => Is(thrown.InnerException),
     };

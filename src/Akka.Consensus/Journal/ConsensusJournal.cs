@@ -36,7 +36,8 @@ internal class ConsensusJournal : AsyncWriteJournal
     public ConsensusJournal()
     {
         var serializer = (SerializerWithStringManifest)_serialization.FindSerializerForType(typeof(StoredRow));
-        _writer = new JournalWriter(_database, serializer.Identifier, serializer.Manifest(new StoredRow([])));
+        var fence = JournalExtension.Get(Context.System).Store.Fence;
+        _writer = new JournalWriter(_database, fence, serializer.Identifier, serializer.Manifest(new StoredRow([])));
     }
 
     public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>

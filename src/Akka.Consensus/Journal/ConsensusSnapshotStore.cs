@@ -34,17 +34,17 @@ internal sealed class ConsensusSnapshotStore : SnapshotStore
         SELECT sequence_number, snapshot, serializer_id, manifest FROM snapshot WHERE persistence_id = @p0 ORDER BY sequence_number LIMIT 1
         """;
 
-    private const string Replace = """
-        INSERT INTO snapshot (persistence_id, sequence_number, created, snapshot, manifest, serializer_id)
-        VALUES (@p0, 0, @p1, @p2, @p3, @p4)
-        ON CONFLICT (persistence_id, sequence_number) DO UPDATE
-        SET created = excluded.created, snapshot = excluded.snapshot, manifest = excluded.manifest, serializer_id = excluded.serializer_id
-        """;
-
     private readonly Akka.Serialization.Serialization _serialization = Context.System.Serialization;
     private readonly IJournalStore _store = JournalExtension.Get(Context.System).Store;
     private readonly DatabaseThread _database = JournalExtension.Get(Context.System).Snapshots;
     private readonly ILoggingAdapter _log = Context.GetLogger();
+
+    private string Replace => $"""
+        INSERT INTO snapshot (persistence_id, sequence_number, created, snapshot, manifest, serializer_id)
+        {_store.Fence.Row("@p0, 0, @p1, @p2, @p3, @p4")}
+        ON CONFLICT (persistence_id, sequence_number) DO UPDATE
+        SET created = excluded.created, snapshot = excluded.snapshot, manifest = excluded.manifest, serializer_id = excluded.serializer_id
+        """;
 
     protected override Task<SelectedSnapshot?> LoadAsync(string persistenceId, SnapshotSelectionCriteria criteria,
         CancellationToken cancellationToken) => _database.RunAsync(() => Load(persistenceId));
@@ -89,8 +89,8 @@ internal sealed class ConsensusSnapshotStore : SnapshotStore
         {
             var serializer = (SerializerWithStringManifest)_serialization.FindSerializerFor(snapshot);
             _database.Command(Create).ExecuteNonQuery();
-            return _database.Command(Replace, persistenceId, DateTime.UtcNow.Ticks, serializer.ToBinary(snapshot),
-                serializer.Manifest(snapshot), serializer.Identifier).ExecuteNonQuery();
+            return WriteFence.Write(_database.Command(Replace, persistenceId, DateTime.UtcNow.Ticks, serializer.ToBinary(snapshot),
+                serializer.Manifest(snapshot), serializer.Identifier));
         }
         catch (Exception damage) when (_store.Rows.IsDamage(damage))
         {

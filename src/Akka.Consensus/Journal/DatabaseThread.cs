@@ -71,13 +71,21 @@ internal sealed class DatabaseThread(string name, Func<DbConnection> open)
         return command;
     }
 
-    /// <summary>Closes the connection, and frees the parameters of its statements. Only for queued work.</summary>
+    /// <summary>Closes the connection, and frees the parameters of its statements. Does not throw. Only for queued work.</summary>
     public void Disconnect()
     {
-        foreach (var command in _commands.Values)
-            command.Dispose();
+        try
+        {
+            foreach (var command in _commands.Values)
+                command.Dispose();
+            _connection?.Dispose();
+        }
+        catch (Exception)
+        {
+            // A pooled connection rolls back as it closes, which fails if the server has gone. On this thread that would end the process.
+        }
+
         _commands.Clear();
-        _connection?.Dispose();
         _connection = null;
     }
 

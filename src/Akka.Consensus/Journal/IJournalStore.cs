@@ -27,4 +27,7 @@ internal interface IJournalStore : IDisposable
 
     /// <summary>Confirms that no other process uses the database.</summary>
     JournalHold Hold { get; }
+
+    /// <summary>Keeps this process from writing after another one has taken the database.</summary>
+    WriteFence Fence { get; }
 }

@@ -11,17 +11,14 @@ namespace Akka.Consensus.Journal;
 /// Thread-safe.
 /// </summary>
 /// <param name="database">The journal's database.</param>
+/// <param name="fence">The database's fence.</param>
 /// <param name="identifier">The identifier of the serializer that reads the rows.</param>
 /// <param name="manifest">The rows' manifest.</param>
-internal sealed class JournalWriter(DatabaseThread database, int identifier, string manifest)
+internal sealed class JournalWriter(DatabaseThread database, WriteFence fence, int identifier, string manifest)
 {
     private const int MaxRows = 400;
 
-    /// <summary>The statement for one row.</summary>
-    public const string Insert = """
-        INSERT INTO journal (created, deleted, persistence_id, sequence_number, message, tags, manifest, identifier, writer_uuid)
-        VALUES (@p0, FALSE, @p1, @p2, @p3, '', @p4, @p5, @p6)
-        """;
+    private readonly string _insert = Insert(fence);
 
     // Akka's replay filter uses this id to detect that two processes have written to one journal.
     private readonly string _writer = Guid.NewGuid().ToString("N");
@@ -33,6 +30,12 @@ internal sealed class JournalWriter(DatabaseThread database, int identifier, str
         public IReadOnlyList<IPersistentRepresentation> Rows { get; } =
             [.. Asked.Messages.OfType<AtomicWrite>().SelectMany(w => (IEnumerable<IPersistentRepresentation>)w.Payload)];
     }
+
+    /// <summary>The statement for one row.</summary>
+    public static string Insert(WriteFence fence) => $"""
+        INSERT INTO journal (created, deleted, persistence_id, sequence_number, message, tags, manifest, identifier, writer_uuid)
+        {fence.Row("@p0, FALSE, @p1, @p2, @p3, '', @p4, @p5, @p6")}
+        """;
 
     /// <summary>Writes a role's rows, and reports success or failure to the role.</summary>
     /// <param name="asked">The journal plugin's request.</param>
@@ -66,8 +69,8 @@ internal sealed class JournalWriter(DatabaseThread database, int identifier, str
             database.Command("BEGIN").ExecuteNonQuery();
         foreach (var row in rows)
         {
-            database.Command(Insert, DateTime.UtcNow.Ticks, row.PersistenceId, row.SequenceNr, ((StoredRow)row.Payload).Bytes, manifest,
-                identifier, _writer).ExecuteNonQuery();
+            WriteFence.Write(database.Command(_insert, DateTime.UtcNow.Ticks, row.PersistenceId, row.SequenceNr,
+                ((StoredRow)row.Payload).Bytes, manifest, identifier, _writer));
         }
 
         if (rows.Count > 1)

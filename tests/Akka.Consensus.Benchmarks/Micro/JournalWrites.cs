@@ -10,6 +10,8 @@ public class JournalWrites
 {
     private const int FileRows = 1024;
 
+    private static readonly string Insert = JournalWriter.Insert(WriteFence.None);
+
     private DirectoryInfo _folder = null!;
     private JournalFile _journal = null!;
     private DatabaseThread _database = null!;
@@ -44,7 +46,7 @@ public class JournalWrites
     }
 
     [Benchmark(Baseline = true)]
-    public int JournalTable() => _database.Command(JournalWriter.Insert, 0, "acceptor", ++_number, _row, "R1", 0, "").ExecuteNonQuery();
+    public int JournalTable() => _database.Command(Insert, 0, "acceptor", ++_number, _row, "R1", 0, "").ExecuteNonQuery();
 
     [Benchmark]
     public int OneTree() => _database.Command("INSERT INTO tree VALUES ('acceptor', @p0, @p1)", ++_number, _row).ExecuteNonQuery();

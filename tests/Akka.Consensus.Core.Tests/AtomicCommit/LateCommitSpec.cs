@@ -1,9 +1,12 @@
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
+using Akka.Consensus.Core.Configuration;
 using Xunit;
+using Vote = Akka.Consensus.Core.AtomicCommit.Vote;
 
 namespace Akka.Consensus.Core.Tests.AtomicCommit;
 
-/// <summary>A commit whose write seemed to fail can land after the coordinator has restarted, unless a new row takes its place.</summary>
+/// <summary>A commit or vote whose write seemed to fail can land after a restart, unless a new row takes its place.</summary>
 public sealed class LateCommitSpec
 {
     [Fact]
@@ -18,5 +21,28 @@ public sealed class LateCommitSpec
         state.StoreForgotten(transaction, effects);
 
         Assert.IsType<CoordinatorCheckpoint>(Assert.Single(effects.Items).Event);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_restarted_acceptor_should_write_a_row_before_it_calls_a_transaction_unknown(bool isVote)
+    {
+        var (self, effects) = (new NodeId("a"), new Effects());
+        var transaction = new Transaction(new TransactionId("t"), 1, CommitProtocol.PaxosCommit, self, ["p"], [self], Serial: 3);
+        var role = new AcceptorRole(self, new CommitSettings());
+        role.Recover(new VotesCheckpoint([], [], [], [new SerialNumber(self, 5)]));
+        role.Receive(TimeSpan.Zero, RoleAddress.Acceptor(self), new VotingStatus(IsAdmitted: true), effects);
+        var from = isVote ? new RoleAddress(Role.Participant, "p") : new RoleAddress(Role.Coordinator, "a");
+        IMessage message = isVote
+            ? new ProposeVote(transaction, Vote.Yes, Reason: null)
+            : new PrepareVotes(transaction, new(new Ballot(1, self), [VoteValue.InstanceOf(transaction, "p")]));
+
+        role.Receive(TimeSpan.Zero, from, message, effects);
+        role.Receive(TimeSpan.Zero, from, message, effects);
+
+        Assert.Equal([EffectKind.Persist, EffectKind.SendWhenDurable, EffectKind.SendWhenDurable], effects.Items.Select(e => e.Kind));
+        Assert.Equal([new SerialNumber(self, 5)], Assert.IsType<VotesCheckpoint>(effects.Items[0].Event).Forgotten);
+        Assert.IsType<Unknown>(effects.Items[1].Message);
     }
 }

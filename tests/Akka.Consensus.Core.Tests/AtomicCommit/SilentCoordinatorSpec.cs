@@ -47,4 +47,20 @@ public sealed class SilentCoordinatorSpec
         Assert.Equal([Decision.Commit, Decision.Commit], scene.Bank.Answers.Select(a => a.Decision!.Value));
         Assert.DoesNotContain(scene.Sent, s => s.Message is NeedDecision && s.To.Role == Role.Participant);
     }
+
+    [Fact(DisplayName = "A transaction that another voter began to finish before it died should end long before its timeout")]
+    public void A_transaction_should_end_when_the_voter_that_took_over_dies()
+    {
+        var scene = new Scene(CommitProtocol.PaxosCommit, plan => plan with { WorkMax = 5 * Schedule.Second });
+        scene.CrashAt("n2", (does, _, what) => does == "sent" && what is Core.AtomicCommit.PaxosCommit.AcceptVotes);
+        scene.Begin(timeout: 3600).Pass(0.1);
+        var begun = scene.Sent.Select(s => s.Message).OfType<Run>().First().Transaction;
+
+        scene.Divide(["n1"], ["n2"], seconds: 2);
+        scene.Bank.Ask(scene.Bank.Clients[0], new NodeId("n2"), begun);
+        scene.Pass(20);
+
+        Assert.False(scene.Node("n2").IsUp);
+        Assert.Equal((Decision.Commit, "Commit, Commit, Commit"), (scene.Answer, scene.Stands));
+    }
 }

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
@@ -48,10 +49,14 @@ public sealed class StateMachineTableSpec
         Assert.Equal(2, _reported.Count);
     }
 
+    [Fact(DisplayName = "A state machine that says that it knows no such file should not be taken for one that lacks a library")]
+    public void A_file_that_is_not_found_should_be_an_answer() => Assert.Equal(new CommandFailed(), Ask(NewTable(), 1, Sum.KnowsNoFile));
+
     [Theory(DisplayName = "What one process alone may lack should be no answer, but stop the replica, until the operator has all skip the "
         + "command")]
     [InlineData(Sum.RunsOutOfMemory)]
     [InlineData(Sum.LacksALibrary)]
+    [InlineData(Sum.LacksALibraryOfAnyVersion)]
     public void What_one_process_may_lack_should_be_no_answer(long number)
     {
         var failure = Assert.Throws<ProcessFailure>(() => Ask(NewTable(), 1, number));
@@ -207,6 +212,8 @@ public sealed class StateMachineTableSpec
         public const long RunsOutOfMemory = -3;
         public const long CannotBeSaved = -4;
         public const long LacksALibrary = -5;
+        public const long LacksALibraryOfAnyVersion = -6;
+        public const long KnowsNoFile = -7;
 
         private long _sum;
         private int _refusals;
@@ -222,7 +229,11 @@ public sealed class StateMachineTableSpec
                 case RunsOutOfMemory:
                     throw new InsufficientMemoryException();
                 case LacksALibrary:
-                    throw new InvalidOperationException("no prices", new FileNotFoundException("Shop.Prices"));
+                    throw new InvalidOperationException("no prices", FailureToLoad("Shop.Prices, Version=1.0.0.0"));
+                case LacksALibraryOfAnyVersion:
+                    throw FailureToLoad("Shop.Prices");
+                case KnowsNoFile:
+                    throw new FileNotFoundException("it is not in the catalogue", "prices.txt");
                 case CannotBeSaved:
                     _refusals++;
                     return Query(default);
@@ -237,5 +248,7 @@ public sealed class StateMachineTableSpec
         public ReadOnlyMemory<byte> Save() => _refusals-- > 0 ? throw new InvalidOperationException("not now") : Query(default);
 
         public void Restore(ReadOnlyMemory<byte> saved) => _sum = BitConverter.ToInt64(saved.Span);
+
+        private static Exception FailureToLoad(string library) => Record.Exception(() => Assembly.Load(library));
     }
 }

@@ -1,7 +1,11 @@
+using Akka.Actor;
+using Akka.Configuration;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Postgres;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
+using Akka.Persistence;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Postgres;
@@ -88,6 +92,31 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
         Assert.False(store.Hold.IsConfirmed);
     }
 
+    [Fact(DisplayName = "A process that was replaced should write neither a row nor a snapshot, whether or not it has noticed")]
+    public async Task A_process_that_was_replaced_should_write_nothing()
+    {
+        // Only the plugins: a voter would stop its roles as soon as it notices.
+        var system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
+            akka { loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }
+            akka.consensus { node-id = node-1, data-dir = "{{_folder}}" }
+            akka.consensus.journal { store = postgresql, connection-string = "{{server.ConnectionTo(_database)}}" }
+            """).WithFallback(Consensus.DefaultConfig()));
+        try
+        {
+            JournalExtension.Get(system);
+            Assert.Equal((true, true), await TryWriteAsync(system, 1));
+
+            server.Execute(_database, "UPDATE akka_consensus_voter SET holder = 'another'");
+
+            Assert.Equal((false, false), await TryWriteAsync(system, 2));
+            Assert.Equal(1L, server.Execute(_database, "SELECT count(*) FROM journal"));
+        }
+        finally
+        {
+            await system.Terminate();
+        }
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync()
@@ -105,6 +134,17 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
     /// <summary>What the server does half a minute after it last heard of a machine.</summary>
     private void EndSessions() => server.Execute(_database,
         "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()");
+
+    private static async Task<(bool Row, bool Snapshot)> TryWriteAsync(ActorSystem system, long number)
+    {
+        var (plugins, content) = (Persistence.Persistence.Instance.Apply(system), new StoredRow([1]));
+        var written = await plugins.JournalFor("akka.consensus.journal").Ask<object>(
+            role => new WriteMessages([new AtomicWrite(new Persistent(content, number, "role"))], role, 1), Patience,
+            CancellationToken.None);
+        var saved = await plugins.SnapshotStoreFor("akka.consensus.snapshot-store").Ask<object>(
+            new SaveSnapshot(new SnapshotMetadata("role", 0, DateTime.MinValue), content), Patience);
+        return (written is WriteMessagesSuccessful, saved is SaveSnapshotSuccess);
+    }
 
     private static async Task UntilAsync(Func<bool> condition)
     {

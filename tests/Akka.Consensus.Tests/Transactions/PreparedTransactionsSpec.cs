@@ -168,6 +168,30 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         Assert.Equal($"{prefix}x", _prepared.FindLatest([$"{prefix}x"], new("x")));
     }
 
+    [Theory(DisplayName = "An operation that takes another role should be committed, and its deferred triggers run in that role: ")]
+    [InlineData("NOSUPERUSER", "SET LOCAL ROLE")]
+    [InlineData("NOSUPERUSER", "SET ROLE")]
+    [InlineData("SUPERUSER", "SET LOCAL SESSION AUTHORIZATION")]
+    public async Task An_operation_that_takes_another_role_should_be_committed(string kind, string change)
+    {
+        var (user, tenant) = ($"User of {_database}", $"tenant_of_{_database}");
+        _server.Execute(_database, $"""
+            CREATE ROLE {tenant}; CREATE ROLE "{user}" LOGIN {kind} IN ROLE {tenant}; CREATE TABLE seen (who TEXT);
+            GRANT ALL ON t, seen, akka_consensus_participant TO {tenant};
+            CREATE FUNCTION see() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO seen VALUES (current_user); RETURN NULL; END';
+            CREATE CONSTRAINT TRIGGER seeing AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION see()
+            """);
+        await using var source = NpgsqlDataSource.Create($"{_server.ConnectionTo(_database)};Username={user}");
+        var prepared = new PreparedTransactions(source, "tenants");
+        await prepared.BeginIncarnationAsync(CancellationToken.None);
+        var name = prepared.NameOf(new("1"));
+
+        Assert.Null((await PrepareAsync(name, prepared, $"{change} {tenant}; INSERT INTO t VALUES (1)")).Refusal);
+        Assert.True(await prepared.EndAsync(name, Decision.Commit, CancellationToken.None));
+
+        Assert.Equal(tenant, _server.Execute(_database, "SELECT who FROM seen"));
+    }
+
     public Task InitializeAsync() => _prepared.BeginIncarnationAsync(CancellationToken.None);
 
     /// <summary>The server keeps 64 for all specs.</summary>
@@ -179,11 +203,11 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         await _source.DisposeAsync();
     }
 
-    private Task<Preparation> PrepareAsync(string name, PreparedTransactions? by = null) =>
+    private Task<Preparation> PrepareAsync(string name, PreparedTransactions? by = null, string sql = "INSERT INTO t VALUES (1)") =>
         (by ?? _prepared).PrepareAsync(name, async transaction =>
     {
         await using var command = transaction.Connection!.CreateCommand();
-        command.CommandText = "INSERT INTO t VALUES (1)";
+        command.CommandText = sql;
         await command.ExecuteNonQueryAsync();
         return null;
     }, CancellationToken.None);

@@ -145,7 +145,7 @@ internal class AcceptorRole : Acceptor
         if (Ended(VoteValue.NameOf(transaction)) is { Decision: { } decision } ended)
             effects.SendWhenDurable(from, new Concluded(ended.Name, decision, ended.Reason));
         else if (MayHaveForgotten(transaction))
-            effects.SendWhenDurable(from, new Unknown(transaction));
+            SendUnknown(from, transaction, effects);
         else
             return Begin(now, transaction);
         return false;
@@ -156,6 +156,12 @@ internal class AcceptorRole : Acceptor
     /// </summary>
     private bool MayHaveForgotten(Transaction transaction) =>
         !_boxes.ContainsKey(VoteValue.NameOf(transaction)) && !_votes.Knows(transaction) && _votes.MayHaveForgotten(transaction);
+
+    private void SendUnknown(RoleAddress to, Transaction transaction, Effects effects)
+    {
+        _votes.StoreForgotten(effects);
+        effects.SendWhenDurable(to, new Unknown(transaction));
+    }
 
     private bool Begin(TimeSpan now, Transaction transaction)
     {
@@ -186,7 +192,7 @@ internal class AcceptorRole : Acceptor
             return; // another node is finishing it
         if (MayHaveForgotten(transaction))
         {
-            effects.SendWhenDurable(from, new Unknown(transaction));
+            SendUnknown(from, transaction, effects);
             return;
         }
 

@@ -119,6 +119,9 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
                 OnAcknowledged(now, from.Name, acknowledged, effects);
                 break;
             case NeedDecision when from.Role == Role.CommitAcceptor:
+                // The acceptor has long had all votes that it needs, or has promised another leader's ballot and drops them. To wait for
+                // the timeout is useless then, and there may be none.
+                Deadline = now;
                 if (MayTakeOver(now))
                     TakeOver(now, effects);
                 effects.Send(from, new Waiting(Transaction.Id));

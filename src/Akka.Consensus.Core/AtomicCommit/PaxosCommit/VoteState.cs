@@ -10,6 +10,7 @@ internal class VoteState : AcceptorState
     private readonly SortedDictionary<string, Transaction> _open = new(StringComparer.Ordinal);
     private readonly ForgottenSerials _forgotten;
     private readonly RecentOutcomes<string, VotesEnded> _ended;
+    private bool _hasWritten;
 
     /// <summary>An acceptor's memory, empty. With few outcomes to remember, checkpoints are small and come sooner.</summary>
     public VoteState(CommitSettings settings)
@@ -38,6 +39,17 @@ internal class VoteState : AcceptorState
 
     /// <summary>Whether an unknown transaction may have ended and been forgotten.</summary>
     public virtual bool MayHaveForgotten(Transaction transaction) => _forgotten.MayInclude(transaction.SerialNumber);
+
+    /// <summary>
+    /// Makes sure that a transaction that is unknown now is still unknown after a crash. Votes whose write seemed to fail before a restart
+    /// may still land, until a new row is written. Tell others only when this is durable.
+    /// </summary>
+    public void StoreForgotten(Effects effects)
+    {
+        if (!_hasWritten)
+            Checkpoint(effects);
+        _hasWritten = true;
+    }
 
     /// <inheritdoc/>
     public override void Recover(IEvent stored)
@@ -86,6 +98,7 @@ internal class VoteState : AcceptorState
         {
             Apply(ended);
             effects.Persist(ended);
+            _hasWritten = true;
         }
 
         Drop(transaction, effects);

@@ -51,6 +51,9 @@ internal sealed class PostgresHold : IDisposable
     /// <summary>Tells whether the hold is confirmed.</summary>
     public JournalHold State { get; } = new();
 
+    /// <summary>Lets this process write only while the holder row names it.</summary>
+    public WriteFence Fence => new($"EXISTS (SELECT 1 FROM akka_consensus_voter WHERE holder = '{_self}')");
+
     /// <summary>Takes the lock, without waiting.</summary>
     /// <exception cref="JournalException">Another process holds the lock.</exception>
     /// <exception cref="DbException">The server is unreachable, or reports an error.</exception>

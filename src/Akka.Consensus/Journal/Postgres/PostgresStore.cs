@@ -46,6 +46,9 @@ internal sealed class PostgresStore : IJournalStore, IJournalRows
     /// <inheritdoc />
     public JournalHold Hold => _hold.State;
 
+    /// <inheritdoc />
+    public WriteFence Fence => _hold.Fence;
+
     /// <summary>Locks the data directory and the database, and checks the database. An empty one becomes this voter's.</summary>
     /// <exception cref="JournalException">
     /// The database cannot be used. Nothing stays open or locked, and a damaged database is unchanged.

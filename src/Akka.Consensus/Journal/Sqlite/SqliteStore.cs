@@ -39,6 +39,9 @@ internal sealed class SqliteStore : IJournalStore
     /// <inheritdoc />
     public JournalHold Hold => _journal.Hold;
 
+    /// <inheritdoc />
+    public WriteFence Fence => WriteFence.None;
+
     /// <summary>Locks the directory, then opens and checks the files, or creates them.</summary>
     /// <exception cref="JournalException">The files cannot be used. Nothing stays open or locked.</exception>
     public static SqliteStore Open(string dataDirectory)

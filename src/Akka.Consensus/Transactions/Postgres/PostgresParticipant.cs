@@ -30,7 +30,8 @@ namespace Akka.Consensus.Transactions.Postgres;
 /// <para>
 /// Each connection must keep its session between statements. Connect directly to the server, or through a pooler that pools sessions
 /// (PgBouncer's <c>pool_mode = session</c>, not <c>transaction</c>), and leave Npgsql's multiplexing off. If the session changes during an
-/// operation, the participant votes no and says so. An operation may begin with <c>SET TRANSACTION ISOLATION LEVEL</c>.
+/// operation, the participant votes no and says so. An operation may begin with <c>SET TRANSACTION ISOLATION LEVEL</c>, and may take
+/// another role with <c>SET LOCAL ROLE</c>.
 /// </para>
 /// <para>Uses up to 20 connections at a time, 4 of them reserved for decisions. Tested with Npgsql on PostgreSQL 15.</para>
 /// </remarks>

@@ -33,6 +33,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     private const string UndefinedObject = "42704";
     private const string NotInPrerequisiteState = "55000";
     private const string OutOfMemory = "53200";
+    private const string InFailedTransaction = "25P02";
 
     private const string SessionChanged = "the connections to the database change their session from one statement to the next: let "
         + "PgBouncer pool sessions (pool_mode = session), leave Npgsql's multiplexing off, and let no operation free the locks of its "
@@ -170,8 +171,8 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     private async Task<Preparation> PrepareAsync(DbConnection connection, Attempt attempt, CancellationToken cancellation)
     {
         // Before the transaction begins: the operation may set the isolation level, which must precede any query in the transaction.
-        if (await ScalarAsync(connection, ReadLife, cancellation).ConfigureAwait(false) is not long life
-            || life != Volatile.Read(ref _life))
+        var roleIfLatest = $"SELECT quote_ident(current_user) WHERE ({ReadLife}) = {Volatile.Read(ref _life)}";
+        if (await ScalarAsync(connection, roleIfLatest, cancellation).ConfigureAwait(false) is not string role)
             return new Preparation("another life of this participant has begun", MayBeLeft: false);
         var transaction = await connection.BeginTransactionAsync(cancellation).ConfigureAwait(false);
         await using (transaction.ConfigureAwait(false))
@@ -180,15 +181,32 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
                 return new Preparation(refusal, MayBeLeft: false);
             cancellation.ThrowIfCancellationRequested();
             attempt.IsSent = true;
+            return await TryPrepareAsync(connection, attempt.Name, role, cancellation).ConfigureAwait(false)
+                ? new Preparation(Refusal: null, MayBeLeft: true)
+                : new Preparation("a statement of the operation had failed, or the operation ended its transaction itself",
+                    MayBeLeft: true);
+        }
+    }
 
-            // If the transaction has failed or no longer exists, PREPARE rolls back without an error.
-            var prepared = await ScalarAsync(connection,
-                $"PREPARE TRANSACTION '{attempt.Name}'; SELECT 1 FROM pg_prepared_xacts WHERE gid = '{attempt.Name}' AND database = "
-                    + "current_database()",
-                cancellation).ConfigureAwait(false);
-            return prepared is null
-                ? new Preparation("a statement of the operation had failed, or the operation ended its transaction itself", MayBeLeft: true)
-                : new Preparation(Refusal: null, MayBeLeft: true);
+    /// <summary>
+    /// Prepares in the role that the connection had before the operation, because only the role that has prepared a transaction may end it.
+    /// Deferred triggers run first, with the rights that the operation has chosen.
+    /// </summary>
+    /// <returns>False if the transaction had failed or ended.</returns>
+    private static async Task<bool> TryPrepareAsync(DbConnection connection, string name, string role, CancellationToken cancellation)
+    {
+        try
+        {
+            // If the transaction no longer exists, PREPARE reports no error.
+            return await ScalarAsync(connection, $"""
+                SET CONSTRAINTS ALL IMMEDIATE; SET LOCAL SESSION AUTHORIZATION DEFAULT; SET LOCAL ROLE {role};
+                PREPARE TRANSACTION '{name}';
+                SELECT 1 FROM pg_prepared_xacts WHERE gid = '{name}' AND database = current_database()
+                """, cancellation).ConfigureAwait(false) is not null;
+        }
+        catch (DbException failed) when (failed.SqlState == InFailedTransaction)
+        {
+            return false;
         }
     }
 
