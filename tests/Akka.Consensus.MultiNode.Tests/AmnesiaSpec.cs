@@ -11,6 +11,7 @@ public sealed class AmnesiaSpec(MendedCluster mended)
 
     [Fact(DisplayName = "A wiped node should not vote, and say so, and learn; the other two go on; and with its journal it is let in "
         + "again")]
+    [Trait("Campaign", "yes")]
     public async Task A_wiped_node_should_not_vote_and_say_so()
     {
         var cluster = await mended.WholeAsync();

@@ -38,6 +38,7 @@ public sealed partial class DeadMemberSpec(MendedCluster mended)
 
     [Fact(DisplayName = "A client that follows events should go on when all nodes have come back at other addresses, of which it was told "
         + "one")]
+    [Trait("Campaign", "yes")]
     public async Task A_client_should_go_on_when_all_nodes_have_moved()
     {
         await using var cluster = await RealCluster.StartAsync();

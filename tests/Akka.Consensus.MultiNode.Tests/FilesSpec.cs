@@ -114,6 +114,7 @@ public sealed class FilesSpec : IDisposable
     }
 
     [Fact(DisplayName = "A node should bound its log itself, also when up was killed")]
+    [Trait("Campaign", "yes")]
     public async Task A_node_should_bound_its_log_itself()
     {
         await using var cluster = await RealCluster.StartAsync(nodes: 1);

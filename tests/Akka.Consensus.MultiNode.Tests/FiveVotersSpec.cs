@@ -70,6 +70,7 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
 
     [Fact(DisplayName = "A leader that is cut off with another voter runs on and should grant nothing; a holder on its side should know "
         + "that it lost; all five agree when the cut is over")]
+    [Trait("Campaign", "yes")]
     public async Task A_leader_that_is_cut_off_should_grant_nothing()
     {
         var (leader, cut) = await LeaderAndAnotherAsync();

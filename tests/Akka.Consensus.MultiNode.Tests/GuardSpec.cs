@@ -159,6 +159,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     ];
 
     [Fact(DisplayName = "When lock is killed, a command that has cleared its environment should be gone before the lock is another's")]
+    [Trait("Campaign", "yes")]
     public Task When_lock_is_killed_a_command_without_environment_should_be_gone() => Task.WhenAll(Cleared.Select(BeGoneAsync));
 
     private async Task BeGoneAsync(string script)

@@ -11,6 +11,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 public sealed class HealthSpec(MendedCluster mended)
 {
     [Fact(DisplayName = "A node should be healthy while it reaches a quorum, and not when it is alone or gone, whatever the others say")]
+    [Trait("Campaign", "yes")]
     public async Task A_node_should_be_healthy_while_it_reaches_a_quorum()
     {
         var cluster = await mended.WholeAsync();

@@ -41,30 +41,37 @@ public sealed class JournalIntegritySpec(MendedCluster mended)
         cluster.Restart("node-3");
         var content = Files.ToDictionary(f => f, f => File.ReadAllBytes(Path.Combine(folder, f)));
 
-        foreach (var (how, damage, word) in Damages)
+        try
         {
-            Restore(folder, content);
-            damage(journal);
+            foreach (var (how, damage, word) in Damages)
+            {
+                Restore(folder, content);
+                damage(journal);
 
-            var refused = await Tool.RunAsync(["node", "--id", Victim, "--data", folder]);
+                var refused = await Tool.RunAsync(["node", "--id", Victim, "--data", folder]);
 
-            Assert.True(refused.ExitCode == 1, $"{how}: {refused}");
-            Assert.Contains($"'{journal}'", refused.Error, StringComparison.Ordinal);
-            Assert.Contains(word, refused.Error, StringComparison.Ordinal);
-            Assert.Contains("Do not delete", refused.Error, StringComparison.Ordinal);
-            Assert.Contains("members replace", refused.Error, StringComparison.Ordinal);
-            Assert.Single(refused.Error.Trim().Split('\n'));
-            await cluster.GrantAsync(how);
+                Assert.True(refused.ExitCode == 1, $"{how}: {refused}");
+                Assert.Contains($"'{journal}'", refused.Error, StringComparison.Ordinal);
+                Assert.Contains(word, refused.Error, StringComparison.Ordinal);
+                Assert.Contains("Do not delete", refused.Error, StringComparison.Ordinal);
+                Assert.Contains("members replace", refused.Error, StringComparison.Ordinal);
+                Assert.Single(refused.Error.Trim().Split('\n'));
+                await cluster.GrantAsync(how);
+            }
+        }
+        finally
+        {
+            Restore(folder, content); // other tests use this cluster, too
         }
 
         // Undamaged it is let in again: without node-1 it takes its vote to grant anything.
-        Restore(folder, content);
         cluster.Restart(Victim);
         await cluster.KillAsync("node-1");
         await cluster.GrantAsync("again");
     }
 
     [Fact(DisplayName = "A node whose snapshots are damaged should put them aside, get others from another node, and vote")]
+    [Trait("Campaign", "yes")]
     public async Task A_node_whose_snapshots_are_damaged_should_vote()
     {
         // So few entries are kept that nobody catches up without a snapshot.

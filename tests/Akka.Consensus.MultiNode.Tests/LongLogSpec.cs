@@ -16,6 +16,7 @@ public sealed class LongLogSpec
 
     [Fact(DisplayName = "A hundred thousand commands should leave small journals and small processes that start again at once, and who "
         + "missed them should catch up by a snapshot")]
+    [Trait("Campaign", "yes")]
     public Task A_hundred_thousand_commands_should_leave_little_behind() => LeaveLittleAsync(100_000);
 
     [Fact(DisplayName = "A million commands, a day's work on a large system, should leave no more")]

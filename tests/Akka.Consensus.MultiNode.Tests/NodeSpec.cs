@@ -74,6 +74,7 @@ public sealed class NodeSpec(MendedCluster mended)
     }
 
     [Fact(DisplayName = "Nodes that take long to find a leader should be waited for, and not ended by up")]
+    [Trait("Campaign", "yes")]
     public async Task Nodes_that_take_long_should_be_waited_for()
     {
         var folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;

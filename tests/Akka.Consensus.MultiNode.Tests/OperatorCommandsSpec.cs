@@ -73,6 +73,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
 
     [Fact(DisplayName = "A session that an operator ends should end its command with 74, leave its locks to others at once, and stand in "
         + "the history; an unknown one is an error")]
+    [Trait("Campaign", "yes")]
     public async Task A_session_that_is_ended_should_end_its_command()
     {
         using var holder = _cluster.Start("lock", "of-ended", "--ttl", "10m", "--", "sh", "-c",

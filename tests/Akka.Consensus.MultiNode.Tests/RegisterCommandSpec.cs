@@ -9,6 +9,7 @@ public sealed class RegisterCommandSpec(MendedCluster mended)
 {
     [Fact(DisplayName = "decide should print what was decided first, over the loss of any node and of all, without a leader, and say when "
         + "it cannot")]
+    [Trait("Campaign", "yes")]
     public async Task Decide_should_print_what_was_decided_first()
     {
         var cluster = await mended.WholeAsync();

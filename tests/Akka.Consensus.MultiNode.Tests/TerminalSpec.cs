@@ -18,6 +18,7 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
     private readonly RealCluster _cluster = shared.Cluster;
 
     [Fact(DisplayName = "No command should show a hostile name as it is, in text or in JSON, in what it says or in its errors")]
+    [Trait("Campaign", "yes")]
     public async Task No_command_should_show_a_hostile_name_as_it_is()
     {
         await using var connection = ClusterConnection.Open(_cluster.Access);

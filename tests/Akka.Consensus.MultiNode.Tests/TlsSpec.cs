@@ -91,6 +91,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
 
     [Fact(DisplayName = "A node that comes back with a certificate of another authority should stay out, and the others go on, and say so "
         + "in one line")]
+    [Trait("Campaign", "yes")]
     public async Task A_node_with_a_foreign_certificate_should_stay_out()
     {
         using var another = new TestAuthority("a third authority");

@@ -21,6 +21,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
 
     [Fact(DisplayName = "A process that is cut off from the database should have stopped to vote and to answer before another one votes "
         + "in its place")]
+    [Trait("Campaign", "yes")]
     public async Task A_process_that_is_cut_off_should_have_stopped()
     {
         await using var proxy = new TcpProxy(server.Port);

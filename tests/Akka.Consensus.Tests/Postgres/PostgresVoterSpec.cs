@@ -54,6 +54,7 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
     }
 
     [Fact(DisplayName = "A voter should outlive the end of the server's sessions, and still have the database to itself")]
+    [Trait("Campaign", "yes")]
     public async Task A_voter_should_outlive_the_end_of_its_sessions()
     {
         await using var voter = Voter();

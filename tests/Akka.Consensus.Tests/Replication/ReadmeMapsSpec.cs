@@ -24,6 +24,7 @@ public abstract class ReadmeMapsSpec(int voters)
     [Theory(DisplayName = "The README's failover should let another copy serve")]
     [InlineData("strategy = master-slave")]
     [InlineData("strategy = backups, backup-interval = 100ms")]
+    [Trait("Campaign", "yes")]
     public async Task The_failover_should_let_another_copy_serve(string map)
     {
         // The list of what was discarded waits this long for the node that is lost.

@@ -60,6 +60,7 @@ public sealed class ThrowingCallbacksSpec(ThrowingGroup throwing) : IClassFixtur
     }
 
     [Fact(DisplayName = "An upgraded lock whose lost token has a callback that throws should be given back as a whole")]
+    [Trait("Campaign", "yes")]
     public async Task An_upgraded_lock_should_be_given_back_as_a_whole()
     {
         // The read lock is lost alone: nobody but its holder can give the write lock back.

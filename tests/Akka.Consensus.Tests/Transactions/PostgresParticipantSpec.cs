@@ -178,6 +178,7 @@ public sealed class PostgresParticipantSpec(PostgresServer server, TransactionNo
     }
 
     [Fact(DisplayName = "A participant whose database is down when it starts should vote, and do what was decided, when it is back")]
+    [Trait("Campaign", "yes")]
     public async Task A_participant_should_go_on_when_its_database_is_there()
     {
         var bank = Bank();
