@@ -37,19 +37,21 @@ public sealed class TestCluster : IAsyncLifetime
     private readonly string _settings;
     private readonly string _membership;
     private readonly string _adapters;
+    private readonly Config _further;
 
     public TestCluster()
         : this("")
     {
     }
 
-    private TestCluster(string settings, string membership = "", string adapters = "", int voters = 3)
+    private TestCluster(string settings, string membership = "", string adapters = "", int voters = 3, Config? further = null)
     {
         _ports = [.. Enumerable.Range(FreePorts.Take(voters), voters)];
         (_nodes, _restarts) = (new ActorSystem[voters], new RestartWatch[voters]);
         _settings = settings;
         _membership = membership;
         _adapters = adapters;
+        _further = further ?? Config.Empty;
         for (var i = 0; i < _nodes.Length; i++)
             Start(i, settings);
     }
@@ -102,8 +104,9 @@ public sealed class TestCluster : IAsyncLifetime
         }
     }
 
-    /// <summary>A cluster with further settings below <c>akka.consensus</c>, and below <c>akka.cluster</c>.</summary>
-    public static TestCluster With(string settings, string membership = "", int voters = 3) => new(settings, membership, voters: voters);
+    /// <summary>A cluster with further settings below <c>akka.consensus</c>, below <c>akka.cluster</c>, and elsewhere.</summary>
+    public static TestCluster With(string settings, string membership = "", int voters = 3, Config? further = null) =>
+        new(settings, membership, voters: voters, further: further);
 
     /// <summary>
     /// A cluster with further settings below <c>akka.consensus</c> whose processes, all of them, can be cut off: by Akka.Remote's throttle.
@@ -169,7 +172,7 @@ public sealed class TestCluster : IAsyncLifetime
               consensus { node-id = {{id}}, members = [{{string.Join(", ", _ports.Select((_, i) => $"node-{i + 1}"))}}] }
               consensus { data-dir = "{{DataOf(index)}}", {{RestartWatch.Patient}}, {{Key}}, {{settings}} }
             }
-            """).WithFallback(Consensus.ThreadsConfig()));
+            """).WithFallback(_further).WithFallback(Consensus.ThreadsConfig()));
         _restarts[index] = new RestartWatch(system);
         Consensus.Get(system);
         _nodes[index] = system;

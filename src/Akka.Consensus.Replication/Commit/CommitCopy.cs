@@ -1,9 +1,12 @@
 using Akka.Actor;
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Replication.Copies;
 using Akka.Consensus.Replication.State;
 using Akka.Consensus.Replication.Wire;
 using Akka.Consensus.Transactions;
+using Akka.Event;
+using Akka.Persistence;
 
 namespace Akka.Consensus.Replication.Commit;
 
@@ -12,14 +15,21 @@ namespace Akka.Consensus.Replication.Commit;
 /// one copy answers is the latest value.
 /// </summary>
 /// <remarks>
-/// An empty copy may have lost its disk. It neither answers nor votes until all others have said that they are empty too.
+/// An empty copy may have lost its disk. It neither answers nor votes yes until all others have said that they are empty too. A copy
+/// whose snapshot has outlived its journal lacks the writes since then: it takes part in nothing.
 /// </remarks>
 internal sealed class CommitCopy : TransactionalActor<MapState>
 {
+    private static readonly TimeSpan JournalTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly CopyPlaces _places;
     private readonly string _self;
     private readonly TimeSpan _retryInterval;
     private readonly HashSet<string> _mayHaveData;
+
+    // Null until the journal has answered.
+    private bool? _hasJournal;
 
     public CommitCopy(string map, string self, CopyPlaces places, TimeSpan retryInterval)
         : base(MapState.Empty)
@@ -34,7 +44,22 @@ internal sealed class CommitCopy : TransactionalActor<MapState>
 
     private bool IsWhole => State.Position > 0 || _mayHaveData.Count == 0;
 
-    protected override void Recovered(IReadOnlySet<TransactionId> known) => AskOthers();
+    // A write that is undecided here, or not yet applied, may be acknowledged already.
+    private bool IsEmpty => State.Position == 0 && !Role.Branches.Any(b => b.IsInDoubt) && !Unfinished.Any();
+
+    protected override void Recovered(IReadOnlySet<TransactionId> known)
+    {
+        var (journal, id, recovered) = (Journal, PersistenceId, LastSequenceNr);
+        if (recovered == 0)
+        {
+            Begin(hasJournal: true);
+            return;
+        }
+
+        // Akka recovers from a snapshot even if the journal ends before it. A replay of no events tells where the journal ends.
+        InBackground(() => journal.Ask<RecoverySuccess>(to => new ReplayMessages(1, 0, 0, id, to), JournalTimeout, CancellationToken.None),
+            end => Begin(hasJournal: end.HighestSequenceNr >= recovered));
+    }
 
     protected override IEnumerable<string> KeysOf(object operation)
     {
@@ -63,30 +88,51 @@ internal sealed class CommitCopy : TransactionalActor<MapState>
             case AskAgain:
                 AskOthers();
                 break;
-            case MapMessage payload when !_places.IsFrom(payload, Sender):
+            case MapMessage payload when !_places.Accepts(payload, Sender):
                 break;
-            case MapMessage { Status: not null }:
-                Sender.Tell(new MapMessage { From = _self, Copy = new CopyStatus { Position = State.Position } });
+            case MapMessage { Status: not null } question when _hasJournal == true && IsEmpty:
+                Sender.Tell(_places.For(question.From, new MapMessage { From = _self, Copy = new CopyStatus() }));
                 break;
             case MapMessage { Copy.Position: 0 } empty:
                 _mayHaveData.Remove(empty.From);
                 break;
             case MapMessage { Get: { } get }:
-                Sender.Tell(!IsWhole ? Refuse(Refusal.Types.Reason.Empty)
+                Sender.Tell(_hasJournal is null ? Refuse(Refusal.Types.Reason.NotServing)
+                    : _hasJournal == false || !IsWhole ? Refuse(Refusal.Types.Reason.Empty)
                     : get.IsLatest && HolderOf(get.Key) is not null ? Refuse(Refusal.Types.Reason.Held)
                     : new MapMessage { Answer = State.Find(get.Key) });
                 break;
         }
     }
 
+    /// <summary>
+    /// An empty copy may have voted yes before it lost its disk, so it must not tell others that it never voted. It may still vote no to a
+    /// coordinator, which counts one vote of each participant. The acceptors of Paxos Commit could each count another one.
+    /// </summary>
+    private protected override bool Ignores(IMessage message) => _hasJournal != true || (!IsWhole && message switch
+    {
+        Prepare { Transaction.Protocol: not CommitProtocol.PaxosCommit } => false,
+        ITransactionMessage about => !about.Transaction.Equals(Role.Find(about.Transaction.Id)?.Transaction),
+        _ => false,
+    });
+
     private static MapMessage Refuse(Refusal.Types.Reason reason) => new() { Refusal = new Refusal { Reason = reason } };
+
+    private void Begin(bool hasJournal)
+    {
+        _hasJournal = hasJournal;
+        if (hasJournal)
+            AskOthers();
+        else
+            _log.Error("{0} has a snapshot, but its journal was lost or set back: this copy answers nothing", PersistenceId);
+    }
 
     private void AskOthers()
     {
         if (IsWhole)
             return;
         foreach (var node in _mayHaveData)
-            _places.Find(node)?.Tell(new MapMessage { From = _self, Status = new StatusRequest() }, Self);
+            _places.Send(node, new MapMessage { From = _self, Status = new StatusRequest() }, Self);
         Timers.StartSingleTimer(nameof(AskAgain), new AskAgain(), _retryInterval);
     }
 

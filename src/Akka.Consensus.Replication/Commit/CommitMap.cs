@@ -20,6 +20,7 @@ internal sealed class CommitMap(ActorSystem system, MapSettings settings, Consen
     private readonly IAtomicCommit _commit = AtomicCommit.Get(system);
     private readonly CopyClient _client = new(places, consensus.Client.RetryInterval);
     private readonly string? _near = settings.Nearest(consensus)?.Value;
+    private volatile bool _hasData;
 
     protected override async Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit,
         CancellationToken cancellationToken) =>
@@ -36,7 +37,8 @@ internal sealed class CommitMap(ActorSystem system, MapSettings settings, Consen
             var full = await CompleteAsync(command, left, cancellationToken).ConfigureAwait(false);
             if (full?.Conflict is { } conflict)
                 return conflict;
-            if (full is { Command: { } complete } && limit - (Clock.Now - begun) is var still && still > TimeSpan.Zero)
+            if (full is { Command: { } complete } && await AreReadyAsync(complete, limit - (Clock.Now - begun), cancellationToken)
+                .ConfigureAwait(false) && limit - (Clock.Now - begun) is var still && still > TimeSpan.Zero)
             {
                 switch (await CommitAsync(complete, still, cancellationToken).ConfigureAwait(false))
                 {
@@ -78,7 +80,24 @@ internal sealed class CommitMap(ActorSystem system, MapSettings settings, Consen
     private async Task<MapAnswer?> FindAsync(string key, bool isLatest, TimeSpan limit, CancellationToken cancellationToken)
     {
         var question = new MapMessage { Get = new GetRequest { Key = key, IsLatest = isLatest } };
-        return (await _client.AskAnyAsync(_near, question, limit, cancellationToken).ConfigureAwait(false))?.Answer;
+        var answer = (await _client.AskAnyAsync(_near, question, limit, cancellationToken).ConfigureAwait(false))?.Answer;
+        if (answer is { Position: > 0 })
+            _hasData = true;
+        return answer;
+    }
+
+    /// <summary>
+    /// The first write waits until all copies answer. While it is undecided, a copy that does not yet know that the map is new cannot find
+    /// that out, and so could not vote yes.
+    /// </summary>
+    private async Task<bool> AreReadyAsync(MapCommand command, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        if (_hasData)
+            return true;
+        var question = new MapMessage { Get = new GetRequest { Key = command.Reads[0].Key } };
+        var patience = limit < consensus.Client.RetryInterval ? limit : consensus.Client.RetryInterval;
+        var answers = await _client.AskAllAsync(question, patience, cancellationToken).ConfigureAwait(false);
+        return answers.All(a => a.Answer?.Answer is not null);
     }
 
     /// <summary>

@@ -27,7 +27,8 @@ internal sealed class CopyClient(CopyPlaces places, TimeSpan retryInterval)
 
         try
         {
-            return await copy.Ask<MapMessage>(question, limit == TimeSpan.MaxValue ? null : limit, cancellationToken).ConfigureAwait(false);
+            return await copy.Ask<MapMessage>(places.For(node, question), limit == TimeSpan.MaxValue ? null : limit, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (AskTimeoutException)
         {
@@ -46,7 +47,7 @@ internal sealed class CopyClient(CopyPlaces places, TimeSpan retryInterval)
     }
 
     /// <summary>Asks one copy after another until one answers and does not refuse. Only for questions that change nothing.</summary>
-    /// <param name="first">The node to ask first; null for any.</param>
+    /// <param name="first">The node to ask first, if it has a copy; null for any.</param>
     /// <param name="question">The question.</param>
     /// <param name="limit">How long to go on.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -59,7 +60,7 @@ internal sealed class CopyClient(CopyPlaces places, TimeSpan retryInterval)
             var nodes = places.Nodes;
             if (!nodes.IsEmpty)
             {
-                var from = first is null ? Random.Shared.Next(nodes.Length) : Math.Max(0, nodes.IndexOf(first));
+                var from = nodes.IndexOf(first ?? "") is var index and >= 0 ? index : Random.Shared.Next(nodes.Length);
                 var left = limit - (Clock.Now - begun);
                 var answer = await AskAsync(nodes[(from + i) % nodes.Length], question, left < retryInterval ? left : retryInterval,
                     cancellationToken).ConfigureAwait(false);

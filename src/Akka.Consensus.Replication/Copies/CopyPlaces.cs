@@ -23,15 +23,31 @@ internal sealed class CopyPlaces(ExtendedActorSystem system, Consensus consensus
         return address is null ? null : system.Provider.ResolveActorRef(ActorPath.Parse($"{address}/system/{actorName}"));
     }
 
-    /// <summary>
-    /// Whether a message comes from where it says: from that node's copy or, if it names none, from a member of the cluster. Akka.Remote
-    /// believes the address that a process gives for itself: with <c>akka.consensus.group-key</c> only members can send at all.
-    /// </summary>
-    public bool IsFrom(MapMessage message, IActorRef sender)
+    /// <summary>The message with its receiver. Whoever captures it, sealed, cannot replay it to another copy or map.</summary>
+    public MapMessage For(string node, MapMessage message)
     {
+        var addressed = message.Clone();
+        addressed.To = NameOf(node);
+        return addressed;
+    }
+
+    /// <summary>Sends to the copy of a node. The message may be lost.</summary>
+    public void Send(string node, MapMessage message, IActorRef sender) => Find(node)?.Tell(For(node, message), sender);
+
+    /// <summary>
+    /// Whether a message is not meant for another copy, and comes from where it says: from that node's copy or, if it names none, from a
+    /// member of the cluster. Akka.Remote believes the address that a process gives for itself: with <c>akka.consensus.group-key</c> only
+    /// members can write messages.
+    /// </summary>
+    public bool Accepts(MapMessage message, IActorRef sender)
+    {
+        if (message.To.Length > 0 && message.To != NameOf(consensus.Settings.NodeId.Value))
+            return false;
         var address = sender.Path.Address;
         return address.HasLocalScope || address == system.Provider.DefaultAddress || (message.From.Length > 0
             ? consensus.Peers.Find(new NodeId(message.From)) == address
             : consensus.Peers.Members.Concat(consensus.Peers.Places).Contains(address));
     }
+
+    private string NameOf(string node) => $"{node}/{actorName}";
 }

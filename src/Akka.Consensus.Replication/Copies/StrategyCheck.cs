@@ -40,9 +40,9 @@ internal sealed class StrategyCheck : UntypedActor, IWithTimers
         {
             case Tick:
                 foreach (var node in _places.Nodes.Where(n => !_same.Contains(n)))
-                    _places.Find(node)?.Tell(new MapMessage { Status = new StatusRequest() }, Self);
+                    _places.Send(node, new MapMessage { Status = new StatusRequest() }, Self);
                 break;
-            case MapMessage payload when !_places.IsFrom(payload, Sender):
+            case MapMessage payload when !_places.Accepts(payload, Sender):
                 break;
             case MapMessage { ContentCase: MapMessage.ContentOneofCase.Status }:
                 Sender.Tell(_own);

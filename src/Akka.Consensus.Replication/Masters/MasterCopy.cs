@@ -10,8 +10,8 @@ namespace Akka.Consensus.Replication.Masters;
 
 /// <summary>
 /// A copy of a map whose copies all take writes. Akka.DistributedData merges them; this actor makes them durable, because the durable store
-/// of Akka.DistributedData must be configured by the application. What is written is also sent to the other copies at once, and everything
-/// to one that was away: gossip takes seconds, and cannot carry many large values in a message.
+/// of Akka.DistributedData must be configured by the application. What is written is also sent to the other copies until they have it, and
+/// everything to one that was away: gossip takes seconds, and cannot carry many large values in a message.
 /// </summary>
 internal sealed class MasterCopy : UntypedPersistentActor
 {
@@ -43,9 +43,12 @@ internal sealed class MasterCopy : UntypedPersistentActor
 
     public override string PersistenceId { get; }
 
+    private IEnumerable<string> Others => _places.Nodes.Where(n => n != _self);
+
     protected override void PostStop()
     {
         Cluster.Cluster.Get(Context.System).Unsubscribe(Self);
+        _resending.Stop();
         base.PostStop();
     }
 
@@ -74,15 +77,17 @@ internal sealed class MasterCopy : UntypedPersistentActor
             case Loaded:
                 _isLoaded = true;
                 Stash.UnstashAll();
-                Cluster.Cluster.Get(Context.System).Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
+                Cluster.Cluster.Get(Context.System).Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsSnapshot,
                     typeof(ClusterEvent.MemberUp), typeof(ClusterEvent.ReachableMember));
+                foreach (var node in Others)
+                    _ = _resending.SendAllAsync(node);
                 break;
             case Status.Failure failure:
                 throw new InvalidOperationException($"the map {_map} cannot be read or stored", failure.Cause);
             case MapMessage when !_isLoaded:
                 Stash.Stash();
                 break;
-            case MapMessage payload when _places.IsFrom(payload, Sender):
+            case MapMessage payload when _places.Accepts(payload, Sender):
                 _ = AnswerAsync(payload, Sender).PipeTo(Self);
                 break;
             case Answer answer:
@@ -165,8 +170,8 @@ internal sealed class MasterCopy : UntypedPersistentActor
             answer.Client.Tell(payload, Self);
         if (!answer.IsToBeSent)
             return;
-        foreach (var node in _places.Nodes.Where(n => n != _self))
-            _places.Find(node)?.Tell(new MapMessage { From = _self, Merge = new MergedEntries { Entries = { answer.Changed } } }, Self);
+        foreach (var node in Others)
+            _ = _resending.SendAsync(node, answer.Changed);
     }
 
     /// <summary>Collects everything. It includes what the events so far say: an entry changes before its event is stored.</summary>
@@ -196,8 +201,8 @@ internal sealed class MasterCopy : UntypedPersistentActor
 
     private void Resend(Address address)
     {
-        if (_places.Nodes.FirstOrDefault(n => n != _self && _places.Find(n)?.Path.Address == address) is { } node)
-            _resending.Begin(node);
+        if (Others.FirstOrDefault(n => _places.Find(n)?.Path.Address == address) is { } node)
+            _ = _resending.SendAllAsync(node);
     }
 
     private sealed record Loaded;

@@ -10,7 +10,8 @@ internal sealed class MasterStore(ActorSystem system, string map)
     private readonly string _prefix = $"consensus-map/{map}/";
 
     /// <summary>What is written to a key.</summary>
-    public Task<MergedValue> GetAsync(string key) => ReadAsync(_prefix + key);
+    public async Task<MergedValue> GetAsync(string key) =>
+        await _data.GetAsync(new MergedKey(_prefix + key), Dsl.ReadLocal).ConfigureAwait(false) ?? MergedValue.Of(key);
 
     /// <summary>Changes what is written to a key.</summary>
     /// <returns>The result.</returns>
@@ -26,15 +27,13 @@ internal sealed class MasterStore(ActorSystem system, string map)
     /// <summary>Everything in the map, in no order.</summary>
     public async IAsyncEnumerable<MergedValue> ReadAllAsync()
     {
-        foreach (var id in await _data.GetKeysAsync().ConfigureAwait(false))
-        {
-            if (id.StartsWith(_prefix, StringComparison.Ordinal))
-                yield return await ReadAsync(id).ConfigureAwait(false);
-        }
+        foreach (var key in await ListKeysAsync().ConfigureAwait(false))
+            yield return await GetAsync(key).ConfigureAwait(false);
     }
 
-    private async Task<MergedValue> ReadAsync(string id) =>
-        await _data.GetAsync(new MergedKey(id), Dsl.ReadLocal).ConfigureAwait(false) ?? MergedValue.Of(id[_prefix.Length..]);
+    /// <summary>The keys of the map, in no order.</summary>
+    public async Task<IEnumerable<string>> ListKeysAsync() => (await _data.GetKeysAsync().ConfigureAwait(false))
+        .Where(id => id.StartsWith(_prefix, StringComparison.Ordinal)).Select(id => id[_prefix.Length..]);
 
     private sealed class MergedKey(string id) : Key<MergedValue>(id);
 }

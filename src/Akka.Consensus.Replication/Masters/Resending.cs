@@ -1,26 +1,33 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Akka.Consensus.Replication.Copies;
 using Akka.Consensus.Replication.Wire;
 
 namespace Akka.Consensus.Replication.Masters;
 
-/// <summary>Sends everything to a node that can be reached again. Thread-safe.</summary>
+/// <summary>Sends entries to other copies, and again until they have stored them. Thread-safe.</summary>
 internal sealed class Resending(MasterStore store, CopyClient client)
 {
     private const int MaxBytesAtOnce = 16 * 1024;
-    private const int MaxAttempts = 5;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<string, bool> _nodes = new(StringComparer.Ordinal);
+    // The keys that a node may lack. A node is here while a task sends to it. Only keys are kept, so this is no larger than the map.
+    private readonly Dictionary<string, HashSet<string>> _missing = new(StringComparer.Ordinal);
+    private volatile bool _isStopped;
 
-    /// <summary>Begins to send to a node, unless that is under way.</summary>
-    public void Begin(string node)
+    /// <summary>Sends what was just written.</summary>
+    public async Task SendAsync(string node, IReadOnlyList<MergedEntry> entries)
     {
-        if (_nodes.TryAdd(node, true))
-            _ = SendAllAsync(node);
+        if (!await TrySendAsync(node, new MergedEntries { Entries = { entries } }).ConfigureAwait(false))
+            await ResendAsync(node, entries.Select(e => e.Key)).ConfigureAwait(false);
     }
+
+    /// <summary>Sends everything.</summary>
+    public async Task SendAllAsync(string node) =>
+        await ResendAsync(node, await store.ListKeysAsync().ConfigureAwait(false)).ConfigureAwait(false);
+
+    /// <summary>Sends nothing again any more.</summary>
+    public void Stop() => _isStopped = true;
 
     /// <summary>The discarded writes of all keys, in the order of keys and versions.</summary>
     public async Task<IEnumerable<Discarded>> ListDiscardedAsync(ImmutableArray<string> nodes)
@@ -31,38 +38,51 @@ internal sealed class Resending(MasterStore store, CopyClient client)
         return discarded.OrderBy(d => d.Entry.Key, StringComparer.Ordinal).ThenBy(d => d.Entry.Version);
     }
 
-    private async Task SendAllAsync(string node)
+    private async Task ResendAsync(string node, IEnumerable<string> keys)
     {
-        try
+        if (!Add(node, keys))
+            return;
+        while (Take(node) is { } missing)
         {
             var entries = new MergedEntries();
-            await foreach (var value in store.ReadAllAsync().ConfigureAwait(false))
+            for (var i = 0; i < missing.Length && !_isStopped; i++)
             {
-                entries.Entries.Add(value.Entry);
-                if (entries.CalculateSize() < MaxBytesAtOnce)
+                entries.Entries.Add((await store.GetAsync(missing[i]).ConfigureAwait(false)).Entry);
+                if (i < missing.Length - 1 && entries.CalculateSize() < MaxBytesAtOnce)
                     continue;
-                if (!await SendAsync(node, entries).ConfigureAwait(false))
-                    return; // it is away again
+                while (!_isStopped && !await TrySendAsync(node, entries).ConfigureAwait(false))
+                    await Task.Delay(Patience).ConfigureAwait(false);
                 entries = new MergedEntries();
             }
-
-            await SendAsync(node, entries).ConfigureAwait(false);
-        }
-        finally
-        {
-            _nodes.TryRemove(node, out _);
         }
     }
 
-    private async Task<bool> SendAsync(string node, MergedEntries entries)
+    /// <summary>Notes keys that a node may lack.</summary>
+    /// <returns>Whether the caller must send them, because no task sends to that node.</returns>
+    private bool Add(string node, IEnumerable<string> keys)
     {
-        for (var i = 0; i < MaxAttempts; i++)
+        lock (_missing)
         {
-            var answer = await client.AskAsync(node, new MapMessage { Merge = entries }, Patience, default).ConfigureAwait(false);
-            if (answer is not null)
-                return true;
+            var isFirst = _missing.TryAdd(node, new HashSet<string>(StringComparer.Ordinal));
+            _missing[node].UnionWith(keys);
+            return isFirst;
         }
-
-        return false;
     }
+
+    /// <summary>Takes the keys to send next. If there are none, returns null, and the caller's task is over.</summary>
+    private string[]? Take(string node)
+    {
+        lock (_missing)
+        {
+            string[] keys = [.. _missing[node]];
+            _missing[node].Clear();
+            if (keys.Length > 0)
+                return keys;
+            _missing.Remove(node);
+            return null;
+        }
+    }
+
+    private async Task<bool> TrySendAsync(string node, MergedEntries entries) =>
+        await client.AskAsync(node, new MapMessage { Merge = entries }, Patience, default).ConfigureAwait(false) is not null;
 }

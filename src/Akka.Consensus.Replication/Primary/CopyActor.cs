@@ -10,7 +10,7 @@ namespace Akka.Consensus.Replication.Primary;
 /// <summary>Runs a <see cref="CopyRole"/>: stores its events, and carries its messages.</summary>
 internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimers
 {
-    // After so many events, and as many as the map has keys, the journal gets the whole copy, and loses what is older.
+    // After so many stored values, and as many as the map has keys, the journal gets the whole copy, and loses what is older.
     private const int CheckpointInterval = 10_000;
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -19,7 +19,7 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
     private readonly CopyRole _role;
     private readonly TimeSpan _tick;
     private readonly string _map;
-    private int _events;
+    private int _values;
     private bool _isCheckpointUnderWay;
 
     public CopyActor(string map, string self, CopyPlaces places, TimeSpan? backupInterval, TimeSpan retryInterval)
@@ -37,7 +37,7 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
     /// <inheritdoc/>
     public void Store(MapEvent stored, Action durable)
     {
-        _events++;
+        _values += ValuesIn(stored);
         _writes.Begin();
         _writes.Run(durable);
         PersistAsync(stored, _ => _writes.Written());
@@ -47,7 +47,7 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
     public void WhenDurable(Action then) => _writes.Run(then);
 
     /// <inheritdoc/>
-    public void Send(string node, MapMessage payload) => _places.Find(node)?.Tell(payload, Self);
+    public void Send(string node, MapMessage payload) => _places.Send(node, payload, Self);
 
     /// <inheritdoc/>
     public void Warn(string text) => _log.Warning("the map {0}: {1}", _map, text);
@@ -57,7 +57,7 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
         switch (message)
         {
             case MapEvent stored:
-                _events++;
+                _values += ValuesIn(stored);
                 _role.Recover(stored);
                 break;
             case RecoveryCompleted:
@@ -73,8 +73,8 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
             case Tick:
                 _role.Tick(Clock.Now);
                 break;
-            case MapMessage payload when !_places.IsFrom(payload, Sender):
-                _log.Warning("the map {0}: a message in the name of {1} came from {2}, and was refused", _map,
+            case MapMessage payload when !_places.Accepts(payload, Sender):
+                _log.Warning("the map {0}: a message in the name of {1} came from {2}, or is for another copy: it was refused", _map,
                     payload.From.Length == 0 ? "a member" : payload.From, Sender.Path.Address);
                 break;
             case MapMessage { From: "" } payload:
@@ -91,7 +91,7 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
         }
 
         _role.Ship(Clock.Now);
-        if (!_isCheckpointUnderWay && _events >= CheckpointInterval && _events >= _role.Data.Map.Values.Count)
+        if (!_isCheckpointUnderWay && _role.Data.IsFormed && _values >= Math.Max(CheckpointInterval, _role.Data.Map.Values.Count))
             Checkpoint();
     }
 
@@ -101,6 +101,8 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
         base.OnPersistRejected(cause, @event, sequenceNr);
         Context.Stop(Self);
     }
+
+    private static int ValuesIn(MapEvent stored) => Math.Max(1, stored.Piece?.Entries.Count ?? stored.Written?.Writes.Count ?? 0);
 
     private void Answer(MapMessage payload, IActorRef client)
     {
@@ -133,12 +135,13 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
     private void Checkpoint()
     {
         var first = 0L;
-        (_isCheckpointUnderWay, _events) = (true, 0);
+        _isCheckpointUnderWay = true;
         _role.Checkpoint(() => first = LastSequenceNr, () =>
         {
             _isCheckpointUnderWay = false;
             DeleteMessages(first - 1);
         });
+        _values = 0; // the checkpoint's own values must not make the next one due
     }
 
     private sealed class Tick

@@ -10,7 +10,7 @@ namespace Akka.Consensus.Replication.Primary;
 /// </summary>
 /// <remarks>
 /// At the very beginning the first node waits until every other one has said that it has no copy. So a node that has lost its disk never
-/// serves an empty map.
+/// serves an empty map. After a restart it waits for every other one again, or for an operator: any may have been promoted meanwhile.
 /// </remarks>
 /// <param name="self">The id of this node.</param>
 /// <param name="nodes">The ids of all nodes with a copy, in order.</param>
@@ -28,16 +28,18 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
     private Dictionary<string, Follower> _followers = FollowersOf(self, nodes);
     private CopyData _next = CopyData.None;
     private string? _ahead;
+    private bool _hasRestarted;
 
     /// <summary>The copy with all durable changes.</summary>
     public CopyData Data { get; private set; } = CopyData.None;
 
     /// <summary>Whether this copy takes writes.</summary>
-    public bool Serves => _next.IsFormed && _ahead is null && _next.Latest.Server == self && _next.Epochs[^1].Number == _next.Latest.Number;
+    public bool Serves => IsServer && (!_hasRestarted || HaveAllAnswered);
 
     /// <summary>Adds an event of an earlier life.</summary>
     public void Recover(MapEvent stored)
     {
+        _hasRestarted = true;
         Remember(_next.Map.Position, stored);
         Data = _next = _next.Apply(stored);
     }
@@ -85,7 +87,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
                 Server = self,
                 After = _next.Map.Position,
             };
-            _ahead = null;
+            (_ahead, _hasRestarted) = (null, false);
             _followers = FollowersOf(self, nodes);
             SetEpochs([.. _next.Epochs, epoch]);
             Write([]); // its version is higher than whatever the node before has written
@@ -116,7 +118,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
     /// <summary>Sends again what was not answered, and asks how far the others are.</summary>
     public void Tick(TimeSpan now)
     {
-        if (!Serves && (_next.IsFormed || self != nodes[0]))
+        if (!IsServer && (_next.IsFormed || self != nodes[0]))
             return;
         if (!_next.IsFormed && _followers.Count == 0)
             SetEpochs([new Epoch { Server = self }]);
@@ -149,8 +151,14 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         Store(new MapEvent { Seen = _next.Latest }, last);
     }
 
-    /// <summary>Whether this copy serves, and its durable part is of the present epoch.</summary>
-    private bool Ships => Serves && Data.IsFormed && Data.Epochs[^1].Number == _next.Latest.Number;
+    /// <summary>Whether the latest epoch that this copy knows of is its own.</summary>
+    private bool IsServer =>
+        _next.IsFormed && _ahead is null && _next.Latest.Server == self && _next.Epochs[^1].Number == _next.Latest.Number;
+
+    private bool HaveAllAnswered => _followers.Values.All(f => f.Position is not null);
+
+    /// <summary>Whether this copy is the server, and its durable part is of the present epoch.</summary>
+    private bool Ships => IsServer && Data.IsFormed && Data.Epochs[^1].Number == _next.Latest.Number;
 
     private MapMessage Find(GetRequest request) => new() { Answer = Data.Map.Find(request.Key) };
 
@@ -199,7 +207,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
             return false;
         if (epochs[^1].Number > _next.Latest.Number)
         {
-            if (Serves)
+            if (IsServer)
                 shell.Warn($"{node} serves from now on");
             Store(new MapEvent { Seen = epochs[^1] });
         }
@@ -275,7 +283,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         {
             Form(from, have);
         }
-        else if (Serves && !Data.Contains(have.Position) && Positions.EpochOf(have.Position) == _next.Latest.Number)
+        else if (IsServer && !Data.Contains(have.Position) && Positions.EpochOf(have.Position) == _next.Latest.Number)
         {
             _ahead = from;
             shell.Warn($"{from} has later writes than this node, which has served them: its disk was lost or set back. Promote a copy");
@@ -295,7 +303,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
                 shell.Warn($"{from} has a copy, and this node, which served at first, has none: its disk was lost. Promote a copy");
             _ahead = from;
         }
-        else if (_ahead is null && self == nodes[0] && _followers.Values.All(f => f.Position is not null))
+        else if (_ahead is null && self == nodes[0] && HaveAllAnswered)
         {
             SetEpochs([new Epoch { Server = self }]);
         }

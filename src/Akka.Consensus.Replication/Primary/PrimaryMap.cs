@@ -143,7 +143,8 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
     }
 
     private ConsensusUnavailableException Unavailable(TimeSpan limit) => new(
-        $"no copy of '{Name}' that may answer did so within {Durations.Text(limit)}: if the node that served is lost, promote another one");
+        $"no copy of '{Name}' that may answer did so within {Durations.Text(limit)}: if the node that served is lost, promote another one; "
+        + "if it has restarted while a copy is away, promote it again");
 
     private static TimeSpan Left(TimeSpan begun, TimeSpan limit) => limit == TimeSpan.MaxValue ? limit : limit - (Clock.Now - begun);
 }

@@ -49,8 +49,10 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers
         _refusals = new RefusalLog(_log);
         Role = new ParticipantRole(_wiring.Name, _wiring.Settings.Commit, isOneJournal);
         var store = Context.System.Settings.Config.GetString("akka.persistence.snapshot-store.plugin");
-        _snapshots = new ParticipantSnapshots(store is DefaultSnapshotStore or "" ? null : _wiring.Settings.ParticipantSnapshotInterval,
-            DeleteMessages, DeleteSnapshots);
+        int? interval = store is DefaultSnapshotStore or "" ? null : _wiring.Settings.ParticipantSnapshotInterval;
+        _snapshots = new ParticipantSnapshots(interval, DeleteMessages, DeleteSnapshots);
+        if (interval is null)
+            SnapshotPluginId = "akka.persistence.no-snapshot-store"; // the default store fails if it cannot create its folder
     }
 
     /// <summary>Creates a participant that guards something outside its journal.</summary>
@@ -151,7 +153,8 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers
                 _refusals.Log(packet, Sender);
                 break;
             case Packet packet:
-                Role.Receive(Clock.Now, packet.From, packet.Message, _effects);
+                if (!Ignores(packet.Message))
+                    Role.Receive(Clock.Now, packet.From, packet.Message, _effects);
                 break;
             case Tick:
                 Role.Tick(Clock.Now, _effects);
@@ -247,6 +250,9 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers
         base.OnRecoveryFailure(reason, message);
         WarnOfEnd();
     }
+
+    /// <summary>Whether to drop a message, because the participant may have lost what it needs for a true answer.</summary>
+    private protected virtual bool Ignores(IMessage message) => false;
 
     private protected virtual void Replay(IEvent stored) => Role.Recover(stored);
 

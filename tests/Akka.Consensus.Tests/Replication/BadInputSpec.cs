@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Replication;
+using Akka.Consensus.Replication.Copies;
+using Akka.Consensus.Replication.Wire;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Replication;
@@ -62,6 +64,20 @@ public sealed class BadInputSpec
         Assert.Contains("multi-master", refused.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<NotSupportedException>(() => cluster[0].GetAsync("ada"));
         await Assert.ThrowsAsync<NotSupportedException>(() => cluster[0].TransactAsync([], [new("ada", default)]));
+    }
+
+    [Fact(DisplayName = "A message that was meant for another copy, or another map, should have no effect")]
+    public async Task A_message_for_another_copy_should_have_no_effect()
+    {
+        await using var cluster = await MapCluster.StartAsync("strategy = master-slave", voters: 1);
+        var version = await cluster[0].PutAsync("ada", "100");
+        var system = (ExtendedActorSystem)cluster.System(0);
+        var write = new MapMessage { Run = new MapCommand { Writes = { new MapWrite { Key = "ada" } } } };
+
+        cluster.Copy(0).Tell(new CopyPlaces(system, Consensus.Get(system), MapCluster.CopyName).For("node-2", write));
+        cluster.Copy(0).Tell(new CopyPlaces(system, Consensus.Get(system), "consensus-map-stock").For("node-1", write));
+
+        Assert.True((await cluster[0].CompareAndSetAsync("ada", default, version, TestCluster.Patience)).IsWritten);
     }
 
     [Fact(DisplayName = "A node with another strategy should say so, and stop nobody else")]

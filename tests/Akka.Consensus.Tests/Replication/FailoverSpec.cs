@@ -1,6 +1,10 @@
+using System.Security.Cryptography;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
+using Akka.Consensus.Replication.Copies;
+using Akka.Consensus.Replication.Masters;
 using Akka.Consensus.Replication.Primary;
 using Akka.Consensus.Replication.Wire;
 using Akka.Consensus.Transactions;
@@ -130,6 +134,48 @@ public sealed class FailoverSpec
         Assert.Equal(("ada", "alone", "node-1"), (lost.Key, TextOf(lost), lost.Node));
     }
 
+    [Fact(DisplayName = "With several masters, a copy should get the writes that it has missed while its node stayed reachable")]
+    public async Task A_copy_should_get_what_it_has_missed()
+    {
+        const int keys = 12; // more than gossip can carry
+        await using var cluster = await MapCluster.StartAsync("strategy = multi-master", voters: 2,
+            further: "restart { min-backoff = 2s, max-backoff = 2s }");
+        var system = (ExtendedActorSystem)cluster.System(1);
+        await MapCluster.UntilAsync(() => Task.FromResult(
+            Cluster.Cluster.Get(cluster.System(0)).State.Members.Count(m => m.Status == Cluster.MemberStatus.Up) == 2));
+        await cluster[0].PutAsync("ada", "100");
+        await MapCluster.UntilReadAsync(cluster[1], "ada", "100");
+        var copy = await system.ActorSelection($"/system/{MapCluster.CopyName}/copy").ResolveOne(TestCluster.Patience);
+
+        await copy.GracefulStop(TestCluster.Patience);
+        await Task.WhenAll(Enumerable.Range(0, keys).Select(i =>
+            cluster[0].PutAsync($"large-{i}", RandomNumberGenerator.GetBytes(16 * 1024), TestCluster.Patience)));
+
+        var client = new CopyClient(new CopyPlaces(system, Consensus.Get(system), MapCluster.CopyName), Short);
+        for (var i = 0; i < keys; i++)
+        {
+            var question = new MapMessage { Get = new GetRequest { Key = $"large-{i}" } };
+            await MapCluster.UntilAsync(async () => await client.AskAsync("node-2", question, Short, default) is { Answer.Version: > 0 });
+        }
+    }
+
+    [Fact(DisplayName = "With several masters, a node that has an id but no copy should write to another copy when one is silent")]
+    public async Task A_node_without_a_copy_should_fail_over()
+    {
+        await using var cluster = await MapCluster.StartAsync("strategy = multi-master");
+        var system = (ExtendedActorSystem)cluster.System(1);
+        var joined = ConsensusSettings.Create(ConfigurationFactory.ParseString("akka.consensus { node-id = node-4, join = on }")
+            .WithFallback(system.Settings.Config));
+        var places = new CopyPlaces(system, Consensus.Get(system), MapCluster.CopyName);
+        var map = new MultiMasterMap(new MapSettings("accounts", Strategies.MultiMaster, "", Short), joined, places);
+        await MapCluster.UntilAsync(() => Task.FromResult(places.Find("node-1") is not null));
+        await cluster.StopAsync(0);
+
+        await Assert.ThrowsAsync<OutcomeUnknownException>(() => map.PutAsync("ada", default, Short / 10));
+
+        await map.PutAsync("ada", "60");
+    }
+
     [Theory(DisplayName = "What was acknowledged should still be there when all nodes were killed")]
     [InlineData("paxos")]
     [InlineData("master-slave")]
@@ -175,9 +221,8 @@ public sealed class FailoverSpec
         await cluster[0].PutAsync("ada", "100");
         await cluster.StopAsync(2, losesMaps: true);
         cluster.StartAgain(2);
-        var copy = cluster.System(2).ActorSelection("/system/consensus-map-accounts");
 
-        var answer = await copy.Ask<MapMessage>(new MapMessage { Get = new GetRequest { Key = "ada" } }, TestCluster.Patience);
+        var answer = await cluster.AskCopyAsync(2, "ada");
 
         Assert.Equal(Refusal.Types.Reason.Empty, answer.Refusal?.Reason);
         Assert.Equal("100", (await cluster[2].GetAsync("ada", timeout: TestCluster.Patience)).Text());
@@ -188,7 +233,7 @@ public sealed class FailoverSpec
     {
         await using var cluster = await MapCluster.StartAsync("strategy = two-phase");
         await cluster[0].PutAsync("ada", "100");
-        var copy = await cluster.System(0).ActorSelection("/system/consensus-map-accounts").ResolveOne(TestCluster.Patience);
+        var copy = await cluster.Copy(0).ResolveOne(TestCluster.Patience);
         var transaction = AtomicCommit.Get(cluster.System(0)).Begin();
         transaction.Enlist(copy, new MapCommand { Writes = { new MapWrite { Key = "bob" } }, Version = 1, Copies = 1 });
 
@@ -238,6 +283,24 @@ public sealed class FailoverSpec
         cluster.StartAgain(0);
         for (var i = 0; i < writers; i++)
             await MapCluster.UntilReadAsync(cluster[0], $"account-{i}", "109");
+    }
+
+    [Fact(DisplayName = "The journal of a backup should be cut after a few copies of a map with many keys")]
+    public async Task The_journal_of_a_backup_should_not_grow()
+    {
+        await using var cluster = await MapCluster.StartAsync("strategy = backups, backup-interval = 10ms", voters: 2);
+        var last = 0L;
+        foreach (var keys in Enumerable.Range(0, 11_000).Chunk(1000))
+            last = (await cluster[0].TransactAsync([], [.. keys.Select(k => new KeyValue($"{k}", default))], TestCluster.Patience)).Version;
+        await MapCluster.UntilShippedAsync(cluster[0], last);
+
+        await MapCluster.UntilAsync(() => Task.FromResult(cluster.IsTrimmed(1)));
+
+        await cluster.StopAsync(0);
+        await cluster.StopAsync(1);
+        cluster.StartAgain(1);
+        await cluster[1].PromoteAsync("node-2", TestCluster.Patience);
+        Assert.Equal(last, (await cluster[1].GetAsync("10999", timeout: TestCluster.Patience)).Version);
     }
 
     private static string TextOf(DiscardedWrite write) => System.Text.Encoding.UTF8.GetString(write.Value.Span);

@@ -1,6 +1,8 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
+using Akka.Consensus.Replication.Wire;
 using Akka.Remote.Transport;
 using Microsoft.Data.Sqlite;
 
@@ -9,6 +11,9 @@ namespace Akka.Consensus.Tests.Replication;
 /// <summary>Three voters with a map "accounts", and journals on disk.</summary>
 public sealed class MapCluster : IAsyncDisposable
 {
+    /// <summary>The name of the actor of a copy, below <c>/system</c>.</summary>
+    public const string CopyName = "consensus-map-accounts";
+
     private readonly TestCluster _cluster;
 
     private MapCluster(TestCluster cluster) => _cluster = cluster;
@@ -24,10 +29,13 @@ public sealed class MapCluster : IAsyncDisposable
     /// <param name="canBeCut">Whether nodes can be cut off.</param>
     /// <param name="voters">How many voters, if they cannot be cut off.</param>
     /// <param name="further">Further settings below <c>akka.consensus</c>.</param>
-    public static async Task<MapCluster> StartAsync(string map, bool canBeCut = false, int voters = 3, string further = "")
+    /// <param name="config">Other configuration, if the nodes cannot be cut off.</param>
+    public static async Task<MapCluster> StartAsync(string map, bool canBeCut = false, int voters = 3, string further = "",
+        Config? config = null)
     {
         var settings = $"{SettingsOf(map)}\n{further}";
-        var cluster = new MapCluster(canBeCut ? TestCluster.ThatCanBeCut(settings) : TestCluster.With(settings, voters: voters));
+        var cluster = new MapCluster(canBeCut ? TestCluster.ThatCanBeCut(settings)
+            : TestCluster.With(settings, voters: voters, further: config));
         for (var i = 0; i < voters; i++)
             _ = cluster[i];
         await cluster._cluster.InitializeAsync();
@@ -59,6 +67,24 @@ public sealed class MapCluster : IAsyncDisposable
         _cluster.StartAgain(node, map is null ? null : SettingsOf(map));
         _ = this[node];
     }
+
+    /// <summary>The actor of a node's copy.</summary>
+    public ActorSelection Copy(int node) => System(node).ActorSelection($"/system/{CopyName}");
+
+    /// <summary>Reads a key at one copy, as soon as that has started.</summary>
+    internal async Task<MapMessage> AskCopyAsync(int node, string key)
+    {
+        MapMessage answer = new();
+        await UntilAsync(async () =>
+        {
+            answer = await Copy(node).Ask<MapMessage>(new MapMessage { Get = new GetRequest { Key = key } }, TestCluster.Patience);
+            return answer.Refusal?.Reason != Refusal.Types.Reason.NotServing;
+        });
+        return answer;
+    }
+
+    /// <summary>Whether the journal of a node's maps has lost its first event.</summary>
+    public bool IsTrimmed(int node) => Execute(node, "SELECT min(sequence_number) FROM journal WHERE deleted = 0") is > 1L;
 
     /// <summary>How many events the journal of a node's maps has.</summary>
     public long CountEvents(int node) => (long)Execute(node, "SELECT count(*) FROM journal WHERE deleted = 0")!;

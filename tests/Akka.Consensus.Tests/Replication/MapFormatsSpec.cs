@@ -57,6 +57,7 @@ public sealed class MapFormatsSpec : IDisposable
         new MapMessage { Run = Command },
         new MapMessage { Status = new StatusRequest() },
         new MapMessage { Promote = new PromoteRequest() },
+        new MapMessage { Promote = new PromoteRequest(), To = "node-1/a" },
         new MapMessage { ListDiscarded = new DiscardedRequest { AfterKey = "a", AfterVersion = 1 } },
         new MapMessage { Answer = new MapAnswer { Value = Value, Version = 1, Position = 2 } },
         new MapMessage { Result = new MapResult { IsWritten = true, Version = 1, Conflict = "a" } },
