@@ -4,7 +4,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
 /// A process that runs beside a test, such as a node. All that it says is read as it comes, so that it never waits for a reader. Commands
-/// that a test talks to line by line are started by <see cref="Tool.Start(IEnumerable{string}, string?, string?)"/>.
+/// that a test talks to line by line are started by <see cref="Tool.Start(IEnumerable{string}, string?, string?, string)"/>.
 /// </summary>
 public sealed class LoggedProcess : IAsyncDisposable
 {
