@@ -160,6 +160,7 @@ public sealed class FailoverSpec
     }
 
     [Fact(DisplayName = "With several masters, a node that has an id but no copy should write to another copy when one is silent")]
+    [Trait("Campaign", "yes")]
     public async Task A_node_without_a_copy_should_fail_over()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = multi-master");
