@@ -47,9 +47,11 @@ public interface IConsensusMembers
 
     /// <summary>
     /// Prepares a member to be stopped: it hands over its leadership, and sends new sessions to the leader. It still votes. Completes when
-    /// it may be stopped. This lasts until the node restarts, or the group has no leader for an election timeout.
+    /// it may be stopped. It counts as drained until it restarts, but leads again if the group has no leader for an election timeout.
     /// </summary>
-    /// <exception cref="OperationRefusedException">The node is not a member, or the group would lose its quorum without it.</exception>
+    /// <exception cref="OperationRefusedException">
+    /// The node is not a member, or too few other voters keep up with the log and are not drained.
+    /// </exception>
     /// <exception cref="UnauthorizedAccessException">This process lacks the operator secret.</exception>
     Task DrainAsync(string node, CancellationToken cancellationToken = default);
 }

@@ -45,7 +45,8 @@ public sealed partial class DeadMemberSpec(MendedCluster mended)
         var (old, port) = (cluster.Contacts.Split(','), FreePorts.Take(3));
         var moved = old.Select((contact, i) =>
             contact.Replace($":{Address.Parse(contact).Port}", $":{port + i}", StringComparison.Ordinal)).ToList();
-        using var tail = Tool.Start(["tail", "--name", "moved", "--contact", old[0], "--contact", moved[2]], cluster.Folder, timeout: "30s");
+        using var tail = Tool.Start(["tail", "--name", "moved", "--contact", old[0], "--contact", moved[2]], cluster.Folder,
+            timeout: "30s");
         Assert.Contains("following", await tail.StandardError.ReadLineAsync().WaitAsync(Tool.Patience), StringComparison.Ordinal);
 
         await cluster.KillAllAsync();

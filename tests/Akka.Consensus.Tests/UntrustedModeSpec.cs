@@ -60,17 +60,23 @@ public sealed class UntrustedModeSpec : IDisposable
     {
         var voter = await VoterAsync(isUntrusted: true);
         var peers = Consensus.Get(voter).Peers;
-        await JoinAsync("node-1");
-        await JoinAsync("later");
 
-        // The voter handles the events of the cluster in their order.
-        await UntilAsync(() => peers.Find(new Core.NodeId("later")) is not null);
+        await JoinAsync(voter, "node-1");
+        await UntilEventsAreHandledAsync(voter);
 
         Assert.Equal(AddressOf(voter), peers.Find(new Core.NodeId("node-1")));
+    }
 
-        Task JoinAsync(string id) => Cluster.Cluster.Get(Start(voter.Name,
-            $"akka.actor.provider = cluster, akka.cluster.roles = [consensus, \"consensus-group.default\", \"consensus-node.{id}\"]"))
-            .JoinAsync(AddressOf(voter));
+    [Fact(DisplayName = "Downing the former address of a voter should not move the voter back there")]
+    public async Task Downing_a_former_address_should_not_move_the_voter()
+    {
+        var voter = await VoterAsync(isUntrusted: true);
+        var (former, present) = (await JoinAsync(voter, "moved"), await JoinAsync(voter, "moved"));
+
+        Cluster.Cluster.Get(voter).Down(former);
+        await UntilEventsAreHandledAsync(voter);
+
+        Assert.Equal(present, Consensus.Get(voter).Peers.Find(new Core.NodeId("moved")));
     }
 
     [Theory(DisplayName = "A process outside should deploy an actor as Akka is, and none in untrusted mode")]
@@ -224,6 +230,22 @@ public sealed class UntrustedModeSpec : IDisposable
             """).WithFallback(ConfigurationFactory.ParseString(config)).WithFallback(trusted ?? ConfigurationFactory.ParseString(shipped)));
         _systems.Add(system);
         return system;
+    }
+
+    /// <summary>Another process joins the cluster in the role of a voter.</summary>
+    private async Task<Address> JoinAsync(ActorSystem voter, string id)
+    {
+        var member = Start(voter.Name,
+            $"akka.actor.provider = cluster, akka.cluster.roles = [consensus, \"consensus-group.default\", \"consensus-node.{id}\"]");
+        await Cluster.Cluster.Get(member).JoinAsync(AddressOf(voter)).WaitAsync(Patience);
+        return AddressOf(member);
+    }
+
+    // The voter handles the events of the cluster in their order.
+    private async Task UntilEventsAreHandledAsync(ActorSystem voter)
+    {
+        await JoinAsync(voter, "last");
+        await UntilAsync(() => Consensus.Get(voter).Peers.Find(new Core.NodeId("last")) is not null);
     }
 
     private sealed class Echo : UntypedActor
