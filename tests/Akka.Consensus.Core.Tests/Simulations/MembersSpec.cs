@@ -11,4 +11,7 @@ public sealed class MembersSpec() : SubjectSpec(new MembersSubject(), seeds: 150
     [Theory(DisplayName = "The oracle that each known-wrong variant names should catch it within its number of seeds")]
     [MemberData(nameof(Mutants))]
     public void The_simulator_should_catch_each_known_wrong_variant(string name) => Catch(name);
+
+    [Fact(DisplayName = "A node that follows the old group without knowing it should not be judged by the log of a recovered one")]
+    public void A_follower_of_the_old_group_should_be_no_violation() => Assert.Null(new MembersSubject().Run(5843).Failure);
 }

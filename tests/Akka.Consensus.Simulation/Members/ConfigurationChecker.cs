@@ -18,6 +18,7 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
     private readonly Dictionary<NodeId, long> _journals = [];
     private readonly HashSet<NodeId> _gone = [];
     private readonly HashSet<NodeId> _ofOldGroup = [];
+    private readonly HashSet<NodeId> _toRefuse = [];
     private readonly HashSet<(long Configuration, NodeId Node)> _merged = [];
     private Accept? _handled;
 
@@ -37,9 +38,11 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
     public long Applied { get; private set; }
 
     /// <summary>A new group continues a part of the log. The nodes of the old one may go on, and are no longer judged.</summary>
-    public void Restart(AcceptorCheckpoint log, IEnumerable<NodeId> old)
+    public void Restart(AcceptorCheckpoint log, IReadOnlyList<Node> old)
     {
-        _ofOldGroup.UnionWith(old);
+        // A node that was removed before its log named it follows the old group, too. But its messages do not say so.
+        _ofOldGroup.UnionWith(old.Select(n => n.Id));
+        _toRefuse.UnionWith(old.Where(n => n.Stamp?.Group is not null).Select(n => n.Id));
         _chosen.RemoveRange((int)log.Start.Value, _chosen.Count - (int)log.Start.Value);
         _chosen.AddRange(log.Entries);
         (Membership, Applied) = (log.Membership!, 0);
@@ -57,7 +60,7 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
     public override void Received(RoleHost to, RoleAddress from, IMessage message)
     {
         _handled = message as Accept;
-        if (_ofOldGroup.Contains(from.Node) && Membership.IsVoter(to.Node.Id))
+        if (_toRefuse.Contains(from.Node) && Membership.IsVoter(to.Node.Id))
             world.Violate("R7", $"{to.Name} takes {Wording.Of(message)} from {from}, which is of the old group");
     }
 

@@ -52,7 +52,7 @@ internal sealed class Disaster(MembersCluster cluster, Observations seen)
         log = log with { Entries = [.. log.Entries.Select(cluster.Cores.Restored)] };
         cluster.RoleOf(first, Role.RegisterAcceptor).Disk.Begin([.. _epoch.Keep(registers)]);
         cluster.RoleOf(first, Role.Acceptor).Disk.Begin(log);
-        cluster.Log.Restart(log, cluster.Nodes.Where(n => n != first && n.Stamp?.Group is not null).Select(n => n.Id));
+        cluster.Log.Restart(log, cluster.Nodes.FindAll(n => n != first));
         cluster.Nodes.RemoveAll(n => n != first);
         foreach (var lost in seen.Registers.Keys.Except(registers.Select(r => r.Instance.Name)).ToList())
             seen.Registers.Remove(lost);

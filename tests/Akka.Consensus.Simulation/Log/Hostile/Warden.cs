@@ -1,15 +1,18 @@
+using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
 /// <summary>
-/// The operator. When the faults are over, he ends the sessions of strangers that hold or await what others want: a stranger may ask for
-/// any lock, and keep it for as long as he keeps his session.
+/// The operator. A stranger may take any lock, and keep it as long as its session lasts, and for its delay after that. So when the faults
+/// are over, this ends the sessions of strangers that hold or await what others want, and then their long delays.
 /// </summary>
 internal sealed class Warden(LogCluster cluster)
 {
     private const long Glance = 100 * Schedule.Millisecond;
     private const long Pause = 400 * Schedule.Millisecond;
+
+    private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(2);
 
     private ClientProcess? _client;
     private long _operation;
@@ -25,13 +28,17 @@ internal sealed class Warden(LogCluster cluster)
 
     private void Act()
     {
-        var locks = cluster.Watch.Locks.At(cluster.Watch.Chosen.Last).Where(l => l.Key.StartsWith("lock-", StringComparison.Ordinal))
-            .SelectMany(l =>
-            l.Value.Holders.Concat(l.Value.Waiting)).Select(c => c.Owner.Session).Distinct().Where(cluster.IsStranger).ToList();
-        if (locks.Count > 0)
-            _client ??= cluster.AddClient();
-        foreach (var session in locks)
-            _client!.Revoke(++_operation, new EndSession(session, "warden"));
+        var (history, last) = (cluster.Watch.Locks, cluster.Watch.Chosen.Last);
+        var sessions = history.At(last).Where(l => IsWanted(l.Key)).SelectMany(l => l.Value.Holders.Concat(l.Value.Waiting))
+            .Select(c => c.Owner.Session).Distinct().Where(cluster.IsStranger).ToList();
+        foreach (var session in sessions)
+            Ask(new EndSession(session, "warden"));
+        foreach (var loss in history.KeptBackAt(last).Where(l => IsWanted(l.Name) && l.Delay > LongestDelay))
+            Ask(new ForceRelease(loss.Name, loss.Token, "warden"));
         cluster.World.Schedule.After(Pause, Act);
     }
+
+    private static bool IsWanted(string name) => name.StartsWith("lock-", StringComparison.Ordinal);
+
+    private void Ask(Request request) => (_client ??= cluster.AddClient()).Revoke(++_operation, request);
 }
