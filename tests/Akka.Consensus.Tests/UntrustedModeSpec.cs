@@ -68,6 +68,7 @@ public sealed class UntrustedModeSpec : IDisposable
     }
 
     [Fact(DisplayName = "Downing the former address of a voter should not move the voter back there")]
+    [Trait("Campaign", "yes")]
     public async Task Downing_a_former_address_should_not_move_the_voter()
     {
         var voter = await VoterAsync(isUntrusted: true);
@@ -237,7 +238,9 @@ public sealed class UntrustedModeSpec : IDisposable
     {
         var member = Start(voter.Name,
             $"akka.actor.provider = cluster, akka.cluster.roles = [consensus, \"consensus-group.default\", \"consensus-node.{id}\"]");
-        await Cluster.Cluster.Get(member).JoinAsync(AddressOf(voter)).WaitAsync(Patience);
+        Cluster.Cluster.Get(member).Join(AddressOf(voter));
+        await UntilAsync(() =>
+            Cluster.Cluster.Get(voter).State.Members.Any(m => m.Address == AddressOf(member) && m.Status == Cluster.MemberStatus.Up));
         return AddressOf(member);
     }
 
