@@ -14,7 +14,10 @@ namespace Akka.Consensus.Checkers;
 /// </remarks>
 public static class CausalChecker
 {
-    /// <summary>Checks a history. Time and memory are proportional to its length and to the number of its processes.</summary>
+    /// <summary>
+    /// Checks a history. Memory is proportional to its length and to the number of its processes. So is the time of most histories; at
+    /// worst it grows with the square of the length.
+    /// </summary>
     /// <param name="history">The operations, in any order.</param>
     /// <param name="initial">The value of every key before the first write.</param>
     /// <param name="limits">The limits of the check, of which only memory applies; null for <see cref="CheckLimits.Default"/>.</param>

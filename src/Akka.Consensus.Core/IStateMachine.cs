@@ -31,7 +31,7 @@ internal interface IStateMachine
     /// <summary>The changes of that state since the last call.</summary>
     IReadOnlyList<IWatched> TakeChanges();
 
-    /// <summary>Writes the whole state. Replicas that have applied the same entries write the same bytes.</summary>
+    /// <summary>Writes the whole state. An application's part may differ in its bytes between replicas.</summary>
     /// <exception cref="NotSavedException">The state cannot be written now.</exception>
     void Write(StateWriter writer);
 

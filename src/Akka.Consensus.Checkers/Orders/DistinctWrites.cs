@@ -73,7 +73,9 @@ internal sealed class DistinctWrites<TKey, TValue>
     {
         if (FromThinAir is [var read, ..])
             return Anomaly(BadPattern.ThinAirRead, read);
-        for (var i = 0; i < Operations.Length; i++)
+
+        // The last read first: what an edge adds is passed on to all later operations that do not know it yet.
+        for (var i = Operations.Length - 1; i >= 0; i--)
         {
             if (WriteOf[i] is { } write && !order.TryAdd(write, i))
                 return Anomaly(BadPattern.Cycle, [.. order.Path(i, write)]);

@@ -121,7 +121,7 @@ internal class LockClient(ClientId self, ClientSecret secret, ClientSettings set
         if (_operations.Find(operation) is not { } held)
             effects.Tell(new ReleaseConfirmed(operation));
         else if (held.IsOverheld(now))
-            _operations.ReleaseOverheld([held], effects);
+            _operations.Lose([held], LossReason.HeldTooLong, effects);
         else if (held.State == OperationState.Held)
             _operations.Release(held, note);
     }
@@ -160,12 +160,13 @@ internal class LockClient(ClientId self, ClientSecret secret, ClientSettings set
     public void QueryStatus(TimeSpan now, long query, TimeSpan timeout, Effects effects) =>
         _queries.Add(query, new StatusQuery(self, query) { Secret = secret }, Core.Deadline.After(now, timeout), effects);
 
-    /// <summary>Ends the session. No further requests are accepted.</summary>
+    /// <summary>Ends the session. No further requests are accepted. Locks that are still held are lost, so their delays apply.</summary>
     public void Close(TimeSpan now, Effects effects)
     {
         _isClosing = true;
         CheckDeadline(now, effects);
-        _operations.ReleaseOverheld(_operations.Overheld(now), effects);
+        _operations.Lose(_operations.Overheld(now), LossReason.HeldTooLong, effects);
+        _operations.Lose(_operations.HeldWithDelay(), LossReason.SessionEnded, effects);
         _operations.AbandonUnasked(AcquireFailure.Closed, effects);
         if (_session is null)
             effects.Tell(new Closed());
@@ -208,9 +209,10 @@ internal class LockClient(ClientId self, ClientSecret secret, ClientSettings set
                 _refusedFor = refused.Limit;
                 LeaveAlone(now, taken: 0);
                 break;
-            case Unavailable { Leader: { } leader } when now >= _followAt:
+            case Unavailable { Leader: { } leader } when MayFollow(now):
                 _followAt = now + settings.RetryInterval / 4;
                 _target = leader;
+                _session?.Redirect(now);
                 _operations.Requests.SendAllAgain();
                 _queries.SendAllAgain();
                 _dead.AskAgainBy(now);
@@ -250,7 +252,7 @@ internal class LockClient(ClientId self, ClientSecret secret, ClientSettings set
                 _operations.Abandon(late, backoff.IsRefused ? AcquireFailure.Overloaded : AcquireFailure.Unavailable, effects);
         }
 
-        _operations.ReleaseOverheld(_operations.Overheld(now), effects);
+        _operations.Lose(_operations.Overheld(now), LossReason.HeldTooLong, effects);
         Flush(now, effects);
     }
 
@@ -274,6 +276,9 @@ internal class LockClient(ClientId self, ClientSecret secret, ClientSettings set
 
     /// <summary>What this client has seen after an answer of a node that included the log up to an index.</summary>
     protected virtual LogIndex See(NodeId node, LogIndex applied) => LogIndex.Max(Seen, applied);
+
+    /// <summary>Whether to go where a node says that the leader is. Nodes that disagree must not send a client to and fro.</summary>
+    protected virtual bool MayFollow(TimeSpan now) => now >= _followAt;
 
     /// <summary>Creates the keeper of a newly opened session.</summary>
     protected virtual SessionKeeper Keep(SessionId session, TimeSpan openSentAt) => new(session, openSentAt, settings);

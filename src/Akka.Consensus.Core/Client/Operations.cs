@@ -31,7 +31,11 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     /// <summary>The locks that have reached their maximum hold time.</summary>
     public List<ClientOperation> Overheld(TimeSpan now) => [.. _all.Values.Where(o => o.IsOverheld(now))];
 
-    /// <summary>Whether a lock was held for too long and the group has not confirmed the loss.</summary>
+    /// <summary>The locks that are held, and stay unavailable for a time if they are lost.</summary>
+    public List<ClientOperation> HeldWithDelay() =>
+        [.. _all.Values.Where(o => o is { State: OperationState.Held, Body: Acquire { Delay.Ticks: > 0 } })];
+
+    /// <summary>Whether this client has given up a lock as lost, and the group has not confirmed the loss.</summary>
     public bool HasUnconfirmedLosses => _all.Values.Any(o => o is { State: OperationState.Releasing, IsLost: true });
 
     /// <summary>Adds an operation.</summary>
@@ -70,15 +74,15 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
         Request(operation, new Release(operation.Name, operation.Sequence, operation.Token) { Note = note, IsLost = isLost });
     }
 
-    /// <summary>Reports locks that reached their maximum hold time as lost, to the application and to the group.</summary>
-    public void ReleaseOverheld(IReadOnlyList<ClientOperation> overheld, Effects effects)
+    /// <summary>Reports held locks as lost, to the application and to the group.</summary>
+    public void Lose(IReadOnlyList<ClientOperation> lost, LossReason reason, Effects effects)
     {
-        foreach (var held in overheld)
-            effects.Tell(new Lost(held.Id, LossReason.HeldTooLong));
+        foreach (var held in lost)
+            effects.Tell(new Lost(held.Id, reason));
 
         // Cancel the owners' pending acquires first: a release could grant one of them the same lock.
-        TakeBackWaitsOf(overheld, effects);
-        foreach (var held in overheld)
+        TakeBackWaitsOf(lost, effects);
+        foreach (var held in lost)
             Release(held, note: null, isLost: true);
     }
 

@@ -14,6 +14,7 @@ internal class SessionKeeper
     private readonly ClientSettings _settings;
     private readonly Queue<(long Number, TimeSpan SentAt)> _unacknowledged = new();
     private TimeSpan _nextAt;
+    private TimeSpan _redirectedAt;
     private long _number;
 
     /// <summary>Creates the keeper of a session whose open request was sent at <paramref name="openSentAt"/>.</summary>
@@ -51,7 +52,15 @@ internal class SessionKeeper
 
     /// <summary>Whether the oldest unacknowledged keep-alive is overdue: its target may be down.</summary>
     public bool IsOverdue(TimeSpan now) =>
-        _unacknowledged.TryPeek(out var oldest) && now - oldest.SentAt >= _settings.RetryInterval;
+        _unacknowledged.TryPeek(out var oldest) && now - Max(oldest.SentAt, _redirectedAt) >= _settings.RetryInterval;
+
+    /// <summary>The client has a new target. An unanswered keep-alive goes there at once, and says nothing about that target.</summary>
+    public void Redirect(TimeSpan now)
+    {
+        _redirectedAt = now;
+        if (_unacknowledged.Count > 0)
+            _nextAt = now;
+    }
 
     /// <summary>A keep-alive was acknowledged.</summary>
     public void Acknowledge(TimeSpan now, long number)

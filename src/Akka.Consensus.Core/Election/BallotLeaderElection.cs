@@ -9,6 +9,8 @@ namespace Akka.Consensus.Core.Election;
 /// Ballot leader election (Ng, Haridi, Carbone, "OmniPaxos", EuroSys 2023, §5.2). A node is content if its leader works. It takes over only
 /// if it is not content, hears from a phase-1 quorum, and no node that it hears from is content. So a node that has lost only its
 /// connection to the leader does not disturb the others. In a partial partition, a single node that is connected to a quorum can take over.
+/// The paper has a request and a reply in each direction. Here two nodes that hear each other send only the replies, which halves the
+/// messages of an idle group.
 /// </remarks>
 internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout)
 {
@@ -85,14 +87,12 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
         switch (message)
         {
             case Heartbeat:
-                // If this node has just reserved a ballot, this waits for the disk: the ballot must be stored before another node hears of
-                // it.
-                effects.SendWhenDurable(RoleAddress.Proposer(from),
-                    new HeartbeatReply(Ballot, Leader, IsContent) { Configuration = quorum.Configuration, IsDrained = IsDrained });
+                Reply(from, effects);
                 break;
             case HeartbeatReply reply when reply.Configuration == quorum.Configuration:
                 _heard[from] = (now + timeout, reply, IsSuspected: false);
                 _latest = Later(_latest, Later(reply.Ballot, reply.Leader));
+                Follow(reply);
                 break;
         }
     }
@@ -107,17 +107,37 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
         }
     }
 
+    /// <summary>Tells the others that this node leads now, so that they send clients here without waiting for a heartbeat.</summary>
+    public void Announce(TimeSpan now, Effects effects)
+    {
+        foreach (var member in quorum.Members.Where(m => m != self && WasJustHeard(now, m)))
+            Reply(member, effects);
+    }
+
     /// <summary>Sends heartbeats, and decides from the latest answers whether this node takes over.</summary>
     /// <param name="now">The time on the node's monotonic clock.</param>
     /// <param name="isStalled">Whether this node should not lead, because its journal or its phase 1 hangs, or because it is about to
     /// stop.</param>
     /// <param name="effects">Takes the messages.</param>
+    /// <param name="votes">Whether this node may vote. If not, it only asks: the others must not count it towards a quorum.</param>
     /// <returns>The ballot with which this node takes over; null if it does not.</returns>
-    public Ballot? Tick(TimeSpan now, bool isStalled, Effects effects)
+    public Ballot? Tick(TimeSpan now, bool isStalled, Effects effects, bool votes = true)
     {
-        Ask(effects);
         var wasContent = IsContent;
         var ballot = Decide(now, isStalled);
+        foreach (var member in quorum.Members)
+        {
+            if (member == self)
+                continue;
+
+            // A new ballot is not reserved yet, so nobody may hear of it.
+            var tells = votes && ballot is null && WasJustHeard(now, member);
+            if (tells)
+                Reply(member, effects);
+            if (!tells || !IsContent)
+                effects.Send(RoleAddress.Proposer(member), new Heartbeat(quorum.Configuration));
+        }
+
         _hasJustLostLeader = wasContent && !IsContent && !isStalled && SuspectsLeader && Heard(now).Count + 1 >= quorum.Phase1;
         return ballot;
     }
@@ -157,18 +177,29 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     private Ballot? Decide(TimeSpan now, bool isStalled)
     {
         var heard = Heard(now);
-        foreach (var reply in heard)
-        {
-            if (reply.Ballot > Leader)
-                Leader = reply.Ballot;
-        }
-
         See(Leader);
         IsContent = Judge(heard, isStalled);
         if (IsContent || isStalled || heard.Any(r => r.IsContent) || heard.Count + 1 < quorum.Phase1)
             return null;
         return Lead();
     }
+
+    private void Follow(HeartbeatReply reply)
+    {
+        if (reply.Ballot > Leader)
+            Leader = reply.Ballot;
+    }
+
+    /// <summary>After a new ballot the reply waits for the disk: a ballot is stored before other nodes hear of it.</summary>
+    private void Reply(NodeId to, Effects effects) => effects.SendWhenDurable(RoleAddress.Proposer(to),
+        new HeartbeatReply(Ballot, Leader, IsContent) { Configuration = quorum.Configuration, IsDrained = IsDrained });
+
+    /// <summary>
+    /// Whether a node was heard within a calm tick and a half. Only then may it get a reply that it has not asked for: it takes a reply as
+    /// proof that its own messages arrive.
+    /// </summary>
+    private bool WasJustHeard(TimeSpan now, NodeId node) =>
+        _heard.TryGetValue(node, out var last) && !last.IsSuspected && last.Until - now > timeout * 5 / 8;
 
     private List<HeartbeatReply> Heard(TimeSpan now) =>
         [.. quorum.Members.Where(m => m != self && Hears(now, m)).Select(m => _heard[m].Reply)];

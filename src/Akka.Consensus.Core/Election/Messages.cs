@@ -2,10 +2,13 @@ using Akka.Consensus.Core.Configuration;
 
 namespace Akka.Consensus.Core.Election;
 
-/// <summary>Sent to every other member once per heartbeat interval. Asks for its view of the leader.</summary>
+/// <summary>Asks another member for its view of the leader.</summary>
 internal sealed record Heartbeat(long Configuration = 0) : IMessage;
 
-/// <summary>The answer to <see cref="Heartbeat"/>. Its arrival shows that the connection works in both directions.</summary>
+/// <summary>
+/// The answer to <see cref="Heartbeat"/>. A node also sends it unasked, to the nodes that it has just heard. So its arrival shows
+/// that the connection works in both directions.
+/// </summary>
 /// <param name="Ballot">The ballot that the answering node leads, or led last.</param>
 /// <param name="Leader">The highest ballot that it knows to have a leader.</param>
 /// <param name="IsContent">Whether the answering node is content with that leader. For the leader itself, whether it can lead.</param>

@@ -6,9 +6,10 @@ namespace Akka.Consensus.Core.Locks;
 /// </summary>
 /// <remarks>
 /// The wait-for graph of Holt, "Some Deadlock Properties of Computer Systems" (1972), §3, for the case where a claim needs all of its edges
-/// resolved. Of the holders of a semaphore, only those count whose permits are indispensable. So every cycle that is found is a deadlock. A
-/// deadlock in which any one of several holders could release enough permits is not found. Each claim is weighed alone, even if one owner
-/// has several. To add them up would change what existing logs mean.
+/// resolved. Of the holders of a semaphore, only those count whose permits are indispensable. A deadlock in which any one of several
+/// holders could release enough permits is not found. Each claim is weighed alone, even if one owner has several. A cycle is a deadlock,
+/// with one exception: a claim waits for the owner before it in the queue, and so for that owner's other waits too, even if the two could
+/// share the lock. To refine either rule would change what existing logs mean.
 /// <para>
 /// A search looks at each claim once, and at the holders of each lock once, even if many claims wait for them. The holders are sorted by
 /// weight, heaviest first. So those that block a claim come before those that do not, and a claim that wants more continues where the last

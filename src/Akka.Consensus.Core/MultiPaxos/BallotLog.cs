@@ -54,13 +54,16 @@ internal sealed class BallotLog(LogIndex committed, Fingerprint before, LogIndex
     /// <summary>The chosen entries after an index, as many as fit into one message.</summary>
     public IReadOnlyList<Command> ChosenAfter(LogIndex previous) => _entries.Slice(previous, Committed, settings);
 
-    /// <summary>
-    /// Raises the commit index. Of the chosen entries, keeps only those that followers which are slightly behind may need.
-    /// </summary>
+    /// <summary>Raises the commit index.</summary>
     public void CommitUpTo(LogIndex chosen)
     {
         for (; Committed < chosen; Committed = Committed.Next)
             _uncommittedBytes -= _entries[Committed.Next].Size;
+    }
+
+    /// <summary>Of the chosen entries, keeps only those that followers which are slightly behind may need.</summary>
+    public void Trim()
+    {
         var start = LogIndex.Max(new LogIndex(Committed.Value - settings.KeptEntries), _entries.StartOfLast(settings.KeptBytes, Committed));
         if (start > Start && (start - Start >= settings.KeptEntries / 8 + 1
             || _entries.BytesBetween(Start, start) >= settings.KeptBytes / 8))

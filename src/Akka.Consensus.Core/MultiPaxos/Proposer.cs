@@ -352,7 +352,10 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
             var wasEstablished = leading.IsEstablished;
             leading.IsEstablished = true;
             leading.Adopted.Log.CommitUpTo(chosen);
+
+            // In this order: a learner that misses a batch asks for it only at its next tick.
             _feed.Push(leading.Adopted.Log, effects);
+            leading.Adopted.Log.Trim();
 
             // Later changes of the commit index reach the acceptors with the next batch or quorum round.
             if (!wasEstablished || leading.IsSealed)

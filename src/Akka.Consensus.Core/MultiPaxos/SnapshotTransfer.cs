@@ -50,6 +50,13 @@ internal class SnapshotTransfer
             return null;
         if (!IsOfThis(chunk))
         {
+            // Two nodes may write the same state as different bytes. Then the other node's snapshot is needed from its beginning.
+            if (chunk.Offset != 0 && chunk.Index == _first?.Index)
+            {
+                (_first, _bytes, _received) = (null, [], 0);
+                Ask(effects);
+            }
+
             // A node without this snapshot answers with the beginning of another one. An older one is good enough, because the node with
             // the newer one may never return.
             if (chunk.Offset != 0)

@@ -104,7 +104,10 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             case Heartbeat when !Votes:
                 break; // a node that may not vote must not count towards a quorum
             case Heartbeat or HeartbeatReply:
+                var known = election.Leader;
                 election.Receive(now, from.Node, message, effects);
+                if (election.Leader != known)
+                    _waiting.Redirect(election.Leader.Node, effects);
                 if (Votes && !handOver.IsLeaving && election.Reconsider(now) is { } ballot)
                     Lead(ballot, handedOverBy: null, effects);
                 break;
@@ -168,7 +171,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             effects.Send(RoleAddress.Acceptor(self), new GetVotingStatus());
         handOver.Tick(now, election.IsContent);
         var defers = now < _deferUntil && Membership.FirstLeader != self && proposer.Phase is Phase.Idle;
-        if (election.Tick(now, !Votes || defers || proposer.IsStalled(now) || IsMute(now) || handOver.IsOver, effects) is { } ballot)
+        var isStalled = !Votes || defers || proposer.IsStalled(now) || IsMute(now) || handOver.IsOver;
+        if (election.Tick(now, isStalled, effects, Votes) is { } ballot)
         {
             Lead(ballot, handedOverBy: null, effects);
         }
@@ -280,6 +284,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             _wasEstablished = true;
             foreach (var watch in watches)
                 watch.Elected(now);
+            election.Announce(now, effects);
             _waiting.Redirect(self, effects);
         }
 
@@ -353,7 +358,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         knowsLeader &= !(ask.IsForwarded && now < _deferUntil);
         if (knowsLeader)
             _waiting.Clear();
-        else if (election.SuspectsLeader || IsSealed || now < _deferUntil)
+        else if (election.SuspectsLeader || IsSealed || handOver.IsLeaving || now < _deferUntil)
             _waiting.Add(ask.Client);
         if (knowsLeader && !ask.IsForwarded)
             effects.Send(RoleAddress.Proposer(leader), ask with { IsForwarded = true });

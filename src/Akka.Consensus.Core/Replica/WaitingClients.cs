@@ -1,7 +1,7 @@
 namespace Akka.Consensus.Core.Replica;
 
 /// <summary>
-/// The clients that a node has turned away because it suspects the leader. If the node is elected, it calls them back. Not thread-safe.
+/// The clients that a node has turned away during a change of leader. It calls them back when it knows the new one. Not thread-safe.
 /// </summary>
 internal sealed class WaitingClients
 {

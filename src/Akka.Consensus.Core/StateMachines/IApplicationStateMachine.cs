@@ -13,7 +13,7 @@ internal interface IApplicationStateMachine
     /// <summary>Answers a query. Must not change the state.</summary>
     ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query);
 
-    /// <summary>The whole state, for a snapshot. Replicas that have applied the same commands must return the same bytes.</summary>
+    /// <summary>The whole state, for a snapshot.</summary>
     ReadOnlyMemory<byte> Save();
 
     /// <summary>Restores a saved state. Called before any command.</summary>

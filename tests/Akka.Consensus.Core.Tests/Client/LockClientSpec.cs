@@ -391,6 +391,22 @@ public sealed class LockClientSpec
         Assert.Equal([new ForceReleaseEnded(1, true), new ForceReleaseEnded(2, false)], Told());
     }
 
+    [Fact]
+    public void A_client_that_is_told_the_leader_should_go_there_although_a_keep_alive_is_overdue()
+    {
+        var leader = new NodeId("n2");
+        Hold(1, sequence: 1, token: 30);
+        Pass(Settings.KeepAliveInterval.TotalSeconds);
+        Pass(Settings.RetryInterval.TotalSeconds);
+        Acquire(2);
+        Clear();
+
+        Receive(new Unavailable(leader));
+
+        Assert.Equal([(leader, nameof(ClientCommands)), (leader, nameof(KeepAlive))],
+            _effects.Items.Select(e => (e.To.Node, e.Message!.GetType().Name)));
+    }
+
     /// <summary>Operation 900 opens the session and is taken back, so that the sequence numbers of a test begin at 1.</summary>
     private void Open()
     {

@@ -66,6 +66,23 @@ public sealed class LockTermsSpec
         Assert.Contains(Commands(), c => c is CloseSession { IsLost: false });
     }
 
+    [Fact]
+    public void A_lock_with_a_delay_should_count_as_lost_when_its_session_is_closed()
+    {
+        Hold(default);
+        _client.Acquire(_now, 2, new Acquire("y", Waits: true) { Delay = TimeSpan.FromSeconds(30) }, default, _effects);
+        _client.Flush(_now, _effects);
+        Receive(Answer(2, new Granted(new FencingToken(31))));
+        _effects.Clear();
+
+        _client.Close(_now, _effects);
+        Pass(0);
+
+        Assert.Equal([new Lost(2, LossReason.SessionEnded)], Told());
+        Assert.Equal(new Release("y", 2, new FencingToken(31)) { IsLost = true }, Assert.Single(Asked()));
+        Assert.DoesNotContain(Commands(), c => c is CloseSession);
+    }
+
     [Fact(DisplayName = "A lock should be lost when the part is of which it is more, however long it may be held by itself")]
     public void A_lock_should_be_lost_when_its_part_is()
     {

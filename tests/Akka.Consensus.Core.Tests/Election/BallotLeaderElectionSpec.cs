@@ -26,6 +26,18 @@ public sealed class BallotLeaderElectionSpec
     }
 
     [Fact]
+    public void A_sound_group_should_send_one_message_a_tick_on_each_link()
+    {
+        var group = new ElectionGroup(3);
+        group.Run(20);
+        var before = group.Messages;
+
+        group.Run(10);
+
+        Assert.Equal(10 * 3 * 2, group.Messages - before);
+    }
+
+    [Fact]
     public void A_minority_should_elect_nobody()
     {
         var group = new ElectionGroup(3);

@@ -25,6 +25,9 @@ internal sealed class ElectionGroup
     /// <summary>Every ballot with which a node took over, in order.</summary>
     public List<Ballot> TakenOver { get; } = [];
 
+    /// <summary>How many messages were sent.</summary>
+    public int Messages { get; private set; }
+
     public BallotLeaderElection this[int member] => _elections[member - 1];
 
     public void Cut(int one, int other)
@@ -71,6 +74,7 @@ internal sealed class ElectionGroup
     {
         var sent = _effects.Items.ToList();
         _effects.Clear();
+        Messages += sent.Count;
         foreach (var effect in sent)
         {
             var to = _ids.IndexOf(effect.To.Node) + 1;

@@ -36,6 +36,7 @@ public sealed class LogSpec
         {
             log.Add([Entry(i)]);
             log.CommitUpTo(log.Last);
+            log.Trim();
             Assert.InRange(log.Last - log.Start, Math.Min(i, 16), 18);
         }
     }

@@ -27,6 +27,20 @@ public sealed class ChosenEntriesSpec
             .Entries);
     }
 
+    [Fact]
+    public void A_batch_that_is_larger_than_what_the_leader_keeps_should_reach_its_learner_too()
+    {
+        var node = new LeaderRoleOfThree(new GroupSettings { KeptEntries = 1 });
+        node.Establish();
+        node.Receive(RoleAddress.Learner(Members[0]), new Applied(LogIndex.Zero, IsWhole: true, []));
+        node.Ask(LeaderRoleOfThree.Request(1), LeaderRoleOfThree.Request(2), LeaderRoleOfThree.Request(3));
+
+        node.Accept(Members[1], 3);
+        var sent = node.Accept(Members[2], 3);
+
+        Assert.Equal(3, Assert.Single(sent.Select(e => e.Message).OfType<Chosen>()).Entries.Count);
+    }
+
     [Fact(DisplayName = "A learner that has started again should be sent all that follows what it has, as far as the leader keeps it")]
     public void A_learner_that_has_started_again_should_be_sent_what_follows()
     {

@@ -25,4 +25,34 @@ public sealed class WaitingClientsSpec
 
         Assert.Equal(new Unavailable(Members[0]), Assert.Single(told).Message);
     }
+
+    [Fact]
+    public void A_new_leader_should_tell_the_others_without_being_asked()
+    {
+        var node = new LeaderRoleOfThree();
+        node.Hear(Ballot.Zero, isContent: false);
+        node.Tick();
+        var promise = new Promise(node.Ballot, Ballot.Zero, LogIndex.Zero, LogIndex.Zero, Fingerprint.Empty, default);
+        foreach (var member in Members)
+            node.Receive(RoleAddress.Acceptor(member), promise);
+
+        var told = Members.SelectMany(m => node.Accept(m, 0)).Where(e => e.Message is HeartbeatReply reply && reply.Leader == node.Ballot);
+
+        Assert.Equal(Members[1..], told.Select(e => e.To.Node));
+    }
+
+    [Fact]
+    public void A_leader_that_has_handed_over_should_send_its_clients_to_the_successor_as_soon_as_it_hears_of_it()
+    {
+        var node = new LeaderRoleOfThree();
+        node.Establish();
+        node.Leave();
+        node.Ask(Request(1));
+        var next = new Ballot(node.Ballot.Round + 1, Members[1]);
+
+        var told = node.Receive(RoleAddress.Proposer(next.Node), new HeartbeatReply(next, next, IsContent: true));
+
+        Assert.Equal(new Unavailable(next.Node), Assert.Single(told, e => e.To.Role == Role.Client).Message);
+        Assert.Equal(RoleAddress.Proposer(next.Node), Assert.Single(node.Ask(Request(1))).To);
+    }
 }

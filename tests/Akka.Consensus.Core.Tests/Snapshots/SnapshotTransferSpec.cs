@@ -42,6 +42,22 @@ public sealed class SnapshotTransferSpec
         Assert.Equal(state, taken!.State);
     }
 
+    [Fact]
+    public void A_snapshot_with_the_same_index_but_other_bytes_should_be_fetched_from_its_beginning()
+    {
+        var begun = Snapshot.Of(new LogIndex(25), Fingerprint.Empty, [1, 2, 3, 4]);
+        var other = Snapshot.Of(new LogIndex(25), Fingerprint.Empty, [3, 4, 1, 2]);
+        var transfer = new SnapshotTransfer();
+        var effects = new Effects();
+        transfer.AskOf(Source, effects);
+        transfer.Take(Piece(begun, 0, 2), effects);
+        transfer.AskOf(new NodeId("n3"), effects);
+
+        var taken = Enumerable.Range(0, 3).Select(_ => transfer.Take(SnapshotTransfer.ChunkOf(other, transfer.Next, 2), effects)).ToList();
+
+        Assert.Equal(other.State, taken[^1]?.State);
+    }
+
     [Fact(DisplayName = "A node that has only an older snapshot should be believed when the one that had the newer is away")]
     public void An_older_snapshot_should_do()
     {

@@ -161,10 +161,18 @@ internal sealed class TraceWorld
         }
 
         var before = candidate.ProposerCore!.Proposer.Ballot;
-        Quietly(() => TakeTurns([.. doubting.Where(v => v != candidate)], all));
-        Quietly(() => TakeTurn(candidate.Node));
         var among = Among(all.Select(v => v.Node.Name));
+        foreach (var voter in doubting.Where(v => v != candidate).Append(candidate))
+        {
+            Quietly(() => TakeTurn(voter.Node));
+            Quietly(() => Network.Stabilise(m => among(m) && m.Message is not HeartbeatReply));
+        }
+
+        // A former leader may still believe in its followers, and would not ask them.
+        Quietly(() => candidate.Proposer.Call<LeaderRole>((core, _, effects) => core.Election.Ask(effects)));
         Quietly(() => Network.Stabilise(m => among(m) && m.Message is not HeartbeatReply));
+        if (doubting.Exists(v => v != candidate))
+            Quietly(() => Network.Drop(m => among(m) && m.Message is HeartbeatReply && m.Names.To != candidate.Node.Name));
         Network.Stabilise(m => among(m) && m.Message is HeartbeatReply);
         if (candidate.ProposerCore.Proposer.Ballot == before)
             TakeTurn(candidate.Node);

@@ -63,6 +63,9 @@ internal sealed class ReferenceLocks(TableLimits limits)
     /// <summary>The locks that somebody holds.</summary>
     public IEnumerable<string> Held => _lines.Held;
 
+    /// <summary>All acquires that hold or wait.</summary>
+    public IReadOnlyList<ReferenceClaim> Claims => _lines.All;
+
     /// <summary>The locks that somebody waits for.</summary>
     public IEnumerable<string> Awaited => _lines.Awaited;
 

@@ -30,12 +30,13 @@ internal sealed class ReferenceQueues(int upgrades)
     private readonly SortedDictionary<string, List<ReferenceClaim>> _waiting = new(StringComparer.Ordinal);
     private readonly Dictionary<FencingToken, (string Name, LogIndex LostAt)> _keptBack = [];
     private readonly Dictionary<string, int> _formerPermits = [];
+    private IReadOnlyList<ReferenceClaim>? _all;
 
     public IEnumerable<string> Held => [.. _holders.Keys];
 
     public IEnumerable<string> Awaited => [.. _waiting.Keys];
 
-    public IReadOnlyList<ReferenceClaim> All => [.. _holders.Values.Concat(_waiting.Values).SelectMany(c => c).Distinct()];
+    public IReadOnlyList<ReferenceClaim> All => _all ??= [.. _holders.Values.Concat(_waiting.Values).SelectMany(c => c).Distinct()];
 
     public IReadOnlyList<ReferenceClaim> Holders(string name) => _holders.TryGetValue(name, out var holders) ? holders : [];
 
@@ -69,7 +70,7 @@ internal sealed class ReferenceQueues(int upgrades)
 
     public void Grant(ReferenceClaim claim)
     {
-        claim.IsHeld = true;
+        (claim.IsHeld, _all) = (true, null);
         foreach (var demand in claim.Request.Demands)
         {
             Remove(_waiting, demand.Name, claim);
@@ -80,6 +81,7 @@ internal sealed class ReferenceQueues(int upgrades)
 
     public void Enqueue(ReferenceClaim claim)
     {
+        _all = null;
         foreach (var demand in claim.Request.Demands)
         {
             var line = ListOf(_waiting, demand.Name);
@@ -91,6 +93,7 @@ internal sealed class ReferenceQueues(int upgrades)
 
     public void Remove(ReferenceClaim claim)
     {
+        _all = null;
         foreach (var demand in claim.Request.Demands)
         {
             Remove(_holders, demand.Name, claim);

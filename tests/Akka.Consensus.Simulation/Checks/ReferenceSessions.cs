@@ -54,8 +54,7 @@ internal sealed class ReferenceSessions
             said.Add((index, request.Acknowledged));
         foreach (var ended in _open.Keys.Where(s => !reference.IsOpen(s)).ToList())
             _open.Remove(ended);
-        var requests = reference.Held.SelectMany(reference.Holders).Concat(reference.Awaited.SelectMany(reference.Waiting)).Distinct()
-            .GroupBy(c => c.Owner.Session).ToDictionary(g => g.Key, g => g.Count());
+        var requests = reference.Claims.CountBy(c => c.Owner.Session).ToDictionary();
         var state = _open.Values.Select(v => new ListedSession(v, requests.GetValueOrDefault(v.Session))).ToList();
         _states.Add(state.SequenceEqual(_states[^1]) ? _states[^1] : state);
     }

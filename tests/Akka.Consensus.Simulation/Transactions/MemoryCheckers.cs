@@ -42,12 +42,12 @@ internal sealed class MemoryIsBounded(Bank bank) : TransactionChecker(bank)
         switch (role.Core)
         {
             case CoordinatorRole coordinators:
-                Bound(role, "transactions undecided", coordinators.Active.Count(c => c.Decision is null), settings.MaxActive);
+                Bound(role, "transactions undecided", coordinators.Active, c => c.Decision is null, settings.MaxActive);
                 Bound(role, "requests that wait", coordinators.Waiting, settings.MaxWaiting);
                 Bound(role, "outcomes", coordinators.Memory.OutcomeCount, settings.MaxOutcomes);
                 break;
             case ParticipantRole participant:
-                Bound(role, "transactions unfinished", participant.Branches.Count(b => b.State != BranchState.Done), settings.MaxActive);
+                Bound(role, "transactions unfinished", participant.Branches, b => b.State != BranchState.Done, settings.MaxActive);
                 Bound(role, "outcomes", participant.OutcomeCount, 2 * settings.MaxOutcomes);
                 break;
             case AcceptorRole acceptor:
@@ -55,6 +55,13 @@ internal sealed class MemoryIsBounded(Bank bank) : TransactionChecker(bank)
                 Bound(role, "outcomes", acceptor.Votes.EndedCount, settings.MaxOutcomes);
                 break;
         }
+    }
+
+    /// <summary>This runs after every step, so the items are looked at only if there are enough of them.</summary>
+    private void Bound<T>(RoleHost role, string what, IEnumerable<T> items, Func<T, bool> counts, int most)
+    {
+        if (!items.TryGetNonEnumeratedCount(out var all) || all > most)
+            Bound(role, what, items.Count(counts), most);
     }
 
     private void Bound(RoleHost role, string what, int count, int most)

@@ -164,7 +164,9 @@ internal sealed class FirstInFirstOut(Watch watch) : LogChecker(watch)
 
     public override void Chosen(LockStep step)
     {
+        // A stranger may cancel a cancel before it arrives. That one gets the same answer, but is not carried out.
         if (step.Command is SessionRequest { Body: CancelAcquire cancel } request
+            && !_cancelled.Contains(new RequestId(request.Session, request.Sequence))
             && step.Answers.Any(a => a.Session == request.Session && a.Sequence == request.Sequence && a.Answer is Cancelled))
             _cancelled.Add(new RequestId(request.Session, cancel.Sequence));
         foreach (var (name, state) in step.After)

@@ -17,6 +17,19 @@ internal sealed class AsksAgainLate : LogCores
         new(self, secret, settings with { RetryInterval = 10 * settings.RetryInterval }, backoff, firstAttempt);
 }
 
+/// <summary>A client that asks again late, even when it is told who the new leader is.</summary>
+internal sealed class IgnoresNewLeader : LogCores
+{
+    public override LockClient NewClient(ClientId self, ClientSecret secret, ClientSettings settings, Backoff backoff, long firstAttempt) =>
+        new Wrong(self, secret, settings with { RetryInterval = 10 * settings.RetryInterval }, backoff, firstAttempt);
+
+    private sealed class Wrong(ClientId self, ClientSecret secret, ClientSettings settings, Backoff backoff, long firstAttempt)
+        : LockClient(self, secret, settings, backoff, firstAttempt)
+    {
+        protected override bool MayFollow(TimeSpan now) => false;
+    }
+}
+
 /// <summary>A client that forgets for how long its application asked to hold a lock.</summary>
 internal sealed class LongestHoldForgotten : LogCores
 {

@@ -40,8 +40,10 @@ internal sealed class Recovery
         _begunBefore = cluster.Voters.Where(n => n.ProposerCore is { IsEstablished: true })
             .ToDictionary(n => n.ProposerCore!.Proposer.Ballot, n => n.ProposerCore!.Proposer.Rounds.Begun);
 
-        // Where limits make one entry fill a message, to fetch a log takes a round trip for each: the bounds do not mean that.
-        _transfer = cluster.Plan.IsInPieces ? cluster.Watch.Chosen.Last.Value * 10 * Schedule.Millisecond : 0;
+        // Where messages are tiny, each entry and each piece of a snapshot takes a round trip. The limits are not about that.
+        var snapshot = cluster.Voters.Max(n => n.Learner.Snapshots.Durable?.State.Length ?? 0);
+        var pieces = cluster.Watch.Chosen.Last.Value + snapshot / cluster.Plan.Group.MaxBatchBytes;
+        _transfer = cluster.Plan.IsInPieces ? pieces * 10 * Schedule.Millisecond : 0;
         var clients = cluster.Clients.Where(c => c.IsUp).ToList();
         var asked = clients.SelectMany(c => c.Unanswered.Select(u => (Client: c, Request: u))).ToList();
         Demand(Leader, 3 * _election, () => HasLeader, CountBallots);

@@ -12,6 +12,7 @@ internal static class Suspicions
     public const string Successor = "a suspected leader that is dead is replaced within E/8 and five heartbeats";
 
     private const int Rounds = 20;
+    private const int Hesitations = 3;
     private const long Heartbeat = 100 * Schedule.Millisecond;
 
     public static void Demand(LogCluster cluster, Recovery recovery, IReadOnlyList<Voter> healthy)
@@ -31,6 +32,16 @@ internal static class Suspicions
             foreach (var voter in healthy)
                 SuspectEverywhere(healthy, voter);
             world.PassUntil(world.Schedule.Now + world.Random.Between(1, Heartbeat / 2));
+        }
+
+        // A leader that hesitates for less than the grace period must stay too.
+        for (var round = 0; round < Hesitations; round++)
+        {
+            world.PassUntil(world.Schedule.Now + world.Random.Between(Heartbeat, 2 * Heartbeat));
+            leader.Node.Pause();
+            SuspectEverywhere(healthy.Where(n => n != leader), leader);
+            world.PassUntil(world.Schedule.Now + election / 16);
+            leader.Node.Resume();
         }
 
         world.PassUntil(world.Schedule.Now + Heartbeat);
