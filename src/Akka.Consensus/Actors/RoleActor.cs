@@ -236,7 +236,8 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         if (pace <= _pace)
             return;
         _pace = pace;
-        Timers.StartSingleTimer(Tick.Instance, Tick.Instance, pace == Pace.Calm ? _calm : _consensus.Settings.HeartbeatInterval);
+        var delay = pace == Pace.Calm ? Beat.Until(_calm) : _consensus.Settings.HeartbeatInterval;
+        Timers.StartSingleTimer(Tick.Instance, Tick.Instance, delay);
     }
 
     private void Execute()

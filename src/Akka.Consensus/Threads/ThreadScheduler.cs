@@ -10,6 +10,10 @@ namespace Akka.Consensus.Threads;
 /// <c>akka.scheduler.implementation = "Akka.Consensus.Threads.ThreadScheduler, Akka.Consensus"</c>. Akka's default scheduler runs on the
 /// .NET thread pool, so it stalls when the application exhausts the pool, and it wakes up a hundred times a second. Thread-safe.
 /// </summary>
+/// <remarks>
+/// Repeated actions whose interval is a multiple of 250 ms run together, so that an idle process wakes up less often. For that, the first
+/// interval may be up to 200 ms shorter or 50 ms longer.
+/// </remarks>
 /// <param name="config">The configuration of the ActorSystem.</param>
 /// <param name="log">Logs the exceptions that scheduled actions throw.</param>
 public sealed class ThreadScheduler(Config config, ILoggingAdapter log)

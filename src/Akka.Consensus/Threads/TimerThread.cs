@@ -30,7 +30,7 @@ internal sealed class TimerThread(string name, Action<Exception> failed)
     /// <summary>Schedules an action. Does nothing after <see cref="Stop"/>.</summary>
     /// <param name="delay">The delay from now.</param>
     /// <param name="action">The action to run.</param>
-    /// <param name="interval">The delay from the end of one run to the next; zero to run once.</param>
+    /// <param name="interval">The time between two runs, on the <see cref="Beat"/> if possible; zero to run once.</param>
     /// <param name="isCancelled">Returns whether the action is cancelled; null if it cannot be cancelled.</param>
     /// <returns>Whether the action was scheduled: false after <see cref="Stop"/>.</returns>
     public bool Set(TimeSpan delay, Action action, TimeSpan interval = default, Func<bool>? isCancelled = null) =>
@@ -103,7 +103,7 @@ internal sealed class TimerThread(string name, Action<Exception> failed)
 
             // Counted from now, not from the due time: runs missed during a pause of the process are not made up for.
             if (entry.Interval > TimeSpan.Zero)
-                Add(entry, entry.Interval);
+                Add(entry, Beat.Until(entry.Interval));
         }
     }
 

@@ -107,6 +107,15 @@ public sealed class ThreadsSpec
         Assert.False(alarm.Set(TimeSpan.Zero, () => { }));
     }
 
+    [Theory]
+    [InlineData(0, 500)]
+    [InlineData(3, 497)]
+    [InlineData(199, 301)]
+    [InlineData(200, 550)]
+    [InlineData(249, 501)]
+    public void Regular_work_should_get_on_the_beat_of_the_process(int afterBeat, int delay) => Assert.Equal(
+        TimeSpan.FromMilliseconds(delay), Beat.Until(TimeSpan.FromMilliseconds(500), TimeSpan.FromMilliseconds(7_000 + afterBeat)));
+
     [Fact(DisplayName = "A system with threads of its own should schedule and dispatch without the pool, once, repeatedly, until "
         + "cancelled")]
     public async Task A_system_should_schedule_with_threads_of_its_own()
