@@ -37,7 +37,9 @@ public sealed class ConsensusSettings
         Members = [.. config.GetStringList("members", []).Select(m => new NodeId(m))];
         Join = Read("join", () => config.GetBoolean("join"));
         Role = Required(config, "role");
-        DataDirectory = Required(config, "data-dir");
+        DataDirectory = config.GetString("data-dir", "") is { Length: > 0 } folder
+            ? folder
+            : throw new ConsensusConfigurationException("akka.consensus.data-dir must not be empty");
         HasGroupKey = hasGroupKey;
         Journal = JournalSettings.Create(config);
         HeartbeatInterval = Positive(config, "heartbeat-interval");
@@ -195,6 +197,12 @@ public sealed class ConsensusSettings
         UnknownKeys.Refuse(system.GetConfig("akka.consensus"), ReferenceConfig.Read().GetConfig("akka.consensus"));
         var settings = new ConsensusSettings(system.GetConfig("akka.consensus"), GroupKey.TextOf(system).Length > 0);
         var frame = Math.Min(system.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size", null) ?? StandardFrame, MaxPiece);
+        if (frame < StandardFrame)
+        {
+            throw new ConsensusConfigurationException($"akka.remote.dot-netty.tcp.maximum-frame-size must be at least {StandardFrame}b, "
+                + $"Akka's default, but is {frame}b: the largest messages would be dropped for ever");
+        }
+
         if (settings.Limits.MaxBatchBytes > frame - Headroom)
         {
             throw new ConsensusConfigurationException($"akka.consensus.max-batch-bytes must be at least {Headroom} bytes less than a "

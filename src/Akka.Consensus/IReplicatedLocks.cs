@@ -117,7 +117,9 @@ public interface IReplicatedLocks
     /// <param name="timeout">How long to wait for the answer; null for the configured <c>request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>False if the lock was neither held nor delayed with that token.</returns>
-    /// <exception cref="ConsensusUnavailableException">No answer arrived in time. The lock may have been revoked.</exception>
+    /// <exception cref="ConsensusUnavailableException">No answer arrived in time. The lock may have been revoked. Look before you
+    /// call again: a second call with the same token ends the delay.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The token is negative, or larger than any token.</exception>
     Task<bool> ForceReleaseAsync(string name, FencingToken token, string by, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default);
 
@@ -132,6 +134,7 @@ public interface IReplicatedLocks
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>False if the session was not open.</returns>
     /// <exception cref="ConsensusUnavailableException">No answer arrived in time. The session may have ended.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The number is negative, or larger than that of any session.</exception>
     Task<bool> EndSessionAsync(long session, string by, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
     /// <summary>Returns the leader, and what the answering node knows of the other voters.</summary>
@@ -140,9 +143,9 @@ public interface IReplicatedLocks
     Task<GroupStatus> GetStatusAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Closes the client's session. First every handle becomes lost, then the cluster releases all of the session's locks at once. This
-    /// ActorSystem can acquire no lock afterwards. Waits at most <c>request-timeout</c>. CoordinatedShutdown closes the session too, after
-    /// singletons and shards have been handed over.
+    /// Closes the client's session. First every handle becomes lost, then the cluster frees the session's locks: at once, or after their
+    /// <see cref="LockOptions.Delay"/>. This ActorSystem can acquire no lock afterwards. Waits at most <c>request-timeout</c>.
+    /// CoordinatedShutdown closes the session too, after singletons and shards have been handed over.
     /// </summary>
     Task CloseAsync();
 }

@@ -31,8 +31,8 @@ public interface IReplicatedStateMachine
     ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query);
 
     /// <summary>
-    /// Serializes the whole state, to the same bytes on every voter. All state machines together may have up to 128 MiB. While this throws,
-    /// no snapshot is taken, and the voters' log grows.
+    /// Serializes the whole state. All state machines together may have up to 128 MiB. While this throws, no snapshot is taken, and the
+    /// voters' log grows.
     /// </summary>
     ReadOnlyMemory<byte> Save();
 

@@ -1,4 +1,6 @@
+using System.Reflection;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Akka.Consensus;
 
@@ -8,7 +10,7 @@ namespace Akka.Consensus;
 /// </summary>
 public interface IStateMachineSerializer
 {
-    /// <summary>Serializes a value. Equal values give the same bytes in every process.</summary>
+    /// <summary>Serializes a value.</summary>
     ReadOnlyMemory<byte> Write<T>(T value);
 
     /// <summary>Deserializes a value that this or an older version wrote.</summary>
@@ -18,11 +20,38 @@ public interface IStateMachineSerializer
 /// <summary>JSON by System.Text.Json. Includes fields, because those of a tuple would otherwise be dropped silently.</summary>
 internal sealed class StateMachineJson : IStateMachineSerializer
 {
+    // Keep-alives wait for a snapshot, and reading takes longer than writing.
+    private const int MaxAlwaysChecked = 4 * 1024 * 1024;
+
     private static readonly JsonSerializerOptions Options = new() { IncludeFields = true };
+
+    private static readonly JsonSerializerOptions ForStates = new(Options)
+    {
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { RequireMembers } },
+    };
 
     public static StateMachineJson Instance { get; } = new();
 
     public ReadOnlyMemory<byte> Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, Options);
 
     public T Read<T>(ReadOnlyMemory<byte> bytes) => JsonSerializer.Deserialize<T>(bytes.Span, Options)!;
+
+    /// <summary>Serializes a state for a snapshot. The log is dropped behind a snapshot, so it must lose nothing.</summary>
+    /// <param name="state">The state.</param>
+    /// <param name="hasPassed">Whether the previous state was saved. Then a large one is not read back.</param>
+    /// <exception cref="InvalidOperationException">The state would not be read back as it is.</exception>
+    public ReadOnlyMemory<byte> Save<T>(T state, bool hasPassed)
+    {
+        var saved = JsonSerializer.SerializeToUtf8Bytes(state, ForStates);
+        return (hasPassed && saved.Length > MaxAlwaysChecked) || Write(Read<T>(saved)).Span.SequenceEqual(saved)
+            ? saved
+            : throw new InvalidOperationException($"{typeof(T)} changes when it is read from JSON: use other types or a serializer");
+    }
+
+    private static void RequireMembers(JsonTypeInfo type)
+    {
+        if (type is { Kind: JsonTypeInfoKind.Object, Properties.Count: 0, PolymorphismOptions: null }
+            && type.Type.GetFields(BindingFlags.Instance | BindingFlags.NonPublic).Length > 0)
+            throw new InvalidOperationException($"{type.Type} has no public members, so JSON drops its content: use [JsonInclude]");
+    }
 }

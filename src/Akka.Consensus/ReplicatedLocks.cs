@@ -53,6 +53,9 @@ public sealed partial class ReplicatedLocks : IReplicatedLocks, IExtension
     /// <summary>The back-off before a request that failed is retried.</summary>
     internal TimeSpan MinBackoff => _settings.Client.MinBackoff;
 
+    /// <summary>How long the client waits for an answer before it sends a request again.</summary>
+    internal TimeSpan RetryInterval => _settings.Client.RetryInterval;
+
     /// <summary>Opens a further session of this process on the same connection, for benchmarks with many sessions.</summary>
     internal ReplicatedLocks Another(ActorSystem system, int number) =>
         new((ExtendedActorSystem)system, _transport, $"consensus-client-{number}")
@@ -187,16 +190,20 @@ public sealed partial class ReplicatedLocks : IReplicatedLocks, IExtension
     {
         ArgumentNullException.ThrowIfNull(name);
         LockNames.CheckQuestion(name, nameof(name));
+        CheckNumber(token.Value, nameof(token));
         return RevokeAsync(by, () => new ForceRelease(name, token, by),
             limit => $"no answer came {limit}: '{name}' may have been taken away, or not",
             timeout, cancellationToken);
     }
 
     /// <inheritdoc/>
-    public Task<bool> EndSessionAsync(long session, string by, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        RevokeAsync(by, () => new EndSession(new SessionId(session), by),
+    public Task<bool> EndSessionAsync(long session, string by, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        CheckNumber(session, nameof(session));
+        return RevokeAsync(by, () => new EndSession(new SessionId(session), by),
             limit => $"no answer came {limit}: session {session} may have ended, or not",
             timeout, cancellationToken);
+    }
 
     /// <inheritdoc/>
     public async Task<GroupStatus> GetStatusAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
@@ -330,6 +337,13 @@ public sealed partial class ReplicatedLocks : IReplicatedLocks, IExtension
             : throw new InvalidOperationException($"'{handle.Name}' is not held in a mode that can be upgraded: Shared or Upgradeable");
         var options = new LockOptions { Owner = handle.Owner, Delay = handle.Delay, Value = handle.Value, HoldUntil = handle.HoldUntil };
         return new ReplicatedLock(request, options, this).TryAcquireAsync(timeout ?? Timeout.InfiniteTimeSpan, cancellationToken);
+    }
+
+    /// <summary>The voters drop a request with any other number, and the session's later requests would wait behind it for ever.</summary>
+    private static void CheckNumber(long number, string name)
+    {
+        if (!Command.IsNumber(number))
+            throw new ArgumentOutOfRangeException(name, number, "no token or session has this number: it is negative, or above 2^60");
     }
 
     private async Task<bool> RevokeAsync(string by, Func<Request> request, Func<string, string> unknown, TimeSpan? timeout,

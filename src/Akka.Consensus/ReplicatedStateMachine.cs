@@ -7,8 +7,8 @@ namespace Akka.Consensus;
 /// </summary>
 /// <remarks>
 /// <para>States are immutable values that are replaced: records, numbers, immutable collections. So a command that throws changes nothing,
-/// and a query is a command whose new state is discarded. Use sorted collections if the serialized order can vary: all voters should save
-/// the same bytes.</para>
+/// and a query is a command whose new state is discarded. Do not depend on the order of a dictionary or set with string keys: it may
+/// differ between voters.</para>
 /// <para>The requirements of <see cref="IReplicatedStateMachine"/> apply here too.</para>
 /// </remarks>
 /// <typeparam name="TState">The type of the state.</typeparam>
@@ -21,6 +21,7 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
 {
     private readonly IStateMachineSerializer _serializer = serializer ?? StateMachineJson.Instance;
     private TState _state = initial;
+    private bool _hasPassed;
 
     /// <summary>Returns the next state and the answer. They must depend only on the arguments.</summary>
     protected abstract (TState State, TAnswer Answer) Apply(TState state, TCommand command);
@@ -40,11 +41,12 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
 
     ReadOnlyMemory<byte> IReplicatedStateMachine.Save()
     {
-        // The log is dropped behind a snapshot, so one that cannot be read back must not be stored.
-        var saved = _serializer.Write(_state);
-        return _serializer is not StateMachineJson || _serializer.Write(_serializer.Read<TState>(saved)).Span.SequenceEqual(saved.Span)
-            ? saved
-            : throw new InvalidOperationException($"{typeof(TState)} changes when it is read from JSON: use other types or a serializer");
+        if (_serializer is not StateMachineJson json)
+            return _serializer.Write(_state);
+        (var hadPassed, _hasPassed) = (_hasPassed, false);
+        var saved = json.Save(_state, hadPassed);
+        _hasPassed = true;
+        return saved;
     }
 
     void IReplicatedStateMachine.Restore(ReadOnlyMemory<byte> saved) => _state = _serializer.Read<TState>(saved);

@@ -1,12 +1,14 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus;
 
 /// <summary>
 /// Akka.Remote's untrusted mode, set up so that a cluster with this library works. An outside process can then neither stop an actor
-/// (<c>PoisonPill</c>, <c>Kill</c>) nor deploy one. By actor selection it reaches only the actors that the cluster itself needs.
+/// (<c>PoisonPill</c>, <c>Kill</c>, system messages) nor deploy one. By actor selection it reaches only the actors that the cluster itself
+/// needs.
 /// </summary>
 /// <remarks>
 /// Akka cannot prevent a process that the transport accepts from: joining the cluster, or declaring members leaving or down; publishing by
@@ -35,8 +37,14 @@ public static class UntrustedMode
     {
         ArgumentNullException.ThrowIfNull(further);
         var paths = SelectionPaths.Concat(further).Distinct(StringComparer.Ordinal).Select(path => '"' + path + '"');
-        return ConfigurationFactory.ParseString($"akka.remote {{ untrusted-mode = on, trusted-selection-paths = [{string.Join(", "
-            + "", paths)}] }}");
+        return ConfigurationFactory.ParseString($$"""
+            akka.remote { untrusted-mode = on, trusted-selection-paths = [{{string.Join(", ", paths)}}] }
+            akka.actor.serializers {
+              akka-misc = "{{typeof(MiscScreen).FullName}}, Akka.Consensus"
+              akka-system-msg = "{{typeof(SystemMessageScreen).FullName}}, Akka.Consensus"
+              proto = "{{typeof(ProtobufScreen).FullName}}, Akka.Consensus"
+            }
+            """);
     }
 
     /// <summary>Logs a warning if a voter in untrusted mode has no group key: it cannot tell another voter from a client.</summary>

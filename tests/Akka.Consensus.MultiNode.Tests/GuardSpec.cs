@@ -65,6 +65,18 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         Assert.False(IsRunning(left));
     }
 
+    [Fact]
+    public async Task When_a_script_dies_of_a_signal_its_children_should_be_ended_before_the_lock_is_released()
+    {
+        using var holder = _cluster.Start("lock", "script", "--", "sh", "-c", "sleep 600 >/dev/null 2>&1 & echo $!; wait");
+        var child = int.Parse((await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience))!, CultureInfo.InvariantCulture);
+
+        Tool.Signal(holder.Id, "TERM");
+
+        Assert.Equal(143, (await Tool.EndAsync(holder)).ExitCode);
+        Assert.False(IsRunning(child));
+    }
+
     [Fact(DisplayName = "A guard that goes on after the lock was lost should not start the command")]
     [Trait("Campaign", "yes")]
     public async Task A_guard_that_comes_too_late_should_not_start_the_command()

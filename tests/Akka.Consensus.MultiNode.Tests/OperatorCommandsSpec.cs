@@ -42,6 +42,38 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         await EndAsync(holder, first, second);
     }
 
+    [Fact]
+    public async Task A_lock_that_its_owner_holds_twice_should_be_taken_away_without_ending_its_delay()
+    {
+        var twice = _cluster.Locks.Get("twice", new LockOptions { Owner = new LockOwner(), Delay = TimeSpan.FromHours(1) });
+        await using var outer = await twice.AcquireAsync(Tool.Patience);
+        await using var inner = await twice.AcquireAsync(Tool.Patience);
+
+        var taken = await _cluster.RunAsync("release", "twice", "--force");
+
+        Assert.Contains("it is kept back", taken.Error, StringComparison.Ordinal);
+        Assert.Equal(0, (await _cluster.RunAsync("release", "twice", "--force")).ExitCode);
+    }
+
+    [Fact]
+    public async Task Tail_should_not_overwrite_what_else_goes_to_its_file()
+    {
+        var file = Path.Combine(_cluster.Folder, "tail.txt");
+        using var tail = Tool.Start("sh", ["-c", "exec \"$0\" tail --name in-a-file > \"$1\" 2>&1", Tool.Executable, file],
+            contacts: _cluster.Contacts);
+        using var patience = new CancellationTokenSource(Tool.Patience);
+        while (!File.Exists(file) || !File.ReadAllText(file).Contains("granted", StringComparison.Ordinal))
+        {
+            patience.Token.ThrowIfCancellationRequested();
+            await _cluster.GrantAsync("in-a-file");
+        }
+
+        Tool.Signal(tail.Id, "TERM");
+        await Tool.EndAsync(tail);
+
+        Assert.Contains("following", File.ReadAllText(file), StringComparison.Ordinal);
+    }
+
     [Fact(DisplayName = "A lock that is taken away should end its holder's command with 74, and the history should say by whom")]
     public async Task A_lock_that_is_taken_away_should_end_its_holder()
     {

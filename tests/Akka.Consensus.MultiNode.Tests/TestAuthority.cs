@@ -40,9 +40,12 @@ internal sealed class TestAuthority : IDisposable
     public X509Certificate2 Issue(string name, DateTimeOffset? until = null, string? host = null, params string[] purposes) =>
         Sign(name, until ?? Now.AddYears(1), isAuthority: false, purposes, host);
 
+    /// <summary>A certificate that tells where its issuer's certificate can be fetched.</summary>
+    public X509Certificate2 IssueWithLink(string name, string url) => Sign(name, Now.AddYears(1), isAuthority: false, [], host: null, url);
+
     public void Dispose() => _signer.Dispose();
 
-    private X509Certificate2 Sign(string name, DateTimeOffset until, bool isAuthority, string[] purposes, string? host)
+    private X509Certificate2 Sign(string name, DateTimeOffset until, bool isAuthority, string[] purposes, string? host, string? url = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = Request(name, key, isAuthority);
@@ -50,6 +53,8 @@ internal sealed class TestAuthority : IDisposable
             request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([.. purposes.Select(p => new Oid(p))], critical: false));
         if (host is not null)
             request.CertificateExtensions.Add(Names(host));
+        if (url is not null)
+            request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension(ocspUris: null, caIssuersUris: [url]));
         using var signed = request.Create(_signer, Now.AddDays(-30), until, RandomNumberGenerator.GetBytes(8));
         return signed.CopyWithPrivateKey(key);
     }

@@ -48,6 +48,22 @@ public sealed partial class ConsensusSettingsSpec
         Assert.Contains(key, refusal.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_frame_that_is_smaller_than_the_largest_message_should_be_refused()
+    {
+        var small = ConfigurationFactory
+            .ParseString("akka.remote.dot-netty.tcp.maximum-frame-size = 32000b, akka.consensus.max-batch-bytes = 15000");
+
+        var refusal = Assert.Throws<ConsensusConfigurationException>(
+            () => ConsensusSettings.Create(small.WithFallback(Consensus.DefaultConfig())));
+
+        Assert.Contains("maximum-frame-size must be at least 128000b", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_data_folder_should_be_allowed_a_long_path() =>
+        Assert.Equal(200, Create($"data-dir = {new string('d', 200)}").DataDirectory.Length);
+
     // What others read: Akka.Persistence's plugins, the threads, and the transport.
     private static readonly string[] OfOthers = ["journal.", "snapshot-store.", "dispatcher.", "state-dispatcher.",
         "tls.", "allow-plaintext"];

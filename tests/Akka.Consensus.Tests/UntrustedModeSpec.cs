@@ -1,12 +1,15 @@
 using System.Collections.Concurrent;
 using System.Runtime.Serialization;
+using System.Text;
 using Akka.Actor;
 using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Fencing;
+using Akka.Dispatch.SysMsg;
 using Akka.Event;
+using Akka.Serialization;
 using Xunit;
 
 namespace Akka.Consensus.Tests;
@@ -43,6 +46,55 @@ public sealed class UntrustedModeSpec : IDisposable
             await UntilAsync(() => said.Any(e => e.Contains($"{Acceptor} was stopped, and is started again", StringComparison.Ordinal)));
         await using var held = await ReplicatedLocks.Get(voter).Get("still").AcquireAsync(Patience);
         Assert.False(Consensus.Get(voter).Failed.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_process_outside_should_neither_kill_nor_suspend_an_actor_nor_report_its_death()
+    {
+        var node = Start("node", "akka.actor.provider = remote", trusted: UntrustedMode.With([]));
+        var attacker = Start("attacker", "akka.actor.provider = remote");
+        var (holder, mortal) = (node.ActorOf(Props.Create(() => new Echo()), "holder"), attacker.ActorOf(Props.Create(() => new Echo())));
+        node.ActorOf(Props.Create(() => new Mourner(holder)), "mourner");
+        var mourner = (IInternalActorRef)Remote(attacker, node, "/user/mourner");
+        Assert.Empty(await mourner.Ask<string>(mortal, Patience));
+
+        mourner.Tell(Kill.Instance);
+        mourner.SendSystemMessage(new Suspend());
+        mourner.SendSystemMessage(new DeathWatchNotification(Remote(attacker, node, "/user/holder"), true, false));
+
+        // Death watch between processes still works. Its notice follows the forged ones.
+        attacker.Stop(mortal);
+        using var patience = new CancellationTokenSource(Patience);
+        var dead = "";
+        while (!dead.Contains(mortal.Path.Name, StringComparison.Ordinal))
+            dead = await mourner.Ask<string>("who is dead?", patience.Token);
+        Assert.Equal(mortal.Path.Name, dead);
+    }
+
+    [Fact]
+    public void A_message_should_not_have_an_object_of_any_type_created()
+    {
+        const int Protobuf = 2;
+        var node = Start("node", "akka.actor.provider = remote", trusted: UntrustedMode.With([]));
+
+        Assert.Throws<SerializationException>(() => node.Serialization.Deserialize([], Protobuf, typeof(Explosive)));
+    }
+
+    [Fact]
+    public void A_failure_should_be_read_only_if_its_causes_are_exceptions()
+    {
+        var node = Start("node", "akka.actor.provider = remote", trusted: UntrustedMode.With([]));
+        var failure = new Status.Failure(new IOException("outer", new TimeoutException("inner")));
+        var serializer = (SerializerWithStringManifest)node.Serialization.FindSerializerFor(failure);
+        var (bytes, manifest) = (serializer.ToBinary(failure), serializer.Manifest(failure));
+
+        // Another type whose name has the same length.
+        var forged = Encoding.Latin1.GetBytes(
+            Encoding.Latin1.GetString(bytes).Replace("System.TimeoutException", "System.Threading.Thread", StringComparison.Ordinal));
+
+        Assert.IsType<TimeoutException>(((Status.Failure)serializer.FromBinary(bytes, manifest)).Cause.InnerException);
+        Assert.Contains("no exception", Assert.Throws<SerializationException>(() => serializer.FromBinary(forged, manifest)).Message,
+            StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "In untrusted mode a PoisonPill should not get in inside a fenced message")]
@@ -163,13 +215,16 @@ public sealed class UntrustedModeSpec : IDisposable
     [Fact(DisplayName = "The files that a node is started with should say the same as the profile of an application")]
     public async Task The_files_should_say_the_same_as_the_profile()
     {
-        var files = ConfigurationFactory.ParseString(await ShippedAsync());
+        var files = ConfigurationFactory.ParseString(await ShippedAsync("remote"));
 
         Assert.True(files.GetBoolean("akka.remote.untrusted-mode"));
         Assert.Equal(UntrustedMode.SelectionPaths, files.GetStringList("akka.remote.trusted-selection-paths"));
         var profile = UntrustedMode.With(["/user/sole"]);
         Assert.True(profile.GetBoolean("akka.remote.untrusted-mode"));
         Assert.Equal([.. UntrustedMode.SelectionPaths, "/user/sole"], profile.GetStringList("akka.remote.trusted-selection-paths"));
+        var serializers = ConfigurationFactory.ParseString(await ShippedAsync("serialization"));
+        Assert.All(profile.GetConfig("akka.actor.serializers").AsEnumerable(),
+            screen => Assert.Equal(screen.Value.GetString(), serializers.GetString($"akka.actor.serializers.{screen.Key}")));
     }
 
     public void Dispose()
@@ -178,7 +233,7 @@ public sealed class UntrustedModeSpec : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static Task<string> ShippedAsync() => File.ReadAllTextAsync(Path.Combine(ReadmeSpec.Root, "hocon", "remote.conf"));
+    private static Task<string> ShippedAsync(string name) => File.ReadAllTextAsync(Path.Combine(ReadmeSpec.Root, "hocon", $"{name}.conf"));
 
     private static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
 
@@ -254,6 +309,29 @@ public sealed class UntrustedModeSpec : IDisposable
     private sealed class Echo : UntypedActor
     {
         protected override void OnReceive(object message) => Sender.Tell(message);
+    }
+
+    /// <summary>Watches an actor, and any that it is sent. Answers with the names of those that have died.</summary>
+    private sealed class Mourner(IActorRef watched) : UntypedActor
+    {
+        private string _dead = "";
+
+        protected override void PreStart() => Context.Watch(watched);
+
+        protected override void OnReceive(object message)
+        {
+            if (message is IActorRef further)
+                Context.Watch(further);
+            if (message is Terminated ended)
+                _dead += ended.ActorRef.Path.Name;
+            else
+                Sender.Tell(_dead);
+        }
+    }
+
+    private sealed class Explosive
+    {
+        public Explosive() => throw new InvalidOperationException("it was created");
     }
 
     private sealed class Listener(TaskCompletionSource<object> heard) : UntypedActor

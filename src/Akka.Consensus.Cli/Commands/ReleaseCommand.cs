@@ -57,7 +57,9 @@ internal static class ReleaseCommand
             var taken = new List<ClaimStatus>();
             foreach (var holder in holders)
             {
-                if (await locks.ForceReleaseAsync(name, holder.Token!.Value, by, ClusterQuery.Patience, stop))
+                // An owner loses all its holds at once. A second call would end the delay that the first has begun.
+                if (taken.Exists(t => holder.Owner > 0 && (t.Request.Session, t.Owner) == (holder.Request.Session, holder.Owner))
+                    || await locks.ForceReleaseAsync(name, holder.Token!.Value, by, ClusterQuery.Patience, stop))
                     taken.Add(holder);
                 else
                     Failures.Warn($"release {name}: {holder.Client} has given it back by itself.");

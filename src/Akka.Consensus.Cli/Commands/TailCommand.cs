@@ -31,7 +31,9 @@ internal static class TailCommand
             // Writes directly to the pipe. The console ignores the error when the reader has ended, but `tail | head` should end.
             using var pipe = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
             await using var writer = new StreamWriter(pipe) { AutoFlush = true };
-            var output = new LineWriter(writer);
+
+            // Not so in a file: a stream keeps its own position there, and would overwrite what others append.
+            var output = pipe.CanSeek ? Terminal.Out : new LineWriter(writer);
             try
             {
                 await FollowAsync(locks, name, json ? PrintJson : PrintRow, output, stop);

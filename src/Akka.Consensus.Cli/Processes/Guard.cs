@@ -15,8 +15,10 @@ namespace Akka.Consensus.Cli;
 internal sealed partial class Guard(PipeStream orders, PipeStream news)
 {
     private const short ToBeRead = 1; // POLLIN
+    private const int LastSignal = 64; // SIGRTMAX
 
     private readonly Lock _gate = new();
+    private RunLimits _limits = RunLimits.Now;
     private bool _isStopping;
     private bool _isOver;
 
@@ -39,6 +41,7 @@ internal sealed partial class Guard(PipeStream orders, PipeStream news)
         if (Start(order) is not { } first)
             return;
         LeaveTerminal();
+        _limits = limits;
         new Thread(() => Watch(first, limits)) { IsBackground = true }.Start();
 
         var code = 0;
@@ -50,8 +53,9 @@ internal sealed partial class Guard(PipeStream orders, PipeStream news)
         }
 
         // The command has not ended by itself. `lock` may have got the same signal, sent to their process group.
-        if (!_isStopping && code == ExitCodes.OfSignal(Signals.Kill))
-            ProcessTree.End(first: 0, Clock.Now, ChildProcess.HaveAllEnded);
+        // A shell dies of a signal without passing it on, and its children would go on without the lock.
+        if (!_isStopping && code > ExitCodes.OfSignal(0) && code <= ExitCodes.OfSignal(LastSignal))
+            ProcessTree.End(first: 0, code == ExitCodes.OfSignal(Signals.Kill) ? Clock.Now : EndOfGrace(), ChildProcess.HaveAllEnded);
         Tell(_isStopping ? GuardNews.Stopped : GuardNews.Ended, code);
     }
 
@@ -94,7 +98,8 @@ internal sealed partial class Guard(PipeStream orders, PipeStream news)
         {
             if (ReadLimits() is { } next)
             {
-                limits = next;
+                lock (_gate)
+                    _limits = limits = next;
                 continue;
             }
 
@@ -117,6 +122,12 @@ internal sealed partial class Guard(PipeStream orders, PipeStream news)
     {
         lock (_gate)
             return _isOver = !_isStopping;
+    }
+
+    private TimeSpan EndOfGrace()
+    {
+        lock (_gate)
+            return _limits.And(RunLimits.Now).Kill;
     }
 
     // If nobody reads the pipe, `lock` is dead.

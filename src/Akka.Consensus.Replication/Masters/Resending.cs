@@ -8,6 +8,7 @@ namespace Akka.Consensus.Replication.Masters;
 internal sealed class Resending(MasterStore store, CopyClient client)
 {
     private const int MaxBytesAtOnce = 16 * 1024;
+    private const int MaxEntryBytes = 124_000;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
@@ -45,16 +46,30 @@ internal sealed class Resending(MasterStore store, CopyClient client)
         while (Take(node) is { } missing)
         {
             var entries = new MergedEntries();
-            for (var i = 0; i < missing.Length && !_isStopped; i++)
+            foreach (var key in missing.TakeWhile(_ => !_isStopped))
             {
-                entries.Entries.Add((await store.GetAsync(missing[i]).ConfigureAwait(false)).Entry);
-                if (i < missing.Length - 1 && entries.CalculateSize() < MaxBytesAtOnce)
+                // An entry that fits into no frame would hold up all others for ever. The next write of its key replaces it.
+                var entry = (await store.GetAsync(key).ConfigureAwait(false)).Entry;
+                var size = entry.CalculateSize();
+                if (size > MaxEntryBytes)
                     continue;
-                while (!_isStopped && !await TrySendAsync(node, entries).ConfigureAwait(false))
-                    await Task.Delay(Patience).ConfigureAwait(false);
-                entries = new MergedEntries();
+                if (entries.CalculateSize() + size > MaxBytesAtOnce)
+                {
+                    await DeliverAsync(node, entries).ConfigureAwait(false);
+                    entries = new MergedEntries();
+                }
+
+                entries.Entries.Add(entry);
             }
+
+            await DeliverAsync(node, entries).ConfigureAwait(false);
         }
+    }
+
+    private async Task DeliverAsync(string node, MergedEntries entries)
+    {
+        while (entries.Entries.Count > 0 && !_isStopped && !await TrySendAsync(node, entries).ConfigureAwait(false))
+            await Task.Delay(Patience).ConfigureAwait(false);
     }
 
     /// <summary>Notes keys that a node may lack.</summary>

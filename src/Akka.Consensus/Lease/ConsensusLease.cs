@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Names;
+using Akka.Consensus.Threads;
 using Akka.Coordination;
 
 namespace Akka.Consensus.Lease;
@@ -21,9 +22,12 @@ public sealed class ConsensusLease : Coordination.Lease
     /// </summary>
     public const string LockNamePrefix = LeaseName.Prefix;
 
+    private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(25);
+
     private readonly object _gate = new();
     private readonly ExtendedActorSystem _system;
     private readonly string _lockName;
+    private readonly LeaseLock _lock;
     private LeaseGrant? _grant;
     private LeaseAttempt? _attempt;
     private Task _ending = Task.CompletedTask;
@@ -38,6 +42,7 @@ public sealed class ConsensusLease : Coordination.Lease
     {
         _system = system;
         _lockName = LeaseName.ToLock(settings.LeaseName);
+        _lock = new LeaseLock(system, _lockName, settings.TimeoutSettings.OperationTimeout);
         var timeToLive = system.Settings.Config.WithFallback(Consensus.DefaultConfig()).GetTimeSpan("akka.consensus.client.session-ttl");
         if (settings.TimeoutSettings.OperationTimeout <= TimeSpan.Zero || settings.TimeoutSettings.OperationTimeout > Durations.Day)
         {
@@ -118,14 +123,11 @@ public sealed class ConsensusLease : Coordination.Lease
     {
         try
         {
-            var handle = await new LeaseLock(_system, _lockName, Settings.TimeoutSettings.OperationTimeout).AcquireAsync(before)
-                .ConfigureAwait(false);
+            var handle = await _lock.AcquireAsync(before).ConfigureAwait(false);
             var grant = End(attempt, handle);
             attempt.Result.SetResult(grant is not null);
-            // Only now: a caller must learn of the grant before it learns of the loss.
             if (grant is not null)
-                grant.Watch(new LeaseTimeoutException(Lost),
-                    failure => _system.Log.Error(failure, "The callback for the loss of {0} failed", _lockName));
+                WatchSoon(grant);
             else if (handle is not null)
                 await handle.ReleaseAsync().ConfigureAwait(false);
         }
@@ -134,6 +136,20 @@ public sealed class ConsensusLease : Coordination.Lease
             End(attempt, null);
             attempt.Result.SetException(failure);
         }
+    }
+
+    /// <summary>
+    /// A caller must learn of the grant before it learns of the loss: Akka's singleton manager would ignore the loss, and keep running. The
+    /// grant passes the thread pool, so it gets a head start. There are two waits because a pause of the process may use up one.
+    /// </summary>
+    private void WatchSoon(LeaseGrant grant)
+    {
+        AfterHeadStart(() => AfterHeadStart(() => OwnThreads.Callbacks.Add(Watch)));
+
+        static void AfterHeadStart(Action then) => OwnThreads.Deadlines.Set(HeadStart, then);
+
+        void Watch() => grant.Watch(new LeaseTimeoutException(Lost),
+            failure => _system.Log.Error(failure, "The callback for the loss of {0} failed", _lockName));
     }
 
     /// <summary>Ends the attempt.</summary>

@@ -6,13 +6,16 @@ using Akka.Coordination;
 
 namespace Akka.Consensus.Lease;
 
-/// <summary>Retries to acquire the lock of one lease until it is granted or refused, or the time is up.</summary>
+/// <summary>Asks for the lock of one lease until it is granted or refused, or the time is up. One call at a time.</summary>
 /// <param name="system">The ActorSystem whose locks are used.</param>
 /// <param name="name">The name of the lock.</param>
 /// <param name="limit">How long to retry.</param>
 internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
 {
     private AcquireFailure? _lastFailure;
+
+    // The last request got no answer. It may still be granted, and is then released; until then it is in the way of the next one.
+    private bool _isUnanswered;
 
     /// <summary>Acquires the lock.</summary>
     /// <param name="before">A release that must complete first. Otherwise this process would still hold the lock and be refused.</param>
@@ -22,6 +25,7 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
     public async Task<LockHandle?> AcquireAsync(Task before)
     {
         using var timeout = new CancellationTokenSource(limit);
+        _lastFailure = null;
         try
         {
             await before.WaitAsync(timeout.Token).ConfigureAwait(false);
@@ -47,14 +51,23 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
     {
         while (true)
         {
+            var mayBlockItself = _isUnanswered;
+            _isUnanswered = true;
             var answer = await locks.AcquireAsync(new Acquire(name, Waits: false), LockOptions.Default, timeout: null, queued: null,
                 timeout).ConfigureAwait(false);
             switch (answer)
             {
                 case { Handle: { State: not LockState.Lost } granted }:
+                    _isUnanswered = false;
                     return granted;
                 case { Failure.Reason: AcquireFailure.Denied }:
-                    return null;
+                    _isUnanswered = false;
+                    if (!mayBlockItself)
+                        return null;
+
+                    // By then the earlier request has been sent again, and its grant released.
+                    await Task.Delay(2 * locks.RetryInterval, timeout).ConfigureAwait(false);
+                    continue;
                 case { Failure.Reason: AcquireFailure.Closed }:
                     throw new LeaseException($"'{name}' cannot be acquired: the client has been closed, or its ActorSystem has ended");
             }

@@ -31,6 +31,7 @@ internal sealed class TcpConnection : AssociationHandle
     private OutBuffer _waiting = new();
     private OutBuffer _sending = new();
     private long _writtenAt;
+    private long? _fullSince;
     private bool _hasWriter;
     private bool _isSending;
     private bool _isClosing;
@@ -83,7 +84,7 @@ internal sealed class TcpConnection : AssociationHandle
     {
         lock (_gate)
         {
-            if (_isClosing || _waiting.Count > MaxWaiting)
+            if (_isClosing || IsFull())
                 return false;
             _waiting.Add(payload.Span);
             var now = Stopwatch.GetTimestamp();
@@ -150,6 +151,21 @@ internal sealed class TcpConnection : AssociationHandle
         }
     }
 
+    /// <summary>Akka keeps what is refused, without a limit. So a connection ends if its peer reads too slowly for too long.</summary>
+    private bool IsFull()
+    {
+        if (_waiting.Count <= MaxWaiting)
+            return false;
+        _fullSince ??= Stopwatch.GetTimestamp();
+        if (Stopwatch.GetElapsedTime(_fullSince.Value) > TcpSettings.SilenceTimeout)
+        {
+            _transport.Log.Warning("a connection of {0} was closed: it reads too slowly", RemoteAddress);
+            End();
+        }
+
+        return true;
+    }
+
     /// <summary>Sends on the calling thread: while nobody else is writing, handing over to another thread would only add latency.</summary>
     private bool TrySendAtOnce()
     {
@@ -198,6 +214,8 @@ internal sealed class TcpConnection : AssociationHandle
         lock (_gate)
         {
             _isSending = false;
+            if (_waiting.Count <= MaxWaiting)
+                _fullSince = null;
             while (_waiting.Count == 0)
             {
                 if (_isClosing)

@@ -14,11 +14,11 @@ namespace Akka.Consensus.Tls;
 /// </summary>
 internal sealed class TlsHandshake
 {
-    private readonly X509Certificate2 _certificate;
+    private readonly SslStreamCertificateContext _certificate;
     private readonly CertificateCheck _check;
     private readonly RefusalLog _refusals;
 
-    private TlsHandshake(X509Certificate2 certificate, CertificateCheck check, RefusalLog refusals) =>
+    private TlsHandshake(SslStreamCertificateContext certificate, CertificateCheck check, RefusalLog refusals) =>
         (_certificate, _check, _refusals) = (certificate, check, refusals);
 
     /// <summary>Creates an instance from the ActorSystem's <c>akka.consensus.tls</c> section.</summary>
@@ -33,7 +33,8 @@ internal sealed class TlsHandshake
         var certificate = CertificateFiles.ReadOwn(settings);
         var log = Logging.GetLogger(system, "TLS");
         new ExpiryNotice(settings.Certificate, certificate.NotAfter, text => log.Warning("{0}", text)).Repeat(alarm, ExpiryNotice.Interval);
-        return new TlsHandshake(certificate, new CertificateCheck(settings), new RefusalLog(log));
+        var own = SslStreamCertificateContext.Create(certificate, additionalCertificates: null, offline: true);
+        return new TlsHandshake(own, new CertificateCheck(settings), new RefusalLog(log));
     }
 
     /// <summary>
@@ -43,9 +44,9 @@ internal sealed class TlsHandshake
     public SslStream? Accept(Socket socket, IPEndPoint peer) => Shake(socket, peer.ToString(), host: null, (stream, check) =>
         stream.AuthenticateAsServer(new SslServerAuthenticationOptions
         {
-            ServerCertificate = _certificate,
+            ServerCertificateContext = _certificate,
             ClientCertificateRequired = true,
-            CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+            CertificateChainPolicy = Offline(),
             RemoteCertificateValidationCallback = check,
         }));
 
@@ -57,10 +58,16 @@ internal sealed class TlsHandshake
         stream.AuthenticateAsClient(new SslClientAuthenticationOptions
         {
             TargetHost = peer.Host,
-            ClientCertificates = [_certificate],
-            CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+            ClientCertificateContext = _certificate,
+            CertificateChainPolicy = Offline(),
             RemoteCertificateValidationCallback = check,
         }));
+
+    /// <summary>
+    /// .NET builds a chain of its own before it calls the check. By default it would fetch any URL that the peer's certificate names. A
+    /// policy collects the peer's certificates, so each handshake needs a new one.
+    /// </summary>
+    private static X509ChainPolicy Offline() => new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
 
     private SslStream? Shake(Socket socket, string peer, string? host, Action<SslStream, RemoteCertificateValidationCallback> authenticate)
     {

@@ -1,4 +1,3 @@
-using System.Runtime.ExceptionServices;
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
@@ -95,7 +94,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers
     /// <summary>
     /// Commits or undoes an operation, then calls <see cref="Finished"/>. It may be called again after a crash, and for an operation that
     /// was never prepared. With some protocols it is also called for a read-only operation, which has nothing to commit. None of these
-    /// calls may do harm.
+    /// calls may do harm. If it throws, a <see cref="Supervised"/> participant restarts after its back-off, and calls it again.
     /// </summary>
     /// <param name="id">The transaction.</param>
     /// <param name="operation">The operation.</param>
@@ -137,7 +136,7 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers
         ArgumentNullException.ThrowIfNull(work);
         ArgumentNullException.ThrowIfNull(then);
         Task.Run(work).PipeTo(Self, success: result => new Turn(this, () => then(result)),
-            failure: reason => new Turn(this, () => ExceptionDispatchInfo.Throw(reason)));
+            failure: reason => new Turn(this, () => throw new WorkFailedException(reason)));
     }
 
     /// <inheritdoc/>
@@ -401,7 +400,19 @@ public abstract class ParticipantActor : UntypedPersistentActor, IWithTimers
         if (outcome is PrepareBranch prepare)
             Do(prepare);
         else if (outcome is FinishBranch finish)
+            Complete(finish);
+    }
+
+    private void Complete(FinishBranch finish)
+    {
+        try
+        {
             Do(finish);
+        }
+        catch (Exception failure)
+        {
+            throw new WorkFailedException(failure);
+        }
     }
 
     /// <summary>An action to run as a message of this actor, if that is still the same incarnation.</summary>

@@ -17,8 +17,11 @@ internal static class ParticipantSupervision
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     /// <summary>Returns the Props of the participant with its own parent.</summary>
+    /// <remarks>Akka restarts at once after an exception. Failed work begins again at each start, so it needs the back-off.</remarks>
     public static Props Of(Props participant) =>
-        BackoffSupervisor.Props(Backoff.OnStop(participant, ChildName, MinWait, MaxWait, RandomPart, maxNrOfRetries: -1));
+        BackoffSupervisor.Props(Backoff.OnStop(participant, ChildName, MinWait, MaxWait, RandomPart, maxNrOfRetries: -1)
+            .WithSupervisorStrategy(new OneForOneStrategy(
+                failure => failure is WorkFailedException ? Directive.Stop : SupervisorStrategy.DefaultDecider.Decide(failure))));
 
     /// <summary>Whether an actor has such a parent.</summary>
     public static bool IsSupervised(IActorRef actor) => actor.Path.Name == ChildName;
@@ -26,3 +29,6 @@ internal static class ParticipantSupervision
     /// <summary>The path by which others find a participant.</summary>
     public static ActorPath PathOf(IActorRef participant) => IsSupervised(participant) ? participant.Path.Parent : participant.Path;
 }
+
+/// <summary>A participant could not finish a transaction, or its work in the background failed.</summary>
+internal sealed class WorkFailedException(Exception cause) : Exception(cause.Message, cause);

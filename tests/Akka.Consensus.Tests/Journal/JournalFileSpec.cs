@@ -182,6 +182,15 @@ public sealed class JournalFileSpec : IDisposable
         AssertRefused(_folder, sql);
     }
 
+    [Fact]
+    public void A_table_that_a_build_with_other_line_endings_has_made_should_be_accepted()
+    {
+        _folder.Live(3);
+        _folder.Execute("PRAGMA writable_schema = ON; UPDATE sqlite_master SET sql = replace(sql, char(10), char(13, 10))");
+
+        Assert.Null(Record.Exception(() => _folder.Live(1)));
+    }
+
     [Fact(DisplayName = "Another program's database should be refused, and not be called damaged")]
     public void Another_programs_database_should_be_refused()
     {

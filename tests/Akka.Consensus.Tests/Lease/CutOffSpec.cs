@@ -58,6 +58,29 @@ public sealed class CutOffSpec(OwnersCluster owners)
         Assert.True(kept.CheckLease());
     }
 
+    [Fact]
+    public async Task An_acquire_should_not_be_refused_because_of_an_earlier_one_that_timed_out()
+    {
+        var process = Process($$"""
+            akka.consensus.client.session-ttl = 10m
+            akka.consensus.client.request-timeout = 1s
+            {{LeaseSpec.ConfigPath}} { lease-operation-timeout = 5m, heartbeat-timeout = 10m }
+            """);
+        var (kept, late) = (LeaseSpec.Lease(process, "kept too"), LeaseSpec.Lease(process, "asked twice"));
+        Assert.True(await kept.Acquire());
+        await owners.CutAsync(process);
+
+        var acquired = late.Acquire();
+
+        // Each of these ends after a request timeout. So by the second, the lease has asked twice.
+        var locks = ReplicatedLocks.Get(process);
+        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.Get("first").TryAcquireAsync());
+        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.Get("second").TryAcquireAsync());
+        await owners.MendAsync(process);
+
+        Assert.True(await acquired);
+    }
+
     private ActorSystem Process(string config = "") => owners.Cluster.Outsider(LeaseSpec.LeaseClass + config);
 
     private static async Task<bool> AcquireIfReachableAsync(ConsensusLease lease)

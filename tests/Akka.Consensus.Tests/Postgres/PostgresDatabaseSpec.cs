@@ -28,7 +28,7 @@ public sealed class PostgresDatabaseSpec
 
         var journal = new NpgsqlConnectionStringBuilder(database.JournalConnectionString);
 
-        Assert.Equal("-c statement_timeout=5s -c synchronous_commit=on", journal.Options);
+        Assert.StartsWith("-c statement_timeout=5s -c synchronous_commit=on ", journal.Options, StringComparison.Ordinal);
         Assert.Equal(("db", "voter1", "u", "secret"), (journal.Host, journal.Database, journal.Username, journal.Password));
         Assert.Equal("db:5432/voter1", database.Name);
     }

@@ -118,6 +118,24 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
         }
     }
 
+    [Fact]
+    [Trait("Campaign", "yes")]
+    public async Task A_batch_that_a_power_cut_has_left_open_should_not_keep_its_locks()
+    {
+        PostgresStore.Open(Settings("first", server.Port)).Dispose();
+        await using var proxy = new TcpProxy(server.Port);
+        await using var dead = PostgresDatabase.Parse($"{server.ConnectionTo(_database, proxy.Port)};Pooling=false").OpenJournal();
+        await using var batch = dead.CreateCommand();
+        batch.CommandText = "BEGIN; SELECT * FROM akka_consensus_voter";
+        await batch.ExecuteNonQueryAsync();
+
+        proxy.IsBlackhole = true;
+
+        await UntilAsync(() => server.Execute(_database, "SELECT count(*) FROM pg_locks WHERE relation = 'akka_consensus_voter'::regclass "
+            + "AND database = (SELECT oid FROM pg_database WHERE datname = current_database())") is 0L);
+        PostgresStore.Open(Settings("first", server.Port)).Dispose();
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync()

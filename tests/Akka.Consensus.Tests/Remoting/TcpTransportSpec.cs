@@ -107,6 +107,32 @@ public sealed class TcpTransportSpec : IAsyncLifetime
         Assert.Equal(SocketError.TimedOut, broken.SocketErrorCode);
     }
 
+    [Fact]
+    public async Task A_connection_whose_other_side_reads_too_slowly_should_end()
+    {
+        var system = Start(Ours);
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(listener.LocalEndpoint);
+        using var slow = await listener.AcceptSocketAsync();
+        var transport = new TcpTransport(system, system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
+        var connection = new TcpConnection(socket, tls: null, AddressOf(system), AddressOf(system), transport);
+        var frame = Google.Protobuf.ByteString.CopyFrom(new byte[64 * 1024]);
+        using var patience = new CancellationTokenSource(Patience);
+
+        while (!connection.Ended.Task.IsCompleted)
+        {
+            // As Akka does: it writes until it is refused, and tries again later.
+            while (connection.Write(frame))
+                patience.Token.ThrowIfCancellationRequested();
+            await slow.ReceiveAsync(new byte[16 * 1024], patience.Token);
+            await Task.Delay(10, patience.Token);
+        }
+
+        await transport.Shutdown();
+    }
+
     [Fact(DisplayName = "Of too many connections that are not established, the oldest should be closed")]
     public void The_oldest_pending_connection_should_make_room()
     {

@@ -29,6 +29,25 @@ public sealed class StateMachineJsonSpec
         Assert.Throws<InvalidOperationException>(() => machine.Save());
     }
 
+    [Fact]
+    public void A_state_that_json_changes_should_not_be_saved_when_it_is_large()
+    {
+        IReplicatedStateMachine machine = new LargePile();
+
+        Assert.Throws<InvalidOperationException>(() => machine.Save());
+        Assert.Throws<InvalidOperationException>(() => machine.Save());
+    }
+
+    [Fact]
+    public void A_state_without_public_members_should_not_be_saved()
+    {
+        IReplicatedStateMachine machine = new Hoarder();
+        machine.Apply("1"u8.ToArray());
+
+        Assert.Contains("no public members", Assert.Throws<InvalidOperationException>(() => machine.Save()).Message,
+            StringComparison.Ordinal);
+    }
+
     [Fact(DisplayName = "A command whose answer is too long should change nothing")]
     public void A_command_whose_answer_is_too_long_should_change_nothing()
     {
@@ -37,6 +56,21 @@ public sealed class StateMachineJsonSpec
         Assert.Throws<InvalidOperationException>(() => machine.Apply("40000"u8.ToArray()));
 
         Assert.Equal("[]", Encoding.UTF8.GetString(machine.Save().Span));
+    }
+
+    private sealed record Hidden
+    {
+        internal long Sum { get; init; }
+    }
+
+    private sealed class Hoarder() : ReplicatedStateMachine<Hidden, long, long>(new Hidden())
+    {
+        protected override (Hidden State, long Answer) Apply(Hidden state, long command) => (new Hidden { Sum = state.Sum + command }, 0);
+    }
+
+    private sealed class LargePile() : ReplicatedStateMachine<ImmutableStack<string>, int, int>(["small", new string('x', 5 << 20)])
+    {
+        protected override (ImmutableStack<string> State, int Answer) Apply(ImmutableStack<string> state, int command) => (state, 0);
     }
 
     private sealed class Pile() : ReplicatedStateMachine<ImmutableStack<int>, int, string>([])

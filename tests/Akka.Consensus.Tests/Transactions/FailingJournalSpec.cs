@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
@@ -53,6 +54,19 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
         await AssertBalanceAsync(bank, 60);
     }
 
+    [Fact]
+    public async Task A_participant_that_cannot_finish_should_stop_for_its_back_off_and_try_again()
+    {
+        var calls = new ConcurrentQueue<IActorRef>();
+        var unable = node.System.ActorOf(ParticipantActor.Supervised(Props.Create(() => new FailsOnce(calls))), "fails-once");
+
+        Assert.Equal(new Committed(), await node.CommitAsync((unable, new Move("", 0))));
+        await TransactionNode.WaitUntilAsync(() => calls.Count > 1);
+
+        // An immediate restart would keep the actor's reference.
+        Assert.NotEqual(calls.First(), calls.Last());
+    }
+
     [Fact(DisplayName = "A participant of which an actor knows the child should be the same participant")]
     public async Task A_participant_should_be_known_by_its_child_too()
     {
@@ -96,4 +110,21 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
         var asked = bank.Ask<long>(new GetBalance("ada"), TimeSpan.FromSeconds(1));
         return asked.ContinueWith(a => a.IsCompletedSuccessfully && a.Result == expected, TaskScheduler.Default).Result;
     });
+
+    private sealed class FailsOnce(ConcurrentQueue<IActorRef> calls) : ParticipantActor
+    {
+        public override string PersistenceId => "fails-once";
+
+        protected override void Prepare(TransactionId id, object operation) => CastVote(id, Vote.Yes);
+
+        protected override void Finish(TransactionId id, object operation, Decision decision)
+        {
+            calls.Enqueue(Self);
+            if (calls.Count == 1)
+                throw new IOException("the resource is down");
+            Finished(id);
+        }
+
+        protected override void OnMessage(object message) => Unhandled(message);
+    }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Tests.Postgres;
@@ -137,6 +138,19 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         Assert.Equal("another life of this participant has begun", (await PrepareAsync(_prepared.NameOf(new("later")))).Refusal);
         Assert.Empty(found);
         Assert.Empty(await next.ListAsync(CancellationToken.None));
+    }
+
+    [Fact]
+    public async Task A_culture_with_its_own_minus_sign_should_not_change_the_statements()
+    {
+        // The advisory lock of "orders" has a negative number.
+        var swedish = (CultureInfo)CultureInfo.InvariantCulture.Clone();
+        swedish.NumberFormat.NegativeSign = "\u2212";
+        CultureInfo.CurrentCulture = swedish;
+
+        await _prepared.BeginIncarnationAsync(CancellationToken.None);
+
+        Assert.Null((await PrepareAsync(_prepared.NameOf(new("in Sweden")))).Refusal);
     }
 
     [Fact(DisplayName = "Each life should have names of its own: what an earlier one says late should end nothing of a later one")]

@@ -44,6 +44,15 @@ public sealed class TimeoutsSpec(TransactionNode node) : IClassFixture<Transacti
         }
     }
 
+    [Theory]
+    [InlineData(-1)]
+    [InlineData(long.MaxValue)]
+    public async Task A_number_that_the_voters_would_drop_should_be_refused_at_the_call(long number)
+    {
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>("session", () => Locks.EndSessionAsync(number, "ops"));
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>("token", () => Locks.ForceReleaseAsync("x", new FencingToken(number), "ops"));
+    }
+
     [Fact(DisplayName = "A timeout of zero should ask once, and get the answer")]
     public async Task A_timeout_of_zero_should_ask_once()
     {

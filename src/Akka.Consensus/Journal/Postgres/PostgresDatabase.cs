@@ -10,6 +10,11 @@ namespace Akka.Consensus.Journal.Postgres;
 /// </remarks>
 internal sealed class PostgresDatabase
 {
+    // A machine that loses power in the middle of a batch leaves a transaction open. By default the server would keep its locks for two
+    // hours, and the voter could not start again.
+    private const string JournalOptions = "-c synchronous_commit=on -c idle_in_transaction_session_timeout=20s "
+        + "-c tcp_keepalives_idle=10 -c tcp_keepalives_interval=5 -c tcp_keepalives_count=4";
+
     private readonly DbProviderFactory _npgsql;
     private readonly DbConnectionStringBuilder _given;
 
@@ -24,7 +29,7 @@ internal sealed class PostgresDatabase
     public string Name { get; }
 
     /// <summary>The journal plugin's connection string. It turns on <c>synchronous_commit</c>, whatever the server's default is.</summary>
-    public string JournalConnectionString => With(c => c["Options"] = $"{c["Options"]} -c synchronous_commit=on".TrimStart());
+    public string JournalConnectionString => With(c => c["Options"] = $"{c["Options"]} {JournalOptions}".TrimStart());
 
     /// <summary>Parses a connection string.</summary>
     /// <exception cref="ConsensusConfigurationException">The connection string is invalid, or Npgsql is missing.</exception>

@@ -43,7 +43,9 @@ internal static class JournalSchema
                 + "name a directory of its own in akka.consensus.data-dir.");
         }
 
-        if (!isMissing && Query(connection, "SELECT group_concat(sql, ';') FROM sqlite_master") is not ($"{Table};{Index}"))
+        // The line endings are those of the source files of the build that made the table.
+        var made = Query(connection, "SELECT group_concat(sql, ';') FROM sqlite_master") as string;
+        if (!isMissing && made?.ReplaceLineEndings() != $"{Table};{Index}".ReplaceLineEndings())
             throw JournalFailures.Damaged(connection.DataSource, "its table is not as it was made");
     }
 

@@ -49,6 +49,9 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     private readonly long _lock = BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Bytes(participant)).AsSpan(16));
     private long _life;
 
+    // Some cultures write a minus sign that PostgreSQL does not read.
+    private string LockKey => _lock.ToString(CultureInfo.InvariantCulture);
+
     private string Prefix => $"akka-consensus:{_self}:";
 
     private string ReadLife => $"SELECT life FROM akka_consensus_participant WHERE participant = '{_self}'";
@@ -82,7 +85,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
                 cancellation).ConfigureAwait(false) is not string)
                 await ScalarAsync(connection, LivesTable, cancellation).ConfigureAwait(false);
             var life = await CountIncarnationAsync(connection, cancellation).ConfigureAwait(false);
-            while (await ScalarAsync(connection, $"SELECT pg_try_advisory_lock({_lock})", cancellation).ConfigureAwait(false) is not true)
+            while (await ScalarAsync(connection, $"SELECT pg_try_advisory_lock({LockKey})", cancellation).ConfigureAwait(false) is not true)
             {
                 // Sessions of an earlier incarnation, perhaps on a machine that no longer exists. Their work will get no vote.
                 await ScalarAsync(connection, $"""
@@ -94,7 +97,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
                 await Task.Delay(LockInterval, cancellation).ConfigureAwait(false);
             }
 
-            if (await ScalarAsync(connection, $"SELECT pg_advisory_unlock({_lock})", cancellation).ConfigureAwait(false) is not true)
+            if (await ScalarAsync(connection, $"SELECT pg_advisory_unlock({LockKey})", cancellation).ConfigureAwait(false) is not true)
                 throw new InvalidOperationException(SessionChanged);
             Volatile.Write(ref _life, life);
         }
@@ -122,7 +125,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
             var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
             await using (connection.ConfigureAwait(false))
             {
-                await ScalarAsync(connection, $"SELECT pg_advisory_lock_shared({_lock})", cancellation).ConfigureAwait(false);
+                await ScalarAsync(connection, $"SELECT pg_advisory_lock_shared({LockKey})", cancellation).ConfigureAwait(false);
                 Preparation preparation;
                 try
                 {
@@ -219,7 +222,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     {
         try
         {
-            return await ScalarAsync(connection, $"SELECT pg_advisory_unlock_shared({_lock})", CancellationToken.None)
+            return await ScalarAsync(connection, $"SELECT pg_advisory_unlock_shared({LockKey})", CancellationToken.None)
                 .ConfigureAwait(false) is true;
         }
         catch (Exception lost) when (lost is DbException or InvalidOperationException or IOException)
