@@ -68,14 +68,15 @@ public sealed class CutOffSpec(OwnersCluster owners)
             """);
         var (kept, late) = (LeaseSpec.Lease(process, "kept too"), LeaseSpec.Lease(process, "asked twice"));
         Assert.True(await kept.Acquire());
-        await owners.CutAsync(process);
 
+        // The requests arrive, the answers do not: the first is granted, and so the second is refused.
+        await owners.CutAsync(process, ThrottleTransportAdapter.Direction.Receive);
         var acquired = late.Acquire();
 
-        // Each of these ends after a request timeout. So by the second, the lease has asked twice.
+        // These end after a request timeout and a half, while the lease waits for the answer to its second request.
         var locks = ReplicatedLocks.Get(process);
         await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.Get("first").TryAcquireAsync());
-        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.Get("second").TryAcquireAsync());
+        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.ListAsync(timeout: TimeSpan.FromMilliseconds(500)));
         await owners.MendAsync(process);
 
         Assert.True(await acquired);
