@@ -16,7 +16,6 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
 {
     private readonly SortedDictionary<NodeId, (TimeSpan Until, HeartbeatReply Reply, bool IsSuspected)> _heard = [];
     private Ballot _highest = Ballot.Zero;
-    private Ballot _latest = Ballot.Zero;
     private long _usedRound;
     private bool _hasResigned;
 
@@ -26,7 +25,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     /// <summary>The ballot that this node leads, or led last.</summary>
     public Ballot Ballot { get; private set; } = Ballot.Zero;
 
-    /// <summary>The highest ballot that is known to have a leader.</summary>
+    /// <summary>The highest ballot that is known to have a leader, unless that leader is gone and an earlier one still works.</summary>
     public Ballot Leader { get; private set; } = Ballot.Zero;
 
     /// <summary>Whether this node is content: its leader works, as far as it knows.</summary>
@@ -46,7 +45,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     {
         quorum = next;
         _heard.Clear();
-        _highest = _latest = Ballot = Leader = Ballot.Zero;
+        _highest = Ballot = Leader = Ballot.Zero;
         IsContent = _hasJustLostLeader = false;
     }
 
@@ -91,7 +90,6 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
                 break;
             case HeartbeatReply reply when reply.Configuration == quorum.Configuration:
                 _heard[from] = (now + timeout, reply, IsSuspected: false);
-                _latest = Later(_latest, Later(reply.Ballot, reply.Leader));
                 Follow(reply);
                 break;
         }
@@ -151,7 +149,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     /// quorum.</returns>
     public Ballot? TakeOver(TimeSpan now, Ballot from)
     {
-        if (from.Configuration != quorum.Configuration || !IsLatest(from) || Heard(now).Count + 1 < quorum.Phase1)
+        if (from.Configuration != quorum.Configuration || !IsLatest(now, from) || Heard(now).Count + 1 < quorum.Phase1)
             return null;
         See(from);
         return Lead();
@@ -168,8 +166,8 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
         return Ballot;
     }
 
-    /// <summary>Whether no later leader is known, not even from the reports of other nodes.</summary>
-    protected virtual bool IsLatest(Ballot ballot) => Leader <= ballot && _latest <= ballot;
+    /// <summary>Whether no later leader is known, not even from the nodes that are heard.</summary>
+    protected virtual bool IsLatest(TimeSpan now, Ballot ballot) => Leader <= ballot && Heard(now).TrueForAll(r => r.Leader <= ballot);
 
     /// <summary>How long a suspected node has to answer.</summary>
     protected virtual TimeSpan Grace => timeout / 8;
@@ -178,10 +176,21 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     {
         var heard = Heard(now);
         See(Leader);
+        ReturnToWorkingLeader(heard);
         IsContent = Judge(heard, isStalled);
         if (IsContent || isStalled || heard.Any(r => r.IsContent) || heard.Count + 1 < quorum.Phase1)
             return null;
         return Lead();
+    }
+
+    /// <summary>
+    /// Stops following a ballot that no node claims any more, if the leader of an earlier ballot still works. A node can stop after it has
+    /// announced its ballot, but before its phase 1. Without this, those that heard of the ballot would have no leader until the next one.
+    /// </summary>
+    private void ReturnToWorkingLeader(List<HeartbeatReply> heard)
+    {
+        if (heard.MaxBy(r => r.Ballot) is { IsContent: true } highest && highest.Ballot == highest.Leader && highest.Ballot > Ballot)
+            Leader = highest.Ballot;
     }
 
     private void Follow(HeartbeatReply reply)
@@ -203,8 +212,6 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
 
     private List<HeartbeatReply> Heard(TimeSpan now) =>
         [.. quorum.Members.Where(m => m != self && Hears(now, m)).Select(m => _heard[m].Reply)];
-
-    private static Ballot Later(Ballot left, Ballot right) => left >= right ? left : right;
 
     private bool Judge(List<HeartbeatReply> heard, bool isStalled)
     {

@@ -193,6 +193,27 @@ public sealed class BallotLeaderElectionSpec
     }
 
     [Fact]
+    public void A_ballot_whose_node_stopped_before_it_led_should_not_keep_a_follower_from_the_leader()
+    {
+        var group = new ElectionGroup(5);
+        group.Run(20);
+        var leader = group.LeaderOf(1, 2, 3, 4, 5)!.Value;
+        var ballot = group[leader].Ballot;
+        var others = Enumerable.Range(1, 5).Where(m => m != leader).ToArray();
+        var (stopped, misled, successor) = (others[0], others[1], others[2]);
+        group.Isolate(stopped, except: misled);
+        group[stopped].Lead();
+        group.Run(1);
+        Assert.True(group[misled].Leader > ballot);
+
+        group.Cut(stopped, misled);
+        group.Run(15);
+
+        Assert.Equal(leader, group.LeaderOf([leader, .. others[1..]]));
+        Assert.NotNull(group[successor].TakeOver(group.Now, ballot));
+    }
+
+    [Fact]
     public void After_a_restart_the_next_ballot_should_be_above_every_reserved_one()
     {
         var quorum = Quorum.Majority([new NodeId("a")]);

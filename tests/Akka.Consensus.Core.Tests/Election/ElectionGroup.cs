@@ -13,7 +13,6 @@ internal sealed class ElectionGroup
     private readonly HashSet<(int, int)> _cut = [];
     private readonly HashSet<int> _stalled = [];
     private readonly Effects _effects = new();
-    private TimeSpan _now;
 
     public ElectionGroup(int members)
     {
@@ -28,6 +27,8 @@ internal sealed class ElectionGroup
     /// <summary>How many messages were sent.</summary>
     public int Messages { get; private set; }
 
+    public TimeSpan Now { get; private set; }
+
     public BallotLeaderElection this[int member] => _elections[member - 1];
 
     public void Cut(int one, int other)
@@ -36,11 +37,17 @@ internal sealed class ElectionGroup
         _cut.Add((other, one));
     }
 
+    public void Isolate(int member, int except)
+    {
+        foreach (var other in Enumerable.Range(1, _ids.Count).Where(m => m != except))
+            Cut(member, other);
+    }
+
     public void CutOneWay(int from, int to) => _cut.Add((from, to));
 
     public void Suspect(int member, int suspected)
     {
-        this[member].Suspect(_now, _ids[suspected - 1], _effects);
+        this[member].Suspect(Now, _ids[suspected - 1], _effects);
         Deliver(member);
     }
 
@@ -60,10 +67,10 @@ internal sealed class ElectionGroup
     {
         for (var i = 0; i < ticks; i++)
         {
-            _now += Timeout / 10;
+            Now += Timeout / 10;
             for (var member = 1; member <= _ids.Count; member++)
             {
-                if (this[member].Tick(_now, _stalled.Contains(member), _effects) is { } ballot)
+                if (this[member].Tick(Now, _stalled.Contains(member), _effects) is { } ballot)
                     TakenOver.Add(ballot);
                 Deliver(member);
             }
@@ -80,8 +87,8 @@ internal sealed class ElectionGroup
             var to = _ids.IndexOf(effect.To.Node) + 1;
             if (_cut.Contains((from, to)))
                 continue;
-            this[to].Receive(_now, _ids[from - 1], effect.Message!, _effects);
-            if (this[to].Reconsider(_now) is { } ballot)
+            this[to].Receive(Now, _ids[from - 1], effect.Message!, _effects);
+            if (this[to].Reconsider(Now) is { } ballot)
                 TakenOver.Add(ballot);
             if (_effects.Items.Count > 0)
                 Deliver(to);

@@ -91,14 +91,17 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
         return taken;
     }
 
+    /// <summary>How many rows there were at a moment of the past.</summary>
+    public int CountAt(long moment) => _storedAt.FindLastIndex(at => at <= moment) + 1;
+
     /// <summary>The rows are as they were at a moment of the past.</summary>
     /// <returns>How many are gone.</returns>
     public int GoBack(long moment)
     {
-        var kept = _storedAt.FindIndex(at => at > moment);
-        if (kept < 0)
-            return 0;
+        var kept = CountAt(moment);
         var gone = _rows.Count - kept;
+        if (gone == 0)
+            return 0;
         _rows.RemoveRange(kept, gone);
         _storedAt.RemoveRange(kept, gone);
 

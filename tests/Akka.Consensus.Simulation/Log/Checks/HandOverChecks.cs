@@ -5,10 +5,13 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log.Checks;
 
-/// <summary>E1: a hand-over deposes nobody but who hands over: who has been told of a later leader does not take over.</summary>
+/// <summary>
+/// E1: a hand-over deposes only the leader that hands over. A node does not take over if it has led since, or if the last reply of a
+/// node that it hears names a later leader.
+/// </summary>
 internal sealed class HandOversDeposeNobodyElse(Watch watch) : LogChecker(watch)
 {
-    private readonly Dictionary<Node, Ballot> _told = [];
+    private readonly Dictionary<Node, Dictionary<NodeId, Ballot>> _told = [];
     private (RoleHost Proposer, Ballot Handing, Ballot Before)? _asked;
 
     public override string Id => "E1";
@@ -16,7 +19,7 @@ internal sealed class HandOversDeposeNobodyElse(Watch watch) : LogChecker(watch)
     public override void Recovered(RoleHost role)
     {
         if (role.Address.Role == Role.Proposer)
-            _told.Remove(role.Node);
+            _told[role.Node] = [];
     }
 
     public override void Received(RoleHost to, RoleAddress from, IMessage message)
@@ -24,7 +27,7 @@ internal sealed class HandOversDeposeNobodyElse(Watch watch) : LogChecker(watch)
         if (to.Core is not LeaderRole proposer)
             return;
         if (message is HeartbeatReply reply)
-            _told[to.Node] = new[] { _told.GetValueOrDefault(to.Node, Ballot.Zero), reply.Ballot, reply.Leader }.Max();
+            _told[to.Node][from.Node] = reply.Leader;
         else if (message is TakeOver request)
             _asked = (to, request.Ballot, proposer.Proposer.Ballot);
     }
@@ -34,8 +37,9 @@ internal sealed class HandOversDeposeNobodyElse(Watch watch) : LogChecker(watch)
         if (_asked is not { } asked || role != asked.Proposer)
             return;
         _asked = null;
-        var own = ((LeaderRole)role.Core!).Proposer.Ballot;
-        var told = _told.GetValueOrDefault(role.Node, Ballot.Zero);
+        var core = (LeaderRole)role.Core!;
+        var own = core.Proposer.Ballot;
+        var told = _told[role.Node].Where(t => core.Election.Hears(role.Node.Now, t.Key)).Select(t => t.Value).Append(Ballot.Zero).Max();
         if (own != asked.Before && (told > asked.Handing || asked.Before > asked.Handing))
             throw Broken($"{role.Node.Id} takes over from {asked.Handing} with {own}, though it was told of {told}, and led "
                 + $"{asked.Before}");

@@ -14,7 +14,7 @@ internal sealed class StaleTakeOverBelieved : LogCores
 
     private sealed class Wrong(NodeId self, Quorum quorum, TimeSpan timeout) : BallotLeaderElection(self, quorum, timeout)
     {
-        protected override bool IsLatest(Ballot ballot) => true;
+        protected override bool IsLatest(TimeSpan now, Ballot ballot) => true;
     }
 }
 

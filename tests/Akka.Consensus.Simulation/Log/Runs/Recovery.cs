@@ -148,13 +148,14 @@ internal sealed class Recovery
     private bool IsAwaited(string name) =>
         _cluster.Watch.Locks.At(_cluster.Watch.Chosen.Last).TryGetValue(name, out var state) && state.Waiting.Count == 1;
 
-    /// <summary>Whoever has a link to the leader has all that is chosen: acceptors fetch from whom the leader names.</summary>
+    /// <summary>Every node that has a link to the leader follows it, and has all that is chosen.</summary>
     private bool AreEqual()
     {
         var leader = _cluster.Voters.FirstOrDefault(IsLeader);
         if (leader is null)
             return false;
         return _healthy.Where(n => !_cluster.World.Conditions.IsBlocked(leader.Number, n.Number)).All(n => n.LearnerCore is { } learner
+            && n.ProposerCore?.Leader == leader.ProposerCore!.Proposer.Ballot
             && learner.Applied == _cluster.Watch.Chosen.Last
             && learner.Log == _cluster.Watch.Locks.FingerprintAt(learner.Applied)
             && learner.Table.Sessions.SequenceEqual(_cluster.Watch.Locks.Table.Sessions));
