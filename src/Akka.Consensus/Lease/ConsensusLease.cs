@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Names;
-using Akka.Consensus.Threads;
 using Akka.Coordination;
 
 namespace Akka.Consensus.Lease;
@@ -22,7 +21,7 @@ public sealed class ConsensusLease : Coordination.Lease
     /// </summary>
     public const string LockNamePrefix = LeaseName.Prefix;
 
-    private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(25);
+    private static readonly TimeSpan GrantDelivery = TimeSpan.FromMilliseconds(300);
 
     private readonly object _gate = new();
     private readonly ExtendedActorSystem _system;
@@ -70,8 +69,9 @@ public sealed class ConsensusLease : Coordination.Lease
     public override Task<bool> Acquire() => Acquire(null);
 
     /// <summary>Acquires the lease if it is free. If this object already holds it, returns true at once.</summary>
-    /// <param name="leaseLostCallback">Called once, on a thread of the pool, when the lease is lost: at the client's own deadline, or when
-    /// its session has ended. Not called after a release. Null keeps the callback of an earlier acquire.</param>
+    /// <param name="leaseLostCallback">Called when the lease is lost: at the client's own deadline, or when its session has ended. If that
+    /// happens within about a second of the grant, it is called a second time, unless the caller has acquired or released since. Not
+    /// called after a release. Null keeps the callback of an earlier acquire.</param>
     /// <returns>False if another holder has the lease, or if it was released meanwhile. Completes within
     /// <c>lease-operation-timeout</c>.</returns>
     /// <exception cref="LeaseTimeoutException">The cluster did not answer within the timeout, despite retries. If it grants the lease
@@ -127,7 +127,7 @@ public sealed class ConsensusLease : Coordination.Lease
             var grant = End(attempt, handle);
             attempt.Result.SetResult(grant is not null);
             if (grant is not null)
-                WatchSoon(grant);
+                _ = WatchAsync(grant);
             else if (handle is not null)
                 await handle.ReleaseAsync().ConfigureAwait(false);
         }
@@ -139,17 +139,18 @@ public sealed class ConsensusLease : Coordination.Lease
     }
 
     /// <summary>
-    /// A caller must learn of the grant before it learns of the loss: Akka's singleton manager would ignore the loss, and keep running. The
-    /// grant passes the thread pool, so it gets a head start. There are two waits because a pause of the process may use up one.
+    /// A grant reaches the caller through the thread pool, and a loss does not. So the loss can arrive first. Akka's singleton manager
+    /// then ignores it, and runs without the lease. Such a loss is reported again after the pool has had time for the grant.
     /// </summary>
-    private void WatchSoon(LeaseGrant grant)
+    private async Task WatchAsync(LeaseGrant grant)
     {
-        AfterHeadStart(() => AfterHeadStart(() => OwnThreads.Callbacks.Add(Watch)));
-
-        static void AfterHeadStart(Action then) => OwnThreads.Deadlines.Set(HeadStart, then);
-
-        void Watch() => grant.Watch(new LeaseTimeoutException(Lost),
+        grant.Watch(new LeaseTimeoutException(Lost),
             failure => _system.Log.Error(failure, "The callback for the loss of {0} failed", _lockName));
+
+        // Each wait ends with a turn in the pool's queue. There are several because a pause of the process may use up one.
+        for (var i = 0; i < 3; i++)
+            await Task.Delay(GrantDelivery).ConfigureAwait(false);
+        grant.RepeatUnansweredLoss();
     }
 
     /// <summary>Ends the attempt.</summary>

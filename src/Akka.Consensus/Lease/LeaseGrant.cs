@@ -11,6 +11,9 @@ internal sealed class LeaseGrant(LockHandle handle, Action<Exception>? onLost)
     private Action<Exception>? _onLost = onLost;
     private volatile bool _isOver;
 
+    // Reports the loss again. Null before the loss, and after the holder has reacted to it.
+    private volatile Action? _repeat;
+
     /// <summary>The lock.</summary>
     public LockHandle Handle => handle;
 
@@ -23,6 +26,7 @@ internal sealed class LeaseGrant(LockHandle handle, Action<Exception>? onLost)
     {
         lock (_gate)
         {
+            _repeat = null;
             if (!IsHeld)
                 return false;
             _onLost = onLost ?? _onLost;
@@ -32,7 +36,11 @@ internal sealed class LeaseGrant(LockHandle handle, Action<Exception>? onLost)
 
     /// <summary>Ends the grant because the holder releases it.</summary>
     /// <returns>False if the lease is already lost. The callback is then called now or soon.</returns>
-    public bool TryRelease() => handle.State != LockState.Lost && TryEnd(out _);
+    public bool TryRelease()
+    {
+        _repeat = null;
+        return handle.State != LockState.Lost && TryEnd(out _);
+    }
 
     /// <summary>
     /// Calls the callback once when the lock is lost. Its exceptions go to <paramref name="onCallbackFailed"/> and affect nothing else.
@@ -41,15 +49,24 @@ internal sealed class LeaseGrant(LockHandle handle, Action<Exception>? onLost)
     {
         if (!TryEnd(out var told))
             return;
-        try
+        _repeat = Tell;
+        Tell();
+
+        void Tell()
         {
-            told?.Invoke(reason);
-        }
-        catch (Exception failure)
-        {
-            onCallbackFailed(failure);
+            try
+            {
+                told?.Invoke(reason);
+            }
+            catch (Exception failure)
+            {
+                onCallbackFailed(failure);
+            }
         }
     }, null);
+
+    /// <summary>Calls the callback again, if it has been called and the holder has neither acquired nor released since.</summary>
+    public void RepeatUnansweredLoss() => _repeat?.Invoke();
 
     private bool TryEnd(out Action<Exception>? told)
     {

@@ -49,6 +49,23 @@ public sealed class LeaseGrantSpec : IDisposable
         Assert.Equal(1, _told.Count);
     }
 
+    [Theory(DisplayName = "A loss that may have overtaken the grant should be told again, unless the holder has reacted to it")]
+    [InlineData("nothing", 2)]
+    [InlineData("release", 1)]
+    [InlineData("acquire", 1)]
+    public async Task An_early_loss_should_be_told_again(string reaction, int times)
+    {
+        _grant.Watch(new InvalidOperationException(), failure => Assert.Fail(failure.Message));
+        _grant.RepeatUnansweredLoss(); // nothing is lost yet
+        _session.Lose();
+        await _told.FirstAsync();
+
+        Assert.False(reaction == "release" ? _grant.TryRelease() : reaction == "acquire" && _grant.TryTell(null));
+        _grant.RepeatUnansweredLoss();
+
+        Assert.Equal(times, _told.Count);
+    }
+
     [Fact(DisplayName = "What was given back should not be told as lost, nor be given back twice")]
     public void What_was_given_back_should_not_be_told_as_lost()
     {
