@@ -20,22 +20,45 @@ internal struct Place
     public int Count;
     public FencingToken Token;
 
+    /// <summary>Null while the claim is in no list of the lock, as most holders are.</summary>
+    public PlaceNodes? Nodes;
+}
+
+/// <summary>The nodes of a claim in the lists of one lock.</summary>
+internal sealed class PlaceNodes
+{
     /// <summary>Its node in the queue, while it waits.</summary>
-    public LinkedListNode<Claim>? QueueNode;
+    public LinkedListNode<Claim>? InQueue { get; set; }
 
     /// <summary>Its node among the holders, while it holds a lock that has had several.</summary>
-    public LinkedListNode<Claim>? AmongHolders;
+    public LinkedListNode<Claim>? AmongHolders { get; set; }
 
     /// <summary>Its node among the claims of its owner that hold the lock.</summary>
-    public LinkedListNode<Claim>? AmongOwn;
+    public LinkedListNode<Claim>? AmongOwn { get; set; }
 }
 
 /// <summary>One acquire request: it waits for its locks, then holds all of them.</summary>
-internal sealed class Claim(RequestId owner, OwnerId ownerId, Place[] places)
+/// <param name="owner">The request.</param>
+/// <param name="ownerId">The number that the session chose for the owner; 0 for none.</param>
+/// <param name="places">Its locks.</param>
+/// <param name="delay">See <see cref="Delay"/>.</param>
+/// <param name="value">See <see cref="Value"/>.</param>
+internal sealed class Claim(RequestId owner, long ownerId, Place[] places, TimeSpan delay, string? value)
 {
+    private Options? _options = ownerId > 0 || delay != TimeSpan.Zero || value is not null ? new Options(ownerId, delay, value) : null;
+    private TimeSpan _since = TimeSpan.MinValue;
+
+    /// <summary>What most claims do not have. It is kept apart, so that they take less memory.</summary>
+    private sealed record Options(long OwnerId = 0, TimeSpan Delay = default, string? Value = null)
+    {
+        public string? Note { get; set; }
+
+        public LinkedListNode<Claim>? OwnerNode { get; set; }
+    }
+
     public RequestId Owner => owner;
 
-    public OwnerId OwnerId => ownerId;
+    public OwnerId OwnerId => new(owner.Session, _options is { OwnerId: > 0 and var id } ? id : -owner.Sequence);
 
     /// <summary>In the order of the request.</summary>
     public Place[] Places => places;
@@ -43,15 +66,20 @@ internal sealed class Claim(RequestId owner, OwnerId ownerId, Place[] places)
     public bool IsHeld { get; set; }
 
     /// <summary>Its node among the claims of its owner, if the owner may have several.</summary>
-    public LinkedListNode<Claim>? OwnerNode { get; set; }
+    public LinkedListNode<Claim>? OwnerNode
+    {
+        get => _options?.OwnerNode;
+        set => (_options ??= new Options()).OwnerNode = value;
+    }
 
     /// <summary>The lock delay: how long the locks are not granted to others if this claim is lost.</summary>
-    public TimeSpan Delay { get; init; }
+    public TimeSpan Delay => _options?.Delay ?? TimeSpan.Zero;
 
-    public string? Value { get; init; }
+    /// <summary>The text that others can read while the claim holds or waits.</summary>
+    public string? Value => _options?.Value;
 
     /// <summary>The note of the previous holder.</summary>
-    public string? Note { get; set; }
+    public string? Note => _options?.Note;
 
     /// <summary>How many bytes of memory its lock delays will take if it is lost. This memory is reserved from the beginning.</summary>
     public long DelayBytes => Delay > TimeSpan.Zero ? places.Sum(p => LockFootprint.OfDelay(p.Lock.Name)) : 0;
@@ -61,7 +89,7 @@ internal sealed class Claim(RequestId owner, OwnerId ownerId, Place[] places)
     {
         get
         {
-            var bytes = LockFootprint.OfRequest(ownerId, Value) + Footprint.Of(Note) + DelayBytes;
+            var bytes = LockFootprint.OfRequest(OwnerId, Value) + Footprint.Of(Note) + DelayBytes;
             foreach (ref readonly var place in places.AsSpan())
                 bytes += LockFootprint.OfLock(place.Lock.Name);
             return bytes;
@@ -69,7 +97,11 @@ internal sealed class Claim(RequestId owner, OwnerId ownerId, Place[] places)
     }
 
     /// <summary>When it began to hold or to wait, on the clock of this replica. Only for display, and not part of a snapshot.</summary>
-    public TimeSpan? Since { get; set; }
+    public TimeSpan? Since
+    {
+        get => _since == TimeSpan.MinValue ? null : _since;
+        set => _since = value ?? TimeSpan.MinValue;
+    }
 
     public FencingToken Token => places[0].Token;
 
@@ -81,6 +113,12 @@ internal sealed class Claim(RequestId owner, OwnerId ownerId, Place[] places)
             i++;
         return ref places[i];
     }
+
+    /// <summary>Its nodes in the lists of one of its locks.</summary>
+    public PlaceNodes NodesAt(NamedLock named) => At(named).Nodes ??= new PlaceNodes();
+
+    /// <summary>Keeps the note of the previous holder.</summary>
+    public void Keep(string note) => (_options ??= new Options()).Note = note;
 
     public Granted Answer() => new(Token) { Others = places.Length == 1 ? [] : [.. places.Skip(1).Select(p => p.Token)], Note = Note };
 }

@@ -5,20 +5,19 @@ namespace Akka.Consensus.Core.Locks;
 /// <summary>All claims, by request, by session and by owner.</summary>
 internal sealed class ClaimIndex
 {
-    private readonly Dictionary<SessionId, SortedDictionary<long, Claim>> _bySession = [];
+    private readonly Dictionary<SessionId, SortedBlocks<long, Claim>> _bySession = [];
     private readonly Dictionary<OwnerId, LinkedList<Claim>> _byOwner = [];
 
     public int Count { get; private set; }
 
-    public IEnumerable<Claim> All => _bySession.Values.SelectMany(own => own.Values);
+    public IEnumerable<Claim> All => _bySession.Values.SelectMany(own => own.All);
 
-    public Claim? Find(RequestId owner) => _bySession.TryGetValue(owner.Session, out var own) ? own.GetValueOrDefault(owner.Sequence)
-        : null;
+    public Claim? Find(RequestId owner) => _bySession.TryGetValue(owner.Session, out var own) ? own.Find(owner.Sequence) : null;
 
     public int CountOf(SessionId session) => _bySession.TryGetValue(session, out var own) ? own.Count : 0;
 
     /// <summary>The claims of a session, oldest request first.</summary>
-    public IReadOnlyList<Claim> OfSession(SessionId session) => _bySession.TryGetValue(session, out var own) ? [.. own.Values] : [];
+    public IReadOnlyList<Claim> OfSession(SessionId session) => _bySession.TryGetValue(session, out var own) ? [.. own.All] : [];
 
     /// <summary>The claims of an owner, oldest request first.</summary>
     public IReadOnlyCollection<Claim> Of(OwnerId ownerId)
@@ -35,8 +34,8 @@ internal sealed class ClaimIndex
     public void Add(Claim claim)
     {
         if (!_bySession.TryGetValue(claim.Owner.Session, out var own))
-            _bySession.Add(claim.Owner.Session, own = []);
-        own.Add(claim.Owner.Sequence, claim);
+            _bySession.Add(claim.Owner.Session, own = new((other, sequence) => other.Owner.Sequence.CompareTo(sequence)));
+        Invariant.Require(own.Add(claim.Owner.Sequence, claim), "a request was applied twice");
         Count++;
         if (!claim.OwnerId.IsExplicit)
             return;

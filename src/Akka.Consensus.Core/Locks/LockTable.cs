@@ -46,7 +46,7 @@ internal partial class LockTable
     public int Count => _claims.Count;
 
     /// <summary>The names in use. A name without holders, waiters and delays is removed.</summary>
-    public IReadOnlyCollection<string> Names => _locks.Names;
+    public IEnumerable<string> Names => _locks.All.Select(l => l.Name);
 
     /// <summary>The lock delays, oldest grant first. After its holder was lost, a lock is not granted for a while.</summary>
     public IReadOnlyCollection<LockDelay> Delays => _delays.All;
@@ -65,8 +65,8 @@ internal partial class LockTable
     {
         if (!request.IsSound)
             return new BadName();
-        var ownerId = new OwnerId(owner.Session, request.OwnerId > 0 ? request.OwnerId : -owner.Sequence);
-        var claim = new Claim(owner, ownerId, PlacesFor(request)) { Delay = request.Delay, Value = request.Value, Since = Now };
+        var claim = new Claim(owner, request.OwnerId, PlacesFor(request), request.Delay, request.Value) { Since = Now };
+        var ownerId = claim.OwnerId;
         if (Refusal(request, claim) is { } refusal)
             return refusal;
         var isFree = claim.Places.All(p => (p.Lock.First is null || MayPass(p.Lock, ownerId)) && HasRoomFor(p.Lock, claim, p));
@@ -229,100 +229,6 @@ internal partial class LockTable
     /// <summary>The number of waiters for a lock.</summary>
     public int CountWaiting(string name) => _locks.Find(name)?.Line.Count ?? 0;
 
-    /// <summary>Writes the whole table into a snapshot.</summary>
-    public virtual void Write(StateWriter writer)
-    {
-        _revoked.Write(writer);
-        WriteToken(writer, _lastNumber);
-        new LockTableCodec(WriteToken).Write(writer, _locks.All, _locks.Names.Count, _delays.All);
-    }
-
-    private void Read(StateReader reader)
-    {
-        _lastNumber = reader.ReadNumber();
-        var (locks, claims, delays) = LockTableCodec.Read(reader);
-        foreach (var named in locks)
-            _locks.Add(named);
-        foreach (var claim in claims.OrderBy(c => c.Owner.Sequence))
-            Add(claim);
-        foreach (var delay in delays)
-            _delays.Begin(delay);
-        _delays.ClearChanges();
-    }
-
-    /// <summary>Removes all locks, before a snapshot is read.</summary>
-    public void Forget()
-    {
-        foreach (var claim in _claims.All)
-            Usage.AddLocks(claim.Owner.Session, -claim.Bytes, -claim.DelayBytes);
-        _delays.Clear();
-        _locks.Clear();
-        _claims.Clear();
-        _revoked.Clear();
-        _notices.Clear();
-        _events.Clear();
-    }
-
-    /// <summary>The request that a release refers to. It always belongs to the session that sends the release.</summary>
-    protected virtual RequestId Releasing(SessionId session, Release request) => new(session, request.Sequence);
-
-    /// <summary>Whether the token in a release matches that of the holder.</summary>
-    protected virtual bool MayRelease(FencingToken held, FencingToken shown) => held == shown;
-
-    /// <summary>Whether a waiting request is withdrawn when its owner asks for that.</summary>
-    protected virtual bool MayLeave(RequestId waiter) => true;
-
-    /// <summary>Whether a waiting request is withdrawn when a lock is taken away from its owner.</summary>
-    protected virtual bool MustLeave(RequestId waiter) => true;
-
-    /// <summary>Whether a request gets the note of a release.</summary>
-    /// <param name="hasOneOfTheLocks">Whether the request is granted one of the released locks.</param>
-    protected virtual bool IsFor(bool hasOneOfTheLocks) => hasOneOfTheLocks;
-
-    /// <summary>Whether a request is refused if waiting would cause a deadlock.</summary>
-    protected virtual bool MustRefuse(RequestId waiter) => true;
-
-    /// <summary>Whether an operator ends a lock delay with the token in the request.</summary>
-    /// <param name="kept">The token of the lost grant.</param>
-    /// <param name="shown">The token in the operator's request.</param>
-    protected virtual bool MayFree(FencingToken kept, FencingToken shown) => kept == shown;
-
-    /// <summary>Whether a lost lock is not granted for a while, as its holder requested.</summary>
-    protected virtual bool IsKeptBack(TimeSpan delay) => delay > TimeSpan.Zero;
-
-    /// <summary>
-    /// The lock delay after a loss. An owner that holds a lock several times with one token can lose it several times. The longest of the
-    /// delays applies, and starts at the last loss.
-    /// </summary>
-    /// <param name="begun">The delay after an earlier loss; null for none.</param>
-    /// <param name="next">The delay after this loss.</param>
-    protected virtual LockDelay Lost(LockDelay? begun, LockDelay next) =>
-        begun is { } earlier && earlier.Duration > next.Duration ? next with { Duration = earlier.Duration } : next;
-
-    /// <summary>Whether enough permits are left.</summary>
-    /// <param name="taken">The number of permits taken.</param>
-    /// <param name="wanted">The number of permits wanted.</param>
-    /// <param name="permits">The total number of permits.</param>
-    protected virtual bool AreLeft(long taken, int wanted, int permits) => taken + wanted <= permits;
-
-    /// <summary>Whether a request may hold a lock together with its present holders.</summary>
-    /// <param name="mode">The mode that the request wants.</param>
-    /// <param name="isFree">Whether the present holders leave room for it.</param>
-    protected virtual bool MayShare(LockMode mode, bool isFree) => isFree;
-
-    /// <summary>
-    /// The next fencing token. One log entry can grant several locks, and each needs its own token. So token numbers can be ahead of the
-    /// log index.
-    /// </summary>
-    protected virtual FencingToken NextToken(LogIndex index)
-    {
-        _lastNumber = Math.Max(_lastNumber + 1, index.Value);
-        return new FencingToken(_lastNumber);
-    }
-
-    /// <summary>Writes a token, or the number of the last one, into a snapshot (S4).</summary>
-    protected virtual void WriteToken(StateWriter writer, long token) => writer.Write(token);
-
     /// <summary>An owner that already holds part of a lock may pass waiters that hold none: they wait for that owner anyway.</summary>
     private static bool MayPass(NamedLock named, OwnerId ownerId) => named.IsPartOf(ownerId);
 
@@ -418,9 +324,8 @@ internal partial class LockTable
             place.Lock.Dismiss(claim);
             if (isLost && IsKeptBack(claim.Delay))
             {
-                var delay = new LockDelay(place.Token, place.Lock.Name, claim.Delay,
-                    index)
-                { Client = Usage.ClientOf(claim.Owner.Session) };
+                var client = Usage.ClientOf(claim.Owner.Session);
+                var delay = new LockDelay(place.Token, place.Lock.Name, claim.Delay, index) { Client = client };
                 _delays.Begin(Lost(_delays.Find(place.Token), delay));
             }
         }
@@ -452,7 +357,7 @@ internal partial class LockTable
 
     private void Record(Claim claim, string note)
     {
-        claim.Note = note;
+        claim.Keep(note);
         Usage.AddLocks(claim.Owner.Session, Footprint.Of(note));
     }
 

@@ -31,29 +31,32 @@ internal sealed class LockTableCodec(Action<StateWriter, long> writeToken)
         }
     }
 
-    public static (List<NamedLock> Locks, IReadOnlyCollection<Claim> Claims, List<LockDelay> Delays) Read(StateReader reader)
+    public static (List<NamedLock> Locks, List<Claim> Claims, List<LockDelay> Delays) Read(StateReader reader)
     {
-        var locks = new List<NamedLock>();
-        var uses = new List<Use>();
-        var claims = new Dictionary<RequestId, Claim>();
+        var (locks, claims) = (new List<NamedLock>(), new List<Claim>());
+        var (uses, later) = (new List<Use>(), new List<Use>());
         for (var count = reader.ReadCount(); count > 0; count--)
         {
             var named = new NamedLock(reader.ReadText(), reader.ReadInt());
             locks.Add(named);
+            uses.Clear();
             ReadUses(reader, named, isHeld: true, uses, claims);
             ReadUses(reader, named, isHeld: false, uses, claims);
+
+            // A claim that is written with another lock may not have been read yet. The claims of a lock must be restored in order.
+            if (uses.TrueForAll(use => use.Claim is not null))
+                uses.ForEach(use => use.Restore(use.Claim!));
+            else
+                later.AddRange(uses);
         }
 
-        // The places of a claim can refer to their locks only when all locks have been read.
-        foreach (var use in uses)
-            claims[use.Owner].Places[use.Place].Lock = use.Lock;
-        foreach (var use in uses)
-            use.Lock.Restore(claims[use.Owner]);
+        var onSeveral = claims.Where(c => c.Places.Length > 1).ToDictionary(c => c.Owner);
+        later.ForEach(use => use.Restore(use.Claim ?? onSeveral[use.Owner]));
 
         var delays = new List<LockDelay>();
         for (var count = reader.ReadCount(); count > 0; count--)
             delays.Add(ReadDelay(reader));
-        return (locks, claims.Values, delays);
+        return (locks, claims, delays);
     }
 
     private static LockDelay ReadDelay(StateReader reader)
@@ -63,17 +66,26 @@ internal sealed class LockTableCodec(Action<StateWriter, long> writeToken)
         return new LockDelay(token, name, duration, new LogIndex(reader.ReadNumber())) { Client = client };
     }
 
-    private readonly record struct Use(NamedLock Lock, RequestId Owner, int Place);
+    /// <summary>A claim holds or waits for a lock. The claim itself is there only if that is its first lock.</summary>
+    private readonly record struct Use(NamedLock Lock, RequestId Owner, int Place, Claim? Claim)
+    {
+        public void Restore(Claim claim)
+        {
+            claim.Places[Place].Lock = Lock;
+            Lock.Restore(claim);
+        }
+    }
 
-    private static void ReadUses(StateReader reader, NamedLock named, bool isHeld, List<Use> uses, Dictionary<RequestId, Claim> claims)
+    private static void ReadUses(StateReader reader, NamedLock named, bool isHeld, List<Use> uses, List<Claim> claims)
     {
         for (var count = reader.ReadCount(); count > 0; count--)
         {
             var owner = new RequestId(new SessionId(reader.ReadNumber()), reader.ReadNumber());
             var place = reader.ReadInt();
-            if (place == 0)
-                claims.Add(owner, ReadClaim(reader, owner, isHeld));
-            uses.Add(new Use(named, owner, place));
+            var claim = place == 0 ? ReadClaim(reader, owner, isHeld) : null;
+            if (claim is not null)
+                claims.Add(claim);
+            uses.Add(new Use(named, owner, place, claim));
         }
     }
 
@@ -91,9 +103,10 @@ internal sealed class LockTableCodec(Action<StateWriter, long> writeToken)
                 Count = reader.ReadInt(),
                 Token = new FencingToken(reader.ReadNumber())
             };
-        return new Claim(owner, new OwnerId(owner.Session, ownerId > 0 ? ownerId : -owner.Sequence),
-            places)
-        { Delay = delay, Value = value, Note = note, IsHeld = isHeld };
+        var claim = new Claim(owner, ownerId, places, delay, value) { IsHeld = isHeld };
+        if (note is not null)
+            claim.Keep(note);
+        return claim;
     }
 
     private void Write(StateWriter writer, NamedLock named, IReadOnlyCollection<Claim> claims)

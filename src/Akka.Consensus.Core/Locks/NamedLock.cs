@@ -9,15 +9,23 @@ namespace Akka.Consensus.Core.Locks;
 /// </remarks>
 internal sealed class NamedLock(string name, int permits)
 {
-    // Most locks never have a second holder, and a list would take more memory than the lock itself.
     private Claim? _soleHolder;
-    private LinkedList<Claim>? _holders;
-    private LinkedList<Claim>? _line;
-    private Dictionary<OwnerId, Part>? _parts;
-    private SortedSet<FencingToken>? _delays;
+    private Lists? _lists;
     private int _exclusive;
     private int _upgradeable;
     private long _taken;
+
+    /// <summary>Most locks never have a second holder or a waiter, and a list would take more memory than the lock itself.</summary>
+    private sealed class Lists
+    {
+        public LinkedList<Claim>? Holders { get; set; }
+
+        public LinkedList<Claim>? Line { get; set; }
+
+        public Dictionary<OwnerId, Part>? Parts { get; set; }
+
+        public SortedSet<FencingToken>? Delays { get; set; }
+    }
 
     /// <summary>What an owner that may have several claims holds of a lock.</summary>
     private sealed class Part
@@ -36,23 +44,23 @@ internal sealed class NamedLock(string name, int permits)
     public int Permits => permits;
 
     /// <summary>The holders, in the order of their grants.</summary>
-    public IReadOnlyCollection<Claim> Holders => _holders ?? (IReadOnlyCollection<Claim>)(_soleHolder is null ? [] : [_soleHolder]);
+    public IReadOnlyCollection<Claim> Holders => _lists?.Holders ?? (IReadOnlyCollection<Claim>)(_soleHolder is null ? [] : [_soleHolder]);
 
     /// <summary>The claim that has held it for the longest time; null if there is none.</summary>
-    public Claim? FirstHolder => _soleHolder ?? _holders?.First?.Value;
+    public Claim? FirstHolder => _soleHolder ?? _lists?.Holders?.First?.Value;
 
     /// <summary>The waiters, in the order of the queue.</summary>
-    public IReadOnlyCollection<Claim> Line => _line ?? (IReadOnlyCollection<Claim>)[];
+    public IReadOnlyCollection<Claim> Line => _lists?.Line ?? (IReadOnlyCollection<Claim>)[];
 
-    public Claim? First => _line?.First?.Value;
+    public Claim? First => _lists?.Line?.First?.Value;
 
     /// <summary>The lost grants whose delays prevent the next grant.</summary>
-    public SortedSet<FencingToken> Delays => _delays ??= [];
+    public SortedSet<FencingToken> Delays => (_lists ??= new Lists()).Delays ??= [];
 
     /// <summary>Whether a lock delay prevents the next grant.</summary>
-    public bool IsKeptBack => _delays is { Count: > 0 };
+    public bool IsKeptBack => _lists?.Delays is { Count: > 0 };
 
-    public bool IsIdle => FirstHolder is null && _line is null or { Count: 0 } && !IsKeptBack;
+    public bool IsIdle => FirstHolder is null && First is null && !IsKeptBack;
 
     /// <summary>Whether a claim can hold the lock together with the present holders.</summary>
     /// <param name="claim">The claim.</param>
@@ -61,7 +69,7 @@ internal sealed class NamedLock(string name, int permits)
     /// there are.</param>
     public bool HasRoomFor(Claim claim, in Place place, Func<long, int, int, bool> areLeft)
     {
-        var others = (Holders: _holders?.Count ?? (_soleHolder is null ? 0 : 1), Exclusive: _exclusive, Upgradeable: _upgradeable);
+        var others = (Holders: _lists?.Holders?.Count ?? (_soleHolder is null ? 0 : 1), Exclusive: _exclusive, Upgradeable: _upgradeable);
         if (claim.OwnerId.IsExplicit && place.Mode != LockMode.Permits)
         {
             var own = OwnOf(claim.OwnerId);
@@ -83,14 +91,14 @@ internal sealed class NamedLock(string name, int permits)
     /// <summary>What an owner already holds of a lock, if the owner may have several claims.</summary>
     public (int Count, int Exclusive, int Upgradeable, LockMode? Best, FencingToken Token) OwnOf(OwnerId ownerId)
     {
-        if (_parts is null || !_parts.TryGetValue(ownerId, out var part))
+        if (_lists?.Parts?.GetValueOrDefault(ownerId) is not { } part)
             return default;
         var best = part.Exclusive > 0 ? LockMode.Exclusive : part.Upgradeable > 0 ? LockMode.Upgradeable : LockMode.Shared;
         return (part.Claims.Count, part.Exclusive, part.Upgradeable, best, part.Claims.Last!.Value.At(this).Token);
     }
 
     /// <summary>Whether an owner holds part of the lock.</summary>
-    public bool IsPartOf(OwnerId ownerId) => _parts is not null && _parts.ContainsKey(ownerId);
+    public bool IsPartOf(OwnerId ownerId) => _lists?.Parts is { } parts && parts.ContainsKey(ownerId);
 
     /// <summary>Whether a hold in one mode includes the other mode.</summary>
     public static bool Covers(LockMode held, LockMode wanted) =>
@@ -135,21 +143,21 @@ internal sealed class NamedLock(string name, int permits)
         ref var place = ref claim.At(this);
         if (_soleHolder is { } first)
         {
-            (_holders, _soleHolder) = (new LinkedList<Claim>(), null);
-            first.At(this).AmongHolders = _holders.AddLast(first);
+            _soleHolder = null;
+            first.NodesAt(this).AmongHolders = ((_lists ??= new Lists()).Holders = new LinkedList<Claim>()).AddLast(first);
         }
 
-        if (_holders is null)
-            _soleHolder = claim;
+        if (_lists?.Holders is { } holders)
+            claim.NodesAt(this).AmongHolders = holders.AddLast(claim);
         else
-            place.AmongHolders = _holders.AddLast(claim);
+            _soleHolder = claim;
         Count(place, 1);
         if (!claim.OwnerId.IsExplicit || permits > 0)
             return;
-        _parts ??= [];
-        if (!_parts.TryGetValue(claim.OwnerId, out var part))
-            _parts.Add(claim.OwnerId, part = new Part());
-        place.AmongOwn = part.Claims.AddLast(claim);
+        var parts = (_lists ??= new Lists()).Parts ??= [];
+        if (!parts.TryGetValue(claim.OwnerId, out var part))
+            parts.Add(claim.OwnerId, part = new Part());
+        claim.NodesAt(this).AmongOwn = part.Claims.AddLast(claim);
         Count(part, place.Mode, 1);
     }
 
@@ -158,20 +166,20 @@ internal sealed class NamedLock(string name, int permits)
         ref var place = ref claim.At(this);
         if (claim == _soleHolder)
             _soleHolder = null;
-        else if (place.AmongHolders is { } held)
-            _holders!.Remove(held);
+        else if (place.Nodes?.AmongHolders is { } held)
+            _lists!.Holders!.Remove(held);
         else
             return;
-        place.AmongHolders = null;
+        var own = place.Nodes?.AmongOwn;
+        place.Nodes = null;
         Count(place, -1);
-        if (place.AmongOwn is not { } own)
+        if (own is null)
             return;
-        place.AmongOwn = null;
-        var part = _parts![claim.OwnerId];
+        var part = _lists!.Parts![claim.OwnerId];
         part.Claims.Remove(own);
         Count(part, place.Mode, -1);
         if (part.Claims.Count == 0)
-            _parts.Remove(claim.OwnerId);
+            _lists.Parts.Remove(claim.OwnerId);
     }
 
     /// <summary>
@@ -183,22 +191,22 @@ internal sealed class NamedLock(string name, int permits)
     /// <returns>Its position in the queue, from 1.</returns>
     public int Enqueue(Claim claim, int most)
     {
-        _line ??= new LinkedList<Claim>();
-        ref var own = ref claim.At(this);
+        var line = (_lists ??= new Lists()).Line ??= new LinkedList<Claim>();
+        var own = claim.NodesAt(this);
         if (IsPartOf(claim.OwnerId))
         {
-            var (before, place) = (_line.First, 0);
+            var (before, place) = (line.First, 0);
             for (; before is not null && place < most && IsPartOf(before.Value.OwnerId); before = before.Next)
                 place++;
             if (before is not null && place < most)
             {
-                own.QueueNode = _line.AddBefore(before, claim);
+                own.InQueue = line.AddBefore(before, claim);
                 return place + 1;
             }
         }
 
-        own.QueueNode = _line.AddLast(claim);
-        return _line.Count;
+        own.InQueue = line.AddLast(claim);
+        return line.Count;
     }
 
     /// <summary>Adds a claim from a snapshot. Claims must be added in the order in which they hold, or stand in the queue.</summary>
@@ -207,16 +215,16 @@ internal sealed class NamedLock(string name, int permits)
         if (claim.IsHeld)
             Admit(claim);
         else
-            claim.At(this).QueueNode = (_line ??= new LinkedList<Claim>()).AddLast(claim);
+            Enqueue(claim, most: 0);
     }
 
     public void LeaveQueue(Claim claim)
     {
         ref var own = ref claim.At(this);
-        if (own.QueueNode is not { } place)
+        if (own.Nodes?.InQueue is not { } place)
             return;
-        _line!.Remove(place);
-        own.QueueNode = null;
+        _lists!.Line!.Remove(place);
+        own.Nodes = null;
     }
 
     private void Count(in Place place, int by)

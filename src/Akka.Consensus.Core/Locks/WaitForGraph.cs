@@ -83,7 +83,7 @@ internal sealed class WaitForGraph(Func<OwnerId, IReadOnlyCollection<Claim>> cla
             return true;
 
         // If the claim before it has the same owner, the search looks at that claim separately.
-        return place.QueueNode?.Previous is { } before && before.Value.OwnerId != claim.OwnerId
+        return place.Nodes?.InQueue?.Previous is { } before && before.Value.OwnerId != claim.OwnerId
             && Reach(from, before.Value.OwnerId, claim, named);
     }
 

@@ -131,7 +131,7 @@ public sealed class ManyClaimsSpec
             var count = named.Permits == 0 ? 0 : isHeld ? session : named.Permits - each + (session - each) / 2;
             var party = new OwnerId(new SessionId(session), 1);
             var place = new Place { Lock = named, Mode = isHeld ? held : wanted, Count = count };
-            var claim = new Claim(new RequestId(party.Session, 1), party, [place]) { IsHeld = isHeld };
+            var claim = new Claim(new RequestId(party.Session, 1), party.Id, [place], TimeSpan.Zero, value: null) { IsHeld = isHeld };
             claims.Add(claim);
             if (isHeld)
                 named.Admit(claim);
