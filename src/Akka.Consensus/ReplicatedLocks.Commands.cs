@@ -18,11 +18,7 @@ public sealed partial class ReplicatedLocks
         var call = new ApplyCall(NextId(), request, limit,
             new TaskCompletionSource<IOutcome>(TaskCreationOptions.RunContinuationsAsynchronously));
         _client.Tell(call);
-        using var registration = cancellationToken.Register(() =>
-        {
-            if (call.Result.TrySetCanceled(cancellationToken))
-                _client.Tell(new CancelCall(call.Operation));
-        });
+        using var registration = CancelWith(call.Operation, call.Result, cancellationToken);
         return await _end.UnlessAsync(call.Result.Task).ConfigureAwait(false);
     }
 }

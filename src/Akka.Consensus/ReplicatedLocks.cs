@@ -40,9 +40,11 @@ public sealed partial class ReplicatedLocks : IReplicatedLocks, IExtension
         _end = new SystemTermination(system.WhenTerminated);
         _acquires = new CallLimit(MaxOperations);
         _queries = new CallLimit(_settings.Client.MaxQueries);
-        var actions = new HandleActions(ReleaseAsync, ResolveAsync, UpgradeAsync,
-            _settings.RequestTimeout)
-        { Group = _settings.Group, Log = system.Log };
+        var actions = new HandleActions(ReleaseAsync, ResolveAsync, UpgradeAsync, _settings.RequestTimeout)
+        {
+            Group = _settings.Group,
+            Log = system.Log,
+        };
         var client = Props.Create(() => new LockClientActor(_settings, transport, actions, _acquires, _queries, _session));
         _client = system.SystemActorOf(client.WithDispatcher("akka.consensus.dispatcher"), name);
     }
@@ -108,81 +110,18 @@ public sealed partial class ReplicatedLocks : IReplicatedLocks, IExtension
     {
         var all = LockNames.Checked(demands, nameof(demands));
         var first = all[0];
-        var request = new Acquire(first.Name,
-            Waits: true)
-        { Mode = first.Mode, Count = first.Count, Permits = first.Permits, Others = [.. all.Skip(1)] };
+        var request = new Acquire(first.Name, Waits: true)
+        {
+            Mode = first.Mode,
+            Count = first.Count,
+            Permits = first.Permits,
+            Others = [.. all.Skip(1)],
+        };
         return new ReplicatedLock(request, (options ?? LockOptions.Default).Checked(), this);
     }
 
     /// <inheritdoc/>
     public IElection GetElection(string name) => new Election(name, this);
-
-    /// <inheritdoc/>
-    public async Task<IReadOnlyList<LockStatus>> ListAsync(string? name = null, Consistency consistency = default,
-        TimeSpan? timeout = null, CancellationToken cancellationToken = default)
-    {
-        LockNames.CheckQuestion(name, nameof(name));
-        var found = new List<LockStatus>();
-        var after = "";
-        while (true)
-        {
-            var page = await AskAsync<LockQueryAnswer>(id => new LockQuery(default, id, name, after, IsLinearizable: true), consistency,
-                timeout, cancellationToken).ConfigureAwait(false);
-            found.AddRange(page.Locks.Select(StatusMapping.Of));
-            if (page.IsComplete || string.CompareOrdinal(page.UpTo, after) <= 0)
-                return found;
-            after = page.UpTo;
-        }
-    }
-
-    /// <inheritdoc/>
-    public async Task<LockDetails> DescribeAsync(string name, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(name);
-        LockNames.CheckQuestion(name, nameof(name));
-        return StatusMapping.Of(await AskAsync<QueueQueryAnswer>(id => new QueueQuery(default, id, name, IsLinearizable: true), timeout,
-            cancellationToken)
-            .ConfigureAwait(false));
-    }
-
-    /// <inheritdoc/>
-    public async Task<IReadOnlyList<SessionStatus>> ListSessionsAsync(TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default)
-    {
-        var found = new List<SessionStatus>();
-        for (var after = new SessionId(0); ; after = new SessionId(found[^1].Session))
-        {
-            var page = await AskAsync<SessionQueryAnswer>(id => new SessionQuery(default, id, after, IsLinearizable: true), timeout,
-                cancellationToken)
-                .ConfigureAwait(false);
-            found.AddRange(page.Sessions.Select(s => new SessionStatus(s.View.Session.Value, s.View.Client.Value, s.View.TimeToLive,
-                s.Requests)));
-            if (page.IsComplete || page.Sessions.Count == 0)
-                return found;
-        }
-    }
-
-    /// <inheritdoc/>
-    public async Task<EventPage> ListEventsAsync(EventPosition? after = null, string? name = null,
-        Consistency consistency = default,
-        TimeSpan? timeout = null, CancellationToken cancellationToken = default)
-    {
-        LockNames.CheckQuestion(name, nameof(name));
-        var page = await ListEventsAsync(after, name, consistency, only: null, timeout, cancellationToken).ConfigureAwait(false);
-
-        // A node that lags must not move the caller's position back. Only a linearizable answer knows where the log ends.
-        return !consistency.IsLinearizable && after is { } asked && asked > page.UpTo ? page with { UpTo = asked } : page;
-    }
-
-    /// <inheritdoc/>
-    public async Task<RequestOutcome> ResolveAsync(RequestId request, TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default)
-    {
-        var owner = request;
-        var answer = await AskAsync<RequestQueryAnswer>(id => new RequestQuery(default, id, owner), timeout, cancellationToken)
-            .ConfigureAwait(false);
-        return new RequestOutcome(answer.State, answer.Token, answer.IsSessionOpen, answer.WasGranted, answer.IsRemembered);
-    }
 
     /// <inheritdoc/>
     public Task<bool> ForceReleaseAsync(string name, FencingToken token, string by, TimeSpan? timeout = null,
@@ -206,22 +145,6 @@ public sealed partial class ReplicatedLocks : IReplicatedLocks, IExtension
     }
 
     /// <inheritdoc/>
-    public async Task<GroupStatus> GetStatusAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
-    {
-        var limit = Limit(timeout);
-        var answer = await Ask((id, result) => new StatusCall(id, limit, result), limit, cancellationToken).ConfigureAwait(false);
-        if (answer is not StatusAnswer status)
-            throw new ConsensusUnavailableException($"no node answered {Within(limit)}");
-        var leader = status.IsLeaderHeard ? status.Leader.Node.Value : null;
-        var members = status.Voters.Select(v => new MemberStatus(v.Node.Value, v.Location, v.IsHeard, v.IsMember,
-            v.Node.Value == leader ? "leader" : "follower"));
-        return new GroupStatus(_settings.Group, leader, leader is null ? null : status.Leader.ToString(), status.Node.Value, [.. members])
-        {
-            Level = status.Level,
-        };
-    }
-
-    /// <inheritdoc/>
     public Task CloseAsync() => CloseAsync(_settings.RequestTimeout);
 
     /// <summary>Closes the client's session and waits for the cluster's confirmation, up to the limit.</summary>
@@ -230,16 +153,6 @@ public sealed partial class ReplicatedLocks : IReplicatedLocks, IExtension
         var closed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _client.Tell(new CloseCall(closed));
         await _end.UnlessAsync(closed.Task).WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    /// <summary>Reads the events from one node, or from any. Outside the cluster a node cannot be chosen, and any node answers.</summary>
-    internal async Task<EventPage> ListEventsAsync(EventPosition? after, string? name, Consistency consistency, NodeId? only,
-        TimeSpan? timeout,
-        CancellationToken cancellationToken)
-    {
-        var page = await AskAsync<EventQueryAnswer>(id => new EventQuery(default, id, after, name, IsLinearizable: true), consistency,
-            timeout, cancellationToken, only).ConfigureAwait(false);
-        return new EventPage(page.Since, page.UpTo, page.Events, page.IsComplete);
     }
 
     /// <summary>Acquires a lock. The caller interprets a failure.</summary>
@@ -299,11 +212,7 @@ public sealed partial class ReplicatedLocks : IReplicatedLocks, IExtension
         var call = new AcquireCall(NextId(), asked, terms, owner, queued,
             new TaskCompletionSource<AcquireResult>(TaskCreationOptions.RunContinuationsAsynchronously));
         _client.Tell(call);
-        using var registration = cancellationToken.Register(() =>
-        {
-            if (call.Result.TrySetCanceled(cancellationToken))
-                _client.Tell(new CancelCall(call.Operation));
-        });
+        using var registration = CancelWith(call.Operation, call.Result, cancellationToken);
 
         // A thread that blocks measures the timeout itself, because the client's timers may need a thread of the pool. The grace period
         // lets the client answer first.
@@ -357,53 +266,18 @@ public sealed partial class ReplicatedLocks : IReplicatedLocks, IExtension
             throw ConsensusOverloadedException.OfQuestions(_settings.Client.MaxQueries);
         var (id, result) = (NextId(), new TaskCompletionSource<bool?>(TaskCreationOptions.RunContinuationsAsynchronously));
         _client.Tell(new ForceReleaseCall(id, request(), limit, result));
-        using var registration = cancellationToken.Register(() =>
-        {
-            if (result.TrySetCanceled(cancellationToken))
-                _client.Tell(new CancelCall(id));
-        });
+        using var registration = CancelWith(id, result, cancellationToken);
         return await _end.UnlessAsync(result.Task).ConfigureAwait(false)
             ?? throw new ConsensusUnavailableException(unknown(Within(limit)));
     }
 
-    /// <summary>Sends a query to the locks' state machine, at a level of consistency.</summary>
-    internal Task<TAnswer> AskAsync<TAnswer>(Func<long, Query> query, Consistency consistency, TimeSpan? timeout,
-        CancellationToken cancellationToken, NodeId? only = null)
-        where TAnswer : class, IQueryAnswer
-    {
-        var atLeast = consistency.AtLeast(Seen.Index);
-        return AskAsync<TAnswer>(id => query(id) with { IsLinearizable = consistency.IsLinearizable, AtLeast = atLeast }, timeout,
-            cancellationToken, only);
-    }
-
-    /// <summary>Sends a query to the locks' state machine.</summary>
-    internal async Task<TAnswer> AskAsync<TAnswer>(Func<long, Query> query, TimeSpan? timeout, CancellationToken cancellationToken,
-        NodeId? only = null)
-        where TAnswer : class, IQueryAnswer
-    {
-        var limit = Limit(timeout);
-        var answer = await Ask((id, result) => new QueryCall(query(id), limit, result, only), limit, cancellationToken)
-            .ConfigureAwait(false);
-        return answer as TAnswer ?? throw new ConsensusUnavailableException(
-            $"no node answered {Within(limit)}{(limit < _settings.RequestTimeout ? "" : ", or there is no quorum")}");
-    }
-
-    private async Task<IQueryAnswer?> Ask(Func<long, TaskCompletionSource<IQueryAnswer?>, Call> call, TimeSpan limit,
-        CancellationToken cancellationToken)
-    {
-        if (!_queries.TryEnter())
-            throw ConsensusOverloadedException.OfQuestions(_settings.Client.MaxQueries);
-        var (id, result) = (NextId(), new TaskCompletionSource<IQueryAnswer?>(TaskCreationOptions.RunContinuationsAsynchronously));
-        _client.Tell(call(id, result));
-        using var registration = cancellationToken.Register(() =>
+    /// <summary>When the caller cancels, ends its task at once, and tells the client.</summary>
+    private CancellationTokenRegistration CancelWith<T>(long operation, TaskCompletionSource<T> result, CancellationToken token) =>
+        !token.CanBeCanceled ? default : token.Register(() =>
         {
-            if (result.TrySetCanceled(cancellationToken))
-                _client.Tell(new CancelCall(id));
+            if (result.TrySetCanceled(token))
+                _client.Tell(new CancelCall(operation));
         });
-        if (limit < TimeSpan.MaxValue && !_end.WaitFor(result.Task, limit + BlockingGrace))
-            result.TrySetResult(null);
-        return await _end.UnlessAsync(result.Task).ConfigureAwait(false);
-    }
 
     private TimeSpan Limit(TimeSpan? timeout) => Durations.Answer(timeout, _settings.RequestTimeout, nameof(timeout));
 

@@ -19,7 +19,9 @@ internal sealed class CapacityFill(IReadOnlyList<IReplicatedLocks> sessions, int
     {
         while (Interlocked.Increment(ref _next) is var number && number < count)
         {
-            await sessions[number % sessions.Count].Get(NameOf(number)).AcquireAsync(cancellationToken: stop);
+            // One session after the other. Only the requests of one session share a message.
+            var session = sessions[(int)((long)number * sessions.Count / count)];
+            await session.Get(NameOf(number)).AcquireAsync(cancellationToken: stop);
             if ((number + 1) % Report == 0)
                 progress.Line(string.Create(CultureInfo.InvariantCulture, $"{number + 1:#,##0} locks are held"));
         }

@@ -4,7 +4,7 @@ namespace Akka.Consensus.Core.AtomicCommit;
 /// One participant with all its transactions. Remembers its votes and the decisions, and tells the application what to do. Handles each
 /// transaction once, even if messages are repeated.
 /// </summary>
-internal class ParticipantRole : IRole
+internal partial class ParticipantRole : IRole
 {
     private const string NeverVoted = "it was aborted before this participant had voted";
 
@@ -37,56 +37,6 @@ internal class ParticipantRole : IRole
 
     /// <summary>An active or remembered transaction; null if there is none.</summary>
     public Participant? Find(TransactionId id) => _branches.GetValueOrDefault(id);
-
-    /// <inheritdoc/>
-    public void Recover(IEvent stored)
-    {
-        switch (stored)
-        {
-            case Prepared prepared:
-                var yes = Add(prepared.Transaction, prepared.Operation);
-                (yes.State, yes.IsReadOnly) = (BranchState.Prepared, prepared.IsReadOnly);
-                break;
-            case PreCommitted preCommitted when _branches.TryGetValue(preCommitted.Id, out var branch):
-                branch.State = BranchState.PreCommitted;
-                break;
-            case LeftReadOnly left:
-                _left.Add(left);
-                break;
-            case Refused refused:
-                _ended.Add(new TransactionResult(refused.Id, refused.Nonce, refused.Serial, Decision.Abort, refused.Reason));
-                break;
-            case BranchDecided decided when _branches.TryGetValue(decided.Id, out var branch):
-                Apply(branch, decided.Decision);
-                break;
-            case BranchFinished finished when _branches.TryGetValue(finished.Id, out var branch):
-                Apply(branch);
-                break;
-            case BranchForgotten forgotten:
-                _branches.Remove(forgotten.Id);
-                break;
-            case ParticipantCheckpoint kept:
-                Recover(kept);
-                break;
-        }
-    }
-
-    /// <summary>The state that must survive a crash. Transactions without a vote are not part of it.</summary>
-    public virtual ParticipantCheckpoint Keep() => new(
-        [.. _branches.Values.Where(b => b.State != BranchState.Voting)
-            .Select(b => new BranchSnapshot(b.Transaction, b.Operation, b.State, b.Decision, b.IsReadOnly))],
-        [.. _ended.Items], [.. _left.Items], _forgotten.Items);
-
-    /// <inheritdoc/>
-    public void Start(TimeSpan now, Effects effects)
-    {
-        foreach (var branch in _branches.Values)
-        {
-            (branch.Since, branch.HeardAt, branch.HasRecovered) = (now, now, branch.IsInDoubt);
-            if (branch.State == BranchState.Finishing)
-                effects.Tell(new FinishBranch(branch.Transaction, branch.Operation, branch.Decision!.Value, branch.IsReadOnly));
-        }
-    }
 
     /// <inheritdoc/>
     public Pace Pace => _branches.Count == 0 ? Pace.Idle : Pace.Busy;
@@ -199,27 +149,6 @@ internal class ParticipantRole : IRole
     /// voted.
     /// </summary>
     protected virtual void Store(IEvent change, Effects effects) => effects.Persist(change);
-
-    /// <summary>Restores a checkpoint, which replaces everything recovered before.</summary>
-    private void Recover(ParticipantCheckpoint kept)
-    {
-        _branches.Clear();
-        _ended.Clear();
-        _left.Clear();
-        _forgotten.Restore(kept.Forgotten);
-        foreach (var each in kept.Branches.Where(b => b is not { State: BranchState.Done, Decision: Decision.Abort })) // never acknowledged
-        {
-            var branch = Add(each.Transaction, each.Operation);
-            if (each.Decision is { } decision)
-                branch.Learn(decision);
-            (branch.State, branch.IsReadOnly) = (each.State, each.IsReadOnly);
-        }
-
-        foreach (var outcome in kept.Ended)
-            _ended.Add(outcome);
-        foreach (var left in kept.Left)
-            _left.Add(left);
-    }
 
     private void OnPrepare(TimeSpan now, RoleAddress from, Prepare prepare, Effects effects)
     {

@@ -63,6 +63,9 @@ internal sealed class ClientOperation(long id, Request body, TimeSpan? deadline,
     /// <summary>Whether the acquire was sent, and neither granted nor refused.</summary>
     public bool IsUndecided => State is OperationState.Asked or OperationState.Waiting;
 
+    /// <summary>Whether the granted lock has a maximum hold time.</summary>
+    public bool HasHoldLimit => _holdUntil is not null;
+
     /// <summary>Whether the caller's timeout has expired.</summary>
     public bool IsLate(TimeSpan now) => deadline is { } end && now >= end && !IsAbandoned
         && (State == OperationState.Waiting || (now >= answerBy && State is OperationState.New or OperationState.Asked));

@@ -21,7 +21,7 @@ namespace Akka.Consensus.Core.Client;
 /// The number before that of the first attempt to open a session. A client that restarts under the same id must not reuse the numbers of
 /// its previous incarnation: it would mistake the old session, which may be about to expire, for its own.
 /// </param>
-internal class LockClient(ClientId self, ClientSecret secret, ClientSettings settings, Backoff backoff, long firstAttempt = 0)
+internal partial class LockClient(ClientId self, ClientSecret secret, ClientSettings settings, Backoff backoff, long firstAttempt = 0)
 {
     /// <summary>The target of a message that any node may handle.</summary>
     public static readonly NodeId AnyNode = new("");
@@ -181,11 +181,11 @@ internal class LockClient(ClientId self, ClientSecret secret, ClientSettings set
         switch (message)
         {
             case SessionOpened opened:
-                Favour(from);
+                Prefer(from);
                 OnOpened(now, opened, effects);
                 break;
             case SessionAnswers answers:
-                Favour(from);
+                Prefer(from);
                 OnAnswers(now, answers, effects);
                 break;
             case KeepAliveAnswer answer when answer.Session == Session:
@@ -202,12 +202,12 @@ internal class LockClient(ClientId self, ClientSecret secret, ClientSettings set
                 _operations.Refuse(refused.Sequence, effects);
                 break;
             case Overloaded overloaded:
-                Favour(from);
-                LeaveAlone(now, overloaded.Taken);
+                Prefer(from);
+                BackOff(now, overloaded.Taken);
                 break;
             case SessionRefused refused when _opener.SentAt(refused.Nonce) is not null:
                 _refusedFor = refused.Limit;
-                LeaveAlone(now, taken: 0);
+                BackOff(now, taken: 0);
                 break;
             case Unavailable { Leader: { } leader } when MayFollow(now):
                 _followAt = now + settings.RetryInterval / 4;
@@ -256,18 +256,6 @@ internal class LockClient(ClientId self, ClientSecret secret, ClientSettings set
         Flush(now, effects);
     }
 
-    /// <summary>Sends everything that is due.</summary>
-    public void Flush(TimeSpan now, Effects effects)
-    {
-        if (_session is null)
-            Open(now, effects);
-        else
-            SendRequests(now, effects);
-        EndDead(now, effects);
-        if (_queries.Send(now, RoleAddress.Proposer(_target), effects))
-            _target = AnyNode;
-    }
-
     /// <summary>
     /// The number of the owner that makes a request; 0 for an owner of its own. When an owner loses a lock, its other pending acquires
     /// fail.
@@ -283,33 +271,6 @@ internal class LockClient(ClientId self, ClientSecret secret, ClientSettings set
     /// <summary>Creates the keeper of a newly opened session.</summary>
     protected virtual SessionKeeper Keep(SessionId session, TimeSpan openSentAt) => new(session, openSentAt, settings);
 
-    /// <summary>
-    /// If any node would do, prefers the one that has just answered: while nodes are down, a wrong guess may make the session expire.
-    /// </summary>
-    private void Favour(RoleAddress answering)
-    {
-        if (_target == AnyNode)
-            _target = answering.Node;
-    }
-
-    /// <summary>There is no leader. This is usually short, as during a leadership transfer, so ask again soon.</summary>
-    private void AskAgainBy(TimeSpan at)
-    {
-        _operations.Requests.SendAgainBy(at);
-        _queries.SendAgainBy(at);
-        _opener.AskAgainBy(at);
-        _dead.AskAgainBy(at);
-    }
-
-    /// <summary>The leader refused something. Keep-alives and queries continue, because they add nothing to the log.</summary>
-    private void LeaveAlone(TimeSpan now, int taken)
-    {
-        if (!backoff.Refuse(now, taken))
-            return;
-        _operations.Requests.Defer(backoff.Until);
-        _opener.Refuse(backoff.Until);
-    }
-
     private void Ask(ClientOperation asked, Effects effects)
     {
         if (_isClosing)
@@ -324,32 +285,6 @@ internal class LockClient(ClientId self, ClientSecret secret, ClientSettings set
     {
         if (_session is not null && now >= _session.Deadline)
             EndSession(effects);
-    }
-
-    private void Open(TimeSpan now, Effects effects)
-    {
-        if (_isClosing || _operations.Count == 0)
-            return;
-        var isOverdue = _opener.IsAwaited;
-        if (_opener.Next(now, _operations.AreForOperators) is not { } command)
-            return;
-        if (isOverdue)
-            _target = AnyNode;
-        effects.Send(RoleAddress.Proposer(_target), Commands([.. _dead.Take(now), command]));
-    }
-
-    /// <summary>Ends lost sessions, whether or not a new one is opened, so that other clients need not wait for their locks.</summary>
-    private void EndDead(TimeSpan now, Effects effects)
-    {
-        if (backoff.IsHolding(now))
-            return;
-        var isOverdue = _dead.IsAwaited;
-        var commands = _dead.TakeDue(now);
-        if (commands.Count == 0)
-            return;
-        if (isOverdue && _session is null)
-            _target = AnyNode;
-        effects.Send(RoleAddress.Proposer(_target), Commands(commands));
     }
 
     private void OnOpened(TimeSpan now, SessionOpened opened, Effects effects)
@@ -380,47 +315,6 @@ internal class LockClient(ClientId self, ClientSecret secret, ClientSettings set
         if (count > 0)
             backoff.Answer(count);
     }
-
-    private void SendRequests(TimeSpan now, Effects effects)
-    {
-        if (_operations.Requests.IsOverdue(now) || _session!.IsOverdue(now))
-            _target = AnyNode;
-        var to = RoleAddress.Proposer(_target);
-
-        // Closing the session releases its locks as if in time. So first the group must confirm which ones were lost.
-        if (_isClosing && !_operations.HasUnconfirmedLosses && now >= _closeAt && !backoff.IsHolding(now))
-        {
-            _closeAt = now + settings.RetryInterval;
-            effects.Send(to, Commands([new CloseSession(self, _session!.Session) { Secret = secret }]));
-        }
-
-        var commands = new List<Command>();
-        var bytes = 0;
-        foreach (var command in backoff.IsHolding(now) ? [] : _operations.Requests.TakeDue(now, backoff.Room))
-        {
-            if (commands.Count > 0 && bytes + command.Size > settings.MaxMessageBytes)
-            {
-                effects.Send(to, Commands(commands));
-                commands = [];
-                bytes = 0;
-            }
-
-            commands.Add(command);
-            bytes += command.Size;
-        }
-
-        if (commands.Count > 0)
-            effects.Send(to, Commands(commands));
-        if (_session!.Next(now, self, _operations.Waiting) is { } keepAlive)
-            effects.Send(to, keepAlive with { Secret = secret });
-    }
-
-    private ClientCommands Commands(IReadOnlyList<Command> commands) => new(self, commands)
-    {
-        Secret = secret,
-        Operator = commands.Any(c => c is SessionRequest { Body.IsForOperators: true } or OpenSession { IsOperators: true })
-            ? settings.OperatorSecret : default,
-    };
 
     /// <summary>
     /// Ends the session because its deadline has passed, by the clock of this client or of its actor. Its locks are lost.

@@ -9,34 +9,38 @@ namespace Akka.Consensus.Core.Client;
 /// </summary>
 internal sealed class Operations(ClientSecret secret, ClientSettings settings)
 {
-    private readonly SortedDictionary<long, ClientOperation> _all = [];
+    private readonly Dictionary<long, ClientOperation> _all = [];
+
+    // All but the locks that are held without a limit, so that a tick does not cost more for each of those.
+    private readonly SortedDictionary<long, ClientOperation> _active = [];
     private readonly Dictionary<long, ClientOperation> _bySequence = [];
     private long _reminded;
+    private SessionId _session;
 
     /// <summary>The requests of the current session.</summary>
     public RequestWindow Requests { get; private set; } = new(default, secret, settings);
 
-    private SessionId _session;
-
     public int Count => _all.Count;
 
     /// <summary>Whether any operation needs an operator's permission.</summary>
-    public bool AreForOperators => _all.Values.Any(o => o.Body.IsForOperators);
+    public bool AreForOperators => _active.Values.Any(o => o.Body.IsForOperators);
+
+    private IEnumerable<ClientOperation> AllInOrder => _all.Values.OrderBy(o => o.Id);
 
     public ClientOperation? Find(long operation) => _all.GetValueOrDefault(operation);
 
     /// <summary>The operations whose callers' timeout has expired.</summary>
-    public List<ClientOperation> Late(TimeSpan now) => [.. _all.Values.Where(o => o.IsLate(now))];
+    public List<ClientOperation> Late(TimeSpan now) => [.. _active.Values.Where(o => o.IsLate(now))];
 
     /// <summary>The locks that have reached their maximum hold time.</summary>
-    public List<ClientOperation> Overheld(TimeSpan now) => [.. _all.Values.Where(o => o.IsOverheld(now))];
+    public List<ClientOperation> Overheld(TimeSpan now) => [.. _active.Values.Where(o => o.IsOverheld(now))];
 
     /// <summary>The locks that are held, and stay unavailable for a time if they are lost.</summary>
     public List<ClientOperation> HeldWithDelay() =>
-        [.. _all.Values.Where(o => o is { State: OperationState.Held, Body: Acquire { Delay.Ticks: > 0 } })];
+        [.. AllInOrder.Where(o => o is { State: OperationState.Held, Body: Acquire { Delay.Ticks: > 0 } })];
 
     /// <summary>Whether this client has given up a lock as lost, and the group has not confirmed the loss.</summary>
-    public bool HasUnconfirmedLosses => _all.Values.Any(o => o is { State: OperationState.Releasing, IsLost: true });
+    public bool HasUnconfirmedLosses => _active.Values.Any(o => o is { State: OperationState.Releasing, IsLost: true });
 
     /// <summary>Adds an operation.</summary>
     /// <returns>False if <see cref="ClientSettings.MaxOperations"/> is reached.</returns>
@@ -45,6 +49,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
         if (_all.Count >= settings.MaxOperations)
             return false;
         _all.Add(operation.Id, operation);
+        _active.Add(operation.Id, operation);
         return true;
     }
 
@@ -53,7 +58,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     {
         _session = session;
         Requests = new RequestWindow(session, secret, settings);
-        foreach (var operation in _all.Values)
+        foreach (var operation in _active.Values)
             Ask(operation);
     }
 
@@ -71,6 +76,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     public void Release(ClientOperation operation, string? note, bool isLost = false)
     {
         (operation.State, operation.IsLost) = (OperationState.Releasing, isLost);
+        _active[operation.Id] = operation;
         Request(operation, new Release(operation.Name, operation.Sequence, operation.Token) { Note = note, IsLost = isLost });
     }
 
@@ -112,7 +118,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     /// <summary>Fails all operations that have not been sent.</summary>
     public void AbandonUnasked(AcquireFailure reason, Effects effects)
     {
-        foreach (var unasked in _all.Values.Where(o => o.State == OperationState.New).ToList())
+        foreach (var unasked in _active.Values.Where(o => o.State == OperationState.New).ToList())
             Abandon(unasked, reason, effects);
     }
 
@@ -144,10 +150,9 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     public void End(Effects effects, string? by)
     {
         Requests = new RequestWindow(default, secret, settings);
-        _bySequence.Clear();
-        foreach (var operation in _all.Values.Where(o => o.State != OperationState.New).ToList())
+        foreach (var operation in AllInOrder.Where(o => o.State != OperationState.New).ToList())
         {
-            _all.Remove(operation.Id);
+            Forget(operation);
             if (operation.State == OperationState.Held)
                 effects.Tell(new Lost(operation.Id, LossReason.SessionEnded) { By = by });
             else if (operation.State == OperationState.Releasing)
@@ -169,7 +174,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     /// </summary>
     public IReadOnlyList<long> Waiting()
     {
-        var waiting = _all.Values.Where(o => o.State == OperationState.Waiting).Select(o => o.Sequence).ToList();
+        var waiting = _active.Values.Where(o => o.State == OperationState.Waiting).Select(o => o.Sequence).ToList();
         if (waiting.Count <= KeepAlive.MaxWaiting)
             return waiting;
         waiting = [.. waiting.Where(s => s > _reminded).Concat(waiting.Where(s => s <= _reminded)).Take(KeepAlive.MaxWaiting)];
@@ -185,6 +190,8 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
                 break;
             case Granted granted when operation.IsUndecided:
                 operation.Hold(now, granted.Token);
+                if (!operation.HasHoldLimit)
+                    _active.Remove(operation.Id);
                 if (operation.IsAbandoned)
                     Release(operation, note: null);
                 else
@@ -260,7 +267,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
         var losers = lost.Where(o => o.OwnerId > 0).Select(o => o.OwnerId).ToHashSet();
         if (losers.Count == 0)
             return;
-        foreach (var waiting in _all.Values.Where(o => o.IsUndecided && !o.IsAbandoned && losers.Contains(o.OwnerId)).ToList())
+        foreach (var waiting in _active.Values.Where(o => o.IsUndecided && !o.IsAbandoned && losers.Contains(o.OwnerId)).ToList())
             Abandon(waiting, AcquireFailure.OwnerLost, effects);
     }
 
@@ -275,6 +282,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     private void Forget(ClientOperation operation)
     {
         _all.Remove(operation.Id);
+        _active.Remove(operation.Id);
         foreach (var sequence in operation.Requests)
             _bySequence.Remove(sequence);
     }

@@ -325,7 +325,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         if (acknowledged <= session.Forgotten)
             return;
         session.Forgotten = acknowledged;
-        while (session.Answers.Count > 0 && session.Answers.First() is var (sequence, answer) && sequence <= session.Forgotten)
+        foreach (var (sequence, answer) in session.Answers.TakeWhile(kept => kept.Key <= acknowledged).ToList())
         {
             session.Answers.Remove(sequence);
             inner.Usage.AddAnswers(session.View.Session, -Footprint.Of(answer));

@@ -1,0 +1,76 @@
+namespace Akka.Consensus.Core.AtomicCommit;
+
+// What a participant restores from its journal after a restart.
+internal partial class ParticipantRole
+{
+    /// <inheritdoc/>
+    public void Recover(IEvent stored)
+    {
+        switch (stored)
+        {
+            case Prepared prepared:
+                var yes = Add(prepared.Transaction, prepared.Operation);
+                (yes.State, yes.IsReadOnly) = (BranchState.Prepared, prepared.IsReadOnly);
+                break;
+            case PreCommitted preCommitted when _branches.TryGetValue(preCommitted.Id, out var branch):
+                branch.State = BranchState.PreCommitted;
+                break;
+            case LeftReadOnly left:
+                _left.Add(left);
+                break;
+            case Refused refused:
+                _ended.Add(new TransactionResult(refused.Id, refused.Nonce, refused.Serial, Decision.Abort, refused.Reason));
+                break;
+            case BranchDecided decided when _branches.TryGetValue(decided.Id, out var branch):
+                Apply(branch, decided.Decision);
+                break;
+            case BranchFinished finished when _branches.TryGetValue(finished.Id, out var branch):
+                Apply(branch);
+                break;
+            case BranchForgotten forgotten:
+                _branches.Remove(forgotten.Id);
+                break;
+            case ParticipantCheckpoint kept:
+                Recover(kept);
+                break;
+        }
+    }
+
+    /// <summary>The state that must survive a crash. Transactions without a vote are not part of it.</summary>
+    public virtual ParticipantCheckpoint Keep() => new(
+        [.. _branches.Values.Where(b => b.State != BranchState.Voting)
+            .Select(b => new BranchSnapshot(b.Transaction, b.Operation, b.State, b.Decision, b.IsReadOnly))],
+        [.. _ended.Items], [.. _left.Items], _forgotten.Items);
+
+    /// <inheritdoc/>
+    public void Start(TimeSpan now, Effects effects)
+    {
+        foreach (var branch in _branches.Values)
+        {
+            (branch.Since, branch.HeardAt, branch.HasRecovered) = (now, now, branch.IsInDoubt);
+            if (branch.State == BranchState.Finishing)
+                effects.Tell(new FinishBranch(branch.Transaction, branch.Operation, branch.Decision!.Value, branch.IsReadOnly));
+        }
+    }
+
+    /// <summary>Restores a checkpoint, which replaces everything recovered before.</summary>
+    private void Recover(ParticipantCheckpoint kept)
+    {
+        _branches.Clear();
+        _ended.Clear();
+        _left.Clear();
+        _forgotten.Restore(kept.Forgotten);
+        foreach (var each in kept.Branches.Where(b => b is not { State: BranchState.Done, Decision: Decision.Abort })) // never acknowledged
+        {
+            var branch = Add(each.Transaction, each.Operation);
+            if (each.Decision is { } decision)
+                branch.Learn(decision);
+            (branch.State, branch.IsReadOnly) = (each.State, each.IsReadOnly);
+        }
+
+        foreach (var outcome in kept.Ended)
+            _ended.Add(outcome);
+        foreach (var left in kept.Left)
+            _left.Add(left);
+    }
+}

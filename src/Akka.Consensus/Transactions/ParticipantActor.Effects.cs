@@ -1,0 +1,107 @@
+using Akka.Actor;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Event;
+
+namespace Akka.Consensus.Transactions;
+
+// How the effects of the role are carried out.
+public abstract partial class ParticipantActor
+{
+    /// <summary>
+    /// Carries out the effects of the role; by index, because an immediate answer of the application adds further effects.
+    /// </summary>
+    private void Execute()
+    {
+        if (_isExecuting)
+            return;
+        _isExecuting = true;
+        try
+        {
+            for (var i = 0; i < _effects.Items.Count; i++)
+                Execute(_effects.Items[i]);
+        }
+        finally
+        {
+            _isExecuting = false;
+            _effects.Clear();
+        }
+
+        if (_snapshots.TryBegin())
+            TakeSnapshot();
+        if (Role.Branches.Count > 0)
+        {
+            if (!Timers.IsTimerActive(Tick.Instance))
+                Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, _wiring.Settings.Commit.RetryInterval / 2);
+        }
+        else if (Timers.IsTimerActive(Tick.Instance))
+        {
+            Timers.Cancel(Tick.Instance);
+            _wiring.Board.Forget(_wiring.Name);
+        }
+    }
+
+    /// <summary>
+    /// Captures the state that results from all events stored so far, and writes it when the last of them is durable, under that event's
+    /// sequence number.
+    /// </summary>
+    private void TakeSnapshot()
+    {
+        try
+        {
+            var kept = Keep();
+            _writes.Run(() => SaveSnapshot(kept));
+        }
+        catch (Exception unfit)
+        {
+            _log.Warning("{0} takes no snapshot, and keeps its events: its state cannot be written and read back: {1}", PersistenceId,
+                unfit.Message);
+            _snapshots.Failed();
+        }
+    }
+
+    private void Execute(Effect effect)
+    {
+        switch (effect.Kind)
+        {
+            case EffectKind.Persist:
+                Store(effect.Event!);
+                break;
+            case EffectKind.Send:
+                _wiring.Send(effect.To, effect.Message!);
+                break;
+            case EffectKind.SendWhenDurable:
+                _writes.Run(() => _wiring.Send(effect.To, effect.Message!));
+                break;
+            case EffectKind.Tell:
+                Tell(effect.Outcome!);
+                break;
+            case EffectKind.TellWhenDurable:
+                _untold.Enqueue(effect.Outcome!);
+                if (effect.Outcome is FinishBranch finish)
+                    Expect(finish);
+                _writes.Run(() => Tell(_untold.Dequeue()));
+                break;
+        }
+    }
+
+    private void Tell(IOutcome outcome)
+    {
+        if (outcome is PrepareBranch prepare)
+            Do(prepare);
+        else if (outcome is FinishBranch finish)
+            Complete(finish);
+    }
+
+    private void Complete(FinishBranch finish)
+    {
+        try
+        {
+            Do(finish);
+        }
+        catch (Exception failure)
+        {
+            throw new WorkFailedException(failure);
+        }
+    }
+}

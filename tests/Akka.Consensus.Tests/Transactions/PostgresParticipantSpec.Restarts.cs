@@ -1,0 +1,133 @@
+using System.Data.Common;
+using Akka.Actor;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Tests.Postgres;
+using Akka.Consensus.Transactions;
+using Akka.Consensus.Transactions.Postgres;
+using Microsoft.Data.Sqlite;
+using Npgsql;
+using Xunit;
+using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
+
+namespace Akka.Consensus.Tests.Transactions;
+
+// What a participant makes of the work of its earlier incarnations.
+public sealed partial class PostgresParticipantSpec
+{
+    [Fact(DisplayName = "A participant that fails between preparing and its vote should start again, and roll back what it left behind")]
+    public async Task What_was_not_voted_for_should_be_rolled_back()
+    {
+        var bank = Bank();
+        var participant = bank.Start();
+        await TransactionNode.WaitUntilAsync(() => node.CountEvents(bank.Name) == 1);
+        node.Execute($"CREATE TRIGGER broken BEFORE INSERT ON journal WHEN new.persistence_id = '{bank.Name}' BEGIN SELECT RAISE(ABORT, "
+            + "'the disk is full'); END");
+        var outcome = await node.Begin(new(), (participant, new Move("ada", 1))).CommitAsync(TimeSpan.FromSeconds(1));
+        Assert.IsType<Aborted>(outcome);
+
+        node.Execute("DROP TRIGGER broken");
+
+        await AssertAsync(bank, 100);
+        Assert.Equal(new Committed(), await node.CommitAsync((participant, new Move("ada", 1))));
+        await AssertAsync(bank, 101);
+    }
+
+    [Theory(DisplayName = "A participant that fails between its vote and the decision should stay prepared, and do what was decided in "
+        + "its next life")]
+    [InlineData(Vote.Yes, 101)]
+    [InlineData(Vote.No, 100)]
+    public async Task What_was_voted_for_should_stay_prepared(Vote other, long expected)
+    {
+        var bank = Bank();
+        var participant = bank.Start();
+        var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
+        var committing = node.CommitAsync((participant, new Move("ada", 1)), (gate, new Move("", 0)));
+        await TransactionNode.WaitUntilAsync(() => node.CountEvents(bank.Name) == 2);
+        await node.CrashAsync(participant);
+
+        gate.Tell(other);
+        Assert.Equal((1, 100), (bank.CountPrepared, bank.Balance));
+        bank.Start();
+
+        Assert.Equal<TransactionOutcome>(other == Vote.Yes ? new Committed() : new Aborted("the gate was closed"), await committing);
+        await AssertAsync(bank, expected);
+    }
+
+    [Fact(DisplayName = "A participant that has lost its whole process should find what it had prepared, and finish it")]
+    public async Task A_new_process_should_finish_what_was_prepared()
+    {
+        var bank = Bank();
+        var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
+        var committing = node.CommitAsync((bank.Start(), new Move("ada", 1)), (gate, new Move("", 0)));
+        await TransactionNode.WaitUntilAsync(() => node.CountEvents(bank.Name) == 2);
+
+        await node.RestartAsync();
+        bank.Start();
+
+        await AssertAsync(bank, 100); // nobody remembers that it was begun: whoever is in doubt finishes it, by an abort
+        var doubt = Assert.IsType<InDoubt>(await committing);
+        var transactions = Akka.Consensus.Transactions.AtomicCommit.Get(node.System);
+        Assert.IsType<Aborted>(await transactions.ResolveAsync(doubt, TransactionNode.Patience));
+    }
+
+    [Fact(DisplayName = "What an earlier life has prepared for a transaction and not voted for should be rolled back, and not be taken "
+        + "for its own")]
+    public async Task What_an_earlier_life_left_should_not_be_taken_for_its_own()
+    {
+        var bank = Bank();
+        bank.Execute($"BEGIN; INSERT INTO accounts VALUES ('bob', 1); PREPARE TRANSACTION '{bank.Prepared.NameOf(new("late"))}'");
+
+        var outcome = await node.Begin(new() { Id = "late" }, (bank.Start(), new Move("ada", 1))).CommitAsync(TransactionNode.Patience);
+
+        Assert.Equal(new Committed(), outcome);
+        await AssertAsync(bank, 101);
+        Assert.Equal(1L, bank.Execute("SELECT count(*) FROM accounts"));
+    }
+
+    [Fact(DisplayName = "A vote of a former life that comes to the journal late should find its place taken, once what it was about is "
+        + "rolled back")]
+    public async Task A_late_vote_of_a_former_life_should_find_its_place_taken()
+    {
+        var bank = Bank();
+        var path = $"{((ExtendedActorSystem)node.System).Provider.DefaultAddress}/user/{bank.Name}";
+        var commit = (AtomicCommit)AtomicCommit.Get(node.System);
+        var transaction = await commit.PlaceAsync(new("late-vote"), [path], new TransactionOptions(), default);
+        var operation = Operations.Write((ExtendedActorSystem)node.System, new Move("ada", 1));
+        var former = bank.Prepared;
+        await former.BeginIncarnationAsync(default);
+        var preparation = await former.PrepareAsync(former.NameOf(transaction.Id),
+            t => SqlBank.MoveAsync(t, new Move("ada", 1), default), default);
+        Assert.Null(preparation.Refusal);
+        var late = node.System.ActorOf(Akka.Actor.Props.Create(() => new Scribe("late")));
+        await late.Ask<string>(new Prepared(transaction, operation), TransactionNode.Patience);
+
+        bank.Start();
+        await TransactionNode.WaitUntilAsync(() => bank.CountPrepared == 0);
+
+        // The write of the former life is done now, in the place that it was given.
+        Assert.Throws<SqliteException>(() =>
+            node.Execute($"UPDATE journal SET persistence_id = '{bank.Name}' WHERE persistence_id = 'late'"));
+        Assert.Equal(new Committed(), await commit.RunAsync(transaction, [operation], TransactionNode.Patience, default));
+        await AssertAsync(bank, 101);
+    }
+
+    [Fact(DisplayName = "A participant that finds nothing prepared for what it has voted for should say so, as an error")]
+    public async Task A_participant_that_finds_nothing_prepared_should_say_so()
+    {
+        var bank = Bank();
+        var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
+        var participant = bank.Start();
+        var committing = node.CommitAsync((participant, new Move("ada", 1)), (gate, new Move("", 0)));
+        await TransactionNode.WaitUntilAsync(() => node.CountEvents(bank.Name) == 2);
+        await node.CrashAsync(participant);
+        var name = (string)bank.Execute("SELECT gid FROM pg_prepared_xacts WHERE database = current_database()")!;
+        bank.Execute($"ROLLBACK PREPARED '{name}'");
+        var error = node.ErrorAsync("has nothing prepared for it");
+
+        bank.Start();
+
+        Assert.Contains(bank.Name, await error.WaitAsync(TransactionNode.Patience), StringComparison.Ordinal);
+        gate.Tell(Vote.No);
+        Assert.IsType<Aborted>(await committing);
+    }
+}
