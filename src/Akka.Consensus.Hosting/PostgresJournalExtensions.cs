@@ -2,7 +2,7 @@ using Akka.Hosting;
 
 namespace Akka.Consensus.Hosting;
 
-/// <summary>Configures where a voter stores its journal. The default is SQLite in the node's data directory.</summary>
+/// <summary>Configures where a voter stores its journal. The default is a log file in the node's data directory.</summary>
 public static class PostgresJournalExtensions
 {
     /// <summary>

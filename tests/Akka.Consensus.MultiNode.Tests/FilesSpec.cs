@@ -70,6 +70,7 @@ public sealed class FilesSpec : IDisposable
     [InlineData("node.pid")]
     [InlineData("lock")]
     [InlineData("journal.mark")]
+    [InlineData("journal.dat")]
     [InlineData("journal.db")]
     [InlineData("journal.db-wal")]
     [InlineData("snapshots.db")]

@@ -1,5 +1,4 @@
 using System.Text;
-using Microsoft.Data.Sqlite;
 using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
@@ -11,18 +10,17 @@ public sealed class JournalIntegritySpec(MendedCluster mended)
     private const string Victim = "node-2";
     private const string ResourceName = "integrity/1";
 
-    private static readonly string[] Files = ["journal.db", "journal.db-wal", "journal.mark"];
+    private static readonly string[] Files = ["journal.dat", "journal.mark"];
 
     /// <summary>What is done to the files of a node that was killed, and a word by which it says what it found.</summary>
     private static readonly (string How, Action<string> Damage, string Word)[] Damages =
     [
-        ("the write-ahead log is gone", f => File.Delete(f + "-wal"), "journal.mark"),
-        ("the write-ahead log is cut", f => Cut(f + "-wal"), "journal.mark"),
-        ("a byte of the write-ahead log is flipped", f => Flip(f + "-wal", ResourceName), "journal.mark"),
-        ("a byte in the middle is flipped", f => Flip(Folded(f), ResourceName), "'default-acceptor'"),
-        ("the file is cut", f => Cut(Folded(f)), "is damaged"),
+        ("the end is lost", f => Cut(f, Find(f, "integrity/8")), "journal.mark"),
+        ("all from the middle on is zeros", f => Erase(f, Find(f, ResourceName)), "journal.mark"),
+        ("a byte in the middle is flipped", f => Flip(f, Find(f, ResourceName)), "has a wrong checksum"),
+        ("a byte of the header is flipped", f => Flip(f, 0), "header"),
         ("the file is emptied", f => Cut(f, 0), "it is empty"),
-        ("the file is gone, and the mark is not", f => File.Delete(Folded(f)), "it is missing"),
+        ("the file is gone, and the mark is not", File.Delete, "it is missing"),
         ("the mark is cut", f => Cut(Path.ChangeExtension(f, ".mark")), "journal.mark"),
     ];
 
@@ -31,7 +29,7 @@ public sealed class JournalIntegritySpec(MendedCluster mended)
     {
         var cluster = await mended.WholeAsync();
         var folder = cluster.FolderOf(Victim);
-        var journal = Path.Combine(folder, "journal.db");
+        var journal = Path.Combine(folder, "journal.dat");
 
         // Granted by two nodes of three: it is on the disks of both.
         await cluster.KillAsync("node-3");
@@ -128,31 +126,20 @@ public sealed class JournalIntegritySpec(MendedCluster mended)
             File.WriteAllBytes(Path.Combine(folder, name), bytes);
     }
 
-    /// <summary>SQLite folds the write-ahead log into the file when the last connection is closed.</summary>
-    private static string Folded(string journal)
-    {
-        using (var connection = new SqliteConnection($"Data Source={journal};Pooling=false"))
-        {
-            connection.Open();
-            using var command = connection.CreateCommand();
-            command.CommandText = "SELECT count(*) FROM journal";
-            Assert.NotEqual(0L, command.ExecuteScalar());
-        }
+    private static int Find(string file, string text) => File.ReadAllBytes(file).AsSpan().IndexOf(Encoding.UTF8.GetBytes(text));
 
-        Assert.False(File.Exists(journal + "-wal"));
-        return journal;
-    }
-
-    // Wherever the text stands: where SQLite has split a page, the first one may be what it left behind and never reads again.
-    private static void Flip(string file, string text)
+    private static void Flip(string file, int at)
     {
         var content = File.ReadAllBytes(file);
-        var sought = Encoding.UTF8.GetBytes(text);
-        var flipped = 0;
-        for (int from = 0, at; (at = content.AsSpan(from).IndexOf(sought)) >= 0; from += at + 1, flipped++)
-            content[from + at] ^= 1;
-        Assert.True(flipped > 0, $"{text} is not in {file}");
+        content[at] ^= 1;
         File.WriteAllBytes(file, content);
+    }
+
+    private static void Erase(string file, int from)
+    {
+        var length = new FileInfo(file).Length;
+        Cut(file, from);
+        Cut(file, length);
     }
 
     private static void Cut(string file) => Cut(file, new FileInfo(file).Length / 2);

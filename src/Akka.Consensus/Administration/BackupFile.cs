@@ -31,10 +31,10 @@ internal static class BackupFile
                 file.Write(Header);
                 file.Write(content);
                 file.Write(SHA256.HashData(content));
-                file.Flush(flushToDisk: true);
+                DiskSync.File(file);
             }
 
-            File.Move(partial, path, overwrite: true);
+            DiskSync.Move(partial, path);
         }
         finally
         {

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Akka.Consensus.Files;
 
 /// <summary>Creates folders and files that only their owner can access, because they contain journals and sometimes passwords.</summary>
@@ -29,14 +31,18 @@ internal static class PrivateAccess
         return new FileStream(path, options);
     }
 
-    /// <summary>Replaces a file with one that contains this text. A concurrent reader sees either the old or the new file.</summary>
+    /// <summary>Replaces a file with this text. A reader sees either the old or the new file, also after a power failure.</summary>
     public static void Write(string path, string text)
     {
         var making = $"{path}.new";
         File.Delete(making);
-        using (var writer = new StreamWriter(Create(making)))
-            writer.Write(text);
-        File.Move(making, path, overwrite: true);
+        using (var file = Create(making))
+        {
+            file.Write(Encoding.UTF8.GetBytes(text));
+            DiskSync.File(file);
+        }
+
+        DiskSync.Move(making, path);
     }
 
     /// <summary>Whether anyone but the owner can read, write or enter the path. False if it does not exist.</summary>

@@ -119,7 +119,7 @@ internal sealed class HighWaterMark : IDisposable
                 return;
             try
             {
-                RandomAccess.FlushToDisk(_file);
+                DiskSync.File(_file);
             }
             catch (IOException)
             {
@@ -136,7 +136,7 @@ internal sealed class HighWaterMark : IDisposable
         using (var file = PrivateAccess.Create(making))
         {
             file.Write(MarkLayout.Empty());
-            file.Flush(flushToDisk: true);
+            DiskSync.File(file);
         }
 
         File.Move(making, path, overwrite: false);

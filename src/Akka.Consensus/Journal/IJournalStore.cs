@@ -1,9 +1,10 @@
 using System.Data.Common;
+using Akka.Actor;
 
 namespace Akka.Consensus.Journal;
 
 /// <summary>
-/// The database with a voter's journal and snapshots. It is checked before the node votes, and locked against other processes until it is
+/// The place of a voter's journal and snapshots. It is checked before the node votes, and locked against other processes until it is
 /// disposed.
 /// </summary>
 internal interface IJournalStore : IDisposable
@@ -11,11 +12,11 @@ internal interface IJournalStore : IDisposable
     /// <summary>The journal's rows.</summary>
     IJournalRows Rows { get; }
 
-    /// <summary>Opens a connection to the journal. Its commits are on disk when they return. The caller disposes it.</summary>
-    /// <exception cref="DbException">The connection cannot be opened.</exception>
-    DbConnection OpenJournal();
+    /// <summary>Gives access to the journal. Call it once, and close the table's thread before you dispose the store.</summary>
+    IJournalTable OpenTable(ExtendedActorSystem system);
 
-    /// <summary>Opens a connection to the snapshots, like <see cref="OpenJournal"/>.</summary>
+    /// <summary>Opens a connection to the snapshots. Its commits are on disk when they return. The caller disposes it.</summary>
+    /// <exception cref="DbException">The connection cannot be opened.</exception>
     DbConnection OpenSnapshots();
 
     /// <summary>Something that happened on opening and that an operator should know; null for nothing.</summary>

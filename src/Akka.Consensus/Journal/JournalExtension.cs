@@ -27,7 +27,7 @@ internal sealed class JournalExtension : IExtension
         _system = system;
         _directory = directory;
         Store = store;
-        Journal = new DatabaseThread("akka.consensus.journal", store.OpenJournal);
+        Journal = store.OpenTable(system);
         Snapshots = new DatabaseThread("akka.consensus.snapshots", store.OpenSnapshots);
         Holders[directory] = this;
         system.RegisterOnTermination(Close);
@@ -45,7 +45,7 @@ internal sealed class JournalExtension : IExtension
     public IJournalStore Store { get; }
 
     /// <summary>Reads, writes and deletes the rows of the journal.</summary>
-    public DatabaseThread Journal { get; }
+    public IJournalTable Journal { get; }
 
     /// <summary>Reads and writes snapshots, so that a large one delays no vote.</summary>
     public DatabaseThread Snapshots { get; }
@@ -87,7 +87,7 @@ internal sealed class JournalExtension : IExtension
     {
         try
         {
-            Journal.Close();
+            Journal.Thread.Close();
             Snapshots.Close();
             Store.Dispose();
             Holders.TryRemove(new(_directory, this));

@@ -1,5 +1,4 @@
 using Akka.Consensus.Journal.Postgres;
-using Akka.Consensus.Journal.Sqlite;
 
 namespace Akka.Consensus.Journal;
 
@@ -10,5 +9,5 @@ internal static class JournalStores
     /// <exception cref="JournalException">The database cannot be used. Nothing stays open or locked.</exception>
     public static IJournalStore Open(JournalSettings settings) => settings.Store == JournalSettings.PostgreSql
         ? PostgresStore.Open(settings)
-        : SqliteStore.Open(settings.DataDirectory);
+        : EmbeddedStore.Open(settings);
 }

@@ -7,21 +7,11 @@ using Akka.Persistence;
 namespace Akka.Consensus.Journal;
 
 /// <summary>
-/// Writes the rows of a node's roles with group commit: all rows that arrive during one transaction's sync go into the next transaction.
-/// Thread-safe.
+/// Writes the rows of a node's roles with group commit: all rows that arrive during one sync go into the next write. Thread-safe.
 /// </summary>
-/// <param name="database">The journal's database.</param>
-/// <param name="fence">The database's fence.</param>
-/// <param name="identifier">The identifier of the serializer that reads the rows.</param>
-/// <param name="manifest">The rows' manifest.</param>
-internal sealed class JournalWriter(DatabaseThread database, WriteFence fence, int identifier, string manifest)
+internal sealed class JournalWriter(IJournalTable table)
 {
     private const int MaxRows = 400;
-
-    private readonly string _insert = Insert(fence);
-
-    // Akka's replay filter uses this id to detect that two processes have written to one journal.
-    private readonly string _writer = Guid.NewGuid().ToString("N");
 
     private readonly ConcurrentQueue<Request> _waiting = new();
 
@@ -31,19 +21,13 @@ internal sealed class JournalWriter(DatabaseThread database, WriteFence fence, i
             [.. Asked.Messages.OfType<AtomicWrite>().SelectMany(w => (IEnumerable<IPersistentRepresentation>)w.Payload)];
     }
 
-    /// <summary>The statement for one row.</summary>
-    public static string Insert(WriteFence fence) => $"""
-        INSERT INTO journal (created, deleted, persistence_id, sequence_number, message, tags, manifest, identifier, writer_uuid)
-        {fence.Row("@p0, FALSE, @p1, @p2, @p3, '', @p4, @p5, @p6")}
-        """;
-
     /// <summary>Writes a role's rows, and reports success or failure to the role.</summary>
     /// <param name="asked">The journal plugin's request.</param>
     /// <param name="journal">The journal plugin's actor.</param>
     public void Add(WriteMessages asked, IActorRef journal)
     {
         _waiting.Enqueue(new Request(asked, journal));
-        database.Post(WriteWaiting);
+        table.Thread.Post(WriteWaiting);
     }
 
     private void WriteWaiting()
@@ -56,7 +40,7 @@ internal sealed class JournalWriter(DatabaseThread database, WriteFence fence, i
         }
 
         // After a failure it is unknown what was written.
-        var failure = database.Try(() => Write(rows));
+        var failure = table.Thread.Try(() => Write(rows));
         using var scope = new InlineScope();
         foreach (var request in batch)
             Answer(request, failure);
@@ -64,17 +48,7 @@ internal sealed class JournalWriter(DatabaseThread database, WriteFence fence, i
 
     private void Write(List<IPersistentRepresentation> rows)
     {
-        // A single statement is a transaction by itself.
-        if (rows.Count > 1)
-            database.Command("BEGIN").ExecuteNonQuery();
-        foreach (var row in rows)
-        {
-            WriteFence.Write(database.Command(_insert, DateTime.UtcNow.Ticks, row.PersistenceId, row.SequenceNr,
-                ((StoredRow)row.Payload).Bytes, manifest, identifier, _writer));
-        }
-
-        if (rows.Count > 1)
-            database.Command("COMMIT").ExecuteNonQuery();
+        table.Write(rows);
         foreach (var row in rows)
             ((StoredRow)row.Payload).OnDurable?.Invoke();
     }
@@ -82,12 +56,15 @@ internal sealed class JournalWriter(DatabaseThread database, WriteFence fence, i
     /// <summary>
     /// Replies like Akka's own journals. A role has one pending request at a time, and the order between roles does not matter.
     /// </summary>
+    /// <remarks>
+    /// It does not send <see cref="WriteMessagesFailed"/>. That would let the role write its next row before the failed one stops it, and
+    /// the journal would have a gap.
+    /// </remarks>
     private static void Answer(Request request, Exception? failure)
     {
         var (asked, role) = (request.Asked, request.Asked.PersistentActor);
-        role.Tell(failure is null
-            ? WriteMessagesSuccessful.Instance : new WriteMessagesFailed(failure, asked.Messages.Count(m => m is AtomicWrite)),
-                request.Journal);
+        if (failure is null)
+            role.Tell(WriteMessagesSuccessful.Instance, request.Journal);
         foreach (var message in asked.Messages)
         {
             if (message is not AtomicWrite write)

@@ -11,7 +11,10 @@ internal sealed class LeaseGrant(LockHandle handle, Action<Exception>? onLost)
     private Action<Exception>? _onLost = onLost;
     private volatile bool _isOver;
 
-    // Reports the loss again. Null before the loss, and after the holder has reacted to it.
+    // Whether the holder has released the lease, or has acquired again since it was lost.
+    private volatile bool _hasReacted;
+
+    // Reports the loss again; null before the loss.
     private volatile Action? _repeat;
 
     /// <summary>The lock.</summary>
@@ -26,8 +29,8 @@ internal sealed class LeaseGrant(LockHandle handle, Action<Exception>? onLost)
     {
         lock (_gate)
         {
-            _repeat = null;
-            if (!IsHeld)
+            _hasReacted |= !IsHeld;
+            if (_hasReacted)
                 return false;
             _onLost = onLost ?? _onLost;
             return true;
@@ -38,7 +41,7 @@ internal sealed class LeaseGrant(LockHandle handle, Action<Exception>? onLost)
     /// <returns>False if the lease is already lost. The callback is then called now or soon.</returns>
     public bool TryRelease()
     {
-        _repeat = null;
+        _hasReacted = true;
         return handle.State != LockState.Lost && TryEnd(out _);
     }
 
@@ -66,7 +69,11 @@ internal sealed class LeaseGrant(LockHandle handle, Action<Exception>? onLost)
     }, null);
 
     /// <summary>Calls the callback again, if it has been called and the holder has neither acquired nor released since.</summary>
-    public void RepeatUnansweredLoss() => _repeat?.Invoke();
+    public void RepeatUnansweredLoss()
+    {
+        if (!_hasReacted)
+            _repeat?.Invoke();
+    }
 
     private bool TryEnd(out Action<Exception>? told)
     {

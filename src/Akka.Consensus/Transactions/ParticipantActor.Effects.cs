@@ -1,7 +1,5 @@
-using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
-using Akka.Event;
 
 namespace Akka.Consensus.Transactions;
 

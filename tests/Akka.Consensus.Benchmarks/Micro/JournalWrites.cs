@@ -1,21 +1,19 @@
 using Akka.Consensus.Journal;
+using Akka.Consensus.Journal.LogFile;
 using Akka.Consensus.Journal.Sqlite;
 using BenchmarkDotNet.Attributes;
-using Microsoft.Win32.SafeHandles;
 
 namespace Akka.Consensus.Benchmarks.Micro;
 
-/// <summary>One durable row: in the journal's table, in a table of one B-tree, and in a preallocated file, which is the limit.</summary>
+/// <summary>One durable row: in the log file, in the table of the SQLite store, and in a table of one B-tree.</summary>
 public class JournalWrites
 {
-    private const int FileRows = 1024;
-
-    private static readonly string Insert = JournalWriter.Insert(WriteFence.None);
+    private static readonly string Insert = SqlJournalTable.Insert(WriteFence.None);
 
     private DirectoryInfo _folder = null!;
     private JournalFile _journal = null!;
     private DatabaseThread _database = null!;
-    private SafeFileHandle _file = null!;
+    private RowFile _file = null!;
     private byte[] _row = [];
     private long _number;
 
@@ -31,9 +29,9 @@ public class JournalWrites
         _journal = JournalFile.Open(_folder.FullName);
         _database = new DatabaseThread("journal", _journal.Connect);
         _database.Command("CREATE TABLE tree (role, number, message, PRIMARY KEY (role, number)) WITHOUT ROWID").ExecuteNonQuery();
-        _file = File.OpenHandle(Path.Combine(_folder.FullName, "log"), FileMode.CreateNew, FileAccess.Write);
-        for (var i = 0; i < FileRows; i++)
-            RandomAccess.Write(_file, _row, i * Bytes);
+        var path = Path.Combine(_folder.FullName, JournalLog.FileName);
+        RowFile.Create(path);
+        _file = RowFile.Open(path);
     }
 
     [GlobalCleanup]
@@ -46,15 +44,11 @@ public class JournalWrites
     }
 
     [Benchmark(Baseline = true)]
-    public int JournalTable() => _database.Command(Insert, 0, "acceptor", ++_number, _row, "R1", 0, "").ExecuteNonQuery();
+    public int SqliteTable() => _database.Command(Insert, 0, "acceptor", ++_number, _row, "R1", 0, "").ExecuteNonQuery();
 
     [Benchmark]
     public int OneTree() => _database.Command("INSERT INTO tree VALUES ('acceptor', @p0, @p1)", ++_number, _row).ExecuteNonQuery();
 
     [Benchmark]
-    public void PlainFile()
-    {
-        RandomAccess.Write(_file, _row, ++_number % FileRows * Bytes);
-        RandomAccess.FlushToDisk(_file);
-    }
+    public void LogFile() => _file.Append([new LogRecord("acceptor", ++_number, _row)]);
 }

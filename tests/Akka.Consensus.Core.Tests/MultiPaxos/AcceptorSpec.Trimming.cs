@@ -1,6 +1,5 @@
 using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.MultiPaxos;
-using Akka.Consensus.Core.Sessions;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.MultiPaxos;

@@ -29,7 +29,7 @@ internal static class ReadmeHost
         // README begin
         akka.WithConsensusHealthChecks()                 // akka.consensus.quorum and akka.consensus.session
             .WithConsensusLease()                        // akka.coordination.lease.consensus
-            .WithPostgresJournal(connectionString)       // instead of SQLite; reference the package Npgsql
+            .WithPostgresJournal(connectionString)       // instead of a file; reference the package Npgsql
             .WithHardenedSerialization();                // no JSON from the wire; no open port without TLS
         // README end
         return akka;

@@ -18,7 +18,8 @@ public sealed class BackoffSpec : IDisposable
         + "can be written")]
     public async Task A_role_that_fails_should_be_started_again_after_a_wait_that_doubles()
     {
-        await using var voter = new SoleVoter(_folder, $"restart {{ min-backoff = {Shortest.TotalMilliseconds}ms, max-backoff = 1h }}");
+        await using var voter = new SoleVoter(_folder,
+            $"journal.store = sqlite, restart {{ min-backoff = {Shortest.TotalMilliseconds}ms, max-backoff = 1h }}");
         voter.Restarts.AreExpected = true;
         using var errors = Inbox.Create(voter.System);
         voter.System.EventStream.Subscribe(errors.Receiver, typeof(Error));

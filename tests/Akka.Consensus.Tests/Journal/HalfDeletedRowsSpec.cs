@@ -64,7 +64,7 @@ public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : IClassFixture<St
         var serializer = (SerializerWithStringManifest)other.System.Serialization.FindSerializerForType(typeof(IEvent));
         using var journalFile = JournalFile.Open(_folder);
         using var connection = journalFile.Connect();
-        var journal = new RoleJournal(Acceptor, journalFile, serializer, NoLogger.Instance);
+        var journal = new RoleJournal(Acceptor, new RowsOf(journalFile), serializer, NoLogger.Instance);
         var memory = new AcceptorState(new NodeId("node-1"), Quorum.Majority([new NodeId("node-1")]), incarnation: 0);
         var last = 0L;
         foreach (var row in Rows(connection))

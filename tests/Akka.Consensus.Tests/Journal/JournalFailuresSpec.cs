@@ -44,4 +44,8 @@ public sealed class JournalFailuresSpec
     [MemberData(nameof(Damages))]
     public void A_failure_that_says_damage_should_be_taken_for_it(Exception failure) =>
         Assert.NotNull(JournalFailures.FindDamage(failure, SqliteFailures.IsDamage));
+
+    [Fact]
+    public void A_full_disk_at_the_start_should_not_be_reported_as_a_corrupt_journal() =>
+        Assert.IsType<JournalException>(SqliteFailures.Explain("journal.db", new SqliteException("database or disk is full", 13)));
 }

@@ -258,7 +258,7 @@ public sealed class JournalFileSpec : IDisposable
         return refusal;
     }
 
-    private static void Cut(string file, long length)
+    internal static void Cut(string file, long length)
     {
         using var open = new FileStream(file, FileMode.Open);
         open.SetLength(length);

@@ -30,7 +30,7 @@ internal sealed class JournalFolder : IDisposable
     public List<IEvent> Live(int rows, Action<RoleJournal>? killed = null)
     {
         using var file = JournalFile.Open(Path);
-        var journal = new RoleJournal(Role, file, RowsSerializer.Instance, NoLogger.Instance);
+        var journal = new RoleJournal(Role, new RowsOf(file), RowsSerializer.Instance, NoLogger.Instance);
         using var connection = file.Connect();
         JournalPragmas.Apply(connection);
         var events = Read(connection, journal);

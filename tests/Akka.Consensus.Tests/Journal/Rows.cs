@@ -41,3 +41,13 @@ internal sealed class RowsSerializer() : SerializerWithStringManifest(null!)
     /// <summary>A chain of a role.</summary>
     public static RowChain Chain(string persistenceId = "some-role") => new("/data/journal.db", persistenceId, Instance);
 }
+
+/// <summary>A journal without the snapshots beside it.</summary>
+internal sealed class RowsOf(IEmbeddedJournal journal) : IJournalRows
+{
+    public string Name => journal.Name;
+
+    public HighWaterMark Mark => journal.Mark;
+
+    public bool IsDamage(Exception failure) => false;
+}

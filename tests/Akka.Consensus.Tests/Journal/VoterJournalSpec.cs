@@ -5,14 +5,14 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>A journal with rows, as a voter left it when it was stopped.</summary>
+/// <summary>A journal in SQLite with rows, as a voter left it when it was stopped.</summary>
 public sealed class StoppedVoter : IAsyncLifetime
 {
     public string Folder { get; } = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
     public async Task InitializeAsync()
     {
-        await using var voter = new SoleVoter(Folder);
+        await using var voter = new SoleVoter(Folder, "journal.store = sqlite");
         for (var i = 0; i < 5; i++)
             await voter.LockOnceAsync();
     }
@@ -24,7 +24,7 @@ public sealed class StoppedVoter : IAsyncLifetime
     }
 }
 
-/// <summary>What the actors make of a journal that was altered under them.</summary>
+/// <summary>What the actors make of a journal in SQLite that was altered under them. The voters have the default store.</summary>
 public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<StoppedVoter>, IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;

@@ -132,7 +132,7 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
 
         using var store = PostgresStore.Open(Settings());
         server.Execute(_database, $"ALTER DATABASE {_database} SET synchronous_commit = off");
-        using var journal = (NpgsqlConnection)store.OpenJournal();
+        using var journal = (NpgsqlConnection)store.OpenSnapshots();
         using var show = new NpgsqlCommand("SHOW synchronous_commit", journal);
         Assert.Equal("on", show.ExecuteScalar());
     }

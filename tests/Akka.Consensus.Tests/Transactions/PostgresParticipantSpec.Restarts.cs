@@ -1,11 +1,7 @@
-using System.Data.Common;
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
-using Akka.Consensus.Tests.Postgres;
 using Akka.Consensus.Transactions;
-using Akka.Consensus.Transactions.Postgres;
 using Microsoft.Data.Sqlite;
-using Npgsql;
 using Xunit;
 using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 

@@ -4,16 +4,15 @@ using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Tests.Postgres;
 using Akka.Consensus.Transactions;
 using Akka.Consensus.Transactions.Postgres;
-using Microsoft.Data.Sqlite;
 using Npgsql;
 using Xunit;
-using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>Transactions over PostgreSQL databases.</summary>
 [Collection(PostgresSpecs.Name)]
-public sealed partial class PostgresParticipantSpec(PostgresServer server, TransactionNode node) : IClassFixture<TransactionNode>, IAsyncLifetime
+public sealed partial class PostgresParticipantSpec(PostgresServer server, TransactionNode node)
+    : IClassFixture<TransactionNode>, IAsyncLifetime
 {
     private readonly List<SqlBank> _banks = [];
 

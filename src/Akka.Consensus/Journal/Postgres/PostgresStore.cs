@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Akka.Actor;
 
 namespace Akka.Consensus.Journal.Postgres;
 
@@ -41,7 +42,7 @@ internal sealed class PostgresStore : IJournalStore, IJournalRows
     public string? Notice { get; }
 
     /// <inheritdoc />
-    public DbConnection OpenJournal() => _database.OpenJournal();
+    public IJournalTable OpenTable(ExtendedActorSystem system) => new SqlJournalTable(system, _database.OpenJournal, Fence);
 
     /// <inheritdoc />
     public JournalHold Hold => _hold.State;

@@ -1,15 +1,16 @@
+using Akka.Actor;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
 
 namespace Akka.Consensus.Journal.Sqlite;
 
-/// <summary>A voter's journal file and its high-water mark. Checked before the node votes, and kept open until disposed.</summary>
+/// <summary>A voter's journal in SQLite, and its high-water mark. Checked before the node votes, and kept open until disposed.</summary>
 /// <remarks>
 /// Keeps a connection open that is not used for writing after the checks. Otherwise SQLite would checkpoint and delete the write-ahead log
 /// whenever the other connection is closed after a failure.
 /// Not thread-safe to open or dispose.
 /// </remarks>
-internal sealed class JournalFile : IJournalRows, IDisposable
+internal sealed class JournalFile : IEmbeddedJournal
 {
     /// <summary>The file's name in the data directory.</summary>
     public const string FileName = "journal.db";
@@ -78,7 +79,7 @@ internal sealed class JournalFile : IJournalRows, IDisposable
     public SqliteConnection Connect() => JournalPragmas.Open(Path);
 
     /// <inheritdoc />
-    public bool IsDamage(Exception failure) => SqliteFailures.IsDamage(failure);
+    public IJournalTable OpenTable(ExtendedActorSystem system) => new SqlJournalTable(system, Connect, WriteFence.None);
 
     /// <summary>Closes the file, and unlocks the directory.</summary>
     public void Dispose()

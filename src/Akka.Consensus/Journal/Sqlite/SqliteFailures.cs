@@ -38,6 +38,6 @@ internal static class SqliteFailures
         Busy or Locked => new($"The journal '{file}' is locked by another program. Close that program and start again.", failure),
         InputOutput =>
             new($"The journal '{file}' cannot be read or written ({failure.Message}). Check the disk, and that it is not full.", failure),
-        _ => new($"The journal '{file}' cannot be used ({failure.Message}).", failure),
+        _ => new JournalException($"The journal '{file}' cannot be used ({failure.Message}).", failure),
     };
 }

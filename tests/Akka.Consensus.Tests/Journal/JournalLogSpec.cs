@@ -1,0 +1,169 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Journal;
+using Akka.Consensus.Journal.LogFile;
+using Akka.Consensus.Serialization;
+using Akka.Event;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Journal;
+
+/// <summary>Damage to a log file is noticed when it is opened, or when its rows are read. An intact one is never refused.</summary>
+public sealed class JournalLogSpec : IDisposable
+{
+    private const int Rows = 20;
+
+    private readonly JournalFolder _folder = new();
+
+    private string Log => _folder.In(JournalLog.FileName);
+
+    public static TheoryData<string, Action<string>, string> Damages => new()
+    {
+        { "deleted", File.Delete, "it is missing" },
+        { "emptied", f => JournalFileSpec.Cut(f, 0), "it is empty" },
+        { "cut in its header", f => JournalFileSpec.Cut(f, 20), "header" },
+        { "cut after its header", f => JournalFileSpec.Cut(f, BatchFormat.HeaderSize), "all rows of one role are missing" },
+        { "cut in the middle", f => JournalFileSpec.Cut(f, EndOf(f) / 2), $"row {Rows} was on the disk" },
+        { "cut by a byte", f => JournalFileSpec.Cut(f, EndOf(f) - 1), $"it ends with row {Rows - 1}" },
+        { "overwritten", f => File.WriteAllText(f, new string('x', 100_000)), "header" },
+        { "erased in one sector", f => Change(f, content => content.AsSpan(512, 512).Clear()), "another one follows it" },
+    };
+
+    [Fact]
+    public void A_journal_should_be_read_back_after_each_restart()
+    {
+        Assert.Empty(Live(0));
+        Assert.Empty(Live(2));
+        Assert.Equal(2, Live(3).Count);
+
+        Assert.Equal(Expected(5), Live(0));
+    }
+
+    [Theory(DisplayName = "A log file should be refused, by its name and with what to do, and left as it is, when it was")]
+    [MemberData(nameof(Damages))]
+    public void A_damaged_file_should_be_refused(string how, Action<string> damage, string found)
+    {
+        Live(Rows);
+        damage(Log);
+
+        var refusal = AssertRefused();
+
+        Assert.True(refusal.Contains(found, StringComparison.Ordinal), $"{how}: {refusal}");
+    }
+
+    [Fact]
+    public void An_older_copy_should_be_noticed_by_the_mark()
+    {
+        Live(Rows);
+        var older = File.ReadAllBytes(Log);
+        Live(1);
+        File.WriteAllBytes(Log, older);
+
+        Assert.Contains($"row {Rows + 1} was on the disk", AssertRefused(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_mark_that_is_missing_or_fell_behind_should_be_no_reason_to_refuse()
+    {
+        Live(3);
+        var behind = File.ReadAllBytes(_folder.Mark);
+        Live(3);
+
+        File.WriteAllBytes(_folder.Mark, behind);
+        Assert.Equal(Expected(6), Live(0));
+        File.Delete(_folder.Mark);
+        Assert.Equal(Expected(6), Live(0));
+    }
+
+    [Fact]
+    public void A_flipped_bit_should_be_refused_in_any_byte_that_was_written_and_be_harmless_after_them()
+    {
+        Live(3);
+        var end = EndOf(Log);
+        var whole = File.ReadAllBytes(Log)[..(end + 100)];
+
+        for (var at = 0; at < end + 20; at++)
+        {
+            File.WriteAllBytes(Log, whole);
+            Change(Log, content => content[at] ^= (byte)(1 << at % 8));
+            if (at < end)
+                AssertRefused();
+            else
+                Assert.Equal(Expected(3), Live(0));
+        }
+    }
+
+    [Theory(DisplayName = "A data directory should keep the format of its journal, whatever the setting says")]
+    [InlineData(JournalSettings.File, JournalSettings.Sqlite, "journal.dat")]
+    [InlineData(JournalSettings.Sqlite, JournalSettings.File, "journal.db")]
+    public void A_directory_should_keep_its_format(string first, string later, string name)
+    {
+        Open(first).Dispose();
+
+        using var store = Open(later);
+
+        Assert.Equal(_folder.In(name), store.Name);
+    }
+
+    [Fact]
+    public void A_directory_with_two_journals_should_be_refused()
+    {
+        Open(JournalSettings.Sqlite).Dispose();
+        RowFile.Create(Log);
+
+        Assert.Contains("two journals", Assert.Throws<JournalException>(() => Open(JournalSettings.File)).Message,
+            StringComparison.Ordinal);
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private static List<IEvent> Expected(int rows) => [.. Enumerable.Range(1, rows).Select(i => new Happened($"event {i}"))];
+
+    private static int EndOf(string file)
+    {
+        using var handle = File.OpenHandle(file);
+        return (int)new LogScan(handle).Index.End;
+    }
+
+    private static void Change(string file, Action<byte[]> change)
+    {
+        var content = File.ReadAllBytes(file);
+        change(content);
+        File.WriteAllBytes(file, content);
+    }
+
+    private EmbeddedStore Open(string store) => EmbeddedStore.Open(new JournalSettings(store, "", _folder.Path, "default/node-1"));
+
+    /// <summary>One incarnation of a role: reads what there is, and adds rows.</summary>
+    /// <returns>What was read.</returns>
+    private List<IEvent> Live(int rows)
+    {
+        using var log = JournalLog.Open(_folder.Path);
+        var journal = new RoleJournal(JournalFolder.Role, new RowsOf(log), RowsSerializer.Instance, NoLogger.Instance);
+        var events = log.Rows.Read(JournalFolder.Role, from: 0).Select(r => journal.Read(new StoredRow(r.Row!), r.Number)!).ToList();
+        journal.Complete(log.Highest(JournalFolder.Role));
+        for (var number = events.Count + 1; number <= events.Count + rows; number++)
+        {
+            var row = journal.Add(new Happened($"event {number}"), out var durable);
+            log.Rows.Append([new LogRecord(JournalFolder.Role, number, row.Bytes)]);
+            durable();
+        }
+
+        return events;
+    }
+
+    /// <summary>Asserts that an open is refused in one line that says what to do, and that the file is left as it was.</summary>
+    private string AssertRefused()
+    {
+        var before = Content();
+
+        var refusal = Assert.Throws<JournalCorruptException>(() => JournalLog.Open(_folder.Path).Dispose()).Message;
+
+        Assert.Contains($"'{Log}'", refusal, StringComparison.Ordinal);
+        Assert.Contains("Do not delete", refusal, StringComparison.Ordinal);
+        Assert.DoesNotContain('\n', refusal);
+        Assert.Equal(before, Content());
+        return refusal;
+
+        string? Content() => File.Exists(Log) ? Convert.ToBase64String(File.ReadAllBytes(Log)) : null;
+    }
+}
