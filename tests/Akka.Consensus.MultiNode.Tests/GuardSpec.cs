@@ -17,6 +17,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     [InlineData("KILL", false)]
     [InlineData("STOP", false)]
     [InlineData("KILL", true)]
+    [Trait("Campaign", "yes")]
     public async Task When_lock_is_killed_its_command_should_be_gone(string signal, bool isByName)
     {
         var name = $"guarded-{signal}-{isByName}";
@@ -36,6 +37,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
 
     [Fact(DisplayName = "When lock is killed while its guard is stopped, the command should be ended at once when the guard goes on: it "
         + "is too late to ask it")]
+    [Trait("Campaign", "yes")]
     public async Task A_guard_that_comes_too_late_should_not_ask()
     {
         var asked = Path.Combine(_cluster.Folder, "asked");
@@ -99,6 +101,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     }
 
     [Fact(DisplayName = "A guard that was stopped should go by the last word of lock, and not by how long ago it heard the one before")]
+    [Trait("Campaign", "yes")]
     public async Task A_guard_that_was_stopped_should_go_by_the_last_word()
     {
         using var holder = _cluster.Start("lock", "heard", "--ttl", "10s", "--", "sh", "-c", "echo runs; read line; exit 3");

@@ -14,8 +14,11 @@ public sealed class IdleSpec(SteadyCluster steady)
     {
         var cluster = steady.Cluster;
         await cluster.GrantAsync("x");
+        await cluster.Locks.CloseAsync();
         await cluster.LeaveAloneAsync();
-        var before = Journals(cluster);
+        await Wait.UntilAsync(async () => (await cluster.Locks.ListSessionsAsync(Tool.Patience)).Count == 0);
+        await cluster.LeaveAloneAsync();
+        var before = await SettledJournalsAsync(cluster);
         var threads = cluster.Nodes.ToDictionary(n => n, n => ThreadsOf(cluster.ProcessOf(n)));
 
         // Many election timeouts long: the time is what is tested, nothing is waited for.
@@ -31,6 +34,19 @@ public sealed class IdleSpec(SteadyCluster steady)
         });
         Assert.Equal(before, Journals(cluster));
         cluster.AssertNoRoleFailed();
+    }
+
+    /// <summary>A follower may store the end of the last session after the leader has answered.</summary>
+    private static async Task<List<(string, long, DateTime)>> SettledJournalsAsync(RealCluster cluster)
+    {
+        var journals = Journals(cluster);
+        await Wait.UntilAsync(async () =>
+        {
+            var earlier = journals;
+            await Task.Delay(TimeSpan.FromSeconds(1));
+            return earlier.SequenceEqual(journals = Journals(cluster));
+        });
+        return journals;
     }
 
     /// <summary>Of threads that have come meanwhile all counts; of those that have gone none, for nobody can tell them.</summary>

@@ -39,6 +39,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
     [InlineData("expired", "expired on")]
     [InlineData("for servers", "does not hold")]
     [InlineData("none", "it has no certificate")]
+    [Trait("Campaign", "yes")]
     public async Task Any_other_certificate_should_be_refused(string kind, string reason)
     {
         using var another = new TestAuthority("another authority");
@@ -76,6 +77,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
 
     [Fact(DisplayName = "A command without TLS should be told that the contact needs it, and a node not be disturbed by one that speaks "
         + "no TLS")]
+    [Trait("Campaign", "yes")]
     public async Task A_command_without_TLS_should_be_told()
     {
         var told = await Tool.RunAsync(["leader", "--contact", cluster.AddressOf(1)]);

@@ -57,6 +57,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
 
     [Fact(DisplayName = "However short a wait is, a lock that somebody has should be said to be held, and never that the cluster does not "
         + "answer")]
+    [Trait("Campaign", "yes")]
     public async Task However_short_a_wait_is_a_held_lock_should_be_held()
     {
         await using var held = await cluster.Client().Get("short").AcquireAsync(Patience);

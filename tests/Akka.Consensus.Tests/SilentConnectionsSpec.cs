@@ -13,6 +13,7 @@ public sealed class SilentConnectionsSpec
     [Theory(DisplayName = "A connection that has fallen silent should be given up for a new one, by Akka's own transport and by ours")]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Campaign", "yes")]
     public async Task A_connection_that_has_fallen_silent_should_be_given_up(bool hasThreadsOfItsOwn)
     {
         var threads = hasThreadsOfItsOwn ? Consensus.ThreadsConfig() : Config.Empty;

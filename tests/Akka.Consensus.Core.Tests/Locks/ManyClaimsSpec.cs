@@ -33,6 +33,7 @@ public sealed class ManyClaimsSpec
 
     [Fact(DisplayName = "Of many who have a part and wait for more, so many as may should stand before the others, in the order in which "
         + "they came")]
+    [Trait("Campaign", "yes")]
     public void Those_who_have_a_part_should_stand_in_the_order_in_which_they_came()
     {
         const int readers = 4000;

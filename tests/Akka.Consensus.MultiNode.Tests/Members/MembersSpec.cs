@@ -8,6 +8,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 public sealed class MembersSpec
 {
     [Fact]
+    [Trait("Campaign", "yes")]
     public async Task A_lost_disk_should_be_healed_as_the_log_advises_while_the_group_serves()
     {
         await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.Unhurried, spares: 1);

@@ -77,6 +77,7 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
     }
 
     [Fact(DisplayName = "A journal that cannot be written for a while should be tried again, and used on")]
+    [Trait("Campaign", "yes")]
     public async Task A_journal_that_cannot_be_written_for_a_while_should_be_tried_again()
     {
         Copy();

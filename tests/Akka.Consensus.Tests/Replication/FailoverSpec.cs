@@ -183,6 +183,7 @@ public sealed class FailoverSpec
     [InlineData("backups")]
     [InlineData("multi-master")]
     [InlineData("three-phase")]
+    [Trait("Campaign", "yes")]
     public async Task A_map_should_survive_all_its_nodes(string strategy)
     {
         await using var cluster = await MapCluster.StartAsync($"strategy = {strategy}");
@@ -267,6 +268,7 @@ public sealed class FailoverSpec
     [Theory(DisplayName = "The journal should not grow with the number of writes")]
     [InlineData("master-slave")]
     [InlineData("multi-master")]
+    [Trait("Campaign", "yes")]
     public async Task The_journal_should_not_grow(string strategy)
     {
         const int writers = 100;

@@ -19,6 +19,7 @@ public sealed class ReplicatedCounterSpec : IAsyncLifetime
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact(DisplayName = "Each increment should be counted once, while leaders are killed under it and start again")]
+    [Trait("Campaign", "yes")]
     public async Task Each_increment_should_be_counted_once()
     {
         const int workers = 8;
