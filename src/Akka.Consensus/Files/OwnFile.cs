@@ -16,6 +16,7 @@ internal static partial class OwnFile
     private const int LockShared = 1;
     private const int LockExclusive = 2;
     private const int WithoutWaiting = 4;
+    private const int Unlock = 8;
     private const int Attempts = 10;
 
     private static readonly int Append = OperatingSystem.IsMacOS() ? 0x8 : 0x400;
@@ -58,6 +59,17 @@ internal static partial class OwnFile
     /// </summary>
     /// <returns>Whether this process still has the lock.</returns>
     public static bool Share(SafeFileHandle held) => !IsUnix || Lock(held, LockShared);
+
+    /// <summary>
+    /// Unlocks a file and closes it. To close it is not enough: a process that is just being started has a copy of the handle, and would
+    /// keep the lock for a moment. Does nothing if the file is closed.
+    /// </summary>
+    public static void Close(SafeFileHandle held)
+    {
+        if (IsUnix && !held.IsClosed)
+            _ = Lock(held, Unlock);
+        held.Dispose();
+    }
 
     /// <summary>Whether opening failed because another process has locked the file.</summary>
     /// <remarks>ERROR_SHARING_VIOLATION on Windows, EWOULDBLOCK on Linux and on macOS.</remarks>

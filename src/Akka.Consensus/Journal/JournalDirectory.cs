@@ -112,7 +112,7 @@ internal sealed class JournalDirectory : IDisposable
     public void Dispose()
     {
         _watch.Stop();
-        _lock.Dispose();
+        OwnFile.Close(_lock);
     }
 
     private static JournalDirectory Mark(string path, SafeFileHandle held)

@@ -72,7 +72,7 @@ internal sealed class RowFile : IDisposable
         }
         catch
         {
-            file.Dispose();
+            OwnFile.Close(file);
             throw;
         }
     }
@@ -135,7 +135,7 @@ internal sealed class RowFile : IDisposable
     public void Dispose()
     {
         _isDisposed = true;
-        _file.Dispose();
+        OwnFile.Close(_file);
     }
 
     /// <summary>
@@ -208,7 +208,7 @@ internal sealed class RowFile : IDisposable
 
         // Windows cannot replace an open file. Until the new name is synced, either file may survive a power failure: both are right.
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        _file.Dispose();
+        OwnFile.Close(_file);
         File.Move(NextPath, _path, overwrite: true);
         (_format, _index, _length, _failed) = (format, index, null, null);
         PrepareForWrites();
