@@ -195,7 +195,11 @@ public abstract class LeaseSpec(TestCluster cluster)
         var lease = Lease(process, "lost");
         var (earlier, told) = (new Losses(), new Losses());
         Assert.True(await lease.Acquire(earlier.Add));
-        Assert.True(await lease.Acquire(told.Add));
+        Assert.True(await lease.Acquire(reason =>
+        {
+            _ = lease.Release(); // without a reaction, a loss so soon after the grant is told again
+            told.Add(reason);
+        }));
         Assert.True(await lease.Acquire());
 
         await ReplicatedLocks.Get(process).CloseAsync();
