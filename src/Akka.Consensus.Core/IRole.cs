@@ -31,7 +31,7 @@ internal enum Pace
     Idle,
 
     /// <summary>The role only makes regular checks. About four ticks per election timeout are enough.</summary>
-    Calm,
+    Slow,
 
     /// <summary>The role needs a tick in every heartbeat interval.</summary>
     Busy,

@@ -38,7 +38,7 @@ public sealed class Consensus : IExtension
             Show(system);
         }
 
-        var board = TransactionBoard.Get(system);
+        var board = ActiveTransactions.Get(system);
         Transactions = system.SystemActorOf(Props.Create(() => new TransactionsActor(board, Peers)), TransactionsActor.Name);
         var guardian = system.SystemActorOf(Props.Create(() => new Guardian(this, isVoter)), "consensus");
         IActorRef[] watched = [guardian, Transactions];

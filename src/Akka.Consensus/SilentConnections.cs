@@ -11,7 +11,7 @@ namespace Akka.Consensus;
 public static class SilentConnections
 {
     private const string Pause = "akka.remote.transport-failure-detector.acceptable-heartbeat-pause";
-    private static readonly TimeSpan Bearable = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LongestAcceptablePause = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// Closes a connection after 5 s of silence, and gives up an attempt to connect, including Akka's handshake, after 10 s. The
@@ -32,7 +32,7 @@ public static class SilentConnections
         if (!((ExtendedActorSystem)system).Provider.DefaultAddress.HasGlobalScope)
             return true;
         var pause = system.Settings.Config.GetTimeSpan(Pause, TimeSpan.Zero);
-        if (pause <= Bearable)
+        if (pause <= LongestAcceptablePause)
             return true;
         system.Log.Warning("{0} is {1:0} s: after a cut of the network a connection may stay silent for so long; set it to 4s, with "
             + "heartbeat-interval = 1s", Pause, pause.TotalSeconds);

@@ -4,8 +4,8 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>A node whose folder was emptied has forgotten what it promised.</summary>
-[Collection(Mended.Name)]
-public sealed class AmnesiaSpec(MendedCluster mended)
+[Collection(Healed.Name)]
+public sealed class AmnesiaSpec(HealedCluster healed)
 {
     private const string Victim = "node-3";
 
@@ -14,7 +14,7 @@ public sealed class AmnesiaSpec(MendedCluster mended)
     [Trait("Campaign", "yes")]
     public async Task A_wiped_node_should_not_vote_and_say_so()
     {
-        var cluster = await mended.WholeAsync();
+        var cluster = await healed.WholeAsync();
         await cluster.KillAsync(Victim);
         var aside = Directory.CreateDirectory(Path.Combine(cluster.Folder, "aside")).FullName;
         Move(Directory.EnumerateFiles(cluster.FolderOf(Victim)).Where(f => !f.EndsWith(".conf", StringComparison.Ordinal)), aside);

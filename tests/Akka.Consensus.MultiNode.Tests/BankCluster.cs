@@ -16,7 +16,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 public sealed class BankCluster : IAsyncLifetime
 {
     // How long others may answer after the first: they run on one machine.
-    private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan CollectTime = TimeSpan.FromMilliseconds(200);
 
     private RealCluster _cluster = null!;
     private ActorSystem _member = null!;
@@ -126,7 +126,7 @@ public sealed class BankCluster : IAsyncLifetime
 
     private async Task<List<TransactionStatus>> TransactionsAsync() => [.. (await ListsAsync()).SelectMany(l => l.Items)];
 
-    private Task<IReadOnlyList<TransactionList>> ListsAsync() => TransactionLists.AskAsync(_member, Gathering, Tool.Patience);
+    private Task<IReadOnlyList<TransactionList>> ListsAsync() => TransactionLists.AskAsync(_member, CollectTime, Tool.Patience);
 
     private LocalNode Node(string id) => new(id, _cluster.PortOf(id), _cluster.FolderOf(id));
 }

@@ -36,7 +36,8 @@ public sealed class CompareSpec
     public async Task Compare_should_notice_a_broken_strategy()
     {
         var ended = await Tool.EndAsync(Tool.Start("env",
-            [$"{MapDesk.BrokenVariable}=1", Tool.Executable, "compare", "--strategies=paxos", "--seconds=2", "--lose-disk", "--json"]));
+            [$"{MapCallActor.BrokenVariable}=1", Tool.Executable, "compare", "--strategies=paxos", "--seconds=2", "--lose-disk",
+                "--json"]));
 
         Assert.True(LossOfPaxos(ended) is Verdicts.Some or Verdicts.Lots, $"{ended}");
     }

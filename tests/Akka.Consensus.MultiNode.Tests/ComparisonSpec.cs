@@ -102,7 +102,7 @@ public sealed class ComparisonSpec
     {
         Measurement[] all = [Speed(Backups, 1.0, 1000), Speed(Paxos, 4.8, 200)];
 
-        var cells = Judgement.Of(all, Copies).Where(c => c.Property is Property.Latency or Property.Throughput);
+        var cells = CellVerdicts.Of(all, Copies).Where(c => c.Property is Property.Latency or Property.Throughput);
 
         Assert.Equal(["low", "high", "high", "medium"], cells.Select(c => c.Measured));
         Assert.All(cells, c => Assert.True(c.Agrees));
@@ -128,7 +128,8 @@ public sealed class ComparisonSpec
 
     [Fact(DisplayName = "What was not measured should neither agree with the slide nor contradict it")]
     public void What_was_not_measured_should_not_be_judged() =>
-        Assert.All(Judgement.Of([new Measurement(Paxos)], Copies), c => Assert.Equal((null, null, null), (c.Measured, c.Agrees, c.Reason)));
+        Assert.All(CellVerdicts.Of([new Measurement(Paxos)], Copies), c =>
+            Assert.Equal((null, null, null), (c.Measured, c.Agrees, c.Reason)));
 
     [Fact(DisplayName = "The page should have a chart of each kind, and no text that is markup")]
     public void The_page_should_have_charts()
@@ -139,14 +140,15 @@ public sealed class ComparisonSpec
             Speed(Paxos, 3.0, 300) with { Failover = FailoverTimeline.Since([SuccessAt(true, 1, 2)], Lost, Observed) },
         ];
 
-        var page = ComparisonPage.Of(all, Judgement.Of(all, Copies), Bands.Of(all, Copies), new(Strategy.OfSlide, Copies, Observed, false));
+        var page = ComparisonPage.Of(all, CellVerdicts.Of(all, Copies), Bands.Of(all, Copies),
+            new(Strategy.OfSlide, Copies, Observed, false));
 
         Assert.Equal(3, page.Split("<svg").Length - 1);
         Assert.DoesNotContain("<script", page, StringComparison.OrdinalIgnoreCase);
     }
 
     private static Cell CellOf(Property property, Measurement measurement) =>
-        Judgement.Of([measurement], Copies).Single(c => c.Property == property);
+        CellVerdicts.Of([measurement], Copies).Single(c => c.Property == property);
 
     private static Measurement Speed(Strategy strategy, double milliseconds, double perSecond) => new(strategy)
     {

@@ -5,13 +5,13 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>Voters that come back while Akka's membership cannot let them in.</summary>
-[Collection(Mended.Name)]
-public sealed partial class DeadMemberSpec(MendedCluster mended)
+[Collection(Healed.Name)]
+public sealed partial class DeadMemberSpec(HealedCluster healed)
 {
     [Fact(DisplayName = "A voter that comes back while another is dead should serve clients who know only it")]
     public async Task A_voter_that_comes_back_while_another_is_dead_should_serve()
     {
-        var cluster = await mended.WholeAsync();
+        var cluster = await healed.WholeAsync();
         await cluster.KillAsync("node-2");
         await cluster.KillAsync("node-3");
         cluster.Restart("node-3");
@@ -28,7 +28,7 @@ public sealed partial class DeadMemberSpec(MendedCluster mended)
     [Fact(DisplayName = "A voter that comes back at another port should be let in, and its former place forgotten")]
     public async Task A_voter_that_comes_back_at_another_port_should_be_let_in()
     {
-        var cluster = await mended.WholeAsync();
+        var cluster = await healed.WholeAsync();
         await cluster.KillAsync("node-3");
 
         await cluster.RestartElsewhereAsync("node-3");

@@ -93,7 +93,7 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
         await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.ListAsync(timeout: TimeSpan.FromSeconds(2)));
         Assert.Equal(process, _cluster.ProcessOf(leader));
 
-        five.Partition.Mend();
+        five.Partition.Heal();
         var after = await locks.Get("after").AcquireAsync(Tool.Patience);
         Assert.True(after.Token > next.Token);
         await UntilAllAgreeAsync("cut", next.Token.Value);
@@ -101,7 +101,7 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
     }
 
     /// <summary>Each begins with all five, which all have agreed.</summary>
-    public Task InitializeAsync() => _cluster.MendAsync();
+    public Task InitializeAsync() => _cluster.HealAsync();
 
     public Task DisposeAsync()
     {

@@ -7,14 +7,14 @@ namespace Akka.Consensus.MultiNode.Tests;
 /// <summary>
 /// <c>akka-consensus health</c>, as the health check of a container sees it. After a lost journal: <see cref="AmnesiaSpec"/>.
 /// </summary>
-[Collection(Mended.Name)]
-public sealed class HealthSpec(MendedCluster mended)
+[Collection(Healed.Name)]
+public sealed class HealthSpec(HealedCluster healed)
 {
     [Fact(DisplayName = "A node should be healthy while it reaches a quorum, and not when it is alone or gone, whatever the others say")]
     [Trait("Campaign", "yes")]
     public async Task A_node_should_be_healthy_while_it_reaches_a_quorum()
     {
-        var cluster = await mended.WholeAsync();
+        var cluster = await healed.WholeAsync();
         foreach (var node in cluster.Nodes)
         {
             var healthy = await PatientHealthOfAsync(cluster, node);

@@ -4,8 +4,8 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>What becomes of a journal on the disk of one node, and what that node and the others make of it.</summary>
-[Collection(Mended.Name)]
-public sealed class JournalIntegritySpec(MendedCluster mended)
+[Collection(Healed.Name)]
+public sealed class JournalIntegritySpec(HealedCluster healed)
 {
     private const string Victim = "node-2";
     private const string ResourceName = "integrity/1";
@@ -27,7 +27,7 @@ public sealed class JournalIntegritySpec(MendedCluster mended)
     [Fact(DisplayName = "A damaged journal should be noticed at start: its node refuses to vote and says why, and the other two go on")]
     public async Task A_damaged_journal_should_be_noticed_at_start()
     {
-        var cluster = await mended.WholeAsync();
+        var cluster = await healed.WholeAsync();
         var folder = cluster.FolderOf(Victim);
         var journal = Path.Combine(folder, "journal.dat");
 

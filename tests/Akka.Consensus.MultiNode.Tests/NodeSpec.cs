@@ -7,13 +7,13 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>Nodes that are started wrongly or disturbed. Damaged journals: <see cref="JournalIntegritySpec"/>.</summary>
-[Collection(Mended.Name)]
-public sealed class NodeSpec(MendedCluster mended)
+[Collection(Healed.Name)]
+public sealed class NodeSpec(HealedCluster healed)
 {
     [Fact(DisplayName = "A second process on a node's folder should be refused in one line, and the first go on")]
     public async Task A_second_process_should_be_refused()
     {
-        var cluster = await mended.WholeAsync();
+        var cluster = await healed.WholeAsync();
         var first = cluster.ProcessOf("node-1");
 
         var second = await Tool.RunAsync(["node", "--id", "node-1", "--data", cluster.FolderOf("node-1")]);
@@ -26,7 +26,7 @@ public sealed class NodeSpec(MendedCluster mended)
     [Fact(DisplayName = "Another node's journal should be refused, and left as it is")]
     public async Task Another_nodes_journal_should_be_refused()
     {
-        var cluster = await mended.WholeAsync();
+        var cluster = await healed.WholeAsync();
         await cluster.KillAsync("node-1");
 
         var other = await Tool.RunAsync(["node", "--id", "node-3", "--data", cluster.FolderOf("node-1")]);
@@ -106,7 +106,7 @@ public sealed class NodeSpec(MendedCluster mended)
     [Fact(DisplayName = "A client's locks should be granted on by two nodes of three, whichever is missing")]
     public async Task Two_nodes_of_three_should_be_enough()
     {
-        var cluster = await mended.WholeAsync();
+        var cluster = await healed.WholeAsync();
         foreach (var node in cluster.Nodes)
         {
             await cluster.KillAsync(node);

@@ -32,7 +32,7 @@ internal sealed class Partition : IAsyncDisposable
     public void Cut(params IEnumerable<int> ports) => _side = [.. ports];
 
     /// <summary>Ends the cut.</summary>
-    public void Mend() => _side = [];
+    public void Heal() => _side = [];
 
     public async ValueTask DisposeAsync()
     {

@@ -284,7 +284,7 @@ public sealed class RealCluster : IAsyncDisposable
     }
 
     /// <summary>Starts again whichever node does not run, and waits until all vote, and are in the cluster.</summary>
-    public async Task MendAsync()
+    public async Task HealAsync()
     {
         foreach (var node in Nodes.Where(n => !IsRunning(n)))
             Restart(node);

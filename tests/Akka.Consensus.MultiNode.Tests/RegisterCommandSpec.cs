@@ -4,15 +4,15 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary><c>akka-consensus decide</c>, and what survives of a decision.</summary>
-[Collection(Mended.Name)]
-public sealed class RegisterCommandSpec(MendedCluster mended)
+[Collection(Healed.Name)]
+public sealed class RegisterCommandSpec(HealedCluster healed)
 {
     [Fact(DisplayName = "decide should print what was decided first, over the loss of any node and of all, without a leader, and say when "
         + "it cannot")]
     [Trait("Campaign", "yes")]
     public async Task Decide_should_print_what_was_decided_first()
     {
-        var cluster = await mended.WholeAsync();
+        var cluster = await healed.WholeAsync();
         Assert.Equal(1, (await cluster.RunAsync("decide", "site")).ExitCode);
         Assert.Equal("Bergen", (await cluster.RunAsync("decide", "site", "Bergen")).Output.Trim());
         Assert.Equal("Bergen", (await cluster.RunAsync("decide", "site", "Oslo")).Output.Trim());
@@ -23,7 +23,7 @@ public sealed class RegisterCommandSpec(MendedCluster mended)
         Assert.Equal("yes", JsonDocument.Parse(answer.Output).RootElement.GetProperty("value").GetString());
 
         await cluster.KillAllAsync();
-        await cluster.MendAsync();
+        await cluster.HealAsync();
         Assert.Equal("Bergen", (await cluster.RunAsync("decide", "site")).Output.Trim());
         Assert.Equal("yes", (await cluster.RunAsync("decide", "second", "no")).Output.Trim());
 

@@ -45,7 +45,7 @@ public sealed class SharedCluster : IAsyncLifetime
 }
 
 /// <summary>One cluster for the specs that end or harm some of its nodes, one after the other.</summary>
-public sealed class MendedCluster : IAsyncLifetime
+public sealed class HealedCluster : IAsyncLifetime
 {
     private RealCluster _cluster = null!;
 
@@ -54,7 +54,7 @@ public sealed class MendedCluster : IAsyncLifetime
     /// <summary>The cluster, with all its nodes.</summary>
     public async Task<RealCluster> WholeAsync()
     {
-        await _cluster.MendAsync();
+        await _cluster.HealAsync();
         return _cluster;
     }
 
@@ -63,7 +63,7 @@ public sealed class MendedCluster : IAsyncLifetime
 
 /// <summary>The specs on a cluster that is mended between them.</summary>
 [CollectionDefinition(Name)]
-public sealed class Mended : ICollectionFixture<MendedCluster>
+public sealed class Healed : ICollectionFixture<HealedCluster>
 {
     public const string Name = "mended";
 }

@@ -59,7 +59,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         await cluster.ReadyAsync();
         Assert.Single(cluster.LogOf(1), l => l.Contains("refused", StringComparison.Ordinal)
             && l.Contains(reason, StringComparison.Ordinal));
-        AssertCalm(cluster.LogOf(1));
+        AssertNoErrors(cluster.LogOf(1));
     }
 
     [Fact(DisplayName = "A command with a certificate of another authority should be 75, and say where it stands why")]
@@ -88,7 +88,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         Assert.Contains("--certificate", told.Error, StringComparison.Ordinal);
         await UntilLoggedAsync(3, "no TLS");
         await cluster.ReadyAsync();
-        AssertCalm(cluster.LogOf(3));
+        AssertNoErrors(cluster.LogOf(3));
     }
 
     [Fact(DisplayName = "A node that comes back with a certificate of another authority should stay out, and the others go on, and say so "
@@ -187,7 +187,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         () => $"node-{node} did not say '{reason}'");
 
     // Of TLS nothing but the lines of refusals: no stack, no warning of Akka's.
-    private static void AssertCalm(IReadOnlyList<string> log) => Assert.DoesNotContain(log, l =>
+    private static void AssertNoErrors(IReadOnlyList<string> log) => Assert.DoesNotContain(log, l =>
         l.Contains("andshake", StringComparison.Ordinal) || l.Contains("AuthenticationException", StringComparison.Ordinal)
         || l.Contains("Rejected incoming", StringComparison.Ordinal));
 }

@@ -83,7 +83,7 @@ internal enum Fault
     ClientPause,
 
     /// <summary>A clock runs faster or slower than clients are told that clocks do.</summary>
-    WildClock,
+    ExcessiveDrift,
 
     /// <summary>A node is left dead, cut off, or with one link, when the others are healed.</summary>
     LeftBroken,

@@ -57,7 +57,7 @@ internal static class FaultTable
         new(Fault.Leave, Measure.Interval, 40, 10 * Second, Second),
         new(Fault.ClientCrash, Measure.Interval, 50, 15 * Second, Second),
         new(Fault.ClientPause, Measure.Interval, 50, 15 * Second, Second),
-        new(Fault.WildClock, Measure.Extent, 10, 50_000, 500_000),
+        new(Fault.ExcessiveDrift, Measure.Extent, 10, 50_000, 500_000),
         new(Fault.LeftBroken, Measure.Chance, 75, 1_000_000, 1_000_000),
         new(Fault.FlippedBit, Measure.Interval, 0, 8 * Second, Second),
         new(Fault.RefusedSnapshot, Measure.Interval, 0, 4 * Second, Second / 2),

@@ -3,7 +3,7 @@ namespace Akka.Consensus.Simulation;
 /// <summary>
 /// What random numbers are for. Each use draws from a stream of its own, so that a change to one leaves the others as they were.
 /// </summary>
-internal enum Dice
+internal enum RandomStream
 {
     Plan,
     Clocks,
@@ -12,7 +12,7 @@ internal enum Dice
     Disks,
     Faults,
     Applications,
-    Strangers,
+    Attackers,
 }
 
 /// <summary>
@@ -37,13 +37,13 @@ internal sealed class Prng
     }
 
     /// <summary>The numbers of a seed for one use.</summary>
-    public Prng(ulong seed, Dice dice)
-        : this(Mixed(seed) ^ Mixed(~(ulong)dice))
+    public Prng(ulong seed, RandomStream stream)
+        : this(Mixed(seed) ^ Mixed(~(ulong)stream))
     {
     }
 
     /// <summary>A seed for the same plan with other luck; of 0, the seed itself.</summary>
-    public static ulong Reseeded(ulong seed, int luck) => luck == 0 ? seed : Mixed(seed ^ Mixed((ulong)luck));
+    public static ulong Reseeded(ulong seed, int variation) => variation == 0 ? seed : Mixed(seed ^ Mixed((ulong)variation));
 
     public ulong Next()
     {

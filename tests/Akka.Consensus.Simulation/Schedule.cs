@@ -1,7 +1,7 @@
 namespace Akka.Consensus.Simulation;
 
 /// <summary>Something that happens when its time has come: an object, where it happens so often that closures would be a burden.</summary>
-internal abstract class Happening
+internal abstract class ScheduledEvent
 {
     public abstract void Happen();
 }
@@ -31,10 +31,10 @@ internal class Schedule
 
     public void At(long time, Action action) => Add(time, action);
 
-    public void At(long time, Happening happening) => Add(time, happening);
+    public void At(long time, ScheduledEvent scheduled) => Add(time, scheduled);
 
     /// <summary>As <see cref="After"/>, for those who only look: what they do is not counted as a step of the run.</summary>
-    public void Glance(long delay, Action look) => After(delay, () =>
+    public void Poll(long delay, Action look) => After(delay, () =>
     {
         _glances++;
         look();
@@ -52,14 +52,14 @@ internal class Schedule
         _due.Dequeue();
         Now = key >> SequenceBits;
         _happened++;
-        if (next is Happening happening)
-            happening.Happen();
+        if (next is ScheduledEvent scheduled)
+            scheduled.Happen();
         else
             ((Action)next).Invoke();
         return true;
     }
 
-    /// <summary>Something is to happen: a <see cref="Happening"/>, or an <see cref="Action"/>.</summary>
+    /// <summary>Something is to happen: a <see cref="ScheduledEvent"/>, or an <see cref="Action"/>.</summary>
     protected virtual void Add(long time, object what)
     {
         if (_sequence >> SequenceBits > 0)

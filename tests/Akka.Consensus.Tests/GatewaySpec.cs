@@ -94,8 +94,8 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
 
         var answer = Assert.IsType<Packet>(await heard.ReadAsync().AsTask().WaitAsync(Patience));
         var sender = await senders.Reader.ReadAsync();
-        Assert.True(transport.Believes(answer, sender, RoleAddress.Client(Client)));
-        Assert.False(transport.Believes(answer, sender, RoleAddress.Client(new ClientId("victim"))));
+        Assert.True(transport.IsAuthentic(answer, sender, RoleAddress.Client(Client)));
+        Assert.False(transport.IsAuthentic(answer, sender, RoleAddress.Client(new ClientId("victim"))));
     }
 
     [Fact(DisplayName = "Invented names should not lock out a new client")]

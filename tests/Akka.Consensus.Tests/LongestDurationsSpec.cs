@@ -64,13 +64,14 @@ public sealed class LongestDurationsSpec(TestCluster cluster) : IClassFixture<Te
         client.Tell(second);
 
         await Assert.ThrowsAsync<ArgumentException>(() => second.Result.Task.WaitAsync(Patience));
-        Assert.IsType<LockQueryAnswer>(await first.Result.Task.WaitAsync(Patience));
+        client.Tell(new CancelCall(first.Number));
+        Assert.Null(await first.Result.Task.WaitAsync(Patience));
         Assert.True(await kept.ConfirmAsync());
         Assert.Equal(LockState.Held, kept.State);
 
-        // Two questions of one number: no application can ask so.
+        // Two questions of one number: no application can ask so. They go to a node that does not exist, so the first stays pending.
         static QueryCall Asked() => new(new LockQuery(default, 1L << 50, "alone/kept", "", IsLinearizable: true), Patience,
-            new TaskCompletionSource<IQueryAnswer?>(TaskCreationOptions.RunContinuationsAsynchronously), Only: null);
+            new TaskCompletionSource<IQueryAnswer?>(TaskCreationOptions.RunContinuationsAsynchronously), Only: new NodeId("nobody"));
     }
 
     [Fact(DisplayName = "A transaction may be waited for as long as anybody likes")]
@@ -122,7 +123,7 @@ public sealed class LongestDurationsSpec(TestCluster cluster) : IClassFixture<Te
 
     private sealed class Nobody : IClientTransport
     {
-        public bool Believes(Packet packet, IActorRef sender, Core.RoleAddress self) => true;
+        public bool IsAuthentic(Packet packet, IActorRef sender, Core.RoleAddress self) => true;
 
         public void Send(RoleAddress target, Packet packet, IActorRef sender)
         {

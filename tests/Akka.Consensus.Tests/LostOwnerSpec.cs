@@ -65,7 +65,7 @@ public sealed class LostOwnerSpec : IDisposable
 
         public TaskCompletionSource<Release> Released { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public bool Believes(Packet packet, IActorRef sender, RoleAddress self) => true;
+        public bool IsAuthentic(Packet packet, IActorRef sender, RoleAddress self) => true;
 
         public static Packet Answer(params SessionAnswer[] answers) => new(Leader, new SessionAnswers(answers));
 

@@ -84,7 +84,7 @@ public sealed class StandbySpec(OwnersCluster owners) : IClassFixture<OwnersClus
         await owners.CutAsync(process);
 
         var unknown = await Assert.ThrowsAsync<OutcomeUnknownException>(() => locks.Get("unknown").TryAcquireAsync());
-        await owners.MendAsync(process);
+        await owners.HealAsync(process);
 
         Assert.Equal(RequestState.Gone, (await locks.ResolveAsync(unknown.Request!.Value, Patience)).State);
     }
@@ -101,7 +101,7 @@ public sealed class StandbySpec(OwnersCluster owners) : IClassFixture<OwnersClus
             await held.ReleaseAsync();
         await UntilAsync(() => Task.FromResult(standby.Session == SessionState.None));
         await UntilAsync(async () => (await holder.DescribeAsync(held?.Name ?? "standby")).Waiting == 0);
-        await owners.MendAsync(process);
+        await owners.HealAsync(process);
     }
 
     private static async Task<List<RequestId>> WaitingAsync(IReplicatedLocks locks) =>

@@ -24,7 +24,7 @@ public sealed class TestCluster : IAsyncLifetime
     /// <summary>
     /// Below <c>akka</c>: a call that names no timeout outlasts a stall and an election. A test that waits for one to expire sets its own.
     /// </summary>
-    public const string Unhurried = "consensus.client.request-timeout = 30s, coordination.lease.consensus.lease-operation-timeout = 30s";
+    public const string LongTimeouts = "consensus.client.request-timeout = 30s, coordination.lease.consensus.lease-operation-timeout = 30s";
 
     // Members have it, and processes outside do not: as with a cluster that `up` starts.
     private const string Key = "group-key = \"what only members know\"";
@@ -155,7 +155,7 @@ public sealed class TestCluster : IAsyncLifetime
         var system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = WARNING
-              {{Unhurried}}
+              {{LongTimeouts}}
               actor.provider = cluster
               remote {{Remote(_ports[index])}}
               cluster {
@@ -216,7 +216,7 @@ public sealed class TestCluster : IAsyncLifetime
         var system = ActorSystem.Create("client", ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = WARNING
-              {{Unhurried}}
+              {{LongTimeouts}}
               actor.provider = remote
               remote {{Remote(port: 0)}}
               consensus.client.contact-points = [{{Seeds}}]
@@ -233,7 +233,7 @@ public sealed class TestCluster : IAsyncLifetime
         var system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = WARNING
-              {{Unhurried}}
+              {{LongTimeouts}}
               actor.provider = cluster
               remote {{Remote(port: 0)}}
               cluster { seed-nodes = [{{Seeds}}], log-info = off, downing-provider-class = "", {{Swift}} }

@@ -54,20 +54,20 @@ public sealed class UntrustedModeSpec : IDisposable
         var node = Start("node", "akka.actor.provider = remote", trusted: UntrustedMode.With([]));
         var attacker = Start("attacker", "akka.actor.provider = remote");
         var (holder, mortal) = (node.ActorOf(Props.Create(() => new Echo()), "holder"), attacker.ActorOf(Props.Create(() => new Echo())));
-        node.ActorOf(Props.Create(() => new Mourner(holder)), "mourner");
-        var mourner = (IInternalActorRef)Remote(attacker, node, "/user/mourner");
-        Assert.Empty(await mourner.Ask<string>(mortal, Patience));
+        node.ActorOf(Props.Create(() => new DeathWatcher(holder)), "mourner");
+        var watcher = (IInternalActorRef)Remote(attacker, node, "/user/mourner");
+        Assert.Empty(await watcher.Ask<string>(mortal, Patience));
 
-        mourner.Tell(Kill.Instance);
-        mourner.SendSystemMessage(new Suspend());
-        mourner.SendSystemMessage(new DeathWatchNotification(Remote(attacker, node, "/user/holder"), true, false));
+        watcher.Tell(Kill.Instance);
+        watcher.SendSystemMessage(new Suspend());
+        watcher.SendSystemMessage(new DeathWatchNotification(Remote(attacker, node, "/user/holder"), true, false));
 
         // Death watch between processes still works. Its notice follows the forged ones.
         attacker.Stop(mortal);
         using var patience = new CancellationTokenSource(Patience);
         var dead = "";
         while (!dead.Contains(mortal.Path.Name, StringComparison.Ordinal))
-            dead = await mourner.Ask<string>("who is dead?", patience.Token);
+            dead = await watcher.Ask<string>("who is dead?", patience.Token);
         Assert.Equal(mortal.Path.Name, dead);
     }
 
@@ -312,7 +312,7 @@ public sealed class UntrustedModeSpec : IDisposable
     }
 
     /// <summary>Watches an actor, and any that it is sent. Answers with the names of those that have died.</summary>
-    private sealed class Mourner(IActorRef watched) : UntypedActor
+    private sealed class DeathWatcher(IActorRef watched) : UntypedActor
     {
         private string _dead = "";
 

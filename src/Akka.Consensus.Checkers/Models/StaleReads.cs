@@ -34,22 +34,22 @@ internal sealed class StaleReads<TValue>
     {
         var reads = new StaleReads<TValue>(initial, operations);
         return operations
-            .Where(o => o.IsComplete && IsSeer(o.Content))
+            .Where(o => o.IsComplete && IsObserver(o.Content))
             .OrderBy(o => o.Return)
             .Select(reads.Contradiction)
             .FirstOrDefault(c => c is not null);
     }
 
-    private Operation<RegisterOp<TValue>>[]? Contradiction(Operation<RegisterOp<TValue>> seer)
+    private Operation<RegisterOp<TValue>>[]? Contradiction(Operation<RegisterOp<TValue>> observer)
     {
-        var setter = _settersOf.TryGetValue(new Box(seer.Content.Expected), out var setters)
-            ? setters.LastReturnCalledBy(seer.Return) : null;
-        if (setter is null && !Same(seer.Content.Expected, _initial))
-            return [seer];
+        var setter = _settersOf.TryGetValue(new Box(observer.Content.Expected), out var setters)
+            ? setters.LastReturnCalledBy(observer.Return) : null;
+        if (setter is null && !Same(observer.Content.Expected, _initial))
+            return [observer];
         var gone = _settersThatHappened.FirstReturnCalledAfter(setter is { } set ? _operations[set].Return : long.MinValue);
-        if (gone is null || _operations[gone.Value].Return >= seer.Call)
+        if (gone is null || _operations[gone.Value].Return >= observer.Call)
             return null;
-        return [.. new[] { setter, gone }.OfType<int>().Select(i => _operations[i]).Select(AsWrite), seer];
+        return [.. new[] { setter, gone }.OfType<int>().Select(i => _operations[i]).Select(AsWrite), observer];
     }
 
     /// <summary>Shows a compare-and-set as a write, because neither its expected value nor what set that matters here.</summary>
@@ -57,7 +57,7 @@ internal sealed class StaleReads<TValue>
         setter with { Content = RegisterOp.Write(setter.Content.Value) };
 
     /// <summary>Excludes a compare-and-set that sets the value it expects: it would count as its own cause.</summary>
-    private static bool IsSeer(RegisterOp<TValue> operation) => operation.Request == RegisterRequest.Read
+    private static bool IsObserver(RegisterOp<TValue> operation) => operation.Request == RegisterRequest.Read
         || (operation.Request == RegisterRequest.CompareAndSet && !Same(operation.Expected, operation.Value));
 
     private static bool Same(TValue left, TValue right) => EqualityComparer<TValue>.Default.Equals(left, right);

@@ -40,9 +40,9 @@ internal sealed class ValueBlocks<TValue>
     {
         foreach (var value in _values.All)
         {
-            if (value != _values.Initial && value is { Setter: null, Seers: [var seer, ..] })
-                return [seer];
-            if (value.Seers.Where(s => _values.SetBy(s) is not null).Take(2).ToArray() is { Length: 2 } both)
+            if (value != _values.Initial && value is { Setter: null, Observers: [var observer, ..] })
+                return [observer];
+            if (value.Observers.Where(s => _values.SetBy(s) is not null).Take(2).ToArray() is { Length: 2 } both)
                 return both;
         }
 
@@ -63,8 +63,8 @@ internal sealed class ValueBlocks<TValue>
             for (var value = root; value is not null;)
             {
                 left.Remove(value);
-                var next = value.Seers.Where(s => _values.SetBy(s) is not null).Select(s => (int?)s).SingleOrDefault();
-                if ((block.AddAll(value.Seers.Where(s => s != next)) ?? (next is { } last ? block.AddAll([last]) : null)) is { } found)
+                var next = value.Observers.Where(s => _values.SetBy(s) is not null).Select(s => (int?)s).SingleOrDefault();
+                if ((block.AddAll(value.Observers.Where(s => s != next)) ?? (next is { } last ? block.AddAll([last]) : null)) is { } found)
                     return found;
                 value = next is { } taken ? _values.SetBy(taken) : null;
             }
@@ -123,7 +123,7 @@ internal sealed class ValueBlocks<TValue>
             if (_values.SeenBy(operation)?.Setter is { } setter)
                 toAdd.Push(setter);
             if (!_values.Operation(operation).IsComplete)
-                toAdd.Push(_values.SetBy(operation)!.Seers.MinBy(s => _values.Operation(s).Return));
+                toAdd.Push(_values.SetBy(operation)!.Observers.MinBy(s => _values.Operation(s).Return));
         }
 
         return all;

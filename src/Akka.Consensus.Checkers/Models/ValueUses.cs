@@ -57,7 +57,7 @@ internal sealed class ValueUses<TValue>
         {
             if (SeenBy(operation) is { } seen)
             {
-                seen.Seers.Add(operation);
+                seen.Observers.Add(operation);
                 var setters = Doubtful(_operations[operation].Content.Expected);
                 foreach (var setter in setters)
                     kept.Enqueue(setter);
@@ -92,7 +92,7 @@ internal sealed class ValueUses<TValue>
         public int? Setter { get; set; }
 
         /// <summary>The reads that answered with it and the compare-and-sets that expected it.</summary>
-        public List<int> Seers { get; } = [];
+        public List<int> Observers { get; } = [];
     }
 
     /// <summary>Allows null as a key.</summary>

@@ -26,7 +26,7 @@ internal sealed class CapacityRun(LocalCluster cluster, int count, int sessions,
         await MeasureAsync(measuring.Locks, stop); // warm-up: the code is still being compiled
         Say("measuring the empty table");
         var empty = await MeasureAsync(measuring.Locks, stop);
-        var memoryBefore = nodes.Select(MemoryOf).Max();
+        var memoryBefore = nodes.Select(StateOf).Max();
 
         await using var crowd = ClusterConnection.Open(Access.To(cluster), Times);
         var fill = Stopwatch.StartNew();
@@ -34,7 +34,7 @@ internal sealed class CapacityRun(LocalCluster cluster, int count, int sessions,
         fill.Stop();
         Say("measuring with all of them held");
         var full = await MeasureAsync(measuring.Locks, stop);
-        var memoryAfter = nodes.Select(MemoryOf).Max();
+        var memoryAfter = nodes.Select(StateOf).Max();
         var snapshot = cluster.Nodes.Select(n => SnapshotOf(n)).Max();
 
         Say("killing all nodes, and starting them again");
@@ -66,7 +66,7 @@ internal sealed class CapacityRun(LocalCluster cluster, int count, int sessions,
 
     private void Say(string what) => progress.Line(what);
 
-    private static long MemoryOf(NodeProcess node)
+    private static long StateOf(NodeProcess node)
     {
         using var process = Process.GetProcessById(node.Pid);
         return process.WorkingSet64;

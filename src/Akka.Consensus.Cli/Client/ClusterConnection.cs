@@ -9,7 +9,7 @@ namespace Akka.Consensus.Cli;
 internal sealed class ClusterConnection : IAsyncDisposable
 {
     // Enough to close the session on a healthy connection. A script should not wait for an unhealthy one.
-    private static readonly TimeSpan Goodbye = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromMilliseconds(500);
 
     private static readonly Config Warnings = ConfigurationFactory.ParseString("""
         akka.loglevel = WARNING
@@ -51,8 +51,8 @@ internal sealed class ClusterConnection : IAsyncDisposable
     /// <summary>Closes the session, which releases all its locks, and disconnects.</summary>
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAny(Locks.CloseAsync(), Task.Delay(Goodbye));
-        await Task.WhenAny(_system.Terminate(), Task.Delay(Goodbye));
+        await Task.WhenAny(Locks.CloseAsync(), Task.Delay(ShutdownTimeout));
+        await Task.WhenAny(_system.Terminate(), Task.Delay(ShutdownTimeout));
     }
 
     /// <summary>

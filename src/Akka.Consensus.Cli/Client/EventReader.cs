@@ -7,7 +7,7 @@ namespace Akka.Consensus.Cli;
 /// <summary>Past events, as far as the answering node remembers them.</summary>
 /// <param name="Since">The node remembers all events after this position.</param>
 /// <param name="Events">The events in log order.</param>
-internal sealed record Happenings(EventPosition Since, IReadOnlyList<LockEvent> Events);
+internal sealed record PastEvents(EventPosition Since, IReadOnlyList<LockEvent> Events);
 
 /// <summary>Reads past events, page by page.</summary>
 /// <param name="locks">The locks to query.</param>
@@ -22,7 +22,7 @@ internal sealed class EventReader(IReplicatedLocks locks, string? name)
     public async Task<EventPosition> EndAsync(CancellationToken stop) => (await NextAsync(EventPosition.End, stop)).UpTo;
 
     /// <summary>Returns all events so far after a position; null for all that the node remembers.</summary>
-    public async Task<Happenings> AllAsync(EventPosition? after, CancellationToken stop)
+    public async Task<PastEvents> AllAsync(EventPosition? after, CancellationToken stop)
     {
         var end = await EndAsync(stop);
         var page = await NextAsync(after, stop);
@@ -34,11 +34,11 @@ internal sealed class EventReader(IReplicatedLocks locks, string? name)
             events.AddRange(page.Events);
         }
 
-        return new Happenings(since, events);
+        return new PastEvents(since, events);
     }
 
     /// <summary>Returns the latest events.</summary>
-    public async Task<Happenings> LastAsync(int count, CancellationToken stop)
+    public async Task<PastEvents> LastAsync(int count, CancellationToken stop)
     {
         // The nodes filter the events of one lock. There may be many events of all locks, so these are read from the end.
         if (name is not null)
@@ -53,5 +53,5 @@ internal sealed class EventReader(IReplicatedLocks locks, string? name)
         }
     }
 
-    private static Happenings Last(Happenings found, int count) => found with { Events = [.. found.Events.TakeLast(count)] };
+    private static PastEvents Last(PastEvents found, int count) => found with { Events = [.. found.Events.TakeLast(count)] };
 }

@@ -72,7 +72,7 @@ internal static class CompareCommand
     /// <returns>Whether every cell was measured.</returns>
     private static bool Show(CompareRun run, ComparePlan plan, string? report, bool json)
     {
-        var cells = Judgement.Of(run.Found, plan.Copies);
+        var cells = CellVerdicts.Of(run.Found, plan.Copies);
         var bands = Bands.Of(run.Found, plan.Copies);
         if (json)
             Terminal.Out.Line(Json.Text(ComparisonText.ToJson(plan, run.Elapsed, cells, bands)));

@@ -46,7 +46,7 @@ internal static class CompareNodeCommand
         {
             var maps = ReplicatedMaps.Get(system);
             foreach (var strategy in Strategy.All.Where(s => own.HasPath($"{MapsKey}.{s.Word}")))
-                system.ActorOf(Akka.Actor.Props.Create(() => new MapDesk(maps.Get(strategy.Word))), MapDesk.NameOf(strategy));
+                system.ActorOf(Akka.Actor.Props.Create(() => new MapCallActor(maps.Get(strategy.Word))), MapCallActor.NameOf(strategy));
         });
     }
 }

@@ -13,7 +13,7 @@ namespace Akka.Consensus.Cli;
 /// <param name="say">Receives the progress.</param>
 internal sealed class FaultPhase(CopySet copies, bool losesDisk, Action<Func<Measurement, Measurement>> found, Action<string> say)
 {
-    private static readonly TimeSpan Calm = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Split = TimeSpan.FromSeconds(2);
 
     // How long after the last backup the node is lost: half of the time between two.
@@ -46,7 +46,7 @@ internal sealed class FaultPhase(CopySet copies, bool losesDisk, Action<Func<Mea
     {
         var history = new HistoryClients(copies.Clients);
         var recording = history.RunAsync(over.Token);
-        await Task.Delay(Calm, stop);
+        await Task.Delay(QuietTime, stop);
         await SplitAsync(stop);
 
         var lost = await copies.FindServingAsync(stop);
@@ -79,7 +79,7 @@ internal sealed class FaultPhase(CopySet copies, bool losesDisk, Action<Func<Mea
             await WaitForAsync(() => lost.ReadAsync("mended", Patience, stop), stop);
         }
 
-        await Task.Delay(Calm, stop);
+        await Task.Delay(QuietTime, stop);
         await over.CancelAsync();
         await recording;
         var isSettled = await ConvergeAsync(left, stop);
@@ -96,7 +96,7 @@ internal sealed class FaultPhase(CopySet copies, bool losesDisk, Action<Func<Mea
         copies.Cluster.Network.Isolate(serving.Node);
         say($"{serving.Node.Id} cut off from the other nodes");
         await Task.Delay(Split, stop);
-        copies.Cluster.Network.Mend();
+        copies.Cluster.Network.Heal();
         say($"{serving.Node.Id} joined again");
         await Task.WhenAll(copies.Clients.Select(client => WaitForAsync(() => client.WriteAsync("mended", 1, Patience, stop), stop)));
     }

@@ -11,8 +11,8 @@ internal sealed class MapClient(ActorSystem system, LocalNode node, Strategy str
     // How much longer than the node an ask may take.
     private static readonly TimeSpan Further = TimeSpan.FromMilliseconds(200);
 
-    private readonly IActorRef _desk =
-        ((ExtendedActorSystem)system).Provider.ResolveActorRef($"{node.Address}/user/{MapDesk.NameOf(strategy)}");
+    private readonly IActorRef _callActor =
+        ((ExtendedActorSystem)system).Provider.ResolveActorRef($"{node.Address}/user/{MapCallActor.NameOf(strategy)}");
 
     /// <summary>The node with the copy.</summary>
     public LocalNode Node => node;
@@ -23,7 +23,7 @@ internal sealed class MapClient(ActorSystem system, LocalNode node, Strategy str
         call.Milliseconds = (long)timeout.TotalMilliseconds;
         try
         {
-            return await _desk.Ask<MapReply>(call, timeout + Further, stop);
+            return await _callActor.Ask<MapReply>(call, timeout + Further, stop);
         }
         catch (AskTimeoutException)
         {

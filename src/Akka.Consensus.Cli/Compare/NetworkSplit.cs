@@ -36,7 +36,7 @@ internal sealed class NetworkSplit : IAsyncDisposable
         _cut = new Cut(node.Port, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
 
     /// <summary>Ends the cut. What was sent meanwhile arrives.</summary>
-    public void Mend() => End()?.SetResult();
+    public void Heal() => End()?.SetResult();
 
     /// <summary>Ends the cut of a node that has ended, too. What was sent meanwhile is lost.</summary>
     public void Abandon() => End()?.SetCanceled();
@@ -54,7 +54,7 @@ internal sealed class NetworkSplit : IAsyncDisposable
     {
         var cut = _cut;
         _cut = null;
-        return cut?.Mended;
+        return cut?.Healed;
     }
 
     private async Task AcceptAsync(TcpListener listener, int open, int own)
@@ -117,7 +117,7 @@ internal sealed class NetworkSplit : IAsyncDisposable
     private async Task WaitWhileCutAsync(int from, int to)
     {
         while (_cut is { } cut && _nodes.Contains(from) && (from == cut.Port) != (to == cut.Port))
-            await cut.Mended.Task.WaitAsync(_end.Token);
+            await cut.Healed.Task.WaitAsync(_end.Token);
     }
 
     /// <summary>
@@ -135,5 +135,5 @@ internal sealed class NetworkSplit : IAsyncDisposable
         return port.ReadInt32();
     }
 
-    private sealed record Cut(int Port, TaskCompletionSource Mended);
+    private sealed record Cut(int Port, TaskCompletionSource Healed);
 }

@@ -14,10 +14,10 @@ internal sealed class NodeLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMe
 {
     // Akka.Remote logs twenty error lines whenever a connection ends, which happens after each command, and ten lines per second while a
     // node is down. Akka.Cluster reports a lost node once. A node that tries to join the cluster causes two lines per second.
-    private static readonly string[] ChatteringSources =
+    private static readonly string[] NoisySources =
         ["/system/endpointManager", "/system/transports/", "TcpServerHandler", "TcpClientHandler", "eedNodeProcess"];
 
-    private static readonly string[] ChatteringMessages =
+    private static readonly string[] NoisyMessages =
         ["Tried to associate with unreachable", "is still unreachable or has not been restarted", "Received InitJoin message"];
 
     // Akka.Remote logs each unreadable message, and an attacker can send any number of them.
@@ -36,7 +36,7 @@ internal sealed class NodeLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMe
     {
         var text = $"{happened.Message}";
         var isUnreadable = text.StartsWith(Unreadable, StringComparison.Ordinal);
-        if (isUnreadable ? !IsNews() : IsChatter(happened, text))
+        if (isUnreadable ? !IsFirstInAMinute() : IsNoise(happened, text))
             return;
 
         var level = happened.LogLevel().ToString()[..^"Level".Length].ToUpperInvariant();
@@ -47,7 +47,7 @@ internal sealed class NodeLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMe
     }
 
     /// <summary>Whether no unreadable message was logged in the last minute.</summary>
-    private bool IsNews()
+    private bool IsFirstInAMinute()
     {
         if (_unreadableSaidAt is { } before && Stopwatch.GetElapsedTime(before) < UnreadableInterval)
             return false;
@@ -55,6 +55,6 @@ internal sealed class NodeLogger : ReceiveActor, IRequiresMessageQueue<ILoggerMe
         return true;
     }
 
-    private static bool IsChatter(LogEvent happened, string text) =>
-        Array.Exists(ChatteringSources, happened.LogSource.Contains) || Array.Exists(ChatteringMessages, text.Contains);
+    private static bool IsNoise(LogEvent happened, string text) =>
+        Array.Exists(NoisySources, happened.LogSource.Contains) || Array.Exists(NoisyMessages, text.Contains);
 }

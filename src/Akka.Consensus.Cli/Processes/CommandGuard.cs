@@ -71,19 +71,19 @@ internal sealed class CommandGuard : IDisposable
     {
         while (NumberPair.Read(_news) is var (what, value))
         {
-            switch ((GuardNews)what)
+            switch ((GuardReport)what)
             {
-                case GuardNews.Started:
+                case GuardReport.Started:
                     _first = (int)value;
                     relay.Attach(_first);
                     break;
-                case GuardNews.NotStarted:
+                case GuardReport.NotStarted:
                     // "No such file" for a file that exists means that the interpreter in its first line is missing.
                     end.TrySetException(value == NoSuchFile ? Executable.NotFound(program) : Executable.NotExecutable(program));
                     return;
                 default:
                     relay.Detach();
-                    end.TrySetResult(new CommandEnd((int)value, (GuardNews)what == GuardNews.Stopped));
+                    end.TrySetResult(new CommandEnd((int)value, (GuardReport)what == GuardReport.Stopped));
                     return;
             }
         }

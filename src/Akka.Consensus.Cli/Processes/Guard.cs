@@ -31,7 +31,7 @@ internal sealed partial class Guard(PipeStream orders, PipeStream news)
         {
             if (!IsToldBefore(limits.Ask) || ReadLimits() is not { } later)
             {
-                Tell(GuardNews.Stopped, 0); // the lock was lost before the command could start
+                Tell(GuardReport.Stopped, 0); // the lock was lost before the command could start
                 return;
             }
 
@@ -56,7 +56,7 @@ internal sealed partial class Guard(PipeStream orders, PipeStream news)
         // A shell dies of a signal without passing it on, and its children would go on without the lock.
         if (!_isStopping && code > ExitCodes.OfSignal(0) && code <= ExitCodes.OfSignal(LastSignal))
             ProcessTree.End(first: 0, code == ExitCodes.OfSignal(Signals.Kill) ? Clock.Now : EndOfGrace(), ChildProcess.HaveAllEnded);
-        Tell(_isStopping ? GuardNews.Stopped : GuardNews.Ended, code);
+        Tell(_isStopping ? GuardReport.Stopped : GuardReport.Ended, code);
     }
 
     private GuardOrder? ReadOrder()
@@ -81,12 +81,12 @@ internal sealed partial class Guard(PipeStream orders, PipeStream news)
         {
             var first = ChildProcess.Start(order.Program, [order.Program, .. order.Arguments],
                 new Dictionary<string, string> { ["AKKA_CONSENSUS_TOKEN"] = order.Token }, Descriptor(orders), Descriptor(news));
-            Tell(GuardNews.Started, first);
+            Tell(GuardReport.Started, first);
             return first;
         }
         catch (Win32Exception failure)
         {
-            Tell(GuardNews.NotStarted, failure.NativeErrorCode);
+            Tell(GuardReport.NotStarted, failure.NativeErrorCode);
             return null;
         }
     }
@@ -131,7 +131,7 @@ internal sealed partial class Guard(PipeStream orders, PipeStream news)
     }
 
     // If nobody reads the pipe, `lock` is dead.
-    private void Tell(GuardNews what, int value)
+    private void Tell(GuardReport what, int value)
     {
         try
         {

@@ -19,7 +19,7 @@ internal sealed record GuardOrder(string Program, IReadOnlyList<string> Argument
 }
 
 /// <summary>The messages of a guard.</summary>
-internal enum GuardNews
+internal enum GuardReport
 {
     /// <summary>The command runs. The value is the id of its first process.</summary>
     Started = 1,

@@ -67,7 +67,7 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
             return monitor.KnowsWhoRuns(now) ? unheard : null;
 
         // Only a change that waits for a learner is recorded before its stop-sign, because only such a change can be cancelled.
-        if (TrySeal(now, next) is { } sealedAtOnce)
+        if (TryMakeStopSign(now, next) is { } sealedAtOnce)
             Propose(sealedAtOnce, effects);
         else if (next.Target.IsEmpty || !next.Target.All(present.IsVoter))
             Propose(next, effects);
@@ -97,13 +97,13 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         if (present.Level < Versions.Current)
             return present.Voters.All(id => leader.Election.VersionOf(id) >= Versions.Current && Hears(now, id)) ? present : null;
         if (present.Former.IsEmpty)
-            return TrySeal(now, present) ?? TryRetire(now) ?? TryReplace(now);
+            return TryMakeStopSign(now, present) ?? TryRetire(now) ?? TryReplace(now);
         var ready = present.With(MemberRole.Voter).Count(m => Monitor(now).IsReady(m, Role.RegisterAcceptor));
         return IsHandedOver(ready) ? present with { Former = [] } : null;
     }
 
     /// <summary>The next configuration, if all its new voters have caught up, and a majority of all its voters.</summary>
-    private Membership? TrySeal(TimeSpan now, Membership planned)
+    private Membership? TryMakeStopSign(TimeSpan now, Membership planned)
     {
         var voters = planned.Members.Where(m => planned.Target.Contains(m.Id)).ToList();
         var ready = voters.FindAll(m => Monitor(now).IsCaughtUp(now, m));
@@ -131,7 +131,7 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         var spare = Membership.With(MemberRole.Learner).Where(m => monitor.IsCaughtUp(now, m)).MinBy(m => m.Since);
         return silent is null || spare is null
             ? null
-            : TrySeal(now, Membership with { Target = Membership.Voters.Replace(silent.Id, spare.Id) });
+            : TryMakeStopSign(now, Membership with { Target = Membership.Voters.Replace(silent.Id, spare.Id) });
     }
 
     private bool Hears(TimeSpan now, NodeId id) => leader.Election.Hears(now, id);

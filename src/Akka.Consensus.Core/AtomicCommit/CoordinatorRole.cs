@@ -10,7 +10,7 @@ namespace Akka.Consensus.Core.AtomicCommit;
 /// Acts only while the node's log acceptor may vote: without the contents of a lost journal, it would report committed transactions as
 /// aborted.
 /// </remarks>
-internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, CommitSettings settings, CoordinatorState memory, ulong seed)
+internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, CommitSettings settings, CoordinatorState state, ulong seed)
     : IRole
 {
     // The back-off of a refused Paxos Commit leader, in retry intervals. It is random, up to this limit, which doubles with each refusal up
@@ -31,17 +31,17 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     public int Waiting => _waiters.Count;
 
     /// <summary>The stored state.</summary>
-    public CoordinatorState Memory => memory;
+    public CoordinatorState State => state;
 
     /// <inheritdoc/>
-    public void Recover(IEvent stored) => memory.Recover(stored);
+    public void Recover(IEvent stored) => state.Recover(stored);
 
     /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)
     {
-        foreach (var begun in memory.Begun)
+        foreach (var begun in state.Begun)
             Add(begun).RecoverUndecided(now);
-        foreach (var decided in memory.Active)
+        foreach (var decided in state.Active)
             Add(decided.Transaction).Recover(now, decided);
         GetVotingStatus(effects);
     }
@@ -63,8 +63,8 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         {
             coordinator.Tick(now, effects);
             CompleteIfDecided(coordinator, effects);
-            var isHopeless = coordinator.Decision is null && coordinator.Transaction.HasLostAcceptors(_membership);
-            if ((coordinator is Resolver || isHopeless) && now - coordinator.BegunAt >= settings.Patience)
+            var cannotFinish = coordinator.Decision is null && coordinator.Transaction.HasLostAcceptors(_membership);
+            if ((coordinator is Resolver || cannotFinish) && now - coordinator.BegunAt >= settings.Patience)
                 _active.Remove(coordinator.Transaction.Id); // a silent participant may never return; a client that still waits asks again
         }
     }
@@ -93,9 +93,9 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     /// <summary>Creates the coordinator for a transaction's protocol.</summary>
     protected virtual Coordinator NewCoordinator(Transaction transaction) => transaction.Protocol switch
     {
-        CommitProtocol.TwoPhase => new TwoPhase.Coordinator(transaction, settings, memory),
-        CommitProtocol.ThreePhase => new ThreePhase.Coordinator(transaction, settings, memory),
-        _ => new PaxosCommit.Coordinator(self, transaction, settings, memory.NextBallot, Backoff),
+        CommitProtocol.TwoPhase => new TwoPhase.Coordinator(transaction, settings, state),
+        CommitProtocol.ThreePhase => new ThreePhase.Coordinator(transaction, settings, state),
+        _ => new PaxosCommit.Coordinator(self, transaction, settings, state.NextBallot, Backoff),
     };
 
     /// <summary>Creates the resolver that finds out the outcome of a two-phase or three-phase commit for a client.</summary>
@@ -119,7 +119,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
                 if (asked.Configuration == _membership.Configuration && !_active.Values.Any(c => c.Transaction.NeedsLeaving(_membership)))
                     effects.Send(from, new Ready(asked.Configuration));
                 break;
-            case Run { IsSound: true } run when run.Transaction.Coordinator == self && memory.MayHaveGivenOut(run.Transaction.Serial):
+            case Run { IsSound: true } run when run.Transaction.Coordinator == self && state.MayHaveGivenOut(run.Transaction.Serial):
                 if (HasOnlyVoters(run.Transaction))
                     OnRun(now, run, effects);
                 else
@@ -153,7 +153,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     /// future transactions of this node as forgotten.
     /// </summary>
     protected virtual bool MayExist(Transaction transaction) =>
-        transaction.Coordinator != self || memory.MayHaveGivenOut(transaction.Serial);
+        transaction.Coordinator != self || state.MayHaveGivenOut(transaction.Serial);
 
     /// <summary>A transaction does not begin with a node that has left since its number was taken: that node may stop any time.</summary>
     private bool HasOnlyVoters(Transaction transaction) =>
@@ -165,7 +165,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         if (Load >= settings.MaxActive)
             effects.Send(client, new Overloaded(Taken: 0));
         else
-            effects.SendWhenDurable(client, new SerialTaken(take.Number, memory.NextSerial(effects), self, _membership.Voters));
+            effects.SendWhenDurable(client, new SerialTaken(take.Number, state.NextSerial(effects), self, _membership.Voters));
     }
 
     /// <summary>A request that arrives so late that its transaction may have ended and been forgotten does not begin it again.</summary>
@@ -173,7 +173,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     {
         if (AnswerIfKnown(now, run, effects))
             return;
-        if (memory.MayHaveForgotten(run.Transaction))
+        if (state.MayHaveForgotten(run.Transaction))
         {
             Resolve(now, run, effects);
             return;
@@ -190,10 +190,10 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         if (AnswerIfKnown(now, ask, effects))
             return;
         var transaction = ask.Transaction;
-        if (transaction.Coordinator == self && transaction.Protocol == CommitProtocol.TwoPhase && !memory.MayHaveForgotten(transaction))
+        if (transaction.Coordinator == self && transaction.Protocol == CommitProtocol.TwoPhase && !state.MayHaveForgotten(transaction))
         {
             const string Reason = "it was not begun, or its coordinator had crashed before it had decided";
-            memory.Close(TransactionResult.Of(transaction, Decision.Abort, Reason), effects);
+            state.Close(TransactionResult.Of(transaction, Decision.Abort, Reason), effects);
             effects.SendWhenDurable(RoleAddress.Client(ask.Client), new Outcome(ask.Number, Decision.Abort, Reason));
             return;
         }
@@ -224,7 +224,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         var client = RoleAddress.Client(request.Client);
         if (_active.TryGetValue(transaction.Id, out var known) && known.Transaction.Nonce == transaction.Nonce)
             Await(now, request, known, effects);
-        else if (memory.Find(transaction) is { } ended) // may not be durable yet, so the answer waits for the disk
+        else if (state.Find(transaction) is { } ended) // may not be durable yet, so the answer waits for the disk
             effects.SendWhenDurable(client, new Outcome(request.Number, ended.Decision, ended.Reason));
         else if (FindConflict(request, known) is { } conflict)
             effects.SendWhenDurable(client, conflict);
@@ -244,9 +244,9 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         var transaction = request.Transaction;
         if (transaction.Coordinator != self)
             return other is null ? null : new Outcome(request.Number, Decision: null, Reason: null);
-        if (memory.MayHaveForgotten(transaction))
+        if (state.MayHaveForgotten(transaction))
             return other is null ? null : new OutcomeForgotten(request.Number);
-        return other is null && memory.Find(transaction.Id) is null ? null : new IdInUse(request.Number);
+        return other is null && state.Find(transaction.Id) is null ? null : new IdInUse(request.Number);
     }
 
     private void Pass(TimeSpan now, RoleAddress from, ITransactionMessage message, Effects effects)
@@ -271,8 +271,8 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     private void OnUnknown(TimeSpan now, RoleAddress from, ITransactionMessage message, Effects effects)
     {
         var transaction = message.Transaction;
-        if (memory.Find(transaction) is { } ended)
-            AnswerFromMemory(from, message, ended, effects);
+        if (state.Find(transaction) is { } ended)
+            AnswerFromOutcome(from, message, ended, effects);
         else if (transaction.Protocol == CommitProtocol.PaxosCommit)
             Adopt(now, from, message, effects);
         else if (transaction.Coordinator == self && message is Acknowledged)
@@ -281,7 +281,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
             AnswerAsUnknown(now, from, transaction, effects);
     }
 
-    private static void AnswerFromMemory(RoleAddress from, ITransactionMessage message, TransactionResult ended, Effects effects)
+    private static void AnswerFromOutcome(RoleAddress from, ITransactionMessage message, TransactionResult ended, Effects effects)
     {
         if (from.Role == Role.CommitAcceptor)
             effects.Send(from, new PaxosCommit.ForgetVotes(message.Transaction, ended.Decision, ended.Reason));
@@ -297,9 +297,9 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     /// </summary>
     private void AnswerAsUnknown(TimeSpan now, RoleAddress from, Transaction transaction, Effects effects)
     {
-        if (memory.MayHaveForgotten(transaction) || (transaction.Protocol == CommitProtocol.ThreePhase && from.Role == Role.Coordinator))
+        if (state.MayHaveForgotten(transaction) || (transaction.Protocol == CommitProtocol.ThreePhase && from.Role == Role.Coordinator))
         {
-            memory.StoreForgotten(transaction, effects);
+            state.StoreForgotten(transaction, effects);
             effects.SendWhenDurable(from, new Unknown(transaction));
             return;
         }
@@ -307,7 +307,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         if (transaction.Protocol != CommitProtocol.TwoPhase)
             return;
         var decide = new Decide(transaction, Decision.Abort);
-        memory.Close(TransactionResult.Of(transaction, decide.Decision, "its coordinator had crashed before it had decided"), effects);
+        state.Close(TransactionResult.Of(transaction, decide.Decision, "its coordinator had crashed before it had decided"), effects);
         effects.SendWhenDurable(from, decide);
         if (!_active.TryGetValue(transaction.Id, out var resolver) || resolver.Transaction.Nonce != transaction.Nonce)
             return;
@@ -363,10 +363,10 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
             return;
         var outcome = TransactionResult.Of(transaction, decision, coordinator.Reason);
         if (coordinator is Resolver && transaction.Coordinator == self)
-            memory.Close(outcome, effects);
+            state.Close(outcome, effects);
         foreach (var (client, number) in _waiters.Take(transaction.Id))
             effects.SendWhenDurable(client, new Outcome(number, decision, coordinator.Reason));
         if (coordinator.IsOver && _active.Remove(transaction.Id))
-            memory.End(outcome, effects);
+            state.End(outcome, effects);
     }
 }

@@ -106,7 +106,7 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     }
 
     /// <summary>Answers another participant in doubt when this one is in doubt too.</summary>
-    public virtual void Answer(RoleAddress fellow, Effects effects) => effects.Send(fellow, new Waiting(transaction.Id));
+    public virtual void Answer(RoleAddress peer, Effects effects) => effects.Send(peer, new Waiting(transaction.Id));
 
     /// <summary>Records the decision.</summary>
     public virtual void Learn(Decision decision)

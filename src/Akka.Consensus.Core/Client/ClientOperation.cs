@@ -71,7 +71,7 @@ internal sealed class ClientOperation(long id, Request body, TimeSpan? deadline,
         && (State == OperationState.Waiting || (now >= answerBy && State is OperationState.New or OperationState.Asked));
 
     /// <summary>Whether the lock has reached its maximum hold time.</summary>
-    public bool IsOverheld(TimeSpan now) => State == OperationState.Held && now >= _holdUntil;
+    public bool IsPastMaxHold(TimeSpan now) => State == OperationState.Held && now >= _holdUntil;
 
     /// <summary>The lock was granted.</summary>
     public void Hold(TimeSpan now, FencingToken token)

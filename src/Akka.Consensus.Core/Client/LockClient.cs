@@ -120,7 +120,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
         CheckDeadline(now, effects);
         if (_operations.Find(operation) is not { } held)
             effects.Tell(new ReleaseConfirmed(operation));
-        else if (held.IsOverheld(now))
+        else if (held.IsPastMaxHold(now))
             _operations.Lose([held], LossReason.HeldTooLong, effects);
         else if (held.State == OperationState.Held)
             _operations.Release(held, note);
@@ -165,7 +165,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     {
         _isClosing = true;
         CheckDeadline(now, effects);
-        _operations.Lose(_operations.Overheld(now), LossReason.HeldTooLong, effects);
+        _operations.Lose(_operations.PastMaxHold(now), LossReason.HeldTooLong, effects);
         _operations.Lose(_operations.HeldWithDelay(), LossReason.SessionEnded, effects);
         _operations.AbandonUnasked(AcquireFailure.Closed, effects);
         if (_session is null)
@@ -252,7 +252,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
                 _operations.Abandon(late, backoff.IsRefused ? AcquireFailure.Overloaded : AcquireFailure.Unavailable, effects);
         }
 
-        _operations.Lose(_operations.Overheld(now), LossReason.HeldTooLong, effects);
+        _operations.Lose(_operations.PastMaxHold(now), LossReason.HeldTooLong, effects);
         Flush(now, effects);
     }
 

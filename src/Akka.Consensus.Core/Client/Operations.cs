@@ -33,7 +33,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     public List<ClientOperation> Late(TimeSpan now) => [.. _active.Values.Where(o => o.IsLate(now))];
 
     /// <summary>The locks that have reached their maximum hold time.</summary>
-    public List<ClientOperation> Overheld(TimeSpan now) => [.. _active.Values.Where(o => o.IsOverheld(now))];
+    public List<ClientOperation> PastMaxHold(TimeSpan now) => [.. _active.Values.Where(o => o.IsPastMaxHold(now))];
 
     /// <summary>The locks that are held, and stay unavailable for a time if they are lost.</summary>
     public List<ClientOperation> HeldWithDelay() =>

@@ -18,7 +18,7 @@ internal sealed class Admission(NodeId self, Quorum quorum)
     public bool IsAdmitted { get; private set; }
 
     /// <summary>The node that knows another journal of this node; null if none has said so.</summary>
-    public NodeId? DisownedBy { get; private set; }
+    public NodeId? MismatchReportedBy { get; private set; }
 
     /// <summary>The nodes that have not registered this journal yet.</summary>
     public IEnumerable<NodeId> Missing => IsAdmitted ? [] : Founders.Where(m => !_introducedTo.Contains(m));
@@ -65,7 +65,7 @@ internal sealed class Admission(NodeId self, Quorum quorum)
         _introducedTo.Add(from);
         if (_introducedTo.Count < Founders.Count)
             return false;
-        DisownedBy = null;
+        MismatchReportedBy = null;
         return IsAdmitted = true;
     }
 
@@ -76,7 +76,7 @@ internal sealed class Admission(NodeId self, Quorum quorum)
         // The report is compared with the present journal, because a late report about an earlier time proves nothing.
         if (known.Incarnation == _genesis?.Incarnation && known.Position <= position)
             return;
-        DisownedBy ??= from;
+        MismatchReportedBy ??= from;
         if (!IsAdmitted)
             return;
         throw new AmnesiaException(known.Incarnation == _genesis?.Incarnation

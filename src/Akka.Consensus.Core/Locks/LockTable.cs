@@ -104,7 +104,7 @@ internal partial class LockTable
             return new NotHeld();
         Record(index, request.IsLost ? LockEventKind.Lost : LockEventKind.Released, claim, request.Note);
         _note = request.Note is { } text ? new ReleaseNote(text, [.. claim.Places.Select(p => p.Lock)]) : null;
-        Dismiss(index, claim, request.IsLost);
+        RemoveHolder(index, claim, request.IsLost);
         Serve(index, claim.Places);
         _note = null;
         return new Released();
@@ -148,7 +148,7 @@ internal partial class LockTable
         foreach (var claim in taken)
         {
             Record(index, LockEventKind.Revoked, claim, request.By);
-            Dismiss(index, claim, isLost: true);
+            RemoveHolder(index, claim, isLost: true);
             _notices.Add(new Notice(claim.Owner, new Revoked(request.By)));
         }
 
@@ -181,7 +181,7 @@ internal partial class LockTable
         foreach (var claim in claims.Where(c => c.IsHeld))
         {
             Record(index, isLost ? LockEventKind.Lost : LockEventKind.Released, claim);
-            Dismiss(index, claim, isLost);
+            RemoveHolder(index, claim, isLost);
         }
 
         Serve(index, claims.SelectMany(c => c.Places));
@@ -268,7 +268,7 @@ internal partial class LockTable
     {
         foreach (var place in claim.Places)
         {
-            if (place.Lock.Holders.Take(MostLookedAt).FirstOrDefault(h => place.Lock.IsBarredBy(h, claim)) is { } holder)
+            if (place.Lock.Holders.Take(MostLookedAt).FirstOrDefault(h => place.Lock.Blocks(h, claim)) is { } holder)
                 return holder.Owner.Session;
         }
 
@@ -317,11 +317,11 @@ internal partial class LockTable
         Remove(claim);
     }
 
-    private void Dismiss(LogIndex index, Claim claim, bool isLost)
+    private void RemoveHolder(LogIndex index, Claim claim, bool isLost)
     {
         foreach (var place in claim.Places)
         {
-            place.Lock.Dismiss(claim);
+            place.Lock.RemoveHolder(claim);
             if (isLost && IsKeptBack(claim.Delay))
             {
                 var client = Usage.ClientOf(claim.Owner.Session);

@@ -105,7 +105,7 @@ internal sealed class NamedLock(string name, int permits)
         held == LockMode.Exclusive || wanted == LockMode.Shared || held == wanted;
 
     /// <summary>Whether this holder alone is enough to block a claim.</summary>
-    public bool IsBarredBy(Claim holder, Claim claim) =>
+    public bool Blocks(Claim holder, Claim claim) =>
         (holder.OwnerId != claim.OwnerId || permits > 0) && WeightOf(holder) >= BarOf(claim);
 
     /// <summary>How much a holder blocks others: the number of its permits, or a weight that rises with the strength of its mode.</summary>
@@ -161,7 +161,7 @@ internal sealed class NamedLock(string name, int permits)
         Count(part, place.Mode, 1);
     }
 
-    public void Dismiss(Claim claim)
+    public void RemoveHolder(Claim claim)
     {
         ref var place = ref claim.At(this);
         if (claim == _soleHolder)

@@ -11,7 +11,7 @@ namespace Akka.Consensus.Core.MultiPaxos;
 /// would win over a longer log of a lower ballot that holds a chosen entry. Therefore the pieces of an adopted log are staged, and stored
 /// as one event (<see cref="Stage"/>).
 /// </remarks>
-internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memory) : IRole
+internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state) : IRole
 {
     private static readonly Role[] OtherRoles =
         [Role.Learner, Role.RegisterAcceptor, Role.RegisterProposer, Role.CommitAcceptor, Role.Coordinator];
@@ -19,7 +19,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
     private readonly Staging _staging = new();
     private readonly EntryTransfer _transfer = new();
     private readonly ChosenFeed _feed = new(self, settings);
-    private readonly LogFollower _follower = new(self, memory);
+    private readonly LogFollower _follower = new(self, state);
     private LogIndex _snapshotted;
 
     // The first ballot of a configuration often arrives just before the stop-sign does.
@@ -32,13 +32,13 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
     }
 
     /// <summary>The promised ballot: lower ballots are refused. Never decreases (P1).</summary>
-    public Ballot Promised => memory.Promised;
+    public Ballot Promised => state.Promised;
 
     /// <summary>The last ballot in which the log was accepted. Never above <see cref="Promised"/>.</summary>
-    public Ballot Accepted => memory.Accepted;
+    public Ballot Accepted => state.Accepted;
 
     /// <summary>The commit index: the log up to here is known to be chosen, and never changes.</summary>
-    public LogIndex Committed => memory.Committed;
+    public LogIndex Committed => state.Committed;
 
     /// <summary>Entries up to this index are dropped: snapshots replace them.</summary>
     public LogIndex LogStart => Log.Start;
@@ -50,23 +50,23 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
     public LogIndex Snapshot { get; private set; }
 
     /// <summary>Decides whether this acceptor may vote.</summary>
-    public Admission Admission => memory.Admission;
+    public Admission Admission => state.Admission;
 
     /// <summary>The membership at the commit index.</summary>
-    public Membership Membership => memory.Membership;
+    public Membership Membership => state.Membership;
 
     /// <summary>The entry at an index after <see cref="LogStart"/> and up to <see cref="Last"/>.</summary>
     public Command this[LogIndex index] => Log[index];
 
-    private ChainedLog Log => memory.Log;
+    private ChainedLog Log => state.Log;
 
     /// <inheritdoc/>
-    public void Recover(IEvent stored) => memory.Recover(stored);
+    public void Recover(IEvent stored) => state.Recover(stored);
 
     /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)
     {
-        memory.Begin(effects);
+        state.Begin(effects);
         Admission.Ask(effects);
         SendVotingStatus(effects);
         if (Membership.Revision > 0)
@@ -107,13 +107,13 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
             case Prepare prepare when prepare.Ballot.Configuration > Membership.Configuration:
                 _early = prepare;
                 break;
-            case Accept accept when VotesIn(accept.Ballot) && Stands(from, accept.Ballot, effects):
+            case Accept accept when VotesIn(accept.Ballot) && CheckBallot(from, accept.Ballot, effects):
                 OnAccept(from, accept, effects);
                 break;
-            case Commit commit when VotesIn(commit.Ballot) && Stands(from, commit.Ballot, effects):
+            case Commit commit when VotesIn(commit.Ballot) && CheckBallot(from, commit.Ballot, effects):
                 OnCommit(from, commit, effects);
                 break;
-            case CatchUp catchUp when VotesIn(catchUp.Ballot) && Stands(from, catchUp.Ballot, effects):
+            case CatchUp catchUp when VotesIn(catchUp.Ballot) && CheckBallot(from, catchUp.Ballot, effects):
                 if (_transfer.Begin(catchUp))
                     FetchMissing(effects);
                 break;
@@ -127,7 +127,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
                 break; // its learner takes no snapshots, so the log would grow without end
             case Chosen chosen:
                 _follower.Receive(from.Node, chosen, effects);
-                _feed.Push(memory, effects);
+                _feed.Push(state, effects);
                 break;
             case Compacted gone when _transfer.Ballot is not null || _follower.IsActive:
                 effects.Send(RoleAddress.Learner(self), new NeedSnapshot(gone.Start, from.Node));
@@ -139,19 +139,19 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
                 OnFetch(from, fetch, effects);
                 break;
             case Fetch fetch:
-                _feed.Serve(from, fetch, memory, effects);
+                _feed.Serve(from, fetch, state, effects);
                 break;
             case Snapshotted snapshotted when from == RoleAddress.Learner(self):
                 OnSnapshotted(snapshotted, effects);
                 break;
-            case JournalRegistered introduced when memory.Register(from.Node, introduced, effects):
+            case JournalRegistered introduced when state.Register(from.Node, introduced, effects):
                 SendVotingStatus(effects);
                 break;
             case GetVotingStatus:
                 effects.SendWhenDurable(from, Status(MayOthersVote));
                 break;
             case JournalMismatch disown:
-                memory.ReportMismatch(from.Node, disown.Known);
+                state.ReportMismatch(from.Node, disown.Known);
                 break;
         }
     }
@@ -204,7 +204,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
 
     private void OnReconfigured(Membership before, Effects effects)
     {
-        memory.StoreCommitted(effects);
+        state.StoreCommitted(effects);
         SendVotingStatus(effects);
         TellOtherRoles(effects);
         if (Membership.Configuration == before.Configuration)
@@ -227,7 +227,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
         if (prepare.Ballot > Promised)
         {
             _transfer.Stop();
-            memory.Promise(prepare.Ballot, effects);
+            state.Promise(prepare.Ballot, effects);
         }
 
         SendPromise(from, effects);
@@ -236,13 +236,13 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
     private void SendPromise(RoleAddress to, Effects effects)
     {
         if (VotesIn(Promised))
-            effects.SendWhenDurable(to, new Promise(Promised, Accepted, Last, Committed, Log.FingerprintAt(Committed), memory.Mark));
+            effects.SendWhenDurable(to, new Promise(Promised, Accepted, Last, Committed, Log.FingerprintAt(Committed), state.Mark));
     }
 
     /// <summary>
     /// Whether the ballot is the promised one. A higher ballot must be promised first: its proposer sends the Prepare again.
     /// </summary>
-    protected virtual bool Stands(RoleAddress from, Ballot ballot, Effects effects)
+    protected virtual bool CheckBallot(RoleAddress from, Ballot ballot, Effects effects)
     {
         if (ballot < Promised)
             effects.Send(from, new Reject(ballot, Promised));
@@ -264,7 +264,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
         SendAccepted(from, Vote(accept.Round), effects);
     }
 
-    private Accepted Vote(long round) => new(Promised, Last, round, Snapshot, memory.Mark);
+    private Accepted Vote(long round) => new(Promised, Last, round, Snapshot, state.Mark);
 
     /// <summary>Adds a batch to the log, in a ballot that is already accepted.</summary>
     private void Append(Accept accept, Effects effects)
@@ -273,7 +273,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
         if (known >= accept.Entries.Count)
             return;
         var fresh = known == 0 ? accept.Entries : [.. accept.Entries.Skip(known)];
-        memory.Store(accept.Ballot, Last, fresh, LogIndex.Min(accept.Committed, Last + fresh.Count), effects);
+        state.Store(accept.Ballot, Last, fresh, LogIndex.Min(accept.Committed, Last + fresh.Count), effects);
     }
 
     /// <summary>Collects the log that the ballot's leader adopted, and accepts the ballot when the log is complete.</summary>
@@ -286,7 +286,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
         // ballot and came here in a snapshot. Then this ballot cannot win any more, and the log here must not count as the ballot's log.
         var known = LogIndex.Max(_staging.Start, Committed);
         if (known <= _staging.Last && known <= Last && Log.FingerprintAt(known) == _staging.FingerprintAt(known))
-            memory.Store(accept.Ballot, known, _staging.After(known), LogIndex.Min(accept.Committed, _staging.Last), effects);
+            state.Store(accept.Ballot, known, _staging.After(known), LogIndex.Min(accept.Committed, _staging.Last), effects);
         _staging.Clear();
     }
 
@@ -310,11 +310,11 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
     /// </summary>
     private void Commit(LogIndex committed, bool isFirst, Effects effects)
     {
-        memory.Commit(committed);
+        state.Commit(committed);
         if (Accepted.Node == self && !isFirst)
-            _feed.Skip(memory);
+            _feed.Skip(state);
         else
-            _feed.Push(memory, effects);
+            _feed.Push(state, effects);
     }
 
     /// <summary>Asks for the next missing chosen entries, or tells the proposer that none is missing.</summary>
@@ -329,8 +329,8 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
         if (fetched.Previous > Committed)
             return;
         var count = (int)Math.Clamp(fetched.Committed - fetched.Previous, 0, fetched.Entries.Count);
-        var hasMoved = memory.StoreChosen(fetched.Previous, [.. fetched.Entries.Take(count)], effects);
-        _feed.Push(memory, effects);
+        var hasMoved = state.StoreChosen(fetched.Previous, [.. fetched.Entries.Take(count)], effects);
+        _feed.Push(state, effects);
         if (!hasMoved)
             return;
         _transfer.Moved();
@@ -340,7 +340,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
     /// <summary>A proposer in phase 1 adopts this log, so it may also get entries that are not known to be chosen.</summary>
     private void OnFetch(RoleAddress from, Fetch fetch, Effects effects)
     {
-        if (VotesIn(fetch.Ballot) && Stands(from, fetch.Ballot, effects) && Accepted < fetch.Ballot && fetch.UpTo <= Last)
+        if (VotesIn(fetch.Ballot) && CheckBallot(from, fetch.Ballot, effects) && Accepted < fetch.Ballot && fetch.UpTo <= Last)
             effects.Send(from, new Fetched(fetch.Ballot, fetch.Previous, Log.Slice(fetch.Previous, fetch.UpTo, settings), Committed));
     }
 
@@ -354,8 +354,8 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
         Snapshot = LogIndex.Max(Snapshot, index);
         if (index >= Log.Start && index <= Last && Log.FingerprintAt(index) == snapshotted.Log)
         {
-            memory.Commit(index);
-            _feed.Skip(memory);
+            state.Commit(index);
+            _feed.Skip(state);
             Trim(effects);
             return;
         }
@@ -363,8 +363,8 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
         Invariant.Require(index > Committed || index < Log.Start, "M2: this node's snapshot and its journal have the same past");
         if (index < Log.Start || !(MayVote || _follower.IsActive))
             return;
-        memory.RestartAfter(snapshotted, effects);
-        _feed.Skip(memory);
+        state.RestartAfter(snapshotted, effects);
+        _feed.Skip(state);
 
         // The proposer sends entries from the point given in the promise, so it must learn that this point has moved.
         if (_transfer.Ballot is not null)
@@ -380,6 +380,6 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState memor
             return;
         var upTo = LogIndex.Max(new LogIndex(point.Value - settings.TailEntries), Log.StartOfLast(settings.TailBytes, point));
         if (upTo - Log.Start >= settings.TrimInterval || (upTo > Log.Start && Log.BytesBetween(Log.Start, upTo) >= settings.TrimBytes))
-            memory.TrimUpTo(upTo, effects);
+            state.TrimUpTo(upTo, effects);
     }
 }

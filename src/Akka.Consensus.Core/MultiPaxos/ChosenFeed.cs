@@ -12,49 +12,49 @@ internal sealed class ChosenFeed(NodeId self, GroupSettings settings)
     private long _credit;
 
     /// <summary>Answers a learner or another acceptor that asks for entries. The entries must not be dropped yet.</summary>
-    public void Serve(RoleAddress from, Fetch fetch, AcceptorState memory, Effects effects)
+    public void Serve(RoleAddress from, Fetch fetch, AcceptorState state, Effects effects)
     {
         switch (from.Role)
         {
             case Role.Learner when from.Node == self:
                 (_sent, _credit) = (fetch.Previous, settings.MaxInFlightEntries);
-                Push(memory, effects);
+                Push(state, effects);
                 break;
-            case Role.Learner when fetch.Previous < memory.Committed:
-            case Role.Acceptor when fetch.Previous < memory.Committed && fetch.Ballot == Ballot.Zero:
-                effects.Send(from, ChosenAfter(fetch.Previous, memory));
+            case Role.Learner when fetch.Previous < state.Committed:
+            case Role.Acceptor when fetch.Previous < state.Committed && fetch.Ballot == Ballot.Zero:
+                effects.Send(from, ChosenAfter(fetch.Previous, state));
                 break;
-            case Role.Acceptor when fetch.Previous < memory.Committed:
-                var entries = memory.Log.Slice(fetch.Previous, LogIndex.Min(fetch.UpTo, memory.Committed), settings);
-                effects.Send(from, new Fetched(fetch.Ballot, fetch.Previous, entries, memory.Committed));
+            case Role.Acceptor when fetch.Previous < state.Committed:
+                var entries = state.Log.Slice(fetch.Previous, LogIndex.Min(fetch.UpTo, state.Committed), settings);
+                effects.Send(from, new Fetched(fetch.Ballot, fetch.Previous, entries, state.Committed));
                 break;
         }
     }
 
     /// <summary>Sends newly chosen entries to the learner on this node.</summary>
-    public void Push(AcceptorState memory, Effects effects)
+    public void Push(AcceptorState state, Effects effects)
     {
-        if (_credit <= 0 || _sent >= memory.Committed)
+        if (_credit <= 0 || _sent >= state.Committed)
             return;
-        if (_sent < memory.Log.Start)
+        if (_sent < state.Log.Start)
         {
             _credit = 0;
-            effects.Send(RoleAddress.Learner(self), new Compacted(memory.Log.Start));
+            effects.Send(RoleAddress.Learner(self), new Compacted(state.Log.Start));
             return;
         }
 
-        var chosen = ChosenAfter(_sent, memory);
+        var chosen = ChosenAfter(_sent, state);
         effects.Send(RoleAddress.Learner(self), chosen);
         _sent += chosen.Entries.Count;
         _credit = chosen.HasMore ? 0 : _credit - chosen.Entries.Count;
     }
 
     /// <summary>The learner on this node has the chosen entries from another source.</summary>
-    public void Skip(AcceptorState memory) => _sent = LogIndex.Max(_sent, memory.Committed);
+    public void Skip(AcceptorState state) => _sent = LogIndex.Max(_sent, state.Committed);
 
-    private Chosen ChosenAfter(LogIndex previous, AcceptorState memory)
+    private Chosen ChosenAfter(LogIndex previous, AcceptorState state)
     {
-        var entries = memory.Log.Slice(previous, memory.Committed, settings);
-        return new Chosen(previous, memory.Log.FingerprintAt(previous), entries) { HasMore = previous + entries.Count < memory.Committed };
+        var entries = state.Log.Slice(previous, state.Committed, settings);
+        return new Chosen(previous, state.Log.FingerprintAt(previous), entries) { HasMore = previous + entries.Count < state.Committed };
     }
 }

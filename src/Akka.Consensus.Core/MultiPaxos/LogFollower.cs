@@ -6,7 +6,7 @@ namespace Akka.Consensus.Core.MultiPaxos;
 /// Fetches chosen entries for an acceptor to which no leader sends them: its node does not vote, or has missed the end of its
 /// configuration. Not thread-safe.
 /// </summary>
-internal sealed class LogFollower(NodeId self, AcceptorState memory)
+internal sealed class LogFollower(NodeId self, AcceptorState state)
 {
     private readonly HashSet<NodeId> _contradicting = [];
     private long _newest;
@@ -25,16 +25,16 @@ internal sealed class LogFollower(NodeId self, AcceptorState memory)
     /// <summary>What the learner on this node has applied. A node that cannot apply the log must not count as caught up.</summary>
     public LogIndex Applied { get; set; }
 
-    private Membership Membership => memory.Membership;
+    private Membership Membership => state.Membership;
 
     /// <summary>Another node has more of the log. A node that joins follows only a group that has added it.</summary>
     /// <exception cref="AmnesiaException">The log names another journal for this node, and this one has voted.</exception>
     public void Receive(RoleAddress from, MembershipNotice notice, Effects effects)
     {
-        if (notice.Journal is { } journal && !memory.IsOwn(journal))
+        if (notice.Journal is { } journal && !state.IsOwn(journal))
         {
             if (IsOutvoted(from.Node))
-                memory.ReportMismatch(from.Node, new JournalMark(journal, 0));
+                state.ReportMismatch(from.Node, new JournalMark(journal, 0));
         }
         else if (Membership.IsKnown || notice.Journal is not null)
         {
@@ -43,16 +43,16 @@ internal sealed class LogFollower(NodeId self, AcceptorState memory)
         }
 
         // A node fetches only after a group has added it. So one with entries is not new, even if none of them names it yet.
-        var isMember = Membership.IsKnown || memory.Committed > LogIndex.Zero;
+        var isMember = Membership.IsKnown || state.Committed > LogIndex.Zero;
         if (from.Role == Role.Proposer)
-            effects.SendWhenDurable(from, new MemberReport(memory.Mark.Incarnation, LogIndex.Min(memory.Committed, Applied), isMember));
+            effects.SendWhenDurable(from, new MemberReport(state.Mark.Incarnation, LogIndex.Min(state.Committed, Applied), isMember));
     }
 
     /// <summary>Stores entries that continue this log, and asks for more.</summary>
     public void Receive(NodeId from, Chosen chosen, Effects effects)
     {
-        if (!IsActive || chosen.Previous < memory.Log.Start || chosen.Previous > memory.Committed
-            || memory.Log.FingerprintAt(chosen.Previous) != chosen.Log || !memory.StoreChosen(chosen.Previous, chosen.Entries, effects))
+        if (!IsActive || chosen.Previous < state.Log.Start || chosen.Previous > state.Committed
+            || state.Log.FingerprintAt(chosen.Previous) != chosen.Log || !state.StoreChosen(chosen.Previous, chosen.Entries, effects))
             return;
         (_source, _hasMoved) = (from, true);
         if (chosen.HasMore)
@@ -74,7 +74,7 @@ internal sealed class LogFollower(NodeId self, AcceptorState memory)
     /// </summary>
     private bool IsOutvoted(NodeId by)
     {
-        if (!memory.IsOwn(Membership.Find(self)?.Journal))
+        if (!state.IsOwn(Membership.Find(self)?.Journal))
             return true;
         if (Membership.IsVoter(by))
             _contradicting.Add(by);
@@ -84,6 +84,6 @@ internal sealed class LogFollower(NodeId self, AcceptorState memory)
     private void Ask(Effects effects)
     {
         if (IsActive && _source is { } source)
-            effects.SendWhenDurable(RoleAddress.Acceptor(source), new Fetch(Ballot.Zero, memory.Committed, LogIndex.Zero));
+            effects.SendWhenDurable(RoleAddress.Acceptor(source), new Fetch(Ballot.Zero, state.Committed, LogIndex.Zero));
     }
 }

@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.MultiPaxos;
 /// batch is full. So no timer delays a single command, and under load one journal row holds many. The leader's own acceptor gets the same
 /// messages at the same time as the others, and its vote counts only when it is durable.
 /// </remarks>
-internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, PhaseOne phaseOne, ProposerState memory)
+internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, PhaseOne phaseOne, ProposerState state)
 {
     private readonly PendingCommands _pending = new(settings);
     private readonly StallDetector _stall = new(settings.ElectionTimeout);
@@ -22,7 +22,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     }
 
     /// <summary>The highest round that this node has durably reserved.</summary>
-    public long ReservedRound => memory.ReservedRound;
+    public long ReservedRound => state.ReservedRound;
 
     /// <summary>The ballot that this node leads, or led last.</summary>
     public Ballot Ballot => phaseOne.Ballot;
@@ -48,7 +48,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     public QuorumRounds Rounds { get; private set; } = new(quorum);
 
     /// <summary>What is known about the voters' journals.</summary>
-    public JournalRegistry Journals => memory.Journals;
+    public JournalRegistry Journals => state.Journals;
 
     /// <summary>The end of this ballot's log.</summary>
     public LogIndex Last => Log?.Last ?? default;
@@ -68,10 +68,10 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     private BallotLog? Log => Phase.Adopted?.Log;
 
     /// <summary>Restores a stored event.</summary>
-    public void Recover(ProposerCheckpoint reserved) => memory.Recover(reserved);
+    public void Recover(ProposerCheckpoint reserved) => state.Recover(reserved);
 
     /// <summary>Registers the new journal of a voter. The answer is sent when the registration is durable.</summary>
-    public void Receive(RoleAddress from, RegisterJournal introduce, Effects effects) => memory.Receive(from, introduce, effects);
+    public void Receive(RoleAddress from, RegisterJournal introduce, Effects effects) => state.Receive(from, introduce, effects);
 
     /// <summary>Starts phase 1 of a ballot that this node was elected to lead.</summary>
     public void Lead(Ballot ballot, Effects effects)
@@ -84,7 +84,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
         Journals.BeginBallot();
         foreach (var member in quorum.Members)
             _progress[member] = new Progress(member);
-        memory.Reserve(ballot, effects);
+        state.Reserve(ballot, effects);
         foreach (var member in quorum.Members)
             phaseOne.Ask(member, effects);
     }
@@ -136,7 +136,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
             return null;
         switch (Phase, message)
         {
-            case (_, Promise promise) when IsCurrent(promise.Ballot) && memory.Counts(from, promise, effects):
+            case (_, Promise promise) when IsCurrent(promise.Ballot) && state.Counts(from, promise, effects):
                 progress.WasHeard = true;
                 OnPromise(progress, promise, effects);
                 break;
@@ -153,7 +153,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
                 AdoptAnother(adopted, effects);
                 break;
             case (Phase.Leading leading, Accepted accepted) when accepted.Ballot == Ballot && accepted.UpTo <= Last
-                && memory.Counts(from, accepted, effects):
+                && state.Counts(from, accepted, effects):
                 progress.WasHeard = true;
                 OnAccepted(leading, progress, accepted, effects);
                 break;
@@ -183,7 +183,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
             BeginCheckedRound(effects);
         }
 
-        memory.StoreIfDue(effects);
+        state.StoreIfDue(effects);
         foreach (var progress in _progress.Values)
         {
             Repeat(progress, effects);

@@ -162,7 +162,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     /// <inheritdoc/>
     public Pace Pace =>
-        _isAdmitted && election.IsContent && !election.SuspectsLeader && proposer.IsSettled && !handOver.IsUnderWay ? Pace.Calm : Pace.Busy;
+        _isAdmitted && election.IsContent && !election.SuspectsLeader && proposer.IsSettled && !handOver.IsUnderWay ? Pace.Slow : Pace.Busy;
 
     /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)

@@ -23,7 +23,7 @@ internal sealed class MuteLeaderDetector(TimeSpan timeout)
     {
         var learned = (applied, questions.Learner.Finished);
         _behind.Observe(now, isWaiting: proposer.IsEstablished && !canAnswer, hasMoved: false);
-        _standstill.Observe(now, isWaiting: proposer.IsEstablished && questions.AreForLearner(proposer.Committed, applied),
+        _standstill.Observe(now, isWaiting: proposer.IsEstablished && questions.HasWorkForLearner(proposer.Committed, applied),
             hasMoved: learned != _learned);
         if (_behind.IsStalled(now) || _standstill.IsStalled(now))
             _muteUntil = now + timeout;

@@ -28,7 +28,7 @@ internal class ReadIndexQueue(GroupSettings settings)
     /// </summary>
     /// <param name="committed">The commit index.</param>
     /// <param name="applied">The last index that the learner has applied.</param>
-    public virtual bool AreForLearner(LogIndex committed, LogIndex applied) => applied < committed || Learner.Count > 0;
+    public virtual bool HasWorkForLearner(LogIndex committed, LogIndex applied) => applied < committed || Learner.Count > 0;
 
     /// <summary>
     /// Adds a message, or tells the client that the queue is full. If no quorum round is in progress, one starts at once.

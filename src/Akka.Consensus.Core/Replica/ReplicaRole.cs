@@ -58,7 +58,7 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     }
 
     /// <inheritdoc/>
-    public Pace Pace => learner.IsFetching ? Pace.Busy : Pace.Calm;
+    public Pace Pace => learner.IsFetching ? Pace.Busy : Pace.Slow;
 
     /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)

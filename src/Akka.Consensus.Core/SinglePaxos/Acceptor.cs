@@ -10,7 +10,7 @@ namespace Akka.Consensus.Core.SinglePaxos;
 /// Lamport, "Paxos Made Simple" (2001), §2.2. All instances of one message are stored as one event, in one journal row. This acceptor votes
 /// only while the acceptor of the node's log may vote: both journals are in the same place and are lost together.
 /// </remarks>
-internal class Acceptor(NodeId self, AcceptorState memory) : IRole
+internal class Acceptor(NodeId self, AcceptorState state) : IRole
 {
     /// <summary>An acceptor with an empty journal.</summary>
     public Acceptor(NodeId self)
@@ -22,10 +22,10 @@ internal class Acceptor(NodeId self, AcceptorState memory) : IRole
     protected bool IsAdmitted { get; private set; }
 
     /// <summary>The stored state.</summary>
-    public AcceptorState Memory => memory;
+    public AcceptorState State => state;
 
     /// <inheritdoc/>
-    public void Recover(IEvent stored) => memory.Recover(stored);
+    public void Recover(IEvent stored) => state.Recover(stored);
 
     /// <inheritdoc/>
     public virtual void Start(TimeSpan now, Effects effects) => GetVotingStatus(effects);
@@ -55,7 +55,7 @@ internal class Acceptor(NodeId self, AcceptorState memory) : IRole
                 OnAccept(from, accept, effects);
                 break;
             case GetVotes get when IsAdmitted:
-                foreach (var part in MessageBatch.Split(memory.AcceptedStates(get.Instances)))
+                foreach (var part in MessageBatch.Split(state.AcceptedStates(get.Instances)))
                     effects.SendWhenDurable(from, new Report(get.Number, part));
                 break;
         }
@@ -64,24 +64,24 @@ internal class Acceptor(NodeId self, AcceptorState memory) : IRole
     private void OnAccept(RoleAddress to, Accept accept, Effects effects)
     {
         Refuse(to, accept.Ballot, accept.Proposals.Select(p => p.Instance), effects);
-        var accepted = accept.Proposals.Where(p => Stands(accept.Ballot, memory.PromisedIn(p.Instance))).ToList();
+        var accepted = accept.Proposals.Where(p => IsAllowed(accept.Ballot, state.PromisedIn(p.Instance))).ToList();
         if (accepted.Count == 0)
             return;
-        var fresh = accepted.Where(p => memory.AcceptedIn(p.Instance)?.Ballot != accept.Ballot).ToList();
+        var fresh = accepted.Where(p => state.AcceptedIn(p.Instance)?.Ballot != accept.Ballot).ToList();
         foreach (var again in accepted.Except(fresh))
-            Invariant.Require(memory.AcceptedIn(again.Instance)!.Value.Value.Equals(again.Value), "P3: one value for a ballot");
+            Invariant.Require(state.AcceptedIn(again.Instance)!.Value.Value.Equals(again.Value), "P3: one value for a ballot");
         if (fresh.Count > 0)
-            memory.Vote(accept.Ballot, fresh, effects);
+            state.Vote(accept.Ballot, fresh, effects);
         foreach (var part in MessageBatch.Split(accepted.Select(p => p.Instance)))
             SendAccepted(to, new Accepted(accept.Ballot, part), effects);
     }
 
     /// <summary>Whether a ballot is high enough, given the promised one.</summary>
-    protected virtual bool Stands(Ballot ballot, Ballot promised) => ballot >= promised;
+    protected virtual bool IsAllowed(Ballot ballot, Ballot promised) => ballot >= promised;
 
     /// <summary>Stores a promise.</summary>
     protected virtual void Promise(Ballot ballot, IReadOnlyList<InstanceId> instances, Effects effects) =>
-        memory.Promise(ballot, instances, effects);
+        state.Promise(ballot, instances, effects);
 
     /// <summary>Sends a vote as soon as it is durable.</summary>
     protected virtual void SendAccepted(RoleAddress to, Accepted vote, Effects effects) => effects.SendWhenDurable(to, vote);
@@ -91,19 +91,19 @@ internal class Acceptor(NodeId self, AcceptorState memory) : IRole
     private void OnPrepare(RoleAddress from, Prepare prepare, Effects effects)
     {
         Refuse(from, prepare.Ballot, prepare.Instances, effects);
-        var promised = prepare.Instances.Where(i => Stands(prepare.Ballot, memory.PromisedIn(i))).ToList();
+        var promised = prepare.Instances.Where(i => IsAllowed(prepare.Ballot, state.PromisedIn(i))).ToList();
         if (promised.Count == 0)
             return;
-        var fresh = promised.Where(i => memory.PromisedIn(i) < prepare.Ballot).ToList();
+        var fresh = promised.Where(i => state.PromisedIn(i) < prepare.Ballot).ToList();
         if (fresh.Count > 0)
             Promise(prepare.Ballot, fresh, effects);
-        foreach (var part in MessageBatch.Split(memory.AcceptedStates(promised)))
+        foreach (var part in MessageBatch.Split(state.AcceptedStates(promised)))
             effects.SendWhenDurable(from, new Promise(prepare.Ballot, part));
     }
 
     private void Refuse(RoleAddress to, Ballot ballot, IEnumerable<InstanceId> instances, Effects effects)
     {
-        var refused = instances.Select(i => new Refusal(i, memory.PromisedIn(i))).Where(r => !Stands(ballot, r.Promised)).ToList();
+        var refused = instances.Select(i => new Refusal(i, state.PromisedIn(i))).Where(r => !IsAllowed(ballot, r.Promised)).ToList();
         foreach (var part in MessageBatch.Split(refused))
             effects.Send(to, new Reject(ballot, part));
     }

@@ -93,17 +93,17 @@ internal class RegisterAcceptor(NodeId self, Acceptor acceptor, ClientSecret ope
         }
         else if (_merge?.Configuration != Membership.Configuration)
         {
-            _merge = new VoteMerge(Membership.ToQuorum(), FormerQuorum(), acceptor.Memory);
+            _merge = new VoteMerge(Membership.ToQuorum(), FormerQuorum(), acceptor.State);
             _merge.Ask(effects);
         }
     }
 
     private IReadOnlyList<AcceptedState> PageAfter(string name)
     {
-        if (_listed is null || (name.Length == 0 && _listed.Length != acceptor.Memory.Count))
-            _listed = [.. acceptor.Memory.Instances];
+        if (_listed is null || (name.Length == 0 && _listed.Length != acceptor.State.Count))
+            _listed = [.. acceptor.State.Instances];
         var place = Array.BinarySearch(_listed, new InstanceId(name));
-        var votes = _listed.Skip(place < 0 ? ~place : place + 1).Select(i => new AcceptedState(i, acceptor.Memory.AcceptedIn(i)));
+        var votes = _listed.Skip(place < 0 ? ~place : place + 1).Select(i => new AcceptedState(i, acceptor.State.AcceptedIn(i)));
         return MessageBatch.Split(votes.Where(v => v.Accepted is not null).Take(pageSize)).FirstOrDefault([]);
     }
 }

@@ -9,7 +9,7 @@ namespace Akka.Consensus.Core.SinglePaxos;
 /// <remarks>
 /// Values from still earlier configurations are included too: a configuration ends only after a majority of its voters has merged.
 /// </remarks>
-internal sealed class VoteMerge(Quorum present, Quorum former, AcceptorState memory)
+internal sealed class VoteMerge(Quorum present, Quorum former, AcceptorState state)
 {
     private readonly SortedDictionary<NodeId, Cursor> _cursors = [];
     private readonly HashSet<NodeId> _copied = [];
@@ -36,7 +36,7 @@ internal sealed class VoteMerge(Quorum present, Quorum former, AcceptorState mem
             return false;
         if (page.Votes.Count > 0)
         {
-            memory.Copy(page.Votes, effects);
+            state.Copy(page.Votes, effects);
             _cursors[from] = new Cursor(page.Votes[^1].Instance.Name, isMerged);
             Ask(from, effects);
             return false;

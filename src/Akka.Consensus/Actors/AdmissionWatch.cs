@@ -17,8 +17,8 @@ internal sealed class AdmissionWatch(ConsensusSettings settings, ILoggingAdapter
         _since ??= now;
         if (admission.IsAdmitted && _said is not null)
             Say(settings.Join ? "this node was added to the group" : "every voter knows this node's journal: it votes");
-        else if (!admission.IsAdmitted && admission.DisownedBy is { } by)
-            Complain($"{settings.NodeId} does not vote: its journal in {settings.DataDirectory} is new, and {by} knows it with another "
+        else if (!admission.IsAdmitted && admission.MismatchReportedBy is { } by)
+            LogProblem($"{settings.NodeId} does not vote: its journal in {settings.DataDirectory} is new, and {by} knows it with another "
                 + "one. What that one promised is lost. If the old journal still exists, stop this node and put it back. If not, start a "
                 + $"node with --join, a new id and an empty folder, then run: akka-consensus members replace {settings.NodeId} --with ID");
         else if (!admission.IsAdmitted && !admission.Missing.Any())
@@ -37,7 +37,7 @@ internal sealed class AdmissionWatch(ConsensusSettings settings, ILoggingAdapter
         log.Info("{0}", what);
     }
 
-    private void Complain(string what)
+    private void LogProblem(string what)
     {
         if (_said == what)
             return;

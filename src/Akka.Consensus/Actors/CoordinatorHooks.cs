@@ -4,7 +4,7 @@ using Akka.Consensus.Core.AtomicCommit;
 namespace Akka.Consensus.Actors;
 
 /// <summary>The hooks of a coordinator: periodically records its active transactions.</summary>
-internal sealed class CoordinatorHooks(CoordinatorRole coordinator, NodeId self, TransactionBoard board) : RoleHooks
+internal sealed class CoordinatorHooks(CoordinatorRole coordinator, NodeId self, ActiveTransactions board) : RoleHooks
 {
     private readonly string _name = $"coordinator {self}";
 

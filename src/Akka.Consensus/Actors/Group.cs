@@ -45,7 +45,7 @@ internal sealed class Group : UntypedActor
             () => new SinglePaxos.Proposer(self, quorum, SinglePaxos.RegisterLimits.Standard, (ulong)Random.Shared.NextInt64()));
         Supervise(Role.RegisterLearner, () => new SinglePaxos.Learner(self, SinglePaxos.RegisterLimits.Standard));
         Supervise(Role.CommitAcceptor, () => new AcceptorRole(self, settings.Commit));
-        var board = TransactionBoard.Get(Context.System);
+        var board = ActiveTransactions.Get(Context.System);
         Supervise(Role.Coordinator, _ => NewCoordinator(self, quorum, settings.Commit, board));
         OpenGateway();
     }
@@ -68,7 +68,7 @@ internal sealed class Group : UntypedActor
         return new RoleIncarnation(administered, new LeaderHooks(role, _consensus, _router, log));
     }
 
-    private static RoleIncarnation NewCoordinator(NodeId self, Quorum quorum, CommitSettings settings, TransactionBoard board)
+    private static RoleIncarnation NewCoordinator(NodeId self, Quorum quorum, CommitSettings settings, ActiveTransactions board)
     {
         var coordinator = new CoordinatorRole(self, quorum.Members, settings, new CoordinatorState(self, settings),
             (ulong)Random.Shared.NextInt64());

@@ -31,7 +31,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     private readonly RoleJournal _journal;
     private readonly RoleMeter _meter;
     private readonly RefusalLog _refusals;
-    private readonly TimeSpan _calm;
+    private readonly TimeSpan _slowTickInterval;
     private Pace _pace;
 
     public RoleActor(Role role, Func<ILoggingAdapter, RoleIncarnation> begin, Consensus consensus, Router router)
@@ -45,7 +45,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         (PersistenceId, JournalPluginId, SnapshotPluginId) = PersistenceOf(consensus.Settings.Group, role);
         _meter = new RoleMeter(consensus.Settings, Peers.NameOf(role));
         _refusals = new RefusalLog(_log);
-        _calm = consensus.Settings.Limits.ElectionTimeout / 4;
+        _slowTickInterval = consensus.Settings.Limits.ElectionTimeout / 4;
         _snapshots = new SnapshotWriter(SaveSnapshot);
         _sweeper = new JournalSweeper(DeleteMessages);
         _writes = new WriteOrder<Effect>(SendDeferred);
@@ -236,7 +236,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         if (pace <= _pace)
             return;
         _pace = pace;
-        var delay = pace == Pace.Calm ? Beat.Until(_calm) : _consensus.Settings.HeartbeatInterval;
+        var delay = pace == Pace.Slow ? Beat.Until(_slowTickInterval) : _consensus.Settings.HeartbeatInterval;
         Timers.StartSingleTimer(Tick.Instance, Tick.Instance, delay);
     }
 

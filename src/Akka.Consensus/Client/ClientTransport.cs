@@ -20,7 +20,7 @@ internal interface IClientTransport
     /// <param name="packet">The answer.</param>
     /// <param name="sender">Its sender, according to Akka.</param>
     /// <param name="self">The client that received it.</param>
-    bool Believes(Packet packet, IActorRef sender, RoleAddress self);
+    bool IsAuthentic(Packet packet, IActorRef sender, RoleAddress self);
 
     /// <summary>The connection to an address was closed. Messages for any node avoid it for a while.</summary>
     /// <returns>The voter at that address; null if none is known.</returns>
@@ -46,7 +46,7 @@ internal sealed class MemberTransport(Peers peers) : IClientTransport
             peers.Any(target.Role)?.Tell(packet.For(target with { Name = "" }), sender);
     }
 
-    public bool Believes(Packet packet, IActorRef sender, RoleAddress self) =>
+    public bool IsAuthentic(Packet packet, IActorRef sender, RoleAddress self) =>
         peers.OriginOf(packet, sender, self) is Origin.OwnNode or Origin.ItsVoter && _epoch.Admits(packet);
 
     public NodeId? Disconnected(Address address) => peers.Disconnected(address);

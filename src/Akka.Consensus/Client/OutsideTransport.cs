@@ -38,7 +38,7 @@ internal sealed class OutsideTransport : IClientTransport
     /// An answer comes through the node that was asked, which does not say who wrote it. So this trusts the configured contact points and
     /// the voters that they name.
     /// </remarks>
-    public bool Believes(Packet packet, IActorRef sender, RoleAddress self)
+    public bool IsAuthentic(Packet packet, IActorRef sender, RoleAddress self)
     {
         if (packet.IsForAnotherClient(self))
             return false;

@@ -87,7 +87,7 @@ internal sealed class RequestClientActor(ConsensusSettings settings, IClientTran
                 _core.Cancel(cancel.Number);
                 Finish(cancel.Number, null);
                 break;
-            case Packet packet when !transport.Believes(packet, Sender, RoleAddress.Client(_id.Name)):
+            case Packet packet when !transport.IsAuthentic(packet, Sender, RoleAddress.Client(_id.Name)):
                 break; // the sender only claims to be a voter
             case Packet packet:
                 _core.Receive(packet.From, packet.Message, _effects);

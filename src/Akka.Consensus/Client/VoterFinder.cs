@@ -35,7 +35,7 @@ internal sealed class VoterFinder(OutsideTransport transport) : UntypedActor, IW
     {
         switch (message)
         {
-            case Packet { Message: StatusAnswer status } packet when transport.Believes(packet, Sender, RoleAddress.Client(_id.Name)):
+            case Packet { Message: StatusAnswer status } packet when transport.IsAuthentic(packet, Sender, RoleAddress.Client(_id.Name)):
                 transport.Learn(status);
                 transport.SendToSilent(Question(), Self);
                 break;

@@ -126,7 +126,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
             case Packet { Message: Unreadable } packet:
                 _refusals.Log(packet, Sender);
                 break;
-            case Packet packet when !_transport.Believes(packet, Sender, _address):
+            case Packet packet when !_transport.IsAuthentic(packet, Sender, _address):
                 break; // the sender only claims to be a voter
             case Packet packet:
                 _sentSinceAnswer = 0;

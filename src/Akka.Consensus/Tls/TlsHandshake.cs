@@ -41,7 +41,7 @@ internal sealed class TlsHandshake
     /// Performs the handshake with a peer that connected to this process. Blocks until it is complete or the socket is closed.
     /// </summary>
     /// <returns>The encrypted stream; null if the handshake failed.</returns>
-    public SslStream? Accept(Socket socket, IPEndPoint peer) => Shake(socket, peer.ToString(), host: null, (stream, check) =>
+    public SslStream? Accept(Socket socket, IPEndPoint peer) => Authenticate(socket, peer.ToString(), host: null, (stream, check) =>
         stream.AuthenticateAsServer(new SslServerAuthenticationOptions
         {
             ServerCertificateContext = _certificate,
@@ -54,7 +54,7 @@ internal sealed class TlsHandshake
     /// Performs the handshake with a peer that this process connected to. Blocks until it is complete or the socket is closed.
     /// </summary>
     /// <returns>The encrypted stream; null if the handshake failed, on either side.</returns>
-    public SslStream? Connect(Socket socket, Address peer) => Shake(socket, peer.ToString(), peer.Host, (stream, check) =>
+    public SslStream? Connect(Socket socket, Address peer) => Authenticate(socket, peer.ToString(), peer.Host, (stream, check) =>
         stream.AuthenticateAsClient(new SslClientAuthenticationOptions
         {
             TargetHost = peer.Host,
@@ -69,7 +69,8 @@ internal sealed class TlsHandshake
     /// </summary>
     private static X509ChainPolicy Offline() => new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
 
-    private SslStream? Shake(Socket socket, string peer, string? host, Action<SslStream, RemoteCertificateValidationCallback> authenticate)
+    private SslStream? Authenticate(Socket socket, string peer, string? host,
+        Action<SslStream, RemoteCertificateValidationCallback> authenticate)
     {
         var stream = new SslStream(new NetworkStream(socket, ownsSocket: false), leaveInnerStreamOpen: false);
         var refused = default(string);

@@ -13,7 +13,7 @@ namespace Akka.Consensus.Transactions;
 public sealed class AtomicCommit : IAtomicCommit, IExtension
 {
     // How long another voter is preferred after the node's own voter did not answer.
-    private static readonly TimeSpan Detour = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PreferenceDuration = TimeSpan.FromMinutes(1);
 
     private readonly ExtendedActorSystem _system;
     private readonly Consensus _consensus;
@@ -107,7 +107,7 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         var taken = reply as SerialTaken ?? throw new ConsensusUnavailableException($"transaction {id} was not begun: "
             + $"none of the voters {string.Join(", ", candidates)} answered within {Durations.Text(timeout)}");
         if (taken.Coordinator != candidates[0])
-            _preferred = new Preference(taken.Coordinator, Clock.Now + Detour);
+            _preferred = new Preference(taken.Coordinator, Clock.Now + PreferenceDuration);
         return new Transaction(id, DrawNonce(), options.Protocol, taken.Coordinator, participants,
             AcceptorsOf(options, taken.Coordinator, [.. taken.Voters.Order()]), taken.Serial);
     }

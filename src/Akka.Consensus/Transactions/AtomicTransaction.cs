@@ -30,7 +30,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         if (!PlainText.IsValid(name, Transaction.MaxNameLength))
             throw new ArgumentException($"the path of a participant has at most {Transaction.MaxNameLength} characters: {name}",
                 nameof(participant));
-        if (Draft(name).Size > Transaction.MaxBytes)
+        if (LargestWith(name).Size > Transaction.MaxBytes)
             throw new ArgumentException($"the paths of the participants take more than {Transaction.MaxBytes} bytes together: they stand "
                 + "in every message", nameof(participant));
         var written = Operations.Write(system, operation);
@@ -74,7 +74,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
     }
 
     /// <summary>The transaction with one more participant, and with the largest possible acceptors, to compute its maximum size.</summary>
-    private Transaction Draft(string next) =>
+    private Transaction LargestWith(string next) =>
         new(id, 0, options.Protocol, new NodeId(new string('x', NodeId.MaxLength)), [.. _parts.Select(p => p.Participant), next],
         [.. Enumerable.Repeat(new NodeId(new string('x', NodeId.MaxLength)), MostAcceptors)], Serial: 0);
 

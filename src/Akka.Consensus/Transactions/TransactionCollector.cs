@@ -40,7 +40,7 @@ internal sealed class TransactionCollector : UntypedActor, IWithTimers
     {
         switch (message)
         {
-            case Packet packet when _outside?.Believes(packet, Sender, Asking) == false:
+            case Packet packet when _outside?.IsAuthentic(packet, Sender, Asking) == false:
                 break;
             case Packet { Message: TransactionList list }:
                 if (_answers.Count == 0)

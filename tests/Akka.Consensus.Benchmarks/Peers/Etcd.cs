@@ -30,17 +30,17 @@ internal sealed class Etcd : LockService
         var timeout = TimeSpan.FromSeconds(clients == 1 ? 0.4 : 30);
         var pairs = await Task.WhenAll(Enumerable.Range(0, clients).Select(async Task<Func<Task>> (client) =>
         {
-            var lease = await Insist(by => etcd.LeaseGrantAsync(new LeaseGrantRequest { TTL = 3600 }, null, by, stop));
+            var lease = await Retry(by => etcd.LeaseGrantAsync(new LeaseGrantRequest { TTL = 3600 }, null, by, stop));
             var request = new LockRequest { Name = ByteString.CopyFromUtf8($"{run}-{(hot ? 0 : client)}"), Lease = lease.ID };
             return async () =>
             {
-                var held = await Insist(by => etcd.LockAsync(request, null, by, stop));
-                await Insist(by => etcd.UnlockAsync(new UnlockRequest { Key = held.Key }, null, by, stop));
+                var held = await Retry(by => etcd.LockAsync(request, null, by, stop));
+                await Retry(by => etcd.UnlockAsync(new UnlockRequest { Key = held.Key }, null, by, stop));
             };
         }));
         return await PairBench.MeasureAsync(pairs, BenchExtent.Of(TimeSpan.FromSeconds(seconds)), hot, stop);
 
-        async Task<T> Insist<T>(Func<DateTime, Task<T>> call)
+        async Task<T> Retry<T>(Func<DateTime, Task<T>> call)
         {
             while (true)
             {

@@ -37,10 +37,10 @@ public sealed class ExpectedResultsSpec
         var scene = WithACrashInDoubt(CommitProtocol.TwoPhase);
 
         scene.Begin().Pass(600);
-        Assert.Equal("in doubt, in doubt, in doubt", scene.Stands);
+        Assert.Equal("in doubt, in doubt, in doubt", scene.States);
 
         scene.Restart("n1").Pass(5);
-        Assert.Equal("Commit, Commit, Commit", scene.Stands);
+        Assert.Equal("Commit, Commit, Commit", scene.States);
         Assert.Equal(Decision.Commit, scene.Answer);
     }
 
@@ -51,7 +51,7 @@ public sealed class ExpectedResultsSpec
 
         scene.Begin().Pass(30);
 
-        Assert.Equal("Commit, Commit, Commit", scene.Stands);
+        Assert.Equal("Commit, Commit, Commit", scene.States);
     }
 
     [Theory(DisplayName = "3PC AC5 should hold when the coordinator crashes before or after all know that all have voted yes: ")]
@@ -63,7 +63,7 @@ public sealed class ExpectedResultsSpec
         scene.CrashAt("n1", (does, _, what) => does == "received" && what.GetType() == received);
 
         scene.Begin().Pass(30);
-        Assert.Equal(expected, scene.Stands);
+        Assert.Equal(expected, scene.States);
 
         scene.Restart("n1").Pass(5);
         Assert.Equal(expected.Split(',')[0], scene.Answer.ToString());
@@ -81,10 +81,10 @@ public sealed class ExpectedResultsSpec
 
         scene.Begin().Pass(1);
         scene.Restart("p1").Restart("p2").Restart("n1").Pass(30);
-        Assert.Equal("in doubt, in doubt, down", scene.Stands);
+        Assert.Equal("in doubt, in doubt, down", scene.States);
 
         scene.Restart("p3").Pass(5);
-        Assert.Equal("Commit, Commit, Commit", scene.Stands);
+        Assert.Equal("Commit, Commit, Commit", scene.States);
     }
 
     [Fact(DisplayName = "3PC AC1 should fail when the network is divided between those who know that all have voted yes and those who do "
@@ -105,7 +105,7 @@ public sealed class ExpectedResultsSpec
 
         scene.Begin().Pass(60);
 
-        Assert.Equal("Commit, Abort, Abort", scene.Stands);
+        Assert.Equal("Commit, Abort, Abort", scene.States);
     }
 
     [Fact(DisplayName = "Paxos Commit AC5 should hold in the crash that blocks 2PC")]
@@ -117,7 +117,7 @@ public sealed class ExpectedResultsSpec
 
         scene.Begin().Pass(10);
 
-        Assert.Equal("Commit, Commit, Commit", scene.Stands);
+        Assert.Equal("Commit, Commit, Commit", scene.States);
     }
 
     [Theory(DisplayName = "Paxos Commit should commit with F acceptors down, and not with one more: ")]
@@ -132,7 +132,7 @@ public sealed class ExpectedResultsSpec
 
         scene.Begin().Pass(20);
 
-        Assert.Equal(expected, scene.Stands);
+        Assert.Equal(expected, scene.States);
     }
 
     [Theory(DisplayName = "AC3 without faults all that everybody agrees to should be committed, and what one refuses aborted: ")]
@@ -144,8 +144,8 @@ public sealed class ExpectedResultsSpec
         var agreed = new Scene(protocol).Begin().Pass(1);
         var refused = new Scene(protocol).Begin(refusals: 100).Pass(2);
 
-        Assert.Equal((Decision.Commit, "Commit, Commit, Commit"), (agreed.Answer!.Value, agreed.Stands));
-        Assert.Equal((Decision.Abort, "Abort, Abort, Abort"), (refused.Answer!.Value, refused.Stands));
+        Assert.Equal((Decision.Commit, "Commit, Commit, Commit"), (agreed.Answer!.Value, agreed.States));
+        Assert.Equal((Decision.Abort, "Abort, Abort, Abort"), (refused.Answer!.Value, refused.States));
     }
 
     /// <summary>The coordinator crashes when it has stored a commit, and has told nobody.</summary>

@@ -242,7 +242,7 @@ public sealed class ForgottenTransactionSpec
         var role = NewCoordinators();
         var late = New(TakeSerial(role));
         for (var i = 0; i <= Settings.MaxOutcomes; i++)
-            role.Memory.End(TransactionResult.Of(NewPaxos(TakeSerial(role)), Decision.Commit, null), _effects);
+            role.State.End(TransactionResult.Of(NewPaxos(TakeSerial(role)), Decision.Commit, null), _effects);
         Receive(role, At("a"), new NeedDecision(late));
         Assert.IsType<Unknown>(_effects.Items[^1].Message);
 

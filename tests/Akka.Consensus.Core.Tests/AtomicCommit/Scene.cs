@@ -11,15 +11,15 @@ namespace Akka.Consensus.Core.Tests.AtomicCommit;
 /// </summary>
 internal sealed class Scene
 {
-    private const long Blink = 1;
+    private const long ShortestCut = 1;
 
     private readonly Script _script = new();
 
     public Scene(CommitProtocol protocol, Func<TransactionsPlan, TransactionsPlan>? change = null, params string[] ignored)
     {
-        var plan = TransactionsPlan.Calm with { Protocol = protocol };
+        var plan = TransactionsPlan.None with { Protocol = protocol };
         plan = change?.Invoke(plan) ?? plan;
-        var world = new World(luck: 1, plan.Faults, new Trace()) { Oracles = Oracles.AllBut([.. ignored, "AC3"]) };
+        var world = new World(seed: 1, plan.Faults, new Trace()) { Oracles = Oracles.AllBut([.. ignored, "AC3"]) };
         Bank = new Bank(world, plan, TransactionCores.Sound);
         Bank.Group.Observers.Add(_script);
         foreach (var node in world.All)
@@ -77,7 +77,7 @@ internal sealed class Scene
     public Scene CrashAt(string node, Moment moment) => At(moment, () =>
     {
         foreach (var other in Bank.World.All.Where(n => n.Name != node))
-            Bank.World.Conditions.Cut(Node(node).Number, other.Number, Blink);
+            Bank.World.Conditions.Cut(Node(node).Number, other.Number, ShortestCut);
         Bank.World.Schedule.After(0, () => Node(node).Crash());
     });
 
@@ -99,7 +99,7 @@ internal sealed class Scene
     }
 
     /// <summary>How far a participant has come: <c>in doubt</c>, <c>Commit</c>, <c>Abort</c>, or <c>not asked</c>; <c>down</c>.</summary>
-    public string StandOf(string participant)
+    public string StateOf(string participant)
     {
         if (!Node(participant).IsUp)
             return "down";
@@ -109,7 +109,7 @@ internal sealed class Scene
     }
 
     /// <summary>What all participants have come to, with commas between them.</summary>
-    public string Stands => string.Join(", ", Transaction.Participants.Select(StandOf));
+    public string States => string.Join(", ", Transaction.Participants.Select(StateOf));
 
     private sealed class Script : Observer
     {

@@ -17,7 +17,7 @@ public sealed class SilentCoordinatorSpec
 
         scene.Begin(timeout: 30).Pass(10);
 
-        Assert.Equal((Decision.Commit, "Commit, Commit, Commit"), (scene.Answer, scene.Stands));
+        Assert.Equal((Decision.Commit, "Commit, Commit, Commit"), (scene.Answer, scene.States));
     }
 
     [Fact(DisplayName = "A transaction should be begun through another voter when the first is silent")]
@@ -61,6 +61,6 @@ public sealed class SilentCoordinatorSpec
         scene.Pass(20);
 
         Assert.False(scene.Node("n2").IsUp);
-        Assert.Equal((Decision.Commit, "Commit, Commit, Commit"), (scene.Answer, scene.Stands));
+        Assert.Equal((Decision.Commit, "Commit, Commit, Commit"), (scene.Answer, scene.States));
     }
 }

@@ -61,10 +61,10 @@ public sealed class TwoPhaseFailuresSpec
             scene.CrashAt("p1", Participant[participant["before it ".Length..]]);
 
         scene.Begin().Pass(10);
-        var stands = scene.Stands;
+        var states = scene.States;
         scene.Restart("n1").Restart("p1").Pass(10).Restart("p1").Pass(10);
 
-        Assert.Equal((meanwhile, finally_), (stands, scene.Stands));
+        Assert.Equal((meanwhile, finally_), (states, scene.States));
     }
 
     [Fact(DisplayName = "A participant in doubt should abort when a fellow has not voted, though the coordinator is away")]
@@ -76,7 +76,7 @@ public sealed class TwoPhaseFailuresSpec
 
         scene.Begin().Pass(10);
 
-        Assert.Equal("Abort, Abort, Abort", scene.Stands);
+        Assert.Equal("Abort, Abort, Abort", scene.States);
     }
 
     [Fact(DisplayName = "A client that asks again after a crash should not begin once more what was aborted")]

@@ -10,11 +10,11 @@ namespace Akka.Consensus.Core.Tests.Authorization;
 /// <summary>What is let in from whom.</summary>
 public sealed class SenderCheckSpec
 {
-    private const string Fellow = "akka.tcp://shop@10.0.0.1:4053/user/account";
+    private const string OtherParticipant = "akka.tcp://shop@10.0.0.1:4053/user/account";
 
     private static readonly NodeId Node = new("node-2");
-    private static readonly Transaction Transfer = new(new TransactionId("transfer"), 7, CommitProtocol.TwoPhase, Node, [Fellow], [],
-        Serial: 1);
+    private static readonly Transaction Transfer = new(new TransactionId("transfer"), 7, CommitProtocol.TwoPhase, Node, [OtherParticipant],
+        [], Serial: 1);
 
     /// <summary>Every message that a core can be sent, but what clients say.</summary>
     public static TheoryData<Type> MessagesOfVoters =>
@@ -72,7 +72,7 @@ public sealed class SenderCheckSpec
     [Fact]
     public void A_participant_should_speak_of_its_own_transactions_only_and_from_where_it_lives()
     {
-        var from = new RoleAddress(Role.Participant, Fellow);
+        var from = new RoleAddress(Role.Participant, OtherParticipant);
         Assert.True(SenderCheck.Passes(from, Origin.ItsParticipant, new Voted(Transfer, Vote.Yes, null)));
         Assert.False(SenderCheck.Passes(from, Origin.Elsewhere, new Voted(Transfer, Vote.Yes, null)));
         Assert.False(SenderCheck.Passes(from, Origin.ItsVoter, new Decide(Transfer, Decision.Commit)));
@@ -84,7 +84,7 @@ public sealed class SenderCheckSpec
     [Fact]
     public void A_participant_should_not_say_what_only_voters_say()
     {
-        var from = new RoleAddress(Role.Participant, Fellow);
+        var from = new RoleAddress(Role.Participant, OtherParticipant);
 
         IMessage[] messages =
         [

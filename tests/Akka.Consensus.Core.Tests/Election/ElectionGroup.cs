@@ -51,7 +51,7 @@ internal sealed class ElectionGroup
         Deliver(member);
     }
 
-    public void Mend() => _cut.Clear();
+    public void Heal() => _cut.Clear();
 
     /// <summary>The journal of a member hangs.</summary>
     public void Stall(int member) => _stalled.Add(member);

@@ -117,7 +117,7 @@ public sealed class ExploreCommandSpec
         private sealed class Wrong(NodeId self, Quorum quorum, GroupSettings settings, long incarnation)
             : Acceptor(self, quorum, settings, incarnation)
         {
-            protected override bool Stands(RoleAddress from, Ballot ballot, Effects effects) => false;
+            protected override bool CheckBallot(RoleAddress from, Ballot ballot, Effects effects) => false;
         }
     }
 

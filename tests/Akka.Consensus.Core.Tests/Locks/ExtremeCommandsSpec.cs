@@ -108,8 +108,8 @@ public sealed class ExtremeCommandsSpec
             if (random.Next(40) == 0)
                 other = Replica.Of(replica.Written());
 
-            var told = replica.Carry(new LogIndex(at), command);
-            Assert.Equal(told.Select(Text), other.Carry(new LogIndex(at), command).Select(Text));
+            var told = replica.Apply(new LogIndex(at), command);
+            Assert.Equal(told.Select(Text), other.Apply(new LogIndex(at), command).Select(Text));
             Assert.True(at % 5 > 0 || replica.Written().AsSpan().SequenceEqual(other.Written()), "two replicas have different states");
             answers.UnionWith(told.OfType<SessionAnswers>().SelectMany(a => a.Items).Select(a => a.Answer.GetType()));
         }
@@ -178,7 +178,7 @@ public sealed class ExtremeCommandsSpec
             return writer.ToArray();
         }
 
-        public List<IMessage> Carry(LogIndex index, Command command)
+        public List<IMessage> Apply(LogIndex index, Command command)
         {
             Assert.True(command.Size >= 0 && command.ToString().Length > 0);
             command.AddTo(ref _log);

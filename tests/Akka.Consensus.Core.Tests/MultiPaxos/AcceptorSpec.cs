@@ -238,7 +238,7 @@ public sealed partial class AcceptorSpec
 
         Receive(new JournalMismatch(new JournalMark(Incarnation + 1, 50)));
 
-        Assert.Equal(Leader.Node, _acceptor.Admission.DisownedBy);
+        Assert.Equal(Leader.Node, _acceptor.Admission.MismatchReportedBy);
         Assert.Empty(Receive(new Prepare(Ballot(1))));
     }
 

@@ -11,11 +11,11 @@ public sealed class OperatorSecretSpec
     private static readonly ClientSecret Operators = ClientSecret.Of("only operators know it");
     private static readonly SessionId Session = new(3);
 
-    public static TheoryData<string> Takings => ["release", "end"];
+    public static TheoryData<string> Revocations => ["release", "end"];
 
     [Theory(DisplayName = "A request that takes something away should be refused without the operators' secret, and what comes with it be "
         + "proposed")]
-    [MemberData(nameof(Takings))]
+    [MemberData(nameof(Revocations))]
     public void A_request_that_takes_away_should_be_refused_without_the_secret(string what)
     {
         var node = Established(Operators);
@@ -27,7 +27,7 @@ public sealed class OperatorSecretSpec
     }
 
     [Theory(DisplayName = "With the operators' secret, and where they have none, it should be proposed")]
-    [MemberData(nameof(Takings))]
+    [MemberData(nameof(Revocations))]
     public void With_the_secret_it_should_be_proposed(string what)
     {
         var shown = Established(Operators).AskAs(Operators, Request(1, Taking(what)));

@@ -103,7 +103,7 @@ internal sealed class ClientAndGroup
     }
 
     /// <summary>Everything arrives at once, until nothing more is sent.</summary>
-    public void Settle()
+    public void Stabilize()
     {
         while (Asked.Count > 0 || Answered.Count > 0)
         {

@@ -54,7 +54,7 @@ public sealed class LossScenariosSpec
     {
         var (holder, token) = _scene.HoldByAnother();
         _scene.Acquire(1);
-        _scene.Settle();
+        _scene.Stabilize();
         var session = _scene.Session!.Value;
         Assert.Equal(1, _scene.Table.Locks.View(null, "").Single().Waiting);
 
@@ -77,7 +77,7 @@ public sealed class LossScenariosSpec
     private void Hold()
     {
         _scene.Acquire(1);
-        _scene.Settle();
+        _scene.Stabilize();
         Assert.IsType<Acquired>(Assert.Single(_scene.Told));
         _scene.Told.Clear();
     }

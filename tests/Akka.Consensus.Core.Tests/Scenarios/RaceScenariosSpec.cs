@@ -11,7 +11,7 @@ public sealed class RaceScenariosSpec
     private readonly ClientAndGroup _scene = new();
 
     /// <summary>What becomes of the answers that are under way when the race is decided.</summary>
-    public enum Fate
+    public enum AnswerFault
     {
         Arrive,
         ArriveReversed,
@@ -19,17 +19,17 @@ public sealed class RaceScenariosSpec
         AreLost,
     }
 
-    public static TheoryData<bool, bool, Fate> Races
+    public static TheoryData<bool, bool, AnswerFault> Races
     {
         get
         {
-            var races = new TheoryData<bool, bool, Fate>();
+            var races = new TheoryData<bool, bool, AnswerFault>();
             foreach (var isTimeout in new[] { false, true })
             {
                 foreach (var isGrantFirst in new[] { false, true })
                 {
-                    foreach (var fate in Enum.GetValues<Fate>())
-                        races.Add(isTimeout, isGrantFirst, fate);
+                    foreach (var fault in Enum.GetValues<AnswerFault>())
+                        races.Add(isTimeout, isGrantFirst, fault);
                 }
             }
 
@@ -39,11 +39,11 @@ public sealed class RaceScenariosSpec
 
     [Theory(DisplayName = "A cancel or a timeout that races the grant should leave nobody with the lock, whatever becomes of the answers")]
     [MemberData(nameof(Races))]
-    public void A_cancel_or_timeout_that_races_the_grant_should_leave_no_orphan(bool isTimeout, bool isGrantFirst, Fate fate)
+    public void A_cancel_or_timeout_that_races_the_grant_should_leave_no_orphan(bool isTimeout, bool isGrantFirst, AnswerFault fault)
     {
         var (holder, token) = _scene.HoldByAnother();
         _scene.Acquire(1, isTimeout ? TimeSpan.FromSeconds(1) : null);
-        _scene.Settle();
+        _scene.Stabilize();
         var release = new SessionRequest(holder, 2, 1, new Release(ClientAndGroup.Name, 1, token));
 
         if (isGrantFirst)
@@ -55,12 +55,12 @@ public sealed class RaceScenariosSpec
         _scene.Choose();
         if (!isGrantFirst)
             _scene.Choose(release);
-        Suffer(fate);
+        Inject(fault);
 
         // What got no answer is asked again, and a keep-alive tells a client of what it holds.
-        _scene.Settle();
+        _scene.Stabilize();
         _scene.Pass(0.41);
-        _scene.Settle();
+        _scene.Stabilize();
 
         var reason = isTimeout ? AcquireFailure.TimedOut : AcquireFailure.Cancelled;
         Assert.Equal([new NotAcquired(1, reason)], _scene.Told.Where(told => told is not ReleaseConfirmed));
@@ -80,7 +80,7 @@ public sealed class RaceScenariosSpec
 
         _scene.Pass(0.41);
         Assert.IsType<Acquire>(Assert.IsType<SessionRequest>(Assert.Single(_scene.Asked)).Body);
-        _scene.Settle();
+        _scene.Stabilize();
 
         Assert.Equal(token, Assert.IsType<Acquired>(Assert.Single(_scene.Told)).Token);
         Assert.Equal((token, 0), _scene.Table.Locks.View(null, "").Select(l => (l.Token, l.Waiting)).Single());
@@ -90,9 +90,9 @@ public sealed class RaceScenariosSpec
     public void A_lost_release_and_a_retry_should_not_free_the_next_holder()
     {
         _scene.Acquire(1);
-        _scene.Settle();
+        _scene.Stabilize();
         _scene.Acquire(2);
-        _scene.Settle();
+        _scene.Stabilize();
         _scene.Release(1);
         _scene.Choose();
         var next = _scene.Table.Locks.View(null, "").Single();
@@ -100,24 +100,24 @@ public sealed class RaceScenariosSpec
 
         _scene.Pass(0.41);
         Assert.IsType<Release>(Assert.IsType<SessionRequest>(Assert.Single(_scene.Asked)).Body);
-        _scene.Settle();
+        _scene.Stabilize();
 
         Assert.Equal(next, _scene.Table.Locks.View(null, "").Single());
         Assert.Contains(new ReleaseConfirmed(1), _scene.Told);
         Assert.DoesNotContain(new ReleaseConfirmed(2), _scene.Told);
     }
 
-    private void Suffer(Fate fate)
+    private void Inject(AnswerFault fault)
     {
-        switch (fate)
+        switch (fault)
         {
-            case Fate.ArriveReversed:
+            case AnswerFault.ArriveReversed:
                 _scene.Answered.Reverse();
                 break;
-            case Fate.ArriveTwice:
+            case AnswerFault.ArriveTwice:
                 _scene.Answered.AddRange(_scene.Answered.ToList());
                 break;
-            case Fate.AreLost:
+            case AnswerFault.AreLost:
                 _scene.Answered.Clear();
                 break;
         }

@@ -219,20 +219,20 @@ public sealed class SessionTableSpec
         var sequences = new long[2];
         for (var i = 0; i < 100; i++)
         {
-            Carry(i % 2, new Acquire("x", Waits: false));
+            Apply(i % 2, new Acquire("x", Waits: false));
             if (table.Locks.HoldersOf("x").Any())
-                Carry(i % 2, new ForceRelease("x", table.Locks.HoldersOf("x").First().Token, "operator"));
+                Apply(i % 2, new ForceRelease("x", table.Locks.HoldersOf("x").First().Token, "operator"));
         }
 
         Assert.Equal((8, 0), (table.Revoked, table.Locks.Count));
         Assert.All(sessions, s => Assert.InRange(table.RequestsOf(s), 3, 5));
-        Assert.IsType<TooManyRequests>(Carry(0, new Acquire("x", Waits: false)));
+        Assert.IsType<TooManyRequests>(Apply(0, new Acquire("x", Waits: false)));
 
         // The first acquire of a session is its first request; to give it back shows that the client knows.
-        Assert.Equal(new NotHeld(), Carry(0, new Release("x", 1, default)));
-        Assert.IsType<Granted>(Carry(0, new Acquire("x", Waits: false)));
+        Assert.Equal(new NotHeld(), Apply(0, new Release("x", 1, default)));
+        Assert.IsType<Granted>(Apply(0, new Acquire("x", Waits: false)));
 
-        Answer Carry(int client, Request body)
+        Answer Apply(int client, Request body)
         {
             var (session, sequence) = (sessions[client], ++sequences[client]);
             table.Apply(new LogIndex(++index), new SessionRequest(session, sequence, sequence - 1, body), _effects);

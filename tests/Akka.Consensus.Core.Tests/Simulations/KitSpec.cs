@@ -17,7 +17,7 @@ public sealed class KitSpec
         + "not, at once")]
     public void A_message_should_wait_for_the_disk()
     {
-        var scene = new Scene(FaultPlan.Calm with { DiskMax = 50 });
+        var scene = new Scene(FaultPlan.None with { DiskMax = 50 });
         scene.Start();
 
         scene.Call(here => here.Write(1));
@@ -33,7 +33,7 @@ public sealed class KitSpec
     [Fact(DisplayName = "What comes while a write is under way should be gathered, and written together")]
     public void Writes_should_be_gathered()
     {
-        var scene = new Scene(FaultPlan.Calm);
+        var scene = new Scene(FaultPlan.None);
         scene.Start();
         var durableAt = new Dictionary<int, long>();
         scene.OnDurable = note => durableAt[note] = scene.World.Schedule.Now;
@@ -52,7 +52,7 @@ public sealed class KitSpec
         var kept = new SortedSet<int>();
         for (var seed = 1UL; seed <= 50; seed++)
         {
-            var scene = new Scene(FaultPlan.Calm, seed);
+            var scene = new Scene(FaultPlan.None, seed);
             scene.Start();
             scene.Call(here => here.Write(1));
             scene.Call(here => here.Write(2));
@@ -75,7 +75,7 @@ public sealed class KitSpec
         var left = new SortedSet<int>();
         for (var seed = 1UL; seed <= 100; seed++)
         {
-            var scene = new Scene(FaultPlan.Calm, seed);
+            var scene = new Scene(FaultPlan.None, seed);
             scene.Start();
             for (var note = 1; note <= 6; note++)
                 scene.Call(here => here.Write(note));
@@ -100,7 +100,7 @@ public sealed class KitSpec
         var found = false;
         for (var seed = 1UL; seed <= 100 && !found; seed++)
         {
-            var scene = new Scene(FaultPlan.Calm, seed, (Shell)Activator.CreateInstance(shell)!);
+            var scene = new Scene(FaultPlan.None, seed, (Shell)Activator.CreateInstance(shell)!);
             scene.Start();
             for (var note = 1; note <= 6; note++)
                 scene.Call(here => here.Write(note));
@@ -143,14 +143,14 @@ public sealed class KitSpec
         var (forgetful, broken) = (new SortedSet<int>(), new SortedSet<int>());
         for (var seed = 1UL; seed <= 30; seed++)
         {
-            var plan = FaultPlan.Calm with { Rates = FaultRates.None.With(Fault.WipedDisk, 50 * Ms).With(Fault.LeftBroken, 1_000_000) };
+            var plan = FaultPlan.None with { Rates = FaultRates.None.With(Fault.WipedDisk, 50 * Ms).With(Fault.LeftBroken, 1_000_000) };
             var scene = new Scene(plan, seed);
             var faults = new FaultInjector(scene.World, new OneWillDo(scene.World));
             faults.Start();
             faults.Begin();
             scene.World.Pass(60 * Ms);
             foreach (var role in new[] { Here, There })
-                scene.Role(role).Call<Notebook>((core, _, effects) => core.Write(1, effects));
+                scene.Role(role).Call<RecordingRole>((core, _, effects) => core.Write(1, effects));
             scene.World.PassUntil(plan.FaultyTime);
 
             var healthy = faults.Heal();
@@ -166,8 +166,8 @@ public sealed class KitSpec
     [Fact(DisplayName = "The roles of a node should crash together, and a role whose disk fails should die alone and come back")]
     public void A_role_should_die_alone_and_a_node_with_all_its_roles()
     {
-        var scene = new Scene(FaultPlan.Calm);
-        var sibling = scene.Group.Add(scene.Node(Here), RoleAddress.Learner(new NodeId("here")), () => new Notebook(There));
+        var scene = new Scene(FaultPlan.None);
+        var sibling = scene.Group.Add(scene.Node(Here), RoleAddress.Learner(new NodeId("here")), () => new RecordingRole(There));
         scene.Start();
         scene.World.Conditions.Fill(scene.Node(Here).Number, 10 * Ms);
 
@@ -186,7 +186,7 @@ public sealed class KitSpec
     [Fact(DisplayName = "A message for a node that stands still should wait, and one on a cut link should be lost")]
     public void Pauses_and_cuts_should_do_what_they_say()
     {
-        var scene = new Scene(FaultPlan.Calm);
+        var scene = new Scene(FaultPlan.None);
         scene.Start();
         var (here, there) = (scene.Node(Here), scene.Node(There));
 
@@ -207,13 +207,13 @@ public sealed class KitSpec
     [Fact(DisplayName = "A demand that is not met in its time, and a message for nobody, should be violations")]
     public void What_does_not_come_about_should_be_a_violation()
     {
-        var scene = new Scene(FaultPlan.Calm);
+        var scene = new Scene(FaultPlan.None);
         scene.Start();
 
         scene.World.Liveness.Demand("peace within 1 s", Schedule.Second, () => false, missing: () => "none in sight");
 
-        var unmet = Assert.Throws<ViolationException>(scene.World.Settle);
-        var lost = Assert.Throws<ViolationException>(() => scene.Role(Here).Call<Notebook>((_, _, effects) =>
+        var unmet = Assert.Throws<ViolationException>(scene.World.EndFaults);
+        var lost = Assert.Throws<ViolationException>(() => scene.Role(Here).Call<RecordingRole>((_, _, effects) =>
             effects.Send(RoleAddress.Learner(new NodeId("nobody")), new Note(1))));
 
         Assert.Equal("after faults: peace within 1 s: none in sight", unmet.Message);
@@ -222,7 +222,7 @@ public sealed class KitSpec
 
     private static Scene Started()
     {
-        var scene = new Scene(FaultPlan.Calm);
+        var scene = new Scene(FaultPlan.None);
         scene.Start();
         return scene;
     }
@@ -240,7 +240,7 @@ public sealed class KitSpec
 
     private sealed record Rewritten(int Number) : Written(Number), ICheckpoint;
 
-    private sealed class Notebook(RoleAddress other) : IRole
+    private sealed class RecordingRole(RoleAddress other) : IRole
     {
         public List<int> Notes { get; } = [];
 
@@ -276,7 +276,7 @@ public sealed class KitSpec
     }
 
     /// <summary>A notebook as an application calls it.</summary>
-    private sealed class Writer(Notebook core, Effects effects)
+    private sealed class Writer(RecordingRole core, Effects effects)
     {
         public void Write(int note) => core.Write(note, effects);
 
@@ -292,8 +292,8 @@ public sealed class KitSpec
             World = new World(seed, plan, new Trace()) { Shell = shell ?? Shell.Sound };
             Group = new Group(World);
             Group.Observers.Add(this);
-            Group.Add(World.AddNode("here"), Here, () => new Notebook(There));
-            Group.Add(World.AddNode("there"), There, () => new Notebook(Here));
+            Group.Add(World.AddNode("here"), Here, () => new RecordingRole(There));
+            Group.Add(World.AddNode("there"), There, () => new RecordingRole(Here));
         }
 
         public World World { get; }
@@ -308,7 +308,7 @@ public sealed class KitSpec
 
         public Node Node(RoleAddress address) => Role(address).Node;
 
-        public Notebook Core(RoleAddress address) => (Notebook)Role(address).Core!;
+        public RecordingRole Core(RoleAddress address) => (RecordingRole)Role(address).Core!;
 
         public void Start()
         {
@@ -317,7 +317,7 @@ public sealed class KitSpec
         }
 
         public void Call(Action<Writer> call) =>
-            Assert.True(Role(Here).Call<Notebook>((core, _, effects) => call(new Writer(core, effects))));
+            Assert.True(Role(Here).Call<RecordingRole>((core, _, effects) => call(new Writer(core, effects))));
 
         public override void Sent(RoleHost from, RoleAddress to, IMessage message)
         {

@@ -21,14 +21,14 @@ public sealed class PlanChangesSpec
         Until = 3_200_001,
         Rates = 30,
         HasUsualLimits = true,
-        Luck = 7,
+        Variation = 7,
     };
 
     [Fact]
     public void Changes_should_be_written_as_they_are_typed()
     {
         Assert.Equal(" --without loss,crash-of-all --with wiped-disk --nodes 4 --clients 1 --locks 2 --until 3.200001s --rates 30 "
-            + "--usual-limits --luck 7",
+            + "--usual-limits --variation 7",
             All.ToString());
         Assert.Equal("", PlanChanges.None.ToString());
     }
@@ -65,7 +65,7 @@ public sealed class PlanChangesSpec
     [Fact]
     public void A_plan_should_be_changed_in_what_was_asked_for_and_in_nothing_else()
     {
-        var drawn = LogPlan.Draw(new Prng(5, Dice.Plan));
+        var drawn = LogPlan.Draw(new Prng(5, RandomStream.Plan));
 
         var changed = drawn.With(All);
 

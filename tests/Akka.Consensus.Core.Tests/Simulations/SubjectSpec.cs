@@ -36,7 +36,7 @@ public abstract class SubjectSpec
     [Fact(DisplayName = "One step in thirty at least should be a fault")]
     [Trait("Campaign", "yes")]
     public void One_step_in_thirty_at_least_should_be_a_fault() =>
-        Assert.False(Result.IsTooTame, $"{Result.Faults.Total} faults in {Result.Steps} steps");
+        Assert.False(Result.HasTooFewFaults, $"{Result.Faults.Total} faults in {Result.Steps} steps");
 
     [Fact(DisplayName = "Each oracle should be the only one that counts for some known-wrong variant")]
     public void Each_oracle_should_be_the_only_one_that_counts_for_some_variant() =>

@@ -79,7 +79,7 @@ public sealed class AcceptorSpec
             Assert.Equal([new Refusal(Colour, Ballot(5))], Assert.Single(refused.Select(e => e.Message).OfType<Reject>()).Instances);
         Assert.Equal([new AcceptedState(Shape, null)], Assert.Single(prepared.Select(e => e.Message).OfType<Promise>()).Instances);
         Assert.Equal([Shape], Assert.Single(accepted.Select(e => e.Message).OfType<Accepted>()).Instances);
-        Assert.Null(_acceptor.Memory.AcceptedIn(Colour));
+        Assert.Null(_acceptor.State.AcceptedIn(Colour));
     }
 
     [Fact(DisplayName = "A vote should be a promise, too, and a promise should not undo a vote")]
@@ -89,7 +89,7 @@ public sealed class AcceptorSpec
 
         Assert.IsType<Reject>(Assert.Single(Receive(new Prepare(Ballot(3), [Colour]))).Message);
         Receive(new Prepare(Ballot(7), [Colour]));
-        Assert.Equal((Ballot(7), Ballot(4)), (_acceptor.Memory.PromisedIn(Colour), _acceptor.Memory.AcceptedIn(Colour)!.Value.Ballot));
+        Assert.Equal((Ballot(7), Ballot(4)), (_acceptor.State.PromisedIn(Colour), _acceptor.State.AcceptedIn(Colour)!.Value.Ballot));
     }
 
     [Fact(DisplayName = "Two values in one ballot should stop the acceptor")]
@@ -107,7 +107,7 @@ public sealed class AcceptorSpec
         Receive(new Prepare(Ballot(9), [first]));
 
         Assert.IsType<Accepted>(Receive(Accept(1, (second, "yes")))[^1].Message);
-        Assert.Equal(Core.Ballot.Zero, _acceptor.Memory.PromisedIn(new InstanceId("t1")));
+        Assert.Equal(Core.Ballot.Zero, _acceptor.State.PromisedIn(new InstanceId("t1")));
     }
 
     [Fact(DisplayName = "A report should tell of votes only when they are durable, and store nothing")]
@@ -152,8 +152,8 @@ public sealed class AcceptorSpec
         Restart();
 
         Assert.Equal((Ballot(6), new Vote(Ballot(2), Value.Of("red"))),
-            (_acceptor.Memory.PromisedIn(Colour), _acceptor.Memory.AcceptedIn(Colour)));
-        Assert.Equal((Ballot(2), null), (_acceptor.Memory.PromisedIn(Shape), _acceptor.Memory.AcceptedIn(Shape)));
+            (_acceptor.State.PromisedIn(Colour), _acceptor.State.AcceptedIn(Colour)));
+        Assert.Equal((Ballot(2), null), (_acceptor.State.PromisedIn(Shape), _acceptor.State.AcceptedIn(Shape)));
     }
 
     [Fact(DisplayName = "Instances that are forgotten should stay so, and their events be replaced when they outweigh the rest")]
@@ -165,16 +165,16 @@ public sealed class AcceptorSpec
             Assert.True(i < 5000, "the journal is never written anew");
             var instance = new InstanceId($"t{i}");
             Receive(Accept(1, (instance, "yes")));
-            _acceptor.Memory.Forget([instance], _effects);
-            _acceptor.Memory.Forget([instance], _effects);
+            _acceptor.State.Forget([instance], _effects);
+            _acceptor.State.Forget([instance], _effects);
             Take();
         }
 
         _stored.RemoveRange(0, _stored.Count - 1);
         Restart();
 
-        Assert.Equal(1, _acceptor.Memory.Count);
-        Assert.Equal(Value.Of("red"), _acceptor.Memory.AcceptedIn(Colour)!.Value.Value);
+        Assert.Equal(1, _acceptor.State.Count);
+        Assert.Equal(Value.Of("red"), _acceptor.State.AcceptedIn(Colour)!.Value.Value);
     }
 
     private static Ballot Ballot(long round) => new(round, new NodeId("b"));

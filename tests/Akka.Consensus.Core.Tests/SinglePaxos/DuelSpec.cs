@@ -28,8 +28,8 @@ public sealed class DuelSpec
     {
         for (var seed = 1UL; seed <= 200; seed++)
         {
-            var luck = seed;
-            var group = new RegisterGroup((id, quorum) => new Proposer(id, quorum, RegisterLimits.Standard, luck * 31 + id.Value[1]));
+            var runSeed = seed;
+            var group = new RegisterGroup((id, quorum) => new Proposer(id, quorum, RegisterLimits.Standard, runSeed * 31 + id.Value[1]));
             Duel(group, rounds: 200);
 
             Assert.NotNull(group.Learned("n1", Name));
@@ -42,13 +42,13 @@ public sealed class DuelSpec
     {
         var group = new RegisterGroup();
         group.Decide("n1", Name, "red");
-        group.Settle(l => l.To.Name != "n3" && l.From.Name != "n3");
+        group.Stabilize(l => l.To.Name != "n3" && l.From.Name != "n3");
         Assert.Equal("red", group.Learned("n1", Name));
         group.Lose(_ => true);
 
         // n3 has heard nothing of it. One of n1 and n2 is in every majority, and says so.
         group.Decide("n3", Name, "blue");
-        group.Settle(l => l.To.Name != "n1" && l.From.Name != "n1");
+        group.Stabilize(l => l.To.Name != "n1" && l.From.Name != "n1");
 
         Assert.Equal("red", group.Learned("n3", Name));
         Assert.All(group.Quorum.Members, n => Assert.Equal("red", group.Accepted(n.Value, Name)));
@@ -67,7 +67,7 @@ public sealed class DuelSpec
         Assert.Equal("red", group.Accepted("n1", Name));
 
         group.Decide("n3", Name, "blue");
-        group.Settle(l => l.To.Name != "n1" && l.From.Name != "n1");
+        group.Stabilize(l => l.To.Name != "n1" && l.From.Name != "n1");
 
         Assert.Equal("blue", group.Learned("n3", Name));
         Assert.Equal("red", group.Accepted("n1", Name));
@@ -84,7 +84,7 @@ public sealed class DuelSpec
         group.Lose(_ => true);
 
         group.Decide("n3", Name, "blue");
-        group.Settle(l => l.To.Name != "n2" && l.From.Name != "n2");
+        group.Stabilize(l => l.To.Name != "n2" && l.From.Name != "n2");
 
         Assert.Equal("red", group.Learned("n3", Name));
     }

@@ -51,7 +51,7 @@ internal sealed class RegisterGroup
 
     /// <summary>What the acceptor of a node has accepted last.</summary>
     public string? Accepted(string node, string name) =>
-        ((Acceptor)_roles[new RoleAddress(Role.RegisterAcceptor, node)]).Memory.AcceptedIn(new InstanceId(name))?.Value.ToString();
+        ((Acceptor)_roles[new RoleAddress(Role.RegisterAcceptor, node)]).State.AcceptedIn(new InstanceId(name))?.Value.ToString();
 
     /// <summary>Delivers what is on its way now and is wanted, in the order in which it was sent, but not what comes of it.</summary>
     /// <returns>How many messages.</returns>
@@ -71,7 +71,7 @@ internal sealed class RegisterGroup
     public void Lose(Predicate<Delivery> wanted) => _onTheirWay.RemoveAll(wanted);
 
     /// <summary>Delivers, and what comes of it, until nothing is left that is wanted.</summary>
-    public void Settle(Predicate<Delivery> wanted)
+    public void Stabilize(Predicate<Delivery> wanted)
     {
         while (Deliver(wanted) > 0)
         {

@@ -18,7 +18,7 @@ internal sealed class Script(Action<Envelope> send) : Schedule
     public void Pass(TimeSpan time) => Now += (long)time.TotalMicroseconds;
 
     /// <summary>What happens next of all that needs no asking; null for nothing.</summary>
-    public (Node Node, Happening Happening)? Next() =>
+    public (Node Node, ScheduledEvent ScheduledEvent)? Next() =>
         _writes.TryDequeue(out var write) ? (write.Node, write) : _local.TryDequeue(out var message) ? (message.Node, message) : null;
 
     public bool Hangs(Node node) => _hungDisks.Contains(node);
@@ -27,7 +27,7 @@ internal sealed class Script(Action<Envelope> send) : Schedule
     public void Hang(Node node) => _hungDisks.Add(node);
 
     /// <summary>This disk hangs no more.</summary>
-    public void Mend(Node node) => _hungDisks.Remove(node);
+    public void Heal(Node node) => _hungDisks.Remove(node);
 
     /// <summary>This disk writes all that waits now. What that gives rise to waits again if it still hangs.</summary>
     public void Write(Node node)

@@ -67,7 +67,7 @@ internal sealed class TraceClient
     public void Forge(string name, FencingToken token) => World.Act(Process, () => Process.Forge(name, default, token));
 
     /// <summary>Says whether it has a session, if that has changed.</summary>
-    public void NoteSession()
+    public void PrintSession()
     {
         if (Process.Session == _session)
             return;

@@ -7,7 +7,7 @@ using Akka.Consensus.Core.Sessions;
 namespace Akka.Consensus.Core.Tests.Traces;
 
 /// <summary>What became of a message.</summary>
-internal enum Fate
+internal enum DeliveryResult
 {
     /// <summary>It reached its target.</summary>
     Arrived,
@@ -68,15 +68,15 @@ internal sealed class TraceFilter
     public bool Shows(string category) => _shown.Contains(category);
 
     /// <summary>Whether a message is shown. To be asked once for each message and fate.</summary>
-    public bool Shows(string from, string to, IMessage message, string text, Fate fate) => message switch
+    public bool Shows(string from, string to, IMessage message, string text, DeliveryResult result) => message switch
     {
         _ when from == to && (!_shown.Contains(Local) || IsRoutine(message)) => false,
         Fetch { UpTo.Value: 0 } => _shown.Contains(Polls),
-        RegisterJournal or JournalRegistered or JournalMismatch or Snapshotted => SaysSomethingNew(from, to, message, text, fate),
+        RegisterJournal or JournalRegistered or JournalMismatch or Snapshotted => SaysSomethingNew(from, to, message, text, result),
         Heartbeat or HeartbeatReply => _shown.Contains(Heartbeats),
         KeepAlive or KeepAliveAnswer => _shown.Contains(KeepAlives),
-        Commit or Accepted => SaysSomethingNew(from, to, message, text, fate) || _shown.Contains(Rounds),
-        _ => IsToBeTold(from, to, text, fate),
+        Commit or Accepted => SaysSomethingNew(from, to, message, text, result) || _shown.Contains(Rounds),
+        _ => IsToBeTold(from, to, text, result),
     };
 
     /// <summary>What the roles of one node say to one another all the time.</summary>
@@ -84,16 +84,17 @@ internal sealed class TraceFilter
         message is Subscribe or LearnerStarted or LearnerDone or Applied or Chosen or VotingStatus or SnapshotSaved
             or Fetch { UpTo.Value: 0 };
 
-    private bool SaysSomethingNew(string from, string to, IMessage message, string text, Fate fate)
+    private bool SaysSomethingNew(string from, string to, IMessage message, string text, DeliveryResult result)
     {
         var link = (from, to, message.GetType());
         if (_arrived.GetValueOrDefault(link) == text)
             return false;
-        if (fate == Fate.Arrived)
+        if (result == DeliveryResult.Arrived)
             _arrived[link] = text;
-        return IsToBeTold(from, to, text, fate);
+        return IsToBeTold(from, to, text, result);
     }
 
     /// <summary>A message that does not get through is sent again and again: one line is enough.</summary>
-    private bool IsToBeTold(string from, string to, string text, Fate fate) => fate != Fate.Lost || _lost.Add((from, to, text));
+    private bool IsToBeTold(string from, string to, string text, DeliveryResult result) =>
+        result != DeliveryResult.Lost || _lost.Add((from, to, text));
 }

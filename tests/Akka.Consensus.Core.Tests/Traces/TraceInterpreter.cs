@@ -39,7 +39,7 @@ internal sealed class TraceInterpreter
             ["restore"] = a => World.Restore(World.Node(a.Next())),
             ["hang-disk"] = a => World.Script.Hang(World.Node(a.Next())),
             ["disk"] = a => World.Write(World.Node(a.Next())),
-            ["mend-disk"] = a => Mend(World.Node(a.Next())),
+            ["mend-disk"] = a => Heal(World.Node(a.Next())),
             ["pause"] = a => World.Find(a.Next()).Pause(),
             ["resume"] = a => World.Find(a.Next()).Resume(),
             ["propose"] = a => World.Propose(World.Voter(a.Next()), a.Rest()),
@@ -141,9 +141,9 @@ internal sealed class TraceInterpreter
 
     private void Leave(Voter voter) => World.Act(voter.Node, voter.Leave);
 
-    private void Mend(Node node)
+    private void Heal(Node node)
     {
-        World.Script.Mend(node);
+        World.Script.Heal(node);
         World.Write(node);
     }
 

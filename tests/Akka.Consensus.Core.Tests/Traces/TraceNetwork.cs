@@ -20,7 +20,7 @@ internal sealed class TraceNetwork(TraceWorld world)
         if (message.Message is Chosen or Compacted)
             _report.TellCause();
         if (_cut.Contains(message.Names))
-            Tell(message, Fate.Lost);
+            Tell(message, DeliveryResult.Lost);
         else
             _underWay.Add(message);
     }
@@ -65,16 +65,16 @@ internal sealed class TraceNetwork(TraceWorld world)
     public void TellSent()
     {
         foreach (var message in _underWay.Where(_toldSent.Add))
-            Tell(message, Fate.Sent);
+            Tell(message, DeliveryResult.Sent);
     }
 
     /// <summary>Tells what became of a message.</summary>
-    public void Tell(string from, string to, IMessage message, Fate fate)
+    public void Tell(string from, string to, IMessage message, DeliveryResult result)
     {
         var (link, text) = ($"{from}>{to}", TraceText.Of(message));
-        if (world.Filter.Shows(from, to, message, text, fate))
-            _report.Detail(link, Mark(fate) + text + (world.Filter.Shows(TraceFilter.Journals) ? TraceText.Journal(message) : ""));
-        else if (fate == Fate.Arrived)
+        if (world.Filter.Shows(from, to, message, text, result))
+            _report.Detail(link, Mark(result) + text + (world.Filter.Shows(TraceFilter.Journals) ? TraceText.Journal(message) : ""));
+        else if (result == DeliveryResult.Arrived)
             _report.Because(link, text);
     }
 
@@ -96,7 +96,7 @@ internal sealed class TraceNetwork(TraceWorld world)
         }
 
         _underWay.Remove(message);
-        Tell(message, Fate.Arrived);
+        Tell(message, DeliveryResult.Arrived);
         world.Act(target, message.Happen);
         _report.EndCause();
     }
@@ -104,16 +104,16 @@ internal sealed class TraceNetwork(TraceWorld world)
     private void Lose(Envelope message)
     {
         _underWay.Remove(message);
-        Tell(message, Fate.Lost);
+        Tell(message, DeliveryResult.Lost);
     }
 
-    private void Tell(Envelope message, Fate fate) => Tell(message.Names.From, message.Names.To, message.Message, fate);
+    private void Tell(Envelope message, DeliveryResult result) => Tell(message.Names.From, message.Names.To, message.Message, result);
 
-    private static string Mark(Fate fate) => fate switch
+    private static string Mark(DeliveryResult result) => result switch
     {
-        Fate.Sent => "(on its way) ",
-        Fate.Held => "(waits for disk) ",
-        Fate.Lost => "(lost) ",
+        DeliveryResult.Sent => "(on its way) ",
+        DeliveryResult.Held => "(waits for disk) ",
+        DeliveryResult.Lost => "(lost) ",
         _ => "",
     };
 }

@@ -16,7 +16,7 @@ internal sealed class TraceNotes(TraceReport report, Node node, LeaderRole role)
         Phase Phase, Ballot Ballot, bool IsEstablished, LogIndex Committed, Ballot Leader, bool IsContent, bool MayVote);
 
     /// <summary>How the node stands to the leader.</summary>
-    public string Standing => _before switch
+    public string LeaderStatus => _before switch
     {
         { MayVote: false } => "may not vote",
         { IsEstablished: true } state => $"leads in {state.Ballot}",

@@ -36,7 +36,7 @@ internal sealed class TraceRegisters : Observer
         }
 
         group.Add(group.World.AddClient(Client.Value), RoleAddress.Client(Client), () => new RegisterClient([], 0));
-        group.Observers.AddRange([world.Teller, this]);
+        group.Observers.AddRange([world.Printer, this]);
     }
 
     /// <summary>The client proposes a value.</summary>
@@ -66,8 +66,8 @@ internal sealed class TraceRegisters : Observer
     private static string Row(Node node, InstanceId register)
     {
         var cores = node.Roles.Select(r => r.Core).ToList();
-        var memory = cores.OfType<Acceptor>().Single().Memory;
-        return $"promised={TraceText.Of(memory.PromisedIn(register))} accepted={RegisterWording.Of(memory.AcceptedIn(register))} "
+        var memory = cores.OfType<Acceptor>().Single().State;
+        return $"promised={TraceText.Of(memory.PromisedIn(register))} accepted={RegisterTraceFormat.Of(memory.AcceptedIn(register))} "
             + $"learned={cores.OfType<Learner>().Single().Find(register)?.ToString() ?? "nothing"}";
     }
 

@@ -12,7 +12,7 @@ internal static class TraceStates
     {
         { IsUp: false } => $"{p.Name,-4}is down",
         ClientProcess => $"{p.Name,-4}{world.Client(p.Name).State}",
-        _ => $"{p.Name,-4}{State(world.Voter(p.Name), world.Teller)}",
+        _ => $"{p.Name,-4}{State(world.Voter(p.Name), world.Printer)}",
     });
 
     /// <summary>What an acceptor remembers.</summary>
@@ -20,10 +20,10 @@ internal static class TraceStates
         $"promised={TraceText.Of(acceptor.Promised)} accepted={TraceText.Of(acceptor.Accepted)} log={acceptor.Last} "
         + $"committed={acceptor.Committed}";
 
-    private static string State(Voter voter, TraceTeller teller)
+    private static string State(Voter voter, TracePrinter printer)
     {
         var acceptor = voter.AcceptorCore!;
-        return $"{teller.StandingOf(voter.Proposer),-24}{Memory(acceptor)} applied={voter.LearnerCore!.Applied}{Snapshot(acceptor)}";
+        return $"{printer.LeaderStatusOf(voter.Proposer),-24}{Memory(acceptor)} applied={voter.LearnerCore!.Applied}{Snapshot(acceptor)}";
     }
 
     private static string Snapshot(Acceptor acceptor) => acceptor.Snapshot > LogIndex.Zero ? $" snapshot={acceptor.Snapshot}" : "";

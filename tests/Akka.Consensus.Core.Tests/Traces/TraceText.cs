@@ -29,7 +29,7 @@ internal static class TraceText
             $"journals {string.Join(" ", noted.Journals.Select(j => $"{j.Node}={j.Mark.Incarnation}"))}",
         ProposerCheckpoint reserved => $"reserved round {reserved.Round}",
         Snapshot snapshot => $"snapshot at {snapshot.Index}, {snapshot.State.Length} bytes",
-        _ => RegisterWording.Of(stored) ?? throw Unknown(stored),
+        _ => RegisterTraceFormat.Of(stored) ?? throw Unknown(stored),
     };
 
     /// <summary>An entry of the log.</summary>
@@ -102,7 +102,7 @@ internal static class TraceText
         SessionRefused m => $"#{m.Nonce} {m.Limit}",
         Unavailable m => m.Leader is { } leader ? $"leader={leader}" : "leader=unknown",
         LockQueryAnswer m => Of(m.Locks),
-        _ => RegisterWording.Of(message) ?? throw Unknown(message),
+        _ => RegisterTraceFormat.Of(message) ?? throw Unknown(message),
     };
 
     private static string Asked(ClientMessage message) => message switch

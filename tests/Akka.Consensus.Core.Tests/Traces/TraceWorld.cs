@@ -26,8 +26,8 @@ internal sealed class TraceWorld
         Report = report;
         Network = new TraceNetwork(this);
         Script = new Script(Network.Send);
-        Teller = new TraceTeller(this);
-        _world = new World(luck: 1, FaultPlan.Calm, new Trace(), schedule: Script);
+        Printer = new TracePrinter(this);
+        _world = new World(seed: 1, FaultPlan.None, new Trace(), schedule: Script);
     }
 
     public TraceReport Report { get; }
@@ -38,7 +38,7 @@ internal sealed class TraceWorld
 
     public Script Script { get; }
 
-    public TraceTeller Teller { get; }
+    public TracePrinter Printer { get; }
 
     /// <summary>The replicated log; null where there is none.</summary>
     public LogCluster? Log { get; private set; }
@@ -58,8 +58,8 @@ internal sealed class TraceWorld
         Log.AnyNode = client => nodes[(contacts[client] = contacts.GetValueOrDefault(client, -1) + 1) % nodes.Count].Id;
 
         // A turn that the script gives is taken.
-        Log.Group.CalmInterval = TimeSpan.Zero;
-        Log.Group.Observers.Add(Teller);
+        Log.Group.SlowTickInterval = TimeSpan.Zero;
+        Log.Group.Observers.Add(Printer);
         nodes.ForEach(n => Act(n, n.Start));
     }
 
@@ -98,7 +98,7 @@ internal sealed class TraceWorld
         Do(process, act);
         while (Script.Next() is var (node, next))
             Do(node, next.Happen);
-        _clients.ForEach(c => c.NoteSession());
+        _clients.ForEach(c => c.PrintSession());
     }
 
     public void TakeTurn(Process process)
@@ -194,7 +194,7 @@ internal sealed class TraceWorld
     {
         var openings = clients.Select(c => new OpenSession(new ClientId(c), 1, SessionTable.MaxTimeToLive)).ToList();
         foreach (var opening in openings)
-            Log!.Watch.SentByStranger(RoleAddress.Client(opening.Client), voter.Proposer.Address,
+            Log!.Watch.SentByAttacker(RoleAddress.Client(opening.Client), voter.Proposer.Address,
                 new ClientCommands(opening.Client, [opening]));
         Act(voter.Node, () =>
         {

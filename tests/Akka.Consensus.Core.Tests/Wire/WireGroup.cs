@@ -73,7 +73,7 @@ internal sealed class WireGroup
         Add(Role.Participant, Voters[0], () => new ParticipantRole(Voters[0].Value, new CommitSettings(), isOneJournal: false));
         foreach (var address in _hosts.Keys.ToList())
             Start(address);
-        Settle();
+        Stabilize();
     }
 
     /// <summary>A message arrives at every role of every node.</summary>
@@ -97,7 +97,7 @@ internal sealed class WireGroup
         {
             foreach (var address in _hosts.Keys.Where(a => a.Name == node.Value).ToList())
                 Start(address);
-            Settle();
+            Stabilize();
         }
 
         Lock();
@@ -108,7 +108,7 @@ internal sealed class WireGroup
     }
 
     /// <summary>Heartbeats go round until one node leads.</summary>
-    private void Settle()
+    private void Stabilize()
     {
         for (var i = 0; i < 60; i++)
         {
@@ -161,7 +161,7 @@ internal sealed class WireGroup
             _onTheirWay.Enqueue((RoleAddress.Client(Honest), new RoleAddress(role, Voters[0].Value), asked));
             Deliver();
             if (i > 0)
-                Settle();
+                Stabilize();
             if (_told.OfType<IReply>().FirstOrDefault(r => r.Number == asked.Number && r is not Outcome { Decision: null }) is { } reply)
                 return reply;
         }
@@ -225,11 +225,11 @@ internal sealed class WireGroup
         var host = _hosts[address];
         act(host.Core);
         for (var i = 0; i < _effects.Items.Count; i++)
-            Carry(address, host, _effects.Items[i]);
+            Execute(address, host, _effects.Items[i]);
         _effects.Clear();
     }
 
-    private void Carry(RoleAddress address, Process host, Effect effect)
+    private void Execute(RoleAddress address, Process host, Effect effect)
     {
         switch (effect.Kind)
         {

@@ -44,7 +44,7 @@ public sealed class HostApplication(HostSettings settings)
         system.ActorOf(Props.Create(() => new MemberCount()));
         StartSingleton(system);
         StartEntities(system);
-        _ = Task.Run(() => ObeyAsync(system));
+        _ = Task.Run(() => RunCommandsAsync(system));
         await system.WhenTerminated;
     }
 
@@ -76,7 +76,7 @@ public sealed class HostApplication(HostSettings settings)
             ((ConsensusLease)LeaseProvider.Get(system).GetLease(lease, "akka.coordination.lease.consensus", owner)).Token!.Value.Value;
     }
 
-    private static async Task ObeyAsync(ActorSystem system)
+    private static async Task RunCommandsAsync(ActorSystem system)
     {
         var transport = ((IRemoteActorRefProvider)((ExtendedActorSystem)system).Provider).Transport;
         while (await Console.In.ReadLineAsync() is { } line)

@@ -61,7 +61,7 @@ public sealed class DisasterSpec
     [Fact]
     public async Task A_recovered_survivor_should_fence_the_old_holders_and_refuse_the_old_voters()
     {
-        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.Unhurried, spares: 1);
+        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.LongTimeouts, spares: 1);
         await cluster.KillAsync("node-3"); // so the survivor has voted for the register
         await cluster.DoAsync("decide colour red");
         Operating.AssertRefused(await RecoverAsync(cluster, ""), "already runs");

@@ -11,7 +11,7 @@ public sealed class MembersSpec
     [Trait("Campaign", "yes")]
     public async Task A_lost_disk_should_be_healed_as_the_log_advises_while_the_group_serves()
     {
-        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.Unhurried, spares: 1);
+        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.LongTimeouts, spares: 1);
         var load = await LockLoad.StartAsync(cluster);
         await cluster.DoAsync("decide colour red");
         await cluster.KillAsync("node-2");
@@ -35,7 +35,7 @@ public sealed class MembersSpec
     [Trait("Campaign", "yes")]
     public async Task Five_voters_should_shrink_to_three_and_grow_again_until_no_founder_is_left()
     {
-        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.Unhurried, nodes: 5, spares: 2);
+        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.LongTimeouts, nodes: 5, spares: 2);
         var load = await LockLoad.StartAsync(cluster);
         await cluster.DoAsync("decide colour red");
         await cluster.DoAsync("leader transfer node-1");
@@ -62,7 +62,7 @@ public sealed class MembersSpec
     public async Task A_learner_should_answer_reads_and_take_the_place_of_a_silent_voter()
     {
         await using var cluster = await RealCluster.StartNodesAsync(
-            (_, _) => $"{Operating.Unhurried}, akka.consensus.auto-replace-after = 15s", spares: 1);
+            (_, _) => $"{Operating.LongTimeouts}, akka.consensus.auto-replace-after = 15s", spares: 1);
         await cluster.DoAsync($"members add {await cluster.StartSpareAsync()} --learner");
         var token = await cluster.GrantAsync("near");
         await cluster.UntilToldAsync("node-4", "near", events => events.Any(e => e.Token.Value == token));
@@ -83,7 +83,7 @@ public sealed class MembersSpec
     public async Task Without_a_group_key_a_voter_should_be_replaced_at_its_own_address()
     {
         await using var cluster = await RealCluster.StartNodesAsync(
-            (_, _) => $"{Operating.Unhurried}, akka.consensus.group-key = \"\"", spares: 1);
+            (_, _) => $"{Operating.LongTimeouts}, akka.consensus.group-key = \"\"", spares: 1);
         await cluster.KillAsync("node-2");
         var node = await cluster.StartSpareAsync(insteadOf: "node-2");
 
@@ -111,7 +111,7 @@ public sealed class MembersSpec
     [Trait("Campaign", "yes")]
     public async Task A_wrong_request_should_be_refused_in_one_line_and_change_nothing()
     {
-        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.Unhurried, spares: 1);
+        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.LongTimeouts, spares: 1);
         await cluster.DoAsync($"members add {await cluster.StartSpareAsync()} --learner");
         await cluster.DoAsync("members remove node-4");
         await cluster.DoAsync("members remove node-1 --dry-run");

@@ -9,7 +9,7 @@ internal static class Operating
     /// <summary>
     /// For nodes. A leader refuses a change while members seem silent, which must not depend on how busy the machine is.
     /// </summary>
-    public const string Unhurried = "akka.consensus.election-timeout = 2s";
+    public const string LongTimeouts = "akka.consensus.election-timeout = 2s";
 
     /// <summary>Runs a command that must succeed.</summary>
     /// <returns>What it has printed.</returns>

@@ -42,7 +42,7 @@ public sealed class UpgradeSpec : IDisposable
         Assert.Equal(ExitCodes.Failure, await cluster.Restart("node-3").EndAsync());
         Assert.Contains("version", cluster.LogOf("node-3").Trim().Split('\n')[^1], StringComparison.Ordinal);
         cluster.Program = Tool.Executable;
-        await cluster.MendAsync();
+        await cluster.HealAsync();
 
         await load.JudgeAsync(cluster);
         Assert.Equal("red", await cluster.DoAsync("decide colour blue"));
@@ -52,7 +52,7 @@ public sealed class UpgradeSpec : IDisposable
             await cluster.StopAsync(node);
             await load.GoesOnAsync();
             cluster.Program = program;
-            await cluster.MendAsync();
+            await cluster.HealAsync();
             await load.GoesOnAsync();
         }
     }

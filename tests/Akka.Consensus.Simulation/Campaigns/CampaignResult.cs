@@ -41,10 +41,10 @@ internal sealed class CampaignResult(Subject subject)
     public (RunResult Run, TimeSpan Took)? Slowest { get; private set; }
 
     /// <summary>Whether too few faults struck to show anything.</summary>
-    public bool IsTooTame => Faults.Total * StepsForAFault < Steps;
+    public bool HasTooFewFaults => Faults.Total * StepsForAFault < Steps;
 
     /// <summary>Whether everything held, and the faults were wild enough.</summary>
-    public bool IsFine => Failures.Count == 0 && !IsTooTame && !Missed.Any();
+    public bool IsFine => Failures.Count == 0 && !HasTooFewFaults && !Missed.Any();
 
     public void Add(RunResult run, TimeSpan took)
     {

@@ -17,8 +17,8 @@ internal sealed record ShrunkRun(PlanChanges Changes, RunResult Run, int Tries);
 /// <param name="cancelled">Ends the search early.</param>
 internal sealed class Shrinker(Func<RunRequest, RunResult> run, CancellationToken cancelled = default)
 {
-    private const int FirstLucks = 2;
-    private const int MaxLucks = 64;
+    private const int FirstVariations = 2;
+    private const int MaxVariations = 64;
 
     // What it takes to set up a run, however short it is.
     private const int StepsOfATry = 1000;
@@ -43,7 +43,7 @@ internal sealed class Shrinker(Func<RunRequest, RunResult> run, CancellationToke
         _budget = budget * 2 / 3;
         Try(Fewer);
         _budget += budget / 3;
-        ShortenByLuck();
+        ShortenByVariation();
         Try(Shorter);
         return new ShrunkRun(_smallest, _run, _tries);
     }
@@ -53,9 +53,9 @@ internal sealed class Shrinker(Func<RunRequest, RunResult> run, CancellationToke
     /// <summary>Goes on from each smaller run that is found, with more and more luck, until nothing helps.</summary>
     private void Try(Func<IEnumerable<PlanChanges>> candidates)
     {
-        for (var lucks = FirstLucks; lucks <= MaxLucks && !IsOver; lucks *= 2)
+        for (var variations = FirstVariations; variations <= MaxVariations && !IsOver; variations *= 2)
         {
-            while (!IsOver && candidates().Any(c => IsAccepted(c, lucks)))
+            while (!IsOver && candidates().Any(c => IsAccepted(c, variations)))
             {
                 // a smaller one was found: all over again, from there
             }
@@ -104,11 +104,11 @@ internal sealed class Shrinker(Func<RunRequest, RunResult> run, CancellationToke
     }
 
     /// <summary>The same, where it happens to go wrong sooner: a shorter trace to read.</summary>
-    private void ShortenByLuck()
+    private void ShortenByVariation()
     {
-        for (var luck = 1; luck <= MaxLucks && !IsOver; luck++)
+        for (var variation = 1; variation <= MaxVariations && !IsOver; variation++)
         {
-            var changes = _smallest with { Luck = luck };
+            var changes = _smallest with { Variation = variation };
             if (Run(changes) is { } run && run.Steps < _run!.Steps)
                 Accept(changes, run);
         }
@@ -120,12 +120,12 @@ internal sealed class Shrinker(Func<RunRequest, RunResult> run, CancellationToke
         With = [.. changes.With.Except(faults)],
     };
 
-    private bool IsAccepted(PlanChanges candidate, int lucks)
+    private bool IsAccepted(PlanChanges candidate, int variations)
     {
-        for (var luck = 0; luck < lucks && !IsOver; luck++)
+        for (var variation = 0; variation < variations && !IsOver; variation++)
         {
             // The luck that has failed so far comes first.
-            var changes = candidate with { Luck = luck == 0 ? _smallest.Luck : luck };
+            var changes = candidate with { Variation = variation == 0 ? _smallest.Variation : variation };
             if (Run(changes) is not { } run)
                 continue;
             Accept(changes, run);

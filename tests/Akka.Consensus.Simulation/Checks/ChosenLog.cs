@@ -36,13 +36,13 @@ internal sealed class ChosenLog(int majority, Action<string, string> violate)
     /// <param name="node">The number of the member.</param>
     /// <param name="ballot">The ballot.</param>
     /// <param name="previous">It voted for the entries after this index.</param>
-    /// <param name="memory">Its memory now.</param>
+    /// <param name="durable">Its memory now.</param>
     /// <param name="chosen">Called for each index that this vote makes chosen.</param>
-    public void Vote(int node, Ballot ballot, LogIndex previous, DurableAcceptor memory, Action<LogIndex, Command> chosen)
+    public void Vote(int node, Ballot ballot, LogIndex previous, DurableAcceptor durable, Action<LogIndex, Command> chosen)
     {
-        for (var index = previous.Next; index <= memory.Last; index = index.Next)
+        for (var index = previous.Next; index <= durable.Last; index = index.Next)
         {
-            var entry = memory.Log[(int)index.Value - 1];
+            var entry = durable.Log[(int)index.Value - 1];
             if (index <= Last)
             {
                 var (command, chosenIn) = _chosen[(int)index.Value - 1];

@@ -113,7 +113,7 @@ internal sealed class LockHistory(SessionTable table, TableLimits limits)
     /// <summary>The first index at which this answer was given; null if it never was.</summary>
     public LogIndex? AnsweredAt(SessionAnswer answer) => _answeredAt.TryGetValue(ContentHash.Of(answer), out var index) ? index : null;
 
-    public LockStep Carry(LogIndex index, Command command)
+    public LockStep Apply(LogIndex index, Command command)
     {
         var before = _states[^1];
         var ended = table.Apply(index, command, _effects);
@@ -132,10 +132,10 @@ internal sealed class LockHistory(SessionTable table, TableLimits limits)
         var refusal = new ByteRefusal(_effects.Items.Select(e => e.Message).OfType<SessionRefused>().FirstOrDefault()?.Limit,
             command is SessionRequest asked ? answers.FirstOrDefault(a => a.Session == asked.Session && a.Sequence == asked.Sequence)
                 .Answer : null, ended is not null);
-        var expected = _reference.Carry(index, command, (name, owner) => before.TryGetValue(name, out var held)
+        var expected = _reference.Apply(index, command, (name, owner) => before.TryGetValue(name, out var held)
             ? held.Of(owner)?.Token : null, refusal);
-        Sessions.Carry(index, command, _reference);
-        var (losses, endedDelay) = _losses.Carry(index, command, before, _reference);
+        Sessions.Apply(index, command, _reference);
+        var (losses, endedDelay) = _losses.Apply(index, command, before, _reference);
         _effects.Clear();
         foreach (var answer in answers)
             _answeredAt.TryAdd(ContentHash.Of(answer), index);
@@ -181,12 +181,12 @@ internal sealed class LockHistory(SessionTable table, TableLimits limits)
     private LockState StateOf(string name)
     {
         var claim = _reference.Holders(name).Concat(_reference.Waiting(name)).FirstOrDefault();
-        return new LockState([.. table.Locks.HoldersOf(name).Select(Timeless)], [.. table.Locks.WaitingFor(name).Select(Timeless)])
+        return new LockState([.. table.Locks.HoldersOf(name).Select(WithoutTime)], [.. table.Locks.WaitingFor(name).Select(WithoutTime)])
         {
             Permits = claim?.Demand(name).Permits ?? 0,
         };
     }
 
     /// <summary>Since when somebody holds or waits, each replica says by its own clock.</summary>
-    private static ClaimView Timeless(ClaimView claim) => claim with { Since = null };
+    private static ClaimView WithoutTime(ClaimView claim) => claim with { Since = null };
 }

@@ -103,7 +103,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
     /// <param name="tokens">The token with which a request holds a lock before it.</param>
     /// <param name="refusal">What the table said to it.</param>
     /// <returns>The answers it should give, in any order.</returns>
-    public IReadOnlyList<ExpectedAnswer> Carry(LogIndex index, Command command, Func<string, RequestId, FencingToken?> tokens,
+    public IReadOnlyList<ExpectedAnswer> Apply(LogIndex index, Command command, Func<string, RequestId, FencingToken?> tokens,
         ByteRefusal refusal)
     {
         _answers.Clear();
@@ -129,7 +129,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
                 _stateMachines.Add(install.Name);
                 break;
             case SessionRequest request:
-                Carry(request, tokens);
+                Apply(request, tokens);
                 break;
         }
 
@@ -164,7 +164,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
         }
     }
 
-    private void Carry(SessionRequest request, Func<string, RequestId, FencingToken?> tokens)
+    private void Apply(SessionRequest request, Func<string, RequestId, FencingToken?> tokens)
     {
         if (!_sessions.TryGetValue(request.Session, out var session) || !session.IsOwn(request.Secret))
             return;
@@ -175,7 +175,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
         {
             if (request.Sequence - session.Forgotten > 1 && HasNoRoomForAnswer(request.Session))
                 return;
-            answer = Carry(session, request, tokens);
+            answer = Apply(session, request, tokens);
             session.Answers.Add(request.Sequence, answer);
         }
 
@@ -220,7 +220,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
     private static long BytesOf(ReferenceClaim claim) => 400 + 2 * (claim.Request.Value?.Length ?? 0)
         + claim.Request.Demands.Sum(d => 300 + 2 * d.Name.Length + (claim.Request.Delay > TimeSpan.Zero ? 500 + 2 * d.Name.Length : 0));
 
-    private Said Carry(Session session, SessionRequest request, Func<string, RequestId, FencingToken?> tokens)
+    private Said Apply(Session session, SessionRequest request, Func<string, RequestId, FencingToken?> tokens)
     {
         switch (request.Body)
         {

@@ -25,7 +25,7 @@ internal sealed class ReferenceLosses
     /// <param name="held">The locks before it.</param>
     /// <param name="reference">The locks after it.</param>
     /// <returns>What was lost, and is kept back; and the lock that no longer is.</returns>
-    public (IReadOnlyList<ReferenceLoss> Losses, string? Ended) Carry(
+    public (IReadOnlyList<ReferenceLoss> Losses, string? Ended) Apply(
         LogIndex index, Command command, IReadOnlyDictionary<string, LockState> held, ReferenceLocks reference)
     {
         var losses = new List<ReferenceLoss>();

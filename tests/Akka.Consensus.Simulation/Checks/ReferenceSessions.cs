@@ -34,7 +34,7 @@ internal sealed class ReferenceSessions
     public ClientSecret SecretOf(SessionId session) => _secrets[session];
 
     /// <summary>A command was chosen, and the reference has carried it out.</summary>
-    public void Carry(LogIndex index, Command command, ReferenceLocks reference)
+    public void Apply(LogIndex index, Command command, ReferenceLocks reference)
     {
         var session = new SessionId(index.Value);
         if (command is OpenSession open && reference.IsOpen(session))

@@ -20,8 +20,8 @@ internal static class TableComparison
         foreach (var name in expected)
         {
             var line = history.LineAt(index, name);
-            if (!locks.HoldersOf(name).Select(Timeless).SequenceEqual(line.Holders)
-                || !locks.WaitingFor(name).Select(Timeless).SequenceEqual(line.Waiting))
+            if (!locks.HoldersOf(name).Select(WithoutTime).SequenceEqual(line.Holders)
+                || !locks.WaitingFor(name).Select(WithoutTime).SequenceEqual(line.Waiting))
                 return $"{name}: held by {string.Join(", ", locks.HoldersOf(name))}, awaited by {string.Join(", "
                     + "", locks.WaitingFor(name))}";
         }
@@ -70,5 +70,5 @@ internal static class TableComparison
             .Where(a => a.Session == request.Session && a.Sequence == request.Sequence).Select(a => a.Answer).FirstOrDefault();
     }
 
-    private static ClaimView Timeless(ClaimView claim) => claim with { Since = null };
+    private static ClaimView WithoutTime(ClaimView claim) => claim with { Since = null };
 }

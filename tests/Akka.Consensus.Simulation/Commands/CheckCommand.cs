@@ -23,7 +23,7 @@ internal static class CheckCommand
         };
         var model = new Option<string>("--model")
         {
-            Description = "What the history is of. Keys, where lines have them, are judged one by one; kv requires them.",
+            Description = "The model of the history. Each key is checked on its own; kv requires keys.",
             Required = true,
         };
         var time = new Option<TimeSpan?>("--time-limit")

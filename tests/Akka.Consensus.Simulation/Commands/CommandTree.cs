@@ -33,7 +33,7 @@ internal static class CommandTree
         var log = new SubjectCommands(new LogSubject(), output);
         var root = new RootCommand("Runs whole clusters of Akka.Consensus cores in virtual time, and checks them at every step")
         {
-            log.Run("run", "Runs many seeds; fails if anything does not hold, if a probe is never hit, or if there are too few faults"),
+            log.Run("run", "Runs many seeds; fails on a violation, if a probe is never hit, or if there are too few faults"),
         };
         foreach (var command in log.Others())
             root.Add(command);
@@ -41,14 +41,14 @@ internal static class CommandTree
         root.Add(FuzzCommand.Create(output));
         root.Add(ExploreCommand.Create());
         root.Add(new SubjectCommands(new RegistersSubject(), output)
-            .All("Runs single-decree Paxos, many registers at once, in many seeds; fails if anything does not hold"));
-        root.Add(Transactions(output).All("Runs atomic commit in many seeds; fails if anything does not hold"));
+            .All("Runs single-decree Paxos, many registers at once, in many seeds; fails on a violation"));
+        root.Add(Transactions(output).All("Runs atomic commit in many seeds; fails on a violation"));
         root.Add(new SubjectCommands(new HostileSubject(), output)
-            .All("Runs the log beside clients that mean ill, in many seeds; fails if a voter stops, or an honest client loses anything"));
+            .All("Runs the log beside malicious clients, in many seeds; fails if a voter stops, or an honest client loses anything"));
         root.Add(new SubjectCommands(new TogetherSubject(), output)
-            .All("Runs the log, registers and transactions on the same nodes, in many seeds; fails if anything does not hold"));
+            .All("Runs the log, registers and transactions on the same nodes, in many seeds; fails on a violation"));
         root.Add(new SubjectCommands(new MembersSubject(), output)
-            .All("Changes the members under load, and restores lost groups, in many seeds; fails if anything does not hold"));
+            .All("Changes the members under load, and restores lost groups, in many seeds; fails on a violation"));
         return root;
     }
 

@@ -11,7 +11,7 @@ internal static class FuzzCommand
     public static Command Create(TextWriter output)
     {
         var inputs = new Option<long>("--inputs") { Description = "How many inputs to try.", DefaultValueFactory = _ => 1_000_000 };
-        var seed = new Option<ulong>("--seed") { Description = "What the inputs follow from.", DefaultValueFactory = _ => 1 };
+        var seed = new Option<ulong>("--seed") { Description = "The seed of the inputs.", DefaultValueFactory = _ => 1 };
         var command = new Command("fuzz",
             "Gives mutated messages to all that reads bytes; fails if anything comes of it but a message or a refusal") { inputs, seed };
         command.SetAction(parsed =>

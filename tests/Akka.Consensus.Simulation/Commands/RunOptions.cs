@@ -26,12 +26,12 @@ internal sealed class RunOptions
     private readonly Option<long?> _until = new("--until") { Description = "When the faults end, such as 3.2s." };
     private readonly Option<int> _rates = new("--rates")
     {
-        Description = "How often faults strike, in percent.",
+        Description = "How often faults are injected, in percent.",
         DefaultValueFactory = _ =>
         100
     };
     private readonly Option<bool> _usual = new("--usual-limits") { Description = "No small limits." };
-    private readonly Option<int> _luck = new("--luck") { Description = "Other luck for the same plan." };
+    private readonly Option<int> _variation = new("--variation") { Description = "Other random choices for the same plan." };
 
     private readonly Subject _subject;
 
@@ -46,15 +46,15 @@ internal sealed class RunOptions
         Within(_clients, 1, 100);
         Within(_locks, 1, 10);
         Within(_rates, 1, 100);
-        Within(_luck, 0, int.MaxValue);
+        Within(_variation, 0, int.MaxValue);
     }
 
     public void AddTo(Command command)
     {
         command.Add(_seed);
         Option[] all = _subject.HasSize
-            ? [_mutant, _without, _with, _nodes, _clients, _locks, _until, _rates, _usual, _luck]
-            : [_mutant, _without, _with, _until, _rates, _luck];
+            ? [_mutant, _without, _with, _nodes, _clients, _locks, _until, _rates, _usual, _variation]
+            : [_mutant, _without, _with, _until, _rates, _variation];
         foreach (var option in all)
             command.Add(option);
     }
@@ -72,7 +72,7 @@ internal sealed class RunOptions
             Until = parsed.GetValue(_until),
             Rates = parsed.GetValue(_rates),
             HasUsualLimits = parsed.GetValue(_usual),
-            Luck = parsed.GetValue(_luck),
+            Variation = parsed.GetValue(_variation),
         });
 
     private static void Within<T>(Option<T> option, int low, int high) => option.Validators.Add(result =>

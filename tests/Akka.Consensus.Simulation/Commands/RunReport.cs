@@ -65,7 +65,7 @@ internal sealed class RunReport(Subject subject, TextWriter output, Cancellation
         output.Line($"{total:N0} faults, one in {(decimal)result.Steps / Math.Max(1, total):N1} steps:");
         foreach (var row in FaultTable.Rows.Where(r => result.Faults[r.Fault] > 0))
             output.Line($"{result.Faults[row.Fault],14:N0}  {FaultTable.Name(row.Fault)}");
-        if (result.IsTooTame)
+        if (result.HasTooFewFaults)
             output.Line($"TOO FEW FAULTS: there must be one in {CampaignResult.StepsForAFault} steps");
     }
 

@@ -36,10 +36,10 @@ internal sealed class ShrinkReport(TextWriter output, CancellationToken cancelle
 
     private void Print(RunResult run)
     {
-        var struck = FaultTable.Rows.Where(r => run.Faults[r.Fault] > 0).Select(r => $"{run.Faults[r.Fault]} {FaultTable.Name(r.Fault)}");
+        var injected = FaultTable.Rows.Where(r => run.Faults[r.Fault] > 0).Select(r => $"{run.Faults[r.Fault]} {FaultTable.Name(r.Fault)}");
         output.Line($"  {run.Failure!.Message}");
         output.Line($"  {Size(run.Size)}{run.Steps:N0} steps in {run.Time / 1e6:N3} s");
-        output.Line($"  {run.Faults.Total:N0} faults: {string.Join(", ", struck.DefaultIfEmpty("none"))}");
+        output.Line($"  {run.Faults.Total:N0} faults: {string.Join(", ", injected.DefaultIfEmpty("none"))}");
     }
 
     private static string Size(RunSize size) =>

@@ -18,7 +18,7 @@ internal sealed class FaultInjector
     {
         _world = world;
         _model = model;
-        _random = new Prng(world.Luck, Dice.Faults);
+        _random = new Prng(world.RandomSeed, RandomStream.Faults);
         _processes = new ProcessFaults(world, model, _random);
         _links = new LinkFaults(world, model, _random);
         _disks = new DiskFaults(world, model, _random, _processes);
@@ -34,24 +34,24 @@ internal sealed class FaultInjector
     /// <summary>The faults begin.</summary>
     public void Begin()
     {
-        Strike(Fault.NodeCrash, _processes.CrashNode);
-        Strike(Fault.CrashOfAll, _processes.CrashAll);
-        Strike(Fault.RoleCrash, _processes.CrashRole);
-        Strike(Fault.NodePause, _processes.PauseNode);
-        Strike(Fault.Leave, _processes.LeaveNode);
-        Strike(Fault.ClientCrash, _processes.CrashClient);
-        Strike(Fault.ClientPause, _processes.PauseClient);
-        Strike(Fault.Split, _links.Split);
-        Strike(Fault.OneWay, _links.CutOneWay);
-        Strike(Fault.Partial, _links.CutPartially);
-        Strike(Fault.Isolation, _links.Isolate);
-        Strike(Fault.ClientCut, _links.CutOffClient);
-        Strike(Fault.Clogging, _links.Clog);
-        Strike(Fault.FullDisk, _disks.Fill);
-        Strike(Fault.WipedDisk, _disks.Wipe);
-        Strike(Fault.RevertedDisk, _disks.Revert);
-        Strike(Fault.FlippedBit, _disks.FlipBit);
-        Strike(Fault.RefusedSnapshot, _disks.RefuseSnapshots);
+        Inject(Fault.NodeCrash, _processes.CrashNode);
+        Inject(Fault.CrashOfAll, _processes.CrashAll);
+        Inject(Fault.RoleCrash, _processes.CrashRole);
+        Inject(Fault.NodePause, _processes.PauseNode);
+        Inject(Fault.Leave, _processes.LeaveNode);
+        Inject(Fault.ClientCrash, _processes.CrashClient);
+        Inject(Fault.ClientPause, _processes.PauseClient);
+        Inject(Fault.Split, _links.Split);
+        Inject(Fault.OneWay, _links.CutOneWay);
+        Inject(Fault.Partial, _links.CutPartially);
+        Inject(Fault.Isolation, _links.Isolate);
+        Inject(Fault.ClientCut, _links.CutOffClient);
+        Inject(Fault.Clogging, _links.Clog);
+        Inject(Fault.FullDisk, _disks.Fill);
+        Inject(Fault.WipedDisk, _disks.Wipe);
+        Inject(Fault.RevertedDisk, _disks.Revert);
+        Inject(Fault.FlippedBit, _disks.FlipBit);
+        Inject(Fault.RefusedSnapshot, _disks.RefuseSnapshots);
     }
 
     /// <summary>The faults end for a quorum of the voters, for all nodes that are none, and for all clients that live.</summary>
@@ -106,7 +106,7 @@ internal sealed class FaultInjector
         }
     }
 
-    private void Strike(Fault fault, Action strike)
+    private void Inject(Fault fault, Action inject)
     {
         var mean = _world.Plan.Rates[fault];
         if (mean == 0)
@@ -115,8 +115,8 @@ internal sealed class FaultInjector
         {
             if (_world.Faults.IsOver)
                 return;
-            strike();
-            Strike(fault, strike);
+            inject();
+            Inject(fault, inject);
         });
     }
 }

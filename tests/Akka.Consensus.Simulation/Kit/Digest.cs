@@ -125,7 +125,7 @@ internal sealed class Digest
                 Add(reject.Promised.Node.Value);
                 break;
             default:
-                Add(Wording.Of(message));
+                Add(TraceFormat.Of(message));
                 break;
         }
     }
@@ -148,7 +148,7 @@ internal sealed class Digest
                 Add(answer);
                 break;
             default:
-                Add(Wording.Of(outcome));
+                Add(TraceFormat.Of(outcome));
                 break;
         }
     }
@@ -157,7 +157,7 @@ internal sealed class Digest
     {
         if (change is not Appended appended)
         {
-            Add(Wording.Of(change));
+            Add(TraceFormat.Of(change));
             return;
         }
 

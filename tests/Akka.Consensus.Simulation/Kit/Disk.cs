@@ -15,7 +15,7 @@ internal sealed class Disk(RoleHost role)
 {
     private const long Ms = Schedule.Millisecond;
     private const long LongestHang = 4 * Schedule.Second;
-    private const long LatestLanding = 3 * Schedule.Second;
+    private const long LatestLateWrite = 3 * Schedule.Second;
 
     // What the shell's circuit breaker allows a write.
     private const long GivenUpAfter = 10 * Schedule.Second;
@@ -271,8 +271,8 @@ internal sealed class Disk(RoleHost role)
         }
         else if (fate == 2)
         {
-            var (place, process, fences) = (_rows.All.Count, _node.Life, _fences);
-            _world.Schedule.After(_random.Between(1, LatestLanding), () => _node.Run(() => Land(batch, place, process, fences)));
+            var (place, process, fences) = (_rows.All.Count, _node.Incarnation, _fences);
+            _world.Schedule.After(_random.Between(1, LatestLateWrite), () => _node.Run(() => Land(batch, place, process, fences)));
         }
 
         role.Supervisor.Failed();
@@ -280,7 +280,7 @@ internal sealed class Disk(RoleHost role)
 
     private void Land(List<IEvent> batch, int place, int process, int fences)
     {
-        if (process != _node.Life || place != _rows.All.Count || fences != _fences || _world.Conditions.IsHealthy(_node.Number))
+        if (process != _node.Incarnation || place != _rows.All.Count || fences != _fences || _world.Conditions.IsHealthy(_node.Number))
             return;
         _world.Probes.Hit(Probe.FailedWriteWasStoredLater);
         _world.Trace.Note(role.Name, $"finds {batch.Count} events in its journal that it was told had failed");

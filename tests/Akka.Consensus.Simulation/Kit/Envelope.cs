@@ -11,7 +11,7 @@ internal interface IRecipient
     Process Process { get; }
 
     /// <summary>Which life of its process this is.</summary>
-    int ProcessLife { get; }
+    int ProcessIncarnation { get; }
 
     /// <summary>Takes what has arrived, if it still can.</summary>
     void Take(Envelope envelope);
@@ -26,9 +26,9 @@ internal interface IRecipient
 /// <param name="message">The message.</param>
 internal sealed class Envelope(Network network, (int Number, string Name) from, IRecipient to, RoleAddress sender, Origin origin,
     IMessage message)
-    : Happening
+    : ScheduledEvent
 {
-    private readonly int _life = to.ProcessLife;
+    private readonly int _incarnation = to.ProcessIncarnation;
 
     public int From => from.Number;
 
@@ -50,7 +50,7 @@ internal sealed class Envelope(Network network, (int Number, string Name) from, 
     public (string From, string To) Names => (from.Name, to.Process.Name);
 
     /// <summary>Whether the process that it was sent to has ended since.</summary>
-    public bool IsForAFormerLife => _life != to.ProcessLife;
+    public bool IsForAFormerIncarnation => _incarnation != to.ProcessIncarnation;
 
     public override void Happen()
     {
@@ -66,9 +66,9 @@ internal sealed class Envelope(Network network, (int Number, string Name) from, 
 /// <summary>
 /// A message between two roles of one process: nothing happens to it, unless the process ends, or the role that it is for.
 /// </summary>
-internal sealed class LocalEnvelope(RoleHost to, RoleAddress sender, IMessage message) : Happening
+internal sealed class LocalEnvelope(RoleHost to, RoleAddress sender, IMessage message) : ScheduledEvent
 {
-    private readonly int _life = to.Life;
+    private readonly int _incarnation = to.Incarnation;
 
     /// <inheritdoc cref="RoleHost.Hops"/>
     public int Hops { get; init; }
@@ -85,7 +85,7 @@ internal sealed class LocalEnvelope(RoleHost to, RoleAddress sender, IMessage me
 
     private void Take()
     {
-        if (_life == to.Life)
+        if (_incarnation == to.Incarnation)
             to.Receive(sender, message, Hops);
     }
 }

@@ -14,14 +14,14 @@ internal sealed class FaultLog(Trace trace)
     public void Note(Fault fault, Envelope envelope)
     {
         Count(fault);
-        trace.Struck(fault, envelope);
+        trace.Injected(fault, envelope);
     }
 
     /// <summary>Anything else was struck.</summary>
     public void Note(Fault fault, string who, string what)
     {
         Count(fault);
-        trace.Struck(fault, who, what);
+        trace.Injected(fault, who, what);
     }
 
     private void Count(Fault fault)

@@ -3,7 +3,7 @@ namespace Akka.Consensus.Simulation.Kit;
 /// <summary>
 /// How hard one run is. Each seed turns each class of faults on or off and draws how hard it strikes: a run with everything at medium never
 /// gets deep into any one corner (Groce and others, "Swarm Testing", ISSTA 2012). Times are in microseconds. Immutable: a test that needs
-/// another world takes <see cref="Calm"/> and changes it.
+/// another world takes <see cref="None"/> and changes it.
 /// </summary>
 internal sealed record FaultPlan
 {
@@ -14,7 +14,7 @@ internal sealed record FaultPlan
     private const long Second = Schedule.Second;
 
     /// <summary>Nothing ever goes wrong; messages and writes take about a millisecond.</summary>
-    public static FaultPlan Calm { get; } = new();
+    public static FaultPlan None { get; } = new();
 
     /// <summary>How hard each fault strikes.</summary>
     public FaultRates Rates { get; init; } = FaultRates.None;
@@ -23,10 +23,10 @@ internal sealed record FaultPlan
     public long Drift { get; init; }
 
     /// <summary>What is so: beyond <see cref="Drift"/> only what relies on clocks may break.</summary>
-    public long WidestDrift => Math.Max(Drift, Rates[Fault.WildClock]);
+    public long WidestDrift => Math.Max(Drift, Rates[Fault.ExcessiveDrift]);
 
     /// <summary>Whether clocks keep what clients are told of them.</summary>
-    public bool AreClocksTame => WidestDrift == Drift;
+    public bool IsDriftWithinBound => WidestDrift == Drift;
 
     /// <summary>The shortest time of a message between two processes.</summary>
     public long DelayMin { get; init; } = Ms;

@@ -25,7 +25,7 @@ internal sealed class Group(World world, string name = "")
     public Observers Observers { get; } = new();
 
     /// <summary>How often a role that is calm is woken up, as its shell does it.</summary>
-    public TimeSpan CalmInterval { get; set; } = new GroupSettings().ElectionTimeout / 4;
+    public TimeSpan SlowTickInterval { get; set; } = new GroupSettings().ElectionTimeout / 4;
 
     /// <summary>How many bytes of items a message may have that has more than one.</summary>
     public ItemLimits ItemLimits { get; init; } = ItemLimits.Frame;
@@ -83,7 +83,7 @@ internal sealed class Group(World world, string name = "")
         if (Find(to) is not { } target)
         {
             if (!HasStrangers)
-                throw new ViolationException("address", $"{from.Name} sends {Wording.Of(message)} to {to}, which nobody has");
+                throw new ViolationException("address", $"{from.Name} sends {TraceFormat.Of(message)} to {to}, which nobody has");
             return;
         }
 
@@ -92,13 +92,13 @@ internal sealed class Group(World world, string name = "")
             return;
         if (target is RoleHost local && local.Node == from.Node)
         {
-            world.Network.CarryLocally(new LocalEnvelope(local, from.Address, message) { Hops = from.Hops });
+            world.Network.TransmitLocally(new LocalEnvelope(local, from.Address, message) { Hops = from.Hops });
             return;
         }
 
         // What a node passes on for a client still comes from the client: the answer goes straight to it.
         var sender = message is ClientMessage passed ? RoleAddress.Client(passed.Client) : from.Address;
-        Carry(from.Node, target, sender, from.Address.Role switch
+        Transmit(from.Node, target, sender, from.Address.Role switch
         {
             Core.Role.Client => Origin.AMember,
             Core.Role.Participant => Origin.ItsParticipant,
@@ -107,11 +107,11 @@ internal sealed class Group(World world, string name = "")
     }
 
     /// <summary>Sends a message from one process to another. Between two that are one in truth it goes through no serializer.</summary>
-    public void Carry(Process from, IRecipient to, RoleAddress sender, Origin origin, IMessage message, int hops = 0)
+    public void Transmit(Process from, IRecipient to, RoleAddress sender, Origin origin, IMessage message, int hops = 0)
     {
         if ((world.AreOne(from, to.Process) ? message : Pass(from, sender, message)) is { } read)
         {
-            world.Network.Carry(new Envelope(world.Network, (from.Number, from.Name), to, sender, origin, read)
+            world.Network.Transmit(new Envelope(world.Network, (from.Number, from.Name), to, sender, origin, read)
             {
                 Hops = hops,
                 Stamp = (from as Node)?.Stamp,
@@ -152,10 +152,10 @@ internal sealed class Group(World world, string name = "")
         Observers.Delivered(role, index, command);
     }
 
-    internal void Telling(RoleHost role, IOutcome outcome)
+    internal void OnOutcome(RoleHost role, IOutcome outcome)
     {
         world.Trace.Note(role.Name, "tells", outcome);
-        Observers.Telling(role, outcome);
+        Observers.OnOutcome(role, outcome);
     }
 
     internal void Stepped(RoleHost role) => Observers.Stepped(role);

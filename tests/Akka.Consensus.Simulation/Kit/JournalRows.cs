@@ -20,7 +20,7 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
     private JournalSweeper? _sweeper;
     private long _deleted;
     private long _asked;
-    private int _life;
+    private int _incarnation;
 
     /// <summary>All rows, with those that were deleted. The first has the number 1.</summary>
     public IReadOnlyList<IEvent> All => _rows;
@@ -51,7 +51,7 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
     /// <summary>The role has died: what it has asked for may be done or not.</summary>
     public void Crash()
     {
-        _life++;
+        _incarnation++;
         _sweeper = null;
         if (_asked > _deleted && random.Percent(33))
             _deleted = _asked;
@@ -66,8 +66,8 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
         WasReadBetweenTwoSteps = WasReadDuringAStep = false;
         var replay = shell.NewReplay();
         var taken = new List<IEvent>();
-        var life = ++_life;
-        _sweeper = shell.NewSweeper(upTo => Ask(upTo, life), (int)random.Between(1, 4));
+        var incarnation = ++_incarnation;
+        _sweeper = shell.NewSweeper(upTo => Ask(upTo, incarnation), (int)random.Between(1, 4));
         var lost = Math.Max(_deleted, _asked);
         var read = _deleted + (lost > _deleted ? random.Between(0, lost - _deleted) : 0);
         for (var number = _deleted + 1; number <= _rows.Count; number++)
@@ -110,12 +110,12 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
         return gone;
     }
 
-    private void Ask(long upTo, int life)
+    private void Ask(long upTo, int incarnation)
     {
         _asked = upTo;
         schedule.After(random.Between(1, LongestStep), () => process.Run(() =>
         {
-            if (life != _life)
+            if (incarnation != _incarnation)
                 return;
             if (random.Percent(10))
             {

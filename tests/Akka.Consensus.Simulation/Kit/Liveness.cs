@@ -6,7 +6,7 @@ namespace Akka.Consensus.Simulation.Kit;
 /// </summary>
 internal sealed class Liveness(World world)
 {
-    private const long Glance = 20 * Schedule.Millisecond;
+    private const long PollInterval = 20 * Schedule.Millisecond;
 
     private int _unmet;
 
@@ -32,7 +32,7 @@ internal sealed class Liveness(World world)
     public void DemandLater(long delay, Action demand)
     {
         _unmet++;
-        world.Schedule.Glance(delay, () =>
+        world.Schedule.Poll(delay, () =>
         {
             demand();
             _unmet--;
@@ -53,7 +53,7 @@ internal sealed class Liveness(World world)
         }
         else
         {
-            world.Schedule.Glance(Glance, () => Look(what, until, condition, then, missing));
+            world.Schedule.Poll(PollInterval, () => Look(what, until, condition, then, missing));
         }
     }
 }

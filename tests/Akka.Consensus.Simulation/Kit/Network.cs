@@ -14,7 +14,7 @@ internal sealed class Network(World world, Prng random)
     private readonly Links _lastArrival = new();
     private readonly long[] _mailboxes = new long[world.FirstClient];
 
-    public void Carry(Envelope envelope)
+    public void Transmit(Envelope envelope)
     {
         if (!LetsThrough(envelope))
             return;
@@ -25,11 +25,11 @@ internal sealed class Network(World world, Prng random)
             return;
         }
 
-        if (Strikes(Fault.Loss, envelope))
+        if (IsHitBy(Fault.Loss, envelope))
             return;
-        CarryOnce(envelope);
-        if (Strikes(Fault.Doubling, envelope))
-            CarryOnce(envelope);
+        TransmitOnce(envelope);
+        if (IsHitBy(Fault.Doubling, envelope))
+            TransmitOnce(envelope);
     }
 
     /// <summary>
@@ -47,7 +47,7 @@ internal sealed class Network(World world, Prng random)
     public void Reconnect() => _lastArrival.Clear();
 
     /// <summary>Within a process: nothing is lost or overtaken.</summary>
-    public void CarryLocally(LocalEnvelope envelope)
+    public void TransmitLocally(LocalEnvelope envelope)
     {
         var node = envelope.Node.Number;
         var longest = _conditions.IsHealthy(node) ? FaultPlan.ShortMailboxDelay : _plan.LocalDelayMax;
@@ -56,7 +56,7 @@ internal sealed class Network(World world, Prng random)
         _schedule.At(last, envelope);
     }
 
-    private void CarryOnce(Envelope envelope)
+    private void TransmitOnce(Envelope envelope)
     {
         var due = _schedule.Now + Delay(envelope);
         var clear = _conditions.CloggedUntil(envelope.From, envelope.To);
@@ -75,12 +75,12 @@ internal sealed class Network(World world, Prng random)
 
     private long Delay(Envelope envelope)
     {
-        return Strikes(Fault.Straggling, envelope)
+        return IsHitBy(Fault.Straggling, envelope)
             ? random.Between(_plan.DelayMax, LongestStraggling)
             : random.Between(_plan.DelayMin, _plan.DelayMax);
     }
 
-    private bool Strikes(Fault fault, Envelope envelope)
+    private bool IsHitBy(Fault fault, Envelope envelope)
     {
         if (!random.Chance(_plan.Rates[fault]))
             return false;

@@ -28,7 +28,7 @@ internal sealed class Node : Process
     public override bool IsUp => _isUp;
 
     /// <summary>Rises with every crash.</summary>
-    public int Life { get; private set; }
+    public int Incarnation { get; private set; }
 
     /// <summary>The clients that have talked to this process: it knows a way to answer them.</summary>
     public HashSet<string> KnownClients { get; } = [];
@@ -74,8 +74,8 @@ internal sealed class Node : Process
         _isUp = true;
         foreach (var role in _roles)
             role.Start();
-        var life = Life;
-        World.Schedule.After(World.Random.Between(0, TickInterval), () => Tick(life));
+        var incarnation = Incarnation;
+        World.Schedule.After(World.Random.Between(0, TickInterval), () => Tick(incarnation));
     }
 
     /// <inheritdoc/>
@@ -90,7 +90,7 @@ internal sealed class Node : Process
     {
         _isUp = false;
         Forget();
-        Life++;
+        Incarnation++;
         KnownClients.Clear();
         foreach (var client in EmbeddedClients.Where(l => l.IsUp))
             client.Crash();
@@ -145,12 +145,12 @@ internal sealed class Node : Process
             throw new InvalidOperationException($"{Name} is up");
     }
 
-    private void Tick(int life) => Run(() =>
+    private void Tick(int incarnation) => Run(() =>
     {
-        if (life != Life)
+        if (incarnation != Incarnation)
             return;
         TakeTurn();
         var jitter = World.Random.Between(-TickInterval / 20, TickInterval / 20);
-        World.Schedule.After(Clock.Real(TickInterval + jitter), () => Tick(life));
+        World.Schedule.After(Clock.Real(TickInterval + jitter), () => Tick(incarnation));
     });
 }

@@ -45,7 +45,7 @@ internal abstract class Observer
     }
 
     /// <summary>An application is about to be told.</summary>
-    public virtual void Telling(RoleHost role, IOutcome outcome)
+    public virtual void OnOutcome(RoleHost role, IOutcome outcome)
     {
     }
 

@@ -17,7 +17,7 @@ internal sealed class Observers
     private Observer[] _recovered = [];
     private Observer[] _stepped = [];
     private Observer[] _delivered = [];
-    private Observer[] _telling = [];
+    private Observer[] _outcomeObservers = [];
     private Observer[] _dying = [];
     private Observer[] _reverted = [];
 
@@ -77,10 +77,10 @@ internal sealed class Observers
             observer.Delivered(role, index, command);
     }
 
-    internal void Telling(RoleHost role, IOutcome outcome)
+    internal void OnOutcome(RoleHost role, IOutcome outcome)
     {
-        foreach (var observer in _telling)
-            observer.Telling(role, outcome);
+        foreach (var observer in _outcomeObservers)
+            observer.OnOutcome(role, outcome);
     }
 
     internal void Dying(RoleHost role)
@@ -104,7 +104,7 @@ internal sealed class Observers
         _recovered = Of(nameof(Observer.Recovered));
         _stepped = Of(nameof(Observer.Stepped));
         _delivered = Of(nameof(Observer.Delivered));
-        _telling = Of(nameof(Observer.Telling));
+        _outcomeObservers = Of(nameof(Observer.OnOutcome));
         _dying = Of(nameof(Observer.Dying));
         _reverted = Of(nameof(Observer.Reverted));
     }

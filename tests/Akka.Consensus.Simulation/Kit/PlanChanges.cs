@@ -30,7 +30,7 @@ internal sealed record PlanChanges
     public bool HasUsualLimits { get; init; }
 
     /// <summary>Other luck for the same plan; 0 is the seed's own.</summary>
-    public int Luck { get; init; }
+    public int Variation { get; init; }
 
     /// <summary>What a seed draws, with the changes to its faults.</summary>
     public FaultPlan Apply(FaultPlan drawn)
@@ -57,7 +57,7 @@ internal sealed record PlanChanges
         Add("rates", Rates == 100 ? null : Rates);
         if (HasUsualLimits)
             text.Append(" --usual-limits");
-        Add("luck", Luck == 0 ? null : Luck);
+        Add("variation", Variation == 0 ? null : Variation);
         return text.ToString();
 
         void Add(string option, object? value)

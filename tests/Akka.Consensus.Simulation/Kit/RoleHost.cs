@@ -50,7 +50,7 @@ internal sealed class RoleHost : IRecipient
     /// <summary>
     /// Rises with every end: what was on its way to an earlier life within the process is lost, and nobody waits for its answers any more.
     /// </summary>
-    public int Life { get; private set; }
+    public int Incarnation { get; private set; }
 
     /// <summary>
     /// While it answers a message: how many messages in a row have each caused the next at once, without a timer or a write. Otherwise 0.
@@ -61,7 +61,7 @@ internal sealed class RoleHost : IRecipient
     public Process Process => Node;
 
     /// <inheritdoc/>
-    public int ProcessLife => Node.Life;
+    public int ProcessIncarnation => Node.Incarnation;
 
     public void Start()
     {
@@ -72,7 +72,7 @@ internal sealed class RoleHost : IRecipient
             Core.Recover(stored);
         Group.Recovered(this);
         Core.Start(Node.Now, _effects);
-        Carry();
+        Execute();
     }
 
     /// <returns>How many events were lost.</returns>
@@ -83,7 +83,7 @@ internal sealed class RoleHost : IRecipient
         Group.Dying(this);
         Core = null;
         _effects.Clear();
-        Life++;
+        Incarnation++;
         Snapshots.Crash();
         return Disk.Crash();
     }
@@ -100,7 +100,7 @@ internal sealed class RoleHost : IRecipient
     {
         if (Core is null)
             return;
-        if (!Node.World.Shell.BelievesFrom && !SenderCheck.Passes(envelope.Sender, envelope.Origin, envelope.Message))
+        if (!Node.World.Shell.TrustsClaimedSender && !SenderCheck.Passes(envelope.Sender, envelope.Origin, envelope.Message))
         {
             Node.World.Probes.Hit(Probe.FalseSenderWasRefused);
             return;
@@ -111,7 +111,7 @@ internal sealed class RoleHost : IRecipient
             return;
         if (envelope.Message is ClientMessage { IsProven: true } known)
             Node.KnownClients.Add(known.Client.Value);
-        if (envelope.IsForAFormerLife)
+        if (envelope.IsForAFormerIncarnation)
             Node.World.Probes.Hit(Probe.MessageOutlivedTheProcessItWasFor);
         Receive(envelope.Sender, envelope.Message, envelope.Hops);
     }
@@ -123,17 +123,17 @@ internal sealed class RoleHost : IRecipient
         Group.Received(this, from, message);
         Core.Receive(Node.Now, from, message, _effects);
         Hops = hops + 1;
-        Carry();
+        Execute();
     }
 
     public void Tick()
     {
         // As the shell does: a role is not woken up more often than it wants to be.
-        if (Core is null || Core.Pace == Pace.Idle || (Core.Pace == Pace.Calm && Node.Now - _tickedAt < Group.CalmInterval))
+        if (Core is null || Core.Pace == Pace.Idle || (Core.Pace == Pace.Slow && Node.Now - _tickedAt < Group.SlowTickInterval))
             return;
         _tickedAt = Node.Now;
         Core.Tick(Node.Now, _effects);
-        Carry();
+        Execute();
     }
 
     /// <summary>An application on the same node calls the core. Nothing happens while it is down or stands still.</summary>
@@ -144,22 +144,22 @@ internal sealed class RoleHost : IRecipient
         if (Core is null || Node.IsPaused)
             return false;
         call((TCore)Core, Node.Now, _effects);
-        Carry();
+        Execute();
         return true;
     }
 
     internal void Tell(IOutcome outcome)
     {
-        Group.Telling(this, outcome);
+        Group.OnOutcome(this, outcome);
         _tell(outcome);
     }
 
     /// <summary>Applications are told when all else is done: they may call the core at once.</summary>
-    private void Carry()
+    private void Execute()
     {
         var effects = _effects.Items;
         for (var i = 0; i < effects.Count; i++)
-            Carry(effects[i]);
+            Execute(effects[i]);
         Hops = 0;
         _effects.Clear();
         if (Core is not null)
@@ -168,7 +168,7 @@ internal sealed class RoleHost : IRecipient
             Tell(outcome);
     }
 
-    private void Carry(Effect effect)
+    private void Execute(Effect effect)
     {
         switch (effect.Kind)
         {

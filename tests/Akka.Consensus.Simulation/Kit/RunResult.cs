@@ -22,7 +22,7 @@ internal sealed record RunRequest(ulong Seed)
     public bool IsHashed { get; init; } = true;
 
     /// <summary>What all luck of the run but its plan comes from.</summary>
-    public ulong Luck => Prng.Reseeded(Seed, Changes.Luck);
+    public ulong RandomSeed => Prng.Reseeded(Seed, Changes.Variation);
 }
 
 /// <summary>How large a run was, as far as that was drawn.</summary>

@@ -21,7 +21,7 @@ internal class Shell
     public virtual bool WritesOnlyEvents => true;
 
     /// <summary>Whether it lets in from outside the group what says that it is from within.</summary>
-    public virtual bool BelievesFrom => false;
+    public virtual bool TrustsClaimedSender => false;
 
     /// <summary>Whether the messages of another group are refused.</summary>
     public virtual bool ChecksStamps => true;

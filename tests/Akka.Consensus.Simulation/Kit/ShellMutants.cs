@@ -83,7 +83,7 @@ internal sealed class RowsNotChecked : Shell
 }
 
 /// <summary>A message is from whomever it says that it is from, wherever it comes from.</summary>
-internal sealed class FromIsBelieved : Shell
+internal sealed class ClaimedSenderTrusted : Shell
 {
-    public override bool BelievesFrom => true;
+    public override bool TrustsClaimedSender => true;
 }

@@ -11,7 +11,7 @@ internal sealed class SnapshotStore(RoleHost role)
 
     private readonly World _world = role.Node.World;
     private readonly Queue<Snapshot> _writing = new();
-    private int _life;
+    private int _incarnation;
 
     /// <summary>What a restart finds; null for nothing.</summary>
     public Snapshot? Durable { get; set; }
@@ -30,7 +30,7 @@ internal sealed class SnapshotStore(RoleHost role)
         if (_writing.TryPeek(out var under) && _world.Disks.Percent(50))
             TryKeep(under);
         _writing.Clear();
-        _life++;
+        _incarnation++;
     }
 
     /// <summary>The snapshot is gone. Only between a crash and the next start.</summary>
@@ -55,10 +55,10 @@ internal sealed class SnapshotStore(RoleHost role)
 
     private void Write()
     {
-        var life = _life;
+        var incarnation = _incarnation;
         _world.Schedule.At(_world.Schedule.Now + _world.Disks.Between(1, Slowest), new DiskWrite(role.Node, () =>
         {
-            if (life != _life)
+            if (incarnation != _incarnation)
                 return;
             var snapshot = _writing.Dequeue();
             var isDurable = TryKeep(snapshot);

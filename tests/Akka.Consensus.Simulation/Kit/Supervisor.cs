@@ -25,11 +25,11 @@ internal sealed class Supervisor(RoleHost role)
     /// <summary>Starts the role after a wait, unless its process ends first.</summary>
     public void StartAfter(long wait)
     {
-        var life = role.Life;
+        var incarnation = role.Incarnation;
         var node = role.Node;
         _world.Schedule.After(wait, () => node.Run(() =>
         {
-            if (!node.IsUp || role.Core is not null || role.Life != life)
+            if (!node.IsUp || role.Core is not null || role.Incarnation != incarnation)
                 return;
             _startedAt = _world.Schedule.Now;
             role.Start();

@@ -31,20 +31,20 @@ internal sealed class Trace(TextWriter? output = null, bool isHashed = true)
     public void Note(string who, string what, object content)
     {
         if (isHashed || output is not null)
-            Note(who, $"{what} {Wording.Of(content)}");
+            Note(who, $"{what} {TraceFormat.Of(content)}");
     }
 
     /// <summary>A message was struck.</summary>
-    public void Struck(Fault fault, Envelope envelope)
+    public void Injected(Fault fault, Envelope envelope)
     {
         Add(17 + (long)fault, envelope.From, envelope.To);
         if (output is not null)
             Write(FaultMark, envelope.Names.From,
-                $"-> {envelope.Names.To}: {FaultTable.Name(fault)} strikes {Wording.Of(envelope.Message)}");
+                $"-> {envelope.Names.To}: {FaultTable.Name(fault)} strikes {TraceFormat.Of(envelope.Message)}");
     }
 
     /// <summary>Anything else was struck.</summary>
-    public void Struck(Fault fault, string who, string what)
+    public void Injected(Fault fault, string who, string what)
     {
         Add(17 + (long)fault);
         _digest?.Add(who);
@@ -62,7 +62,7 @@ internal sealed class Trace(TextWriter? output = null, bool isHashed = true)
         Add(3, from, to);
         _digest?.Add(message);
         if (output is not null)
-            Write("", Name(from, group), $"-> {Name(to)}: {Wording.Of(message)}");
+            Write("", Name(from, group), $"-> {Name(to)}: {TraceFormat.Of(message)}");
     }
 
     /// <summary>The content was hashed when it was sent.</summary>
@@ -70,7 +70,7 @@ internal sealed class Trace(TextWriter? output = null, bool isHashed = true)
     {
         Add(5, from, to);
         if (output is not null)
-            Write("", Name(to, group), $"<- {Name(from)}: {Wording.Of(message)}");
+            Write("", Name(to, group), $"<- {Name(from)}: {TraceFormat.Of(message)}");
     }
 
     public void Stored(RoleAddress by, IEvent change, string group = "")
@@ -78,7 +78,7 @@ internal sealed class Trace(TextWriter? output = null, bool isHashed = true)
         Add(7, by, by);
         _digest?.Add(change);
         if (output is not null)
-            Write("", Name(by, group), $"has stored {Wording.Of(change)}");
+            Write("", Name(by, group), $"has stored {TraceFormat.Of(change)}");
     }
 
     public void Delivered(RoleAddress by, LogIndex index, Command command, string group = "")
@@ -87,7 +87,7 @@ internal sealed class Trace(TextWriter? output = null, bool isHashed = true)
         _digest?.Add(index.Value);
         _digest?.Add(command);
         if (output is not null)
-            Write("", Name(by, group), $"applies {index}: {Wording.Of(command)}");
+            Write("", Name(by, group), $"applies {index}: {TraceFormat.Of(command)}");
     }
 
     public void Told(ClientId client, IOutcome outcome)
@@ -96,7 +96,7 @@ internal sealed class Trace(TextWriter? output = null, bool isHashed = true)
         _digest?.Add(client.Value);
         _digest?.Add(outcome);
         if (output is not null)
-            Write("", client.Value, $"is told {Wording.Of(outcome)}");
+            Write("", client.Value, $"is told {TraceFormat.Of(outcome)}");
     }
 
     /// <summary>A number that two runs have in common if they were the same.</summary>

@@ -19,7 +19,7 @@ namespace Akka.Consensus.Simulation.Kit;
 /// world.Liveness.Demand("all is answered within 1 s", Schedule.Second, IsDone); // what must come about
 /// world.Settle();
 /// </code>
-/// A scripted test takes <see cref="FaultPlan.Calm"/>, starts, crashes and pauses nodes and cuts links by <see cref="Conditions"/> itself,
+/// A scripted test takes <see cref="FaultPlan.None"/>, starts, crashes and pauses nodes and cuts links by <see cref="Conditions"/> itself,
 /// and lets time pass with <see cref="Pass"/>.
 /// </remarks>
 internal sealed class World
@@ -28,34 +28,34 @@ internal sealed class World
     private readonly List<Process> _clients = [];
     private readonly Prng _clocks;
 
-    /// <param name="luck">What all luck follows from.</param>
+    /// <param name="seed">What all luck follows from.</param>
     /// <param name="plan">How hard it is.</param>
     /// <param name="trace">Where it is told.</param>
     /// <param name="maxNodes">How many nodes there may be: the endpoints of clients begin behind them.</param>
     /// <param name="schedule">What happens when; null for all when it is due.</param>
-    public World(ulong luck, FaultPlan plan, Trace trace, int maxNodes = 16, Schedule? schedule = null)
+    public World(ulong seed, FaultPlan plan, Trace trace, int maxNodes = 16, Schedule? schedule = null)
     {
-        Luck = luck;
+        RandomSeed = seed;
         Schedule = schedule ?? new Schedule();
         Plan = plan;
         Trace = trace;
         Trace.Schedule = Schedule;
         FirstClient = maxNodes;
         Faults = new FaultLog(trace);
-        Random = new Prng(luck, Dice.Processes);
-        Disks = new Prng(luck, Dice.Disks);
+        Random = new Prng(seed, RandomStream.Processes);
+        Disks = new Prng(seed, RandomStream.Disks);
         Conditions = new Conditions(Schedule, maxNodes);
-        Network = new Network(this, new Prng(luck, Dice.Network));
+        Network = new Network(this, new Prng(seed, RandomStream.Network));
         Liveness = new Liveness(this);
-        _clocks = new Prng(luck, Dice.Clocks);
+        _clocks = new Prng(seed, RandomStream.Clocks);
     }
 
     /// <summary>One of the run that was asked for.</summary>
     public World(RunRequest request, FaultPlan plan, int maxNodes = 16)
-        : this(request.Luck, plan, new Trace(request.Output, request.IsHashed), maxNodes) =>
+        : this(request.RandomSeed, plan, new Trace(request.Output, request.IsHashed), maxNodes) =>
         (Shell, Oracles) = (request.Shell, request.Oracles);
 
-    public ulong Luck { get; }
+    public ulong RandomSeed { get; }
 
     public FaultPlan Plan { get; }
 
@@ -134,13 +134,13 @@ internal sealed class World
     public Clock NewClock(string whose)
     {
         var origin = _clocks.Between(0, 1000) * Schedule.Second;
-        var wild = Plan.Rates[Fault.WildClock];
-        var (least, most) = wild > Plan.Drift && _clocks.Percent(50) ? (Plan.Drift, wild) : (0, Plan.Drift);
+        var excessive = Plan.Rates[Fault.ExcessiveDrift];
+        var (least, most) = excessive > Plan.Drift && _clocks.Percent(50) ? (Plan.Drift, excessive) : (0, Plan.Drift);
         var drift = _clocks.Percent(50) ? most : _clocks.Between(least, most);
         if (_clocks.Percent(50))
             drift = -drift;
         if (Math.Abs(drift) > Plan.Drift)
-            Faults.Note(Fault.WildClock, whose, $"has a clock that goes {drift / 10_000} % too fast");
+            Faults.Note(Fault.ExcessiveDrift, whose, $"has a clock that goes {drift / 10_000} % too fast");
         return new Clock(origin, drift);
     }
 
@@ -175,7 +175,7 @@ internal sealed class World
     }
 
     /// <summary>Goes on until everything in <see cref="Liveness"/> has come about.</summary>
-    public void Settle()
+    public void EndFaults()
     {
         while (!Liveness.IsMet && Schedule.Step(long.MaxValue))
         {

@@ -33,7 +33,7 @@ internal sealed class ClientProcess : Process, IRecipient
     // Numbers that the core does not reach, within the window of a session that has just begun.
     private const int FirstForged = 1000;
     private const int MaxForged = 20;
-    private const long AttemptsOfALife = 1_000_000;
+    private const long AttemptsPerIncarnation = 1_000_000;
 
     private readonly LockClient _core;
     private readonly Effects _effects = new();
@@ -45,25 +45,26 @@ internal sealed class ClientProcess : Process, IRecipient
     private readonly HashSet<RequestId> _unanswered = [];
     private readonly Action _tickInTurn;
     private int _forged;
-    private bool _isCarrying;
+    private bool _isExecuting;
     private bool _isUp = true;
 
     /// <param name="cluster">Whose client it is.</param>
     /// <param name="id">Its name.</param>
     /// <param name="secret">Its secret.</param>
-    /// <param name="life">How many lives under this name came before.</param>
+    /// <param name="incarnation">How many lives under this name came before.</param>
     /// <param name="clock">Its clock.</param>
     /// <param name="settings">Its times and limits; null for those of the plan.</param>
-    public ClientProcess(LogCluster cluster, ClientId id, ClientSecret secret, int life, Clock clock, ClientSettings? settings = null)
+    public ClientProcess(LogCluster cluster, ClientId id, ClientSecret secret, int incarnation, Clock clock,
+        ClientSettings? settings = null)
         : base(cluster.World, cluster.World.NextClient, id.Value, clock)
     {
         Cluster = cluster;
         Id = id;
         Secret = secret;
-        Life = life;
+        Incarnation = incarnation;
         settings ??= cluster.Plan.Client;
         var backoff = cluster.Cores.NewBackoff(settings, cluster.World.Random.Next());
-        _core = cluster.Cores.NewClient(id, secret, settings, backoff, life * AttemptsOfALife);
+        _core = cluster.Cores.NewClient(id, secret, settings, backoff, incarnation * AttemptsPerIncarnation);
         Action tick = Tick;
         _tickInTurn = () => Run(tick);
         Tick();
@@ -76,7 +77,7 @@ internal sealed class ClientProcess : Process, IRecipient
     public ClientSecret Secret { get; }
 
     /// <summary>How many lives under this name came before.</summary>
-    public int Life { get; }
+    public int Incarnation { get; }
 
     public override bool IsUp => _isUp;
 
@@ -84,7 +85,7 @@ internal sealed class ClientProcess : Process, IRecipient
     public Process Process => Cluster.Client(Id);
 
     /// <inheritdoc/>
-    public int ProcessLife => Life;
+    public int ProcessIncarnation => Incarnation;
 
     /// <summary>When, by its own clock, it takes its locks for lost unless it hears from the group.</summary>
     public TimeSpan? Deadline => _core.Deadline;
@@ -281,7 +282,7 @@ internal sealed class ClientProcess : Process, IRecipient
     {
         WasPastDeadline = IsPastDeadline;
         _core.Tick(Now, _effects);
-        Carry();
+        Execute();
         Cluster.Watch.Ticked(this);
     }
 
@@ -296,22 +297,22 @@ internal sealed class ClientProcess : Process, IRecipient
     private void Flush()
     {
         _core.Flush(Now, _effects);
-        Carry();
+        Execute();
     }
 
-    private void Carry()
+    private void Execute()
     {
         // What the application does when it is told something is carried out in turn, by the call that told it.
-        if (_isCarrying)
+        if (_isExecuting)
             return;
-        _isCarrying = true;
+        _isExecuting = true;
         for (var i = 0; i < _effects.Items.Count; i++)
-            Carry(_effects.Items[i]);
+            Execute(_effects.Items[i]);
         _effects.Clear();
-        _isCarrying = false;
+        _isExecuting = false;
     }
 
-    private void Carry(Effect effect)
+    private void Execute(Effect effect)
     {
         if (effect.Kind == EffectKind.Tell)
         {
@@ -330,7 +331,7 @@ internal sealed class ClientProcess : Process, IRecipient
 
     private void Tell(IOutcome outcome)
     {
-        Cluster.Watch.Telling(this, outcome);
+        Cluster.Watch.OnOutcome(this, outcome);
         switch (outcome)
         {
             case Acquired acquired:

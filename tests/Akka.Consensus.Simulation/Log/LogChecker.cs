@@ -26,7 +26,7 @@ internal abstract class LogChecker(Watch watch) : Observer
     }
 
     /// <summary>A client that means ill sends.</summary>
-    public virtual void SentByStranger(IMessage message)
+    public virtual void SentByAttacker(IMessage message)
     {
     }
 
@@ -46,7 +46,7 @@ internal abstract class LogChecker(Watch watch) : Observer
     }
 
     /// <summary>An application is about to be told.</summary>
-    public virtual void Telling(ClientProcess client, IOutcome outcome)
+    public virtual void OnOutcome(ClientProcess client, IOutcome outcome)
     {
     }
 

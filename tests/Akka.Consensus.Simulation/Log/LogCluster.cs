@@ -28,7 +28,7 @@ internal sealed class LogCluster
         Quorum = Quorum.Majority([.. nodes.Select(n => n.Id)]);
         Group = new Group(world, name)
         {
-            CalmInterval = plan.Group.ElectionTimeout / 4,
+            SlowTickInterval = plan.Group.ElectionTimeout / 4,
             ItemLimits = new ItemLimits(plan.Group.MaxBatchBytes, plan.Limits.AnswerBytes),
             HasStrangers = plan.Strangers > 0,
         };
@@ -66,7 +66,7 @@ internal sealed class LogCluster
     /// <summary>A cluster in a world of its own, as a seed draws it.</summary>
     public static LogCluster New(RunRequest request, LogCores cores, Func<LogPlan, LogPlan>? change = null)
     {
-        var random = new Prng(request.Seed, Dice.Plan);
+        var random = new Prng(request.Seed, RandomStream.Plan);
         var plan = LogPlan.Draw(random).WithStateMachine(random).With(request.Changes);
         plan = change?.Invoke(plan) ?? plan;
         var world = new World(request, plan.Faults, maxNodes: 8) { Strangers = plan.Strangers };
@@ -85,7 +85,7 @@ internal sealed class LogCluster
         var id = former?.Id ?? ClientId.Of(name, secret);
         if (former is not null)
             World.Probes.Hit(LogProbe.ClientCameBackUnderTheSameName);
-        return Add(new ClientProcess(this, id, secret, former?.Life + 1 ?? 0, World.NewClock(name)));
+        return Add(new ClientProcess(this, id, secret, former?.Incarnation + 1 ?? 0, World.NewClock(name)));
     }
 
     /// <summary>Adds a client with a name and settings of its own, in whose name anybody may speak.</summary>
@@ -93,24 +93,24 @@ internal sealed class LogCluster
         Add(new ClientProcess(this, new ClientId(name), NewSecret(), 0, World.NewClock(name), settings));
 
     /// <summary>Whether a client is none of the honest ones.</summary>
-    public bool IsStranger(ClientId client) => !_clientById.ContainsKey(client.Value);
+    public bool IsAttacker(ClientId client) => !_clientById.ContainsKey(client.Value);
 
     /// <summary>Whether a session is none of an honest client.</summary>
-    public bool IsStranger(SessionId session) => Watch.Locks.Table.Find(session) is { } view && IsStranger(view.Client);
+    public bool IsAttacker(SessionId session) => Watch.Locks.Table.Find(session) is { } view && IsAttacker(view.Client);
 
     /// <summary>A client sends.</summary>
     public void Send(ClientProcess from, RoleAddress to, IMessage message)
     {
         Watch.Sent(from, to, message);
         var target = Group.Find(to) ?? Group.Role(to with { Name = AnyNode(from).Value });
-        Group.Carry(from, target, RoleAddress.Client(from.Id), Origin.AMember, message);
+        Group.Transmit(from, target, RoleAddress.Client(from.Id), Origin.AMember, message);
     }
 
     /// <summary>A process outside the group says that it is whom it likes.</summary>
     public void SendAs((int Number, string Name) from, RoleAddress claimed, RoleHost to, IMessage message) =>
-        World.Network.Carry(new Envelope(World.Network, from, to, claimed, Origin.Elsewhere, message));
+        World.Network.Transmit(new Envelope(World.Network, from, to, claimed, Origin.Elsewhere, message));
 
-    private ClientSecret NewSecret() => new(World.Luck, (ulong)World.Clients.Count + 1);
+    private ClientSecret NewSecret() => new(World.RandomSeed, (ulong)World.Clients.Count + 1);
 
     private ClientProcess Add(ClientProcess client)
     {

@@ -48,12 +48,12 @@ internal sealed record LogPlan
     public bool HasDelays => DelayOfLost > 0;
 
     /// <summary>Whether one of the clients says what no sound client would.</summary>
-    public bool HasSaboteur { get; init; }
+    public bool HasExtremeClient { get; init; }
 
     /// <summary>Whether an application has a state machine of its own in the log.</summary>
     public bool HasStateMachine { get; init; }
 
-    /// <summary>How many processes mean ill: see <see cref="Hostile.Stranger"/>.</summary>
+    /// <summary>How many processes mean ill: see <see cref="Hostile.Attacker"/>.</summary>
     public int Strangers { get; init; }
 
     /// <summary>How long the values and words are at most that applications give along; 0 for none.</summary>
@@ -84,7 +84,7 @@ internal sealed record LogPlan
     /// take and for the honest; and room at the leader for what they ask, for a queue that others fill up keeps nobody from his locks, but
     /// from his answers for a while.
     /// </summary>
-    public LogPlan BesideStrangers(Prng random)
+    public LogPlan BesideAttackers(Prng random)
     {
         const int KiB = 1024;
         const int MostNames = 2;
@@ -164,11 +164,11 @@ internal sealed record LogPlan
     public static LogPlan Draw(Prng random)
     {
         var rates = FaultRates.Draw(random);
-        var isAtDeadlines = random.Percent(15) || rates[Fault.WildClock] > 0;
-        var isShortLived = random.Percent(25) || rates[Fault.WildClock] > 0;
+        var isAtDeadlines = random.Percent(15) || rates[Fault.ExcessiveDrift] > 0;
+        var isShortLived = random.Percent(25) || rates[Fault.ExcessiveDrift] > 0;
         var clients = (int)random.Between(2, 6);
         var group = DrawGroup(random);
-        var drift = isAtDeadlines ? (isShortLived && rates[Fault.WildClock] == 0 ? 100_000 : 30_000)
+        var drift = isAtDeadlines ? (isShortLived && rates[Fault.ExcessiveDrift] == 0 ? 100_000 : 30_000)
             : random.Percent(50) ? 10_000 : random.Between(0, 30_000);
         var plan = new LogPlan
         {
@@ -203,9 +203,9 @@ internal sealed record LogPlan
             Faults = plan.Faults with { FaultyTime = random.Between(5, 18) * Second },
             HasAllModes = random.Percent(60),
             DelayOfLost = random.Percent(40) ? random.Pick([50 * Ms, Second, 4 * Second]) : 0,
-            HasSaboteur = random.Percent(30),
+            HasExtremeClient = random.Percent(30),
         };
-        plan = plan.HasSaboteur ? plan.WithRoomFor(random) : plan;
+        plan = plan.HasExtremeClient ? plan.WithRoomFor(random) : plan;
         return (isAtDeadlines ? plan.AtDeadlines() : plan).WithTimes(random).WithTexts(random).WithWindows(random).WithFlippedBits(random)
             .WithRefusedSnapshots(random);
     }

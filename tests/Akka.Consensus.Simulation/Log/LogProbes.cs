@@ -34,7 +34,7 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
             case Accept accept when _ballots.Add(accept.Ballot):
                 if (accept.Adopted > accept.Committed)
                     _probes.Hit(LogProbe.LeaderChangedWithEntriesInFlight);
-                NoteLeader(from.Node);
+                RecordLeader(from.Node);
                 if (from.Core is LeaderRole { HandedOverBy: not null })
                     _probes.Hit(LogProbe.LeadershipWasHandedOver);
                 break;
@@ -77,7 +77,7 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
                 _pieces.Add((to.Node, accept.Ballot));
                 break;
             case JournalMismatch:
-                _probes.Hit(LogProbe.NewJournalWasDisowned);
+                _probes.Hit(LogProbe.NewJournalWasRejected);
                 break;
             case SnapshotChunk { Offset: > 0 }:
                 _probes.Hit(LogProbe.SnapshotTransferWentOn);
@@ -124,15 +124,16 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
         if (change is Admitted)
             _probes.Hit(LogProbe.NewGroupWasFounded);
         if (change is AcceptorCheckpoint trimmed)
-            _probes.Hit(trimmed.Start > Watch.Memory(role.Node).Last ? LogProbe.AcceptorWasRebasedOnASnapshot : LogProbe.JournalWasTrimmed);
+            _probes.Hit(trimmed.Start > Watch.Durable(role.Node).Last
+                ? LogProbe.AcceptorWasRebasedOnASnapshot : LogProbe.JournalWasTrimmed);
         if (change is AcceptorCheckpoint { Start: var start } && start > Watch.SnapshotOf(role.Node))
             _probes.Hit(LogProbe.JournalWasTrimmedBeyondTheOwnSnapshot);
         if (change is not Appended appended)
             return;
-        var memory = Watch.Memory(role.Node);
-        if (appended.Previous < memory.Last)
+        var durable = Watch.Durable(role.Node);
+        if (appended.Previous < durable.Last)
             _probes.Hit(LogProbe.UncommittedEntriesWereReplaced);
-        if (memory.Accepted != appended.Ballot && _pieces.Contains((role.Node, appended.Ballot)))
+        if (durable.Accepted != appended.Ballot && _pieces.Contains((role.Node, appended.Ballot)))
             _probes.Hit(LogProbe.StagedInPieces);
     }
 
@@ -144,7 +145,7 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
     }
 
     /// <inheritdoc/>
-    public override void Telling(ClientProcess client, IOutcome outcome)
+    public override void OnOutcome(ClientProcess client, IOutcome outcome)
     {
         switch (outcome)
         {
@@ -179,25 +180,25 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
             _probes.Hit(LogProbe.CandidateWaitedForALeader);
         if (step.Command is SessionRequest { Body: Acquire } acquire)
             _acquired.Add(new RequestId(acquire.Session, acquire.Sequence));
-        if (step.Command is ExpireSession && step.Ended is { } ended && !Cluster.IsStranger(ended.Client)
-            && Cluster.Client(ended.Client) is { IsUp: true, Life: > 0 } again && again.Session != ended.Session)
-            _probes.Hit(LogProbe.SessionOfAFormerLifeExpired);
+        if (step.Command is ExpireSession && step.Ended is { } ended && !Cluster.IsAttacker(ended.Client)
+            && Cluster.Client(ended.Client) is { IsUp: true, Incarnation: > 0 } again && again.Session != ended.Session)
+            _probes.Hit(LogProbe.SessionOfAFormerIncarnationExpired);
         if (step.Command is SessionRequest request && step.Reference.IsOpen(request.Session))
-            NoteWindow(request);
+            RecordWindow(request);
         foreach (var answer in step.Answers)
             Note(step, answer);
         foreach (var state in step.After.Values.Where(s => s.Holders.Count > 1))
-            NoteShared(state);
+            RecordShared(state);
     }
 
-    private void NoteWindow(SessionRequest request)
+    private void RecordWindow(SessionRequest request)
     {
         var ahead = request.Sequence - request.Acknowledged - Cluster.Plan.Limits.Window;
         if (ahead >= 0)
             _probes.Hit(ahead == 0 ? LogProbe.WindowOfAnswersWasFull : LogProbe.RequestBeyondTheWindowWasDropped);
     }
 
-    private void NoteShared(LockState state)
+    private void RecordShared(LockState state)
     {
         if (state.Holders.All(h => h.Mode == LockMode.Permits))
             _probes.Hit(LogProbe.SemaphoreWasShared);
@@ -210,7 +211,7 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
     }
 
     /// <summary>A ballot is led for the first time: what had become of the leader before?</summary>
-    private void NoteLeader(Node leader)
+    private void RecordLeader(Node leader)
     {
         if (_leader is not null && _leader != leader)
         {

@@ -12,7 +12,7 @@ internal sealed class Tolerated(Watch watch, LogChecker inner) : LogChecker(watc
 
     public override void Chosen(LockStep step) => Tolerate(() => inner.Chosen(step));
 
-    public override void Telling(ClientProcess client, IOutcome outcome) => Tolerate(() => inner.Telling(client, outcome));
+    public override void OnOutcome(ClientProcess client, IOutcome outcome) => Tolerate(() => inner.OnOutcome(client, outcome));
 
     public override void Asked(ClientProcess client, long query, Consistency consistency) =>
         Tolerate(() => inner.Asked(client, query, consistency));
@@ -25,7 +25,7 @@ internal sealed class Tolerated(Watch watch, LogChecker inner) : LogChecker(watc
         }
         catch (ViolationException violation)
         {
-            World.Probes.Hit(LogProbe.BeliefWasFalseWhereClocksAreWild);
+            World.Probes.Hit(LogProbe.BeliefWasFalseWithExcessiveDrift);
             World.Trace.Note("as expected", violation.Message);
         }
     }

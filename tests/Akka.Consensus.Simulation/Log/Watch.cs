@@ -13,18 +13,18 @@ namespace Akka.Consensus.Simulation.Log;
 /// </summary>
 internal sealed class Watch : Observer
 {
-    private readonly DurableAcceptor[] _memories;
+    private readonly DurableAcceptor[] _acceptors;
     private readonly long[] _reserved;
     private readonly LogIndex[] _snapshots;
     private readonly LogIndex[] _everSnapshotted;
     private readonly HashSet<int> _forgetful = [];
     private readonly List<LogChecker> _checkers = [];
     private LogChecker[] _onSent = [];
-    private LogChecker[] _onSentByStranger = [];
+    private LogChecker[] _onSentByAttacker = [];
     private LogChecker[] _onReceived = [];
     private LogChecker[] _onForgot = [];
     private LogChecker[] _onChosen = [];
-    private LogChecker[] _onTelling = [];
+    private LogChecker[] _onOutcome = [];
     private LogChecker[] _onAsked = [];
     private LogChecker[] _onTook = [];
     private LogChecker[] _onTicked = [];
@@ -35,10 +35,10 @@ internal sealed class Watch : Observer
         Majority = cluster.Plan.Nodes / 2 + 1;
         Chosen = new ChosenLog(Majority, cluster.World.Violate);
         Locks = new LockHistory(cluster.Cores.NewTable(cluster.Plan.Limits), cluster.Plan.Limits);
-        _memories = [.. cluster.Voters.Select(_ => new DurableAcceptor())];
-        _reserved = new long[_memories.Length];
-        _snapshots = new LogIndex[_memories.Length];
-        _everSnapshotted = new LogIndex[_memories.Length];
+        _acceptors = [.. cluster.Voters.Select(_ => new DurableAcceptor())];
+        _reserved = new long[_acceptors.Length];
+        _snapshots = new LogIndex[_acceptors.Length];
+        _everSnapshotted = new LogIndex[_acceptors.Length];
     }
 
     public LogCluster Cluster { get; }
@@ -66,17 +66,17 @@ internal sealed class Watch : Observer
         Cluster.Group.Observers.AddRange(judging);
         _checkers.AddRange(judging);
         _onSent = _checkers.Overriding(nameof(LogChecker.Sent), typeof(ClientProcess));
-        _onSentByStranger = _checkers.Overriding(nameof(LogChecker.SentByStranger), typeof(IMessage));
+        _onSentByAttacker = _checkers.Overriding(nameof(LogChecker.SentByAttacker), typeof(IMessage));
         _onReceived = _checkers.Overriding(nameof(LogChecker.Received), typeof(ClientProcess));
         _onForgot = _checkers.Overriding(nameof(LogChecker.Forgot), typeof(RoleHost));
         _onChosen = _checkers.Overriding(nameof(LogChecker.Chosen), typeof(LockStep));
-        _onTelling = _checkers.Overriding(nameof(LogChecker.Telling), typeof(ClientProcess));
+        _onOutcome = _checkers.Overriding(nameof(LogChecker.OnOutcome), typeof(ClientProcess));
         _onAsked = _checkers.Overriding(nameof(LogChecker.Asked), typeof(ClientProcess));
         _onTook = _checkers.Overriding(nameof(LogChecker.Took), typeof(ClientProcess));
         _onTicked = _checkers.Overriding(nameof(LogChecker.Ticked), typeof(ClientProcess));
     }
 
-    public DurableAcceptor Memory(Node node) => _memories[node.Number];
+    public DurableAcceptor Durable(Node node) => _acceptors[node.Number];
 
     public long ReservedRound(Node node) => _reserved[node.Number];
 
@@ -93,11 +93,11 @@ internal sealed class Watch : Observer
             checker.Sent(from, message);
     }
 
-    public void SentByStranger(RoleAddress from, RoleAddress to, IMessage message)
+    public void SentByAttacker(RoleAddress from, RoleAddress to, IMessage message)
     {
         Cluster.World.Trace.Sent(from, to, message);
-        foreach (var checker in _onSentByStranger)
-            checker.SentByStranger(message);
+        foreach (var checker in _onSentByAttacker)
+            checker.SentByAttacker(message);
     }
 
     public void Received(ClientProcess to, RoleAddress from, IMessage message)
@@ -108,11 +108,11 @@ internal sealed class Watch : Observer
         Acknowledge(message);
     }
 
-    public void Telling(ClientProcess client, IOutcome outcome)
+    public void OnOutcome(ClientProcess client, IOutcome outcome)
     {
         Cluster.World.Trace.Told(client.Id, outcome);
-        foreach (var checker in _onTelling)
-            checker.Telling(client, outcome);
+        foreach (var checker in _onOutcome)
+            checker.OnOutcome(client, outcome);
     }
 
     public void Asked(ClientProcess client, long query, Consistency consistency)
@@ -149,14 +149,14 @@ internal sealed class Watch : Observer
 
         if (change is ProposerCheckpoint reserved)
             _reserved[number] = Math.Max(_reserved[number], reserved.Round);
-        var memory = _memories[number];
-        var before = memory.Accepted;
-        var last = memory.Last;
-        memory.Apply(change, Chosen);
+        var durable = _acceptors[number];
+        var before = durable.Accepted;
+        var last = durable.Last;
+        durable.Apply(change, Chosen);
         if (change is Appended appended)
-            Chosen.Vote(number, appended.Ballot, before == appended.Ballot ? appended.Previous : LogIndex.Zero, memory, BecameChosen);
+            Chosen.Vote(number, appended.Ballot, before == appended.Ballot ? appended.Previous : LogIndex.Zero, durable, BecameChosen);
         else if (change is AcceptorCheckpoint trimmed)
-            Chosen.Vote(number, trimmed.Accepted, LogIndex.Min(last, memory.Last), memory, BecameChosen);
+            Chosen.Vote(number, trimmed.Accepted, LogIndex.Min(last, durable.Last), durable, BecameChosen);
     }
 
     /// <inheritdoc/>
@@ -166,12 +166,12 @@ internal sealed class Watch : Observer
         _forgetful.Add(number);
         if (role.Address.Role == Role.Proposer)
             _reserved[number] = role.Disk.Durable.OfType<ProposerCheckpoint>().Select(r => r.Round).DefaultIfEmpty().Max();
-        var former = _memories[number];
+        var former = _acceptors[number];
         if (role.Address.Role == Role.Acceptor)
         {
-            _memories[number] = new DurableAcceptor(former);
+            _acceptors[number] = new DurableAcceptor(former);
             foreach (var change in role.Disk.Durable)
-                _memories[number].Apply(change, Chosen);
+                _acceptors[number].Apply(change, Chosen);
         }
 
         foreach (var checker in _onForgot)
@@ -191,11 +191,11 @@ internal sealed class Watch : Observer
 
     /// <summary>Where clocks are wilder than clients are told, what relies on clocks may break, and nothing else.</summary>
     private LogChecker Tolerate(LogChecker checker) =>
-        Cluster.Plan.Faults.AreClocksTame || checker.Id is not ("L3" or "L10") ? checker : new Tolerated(this, checker);
+        Cluster.Plan.Faults.IsDriftWithinBound || checker.Id is not ("L3" or "L10") ? checker : new Tolerated(this, checker);
 
     private void BecameChosen(LogIndex index, Command command)
     {
-        var step = Locks.Carry(index, command);
+        var step = Locks.Apply(index, command);
         foreach (var checker in _onChosen)
             checker.Chosen(step);
     }

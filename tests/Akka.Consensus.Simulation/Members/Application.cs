@@ -22,7 +22,7 @@ internal abstract class Application(MembersCluster cluster, Node node) : IRole
     protected ClientId Id => new(node.Name);
 
     /// <summary>The last number that was used. Each life of the process has its own, so late answers do not match.</summary>
-    protected long Number { get; set; } = node.Life * 1_000_000L;
+    protected long Number { get; set; } = node.Incarnation * 1_000_000L;
 
     public void Recover(IEvent stored) => throw new InvariantException("a client stores nothing");
 
@@ -33,13 +33,13 @@ internal abstract class Application(MembersCluster cluster, Node node) : IRole
     public void Tick(TimeSpan now, Effects effects)
     {
         Act(now, _own);
-        Carry(now, effects);
+        Execute(now, effects);
     }
 
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         Take(now, from, message, _own);
-        Carry(now, effects);
+        Execute(now, effects);
     }
 
     protected abstract void Act(TimeSpan now, Effects effects);
@@ -48,7 +48,7 @@ internal abstract class Application(MembersCluster cluster, Node node) : IRole
 
     protected abstract void Told(TimeSpan now, IOutcome outcome, Effects effects);
 
-    private void Carry(TimeSpan now, Effects effects)
+    private void Execute(TimeSpan now, Effects effects)
     {
         for (var i = 0; i < _own.Items.Count; i++)
         {

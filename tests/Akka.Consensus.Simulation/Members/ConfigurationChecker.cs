@@ -61,7 +61,7 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
     {
         _handled = message as Accept;
         if (_toRefuse.Contains(from.Node) && Membership.IsVoter(to.Node.Id))
-            world.Violate("R7", $"{to.Name} takes {Wording.Of(message)} from {from}, which is of the old group");
+            world.Violate("R7", $"{to.Name} takes {TraceFormat.Of(message)} from {from}, which is of the old group");
     }
 
     public override void Stepped(RoleHost role)

@@ -18,7 +18,7 @@ internal sealed class MemberFaults(MembersCluster cluster) : FaultModel(cluster.
     /// <summary>
     /// Whether the group may lack a majority for good. Requests that cross can leave it with so few voters that it needs the wiped one.
     /// </summary>
-    public bool IsDoomed => Wiped is { } node && (cluster.Membership.Voters, cluster.Membership.Former) is var (voters, former)
+    public bool MayHaveLostMajority => Wiped is { } node && (cluster.Membership.Voters, cluster.Membership.Former) is var (voters, former)
         && ((voters.Length < 3 && voters.Contains(node.Id)) || (former.Length < 3 && former.Contains(node.Id)));
 
     public override IReadOnlyList<Node> Voters => World.Nodes;
@@ -40,9 +40,9 @@ internal sealed class MemberFaults(MembersCluster cluster) : FaultModel(cluster.
     private void OnChanged(Membership before)
     {
         var members = cluster.Membership.Members;
-        var struck = Leader is { } leader && Random.Percent(50) ? leader : cluster.NodeOf(Random.Pick(members).Id);
+        var injected = Leader is { } leader && Random.Percent(50) ? leader : cluster.NodeOf(Random.Pick(members).Id);
         if (Random.Percent(30))
-            Later(Random.Pick([Ms, 20 * Ms, 200 * Ms]), () => Restart(struck, wipe: false));
+            Later(Random.Pick([Ms, 20 * Ms, 200 * Ms]), () => Restart(injected, wipe: false));
         else if (Random.Percent(20))
             Later(4 * World.Plan.DelayMax, Split);
 
@@ -89,9 +89,9 @@ internal sealed class MemberFaults(MembersCluster cluster) : FaultModel(cluster.
         }
     }
 
-    private void Later(long atMost, Action strike) => World.Schedule.After(Random.Between(1, atMost), () =>
+    private void Later(long atMost, Action inject) => World.Schedule.After(Random.Between(1, atMost), () =>
     {
         if (!World.Faults.IsOver)
-            strike();
+            inject();
     });
 }

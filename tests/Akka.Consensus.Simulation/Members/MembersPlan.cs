@@ -30,7 +30,7 @@ internal sealed record MembersPlan(FaultPlan Faults, int Founders, bool LosesDis
 
     // Which loss of a disk a group bears depends on its voters, so the operators decide that. Leases need tame clocks.
     private static readonly Fault[] Excluded =
-        [Fault.WipedDisk, Fault.RevertedDisk, Fault.FlippedBit, Fault.RefusedSnapshot, Fault.LeftBroken, Fault.WildClock];
+        [Fault.WipedDisk, Fault.RevertedDisk, Fault.FlippedBit, Fault.RefusedSnapshot, Fault.LeftBroken, Fault.ExcessiveDrift];
 
     public static MembersPlan Draw(Prng random, PlanChanges changes)
     {

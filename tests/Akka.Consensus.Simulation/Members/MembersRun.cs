@@ -24,7 +24,7 @@ internal sealed class MembersRun
 
     public MembersRun(RunRequest request, MembersCores cores)
     {
-        var plan = MembersPlan.Draw(new Prng(request.Seed, Dice.Plan), request.Changes);
+        var plan = MembersPlan.Draw(new Prng(request.Seed, RandomStream.Plan), request.Changes);
         _world = new World(request, plan.Faults);
         _cluster = new MembersCluster(_world, plan, cores);
         _faults = new MemberFaults(_cluster);
@@ -51,7 +51,7 @@ internal sealed class MembersRun
         if (_faults.Wiped is { } wiped && Membership.Find(wiped.Id)?.Role == MemberRole.Learner)
             Change(new MembershipChange([], [], [wiped.Id]));
         Replace(_faults.Wiped?.Id ?? _world.Random.Pick(Membership.Voters));
-        if (_cluster.Plan.Ending == Ending.None || _faults.IsDoomed)
+        if (_cluster.Plan.Ending == Ending.None || _faults.MayHaveLostMajority)
             return;
         var disaster = new Disaster(_cluster, _seen);
         (_cluster.Plan.Ending == Ending.Restore ? disaster.Restore : (Action)disaster.Recover)();
@@ -79,9 +79,9 @@ internal sealed class MembersRun
 
     private void Demand(string what, Func<bool> condition)
     {
-        _world.Liveness.Demand(what, Limit, () => _faults.IsDoomed || condition(), missing: () => $"{Membership}; target "
+        _world.Liveness.Demand(what, Limit, () => _faults.MayHaveLostMajority || condition(), missing: () => $"{Membership}; target "
             + $"[{string.Join(", ", Membership.Target)}], former [{string.Join(", ", Membership.Former)}], wiped {_faults.Wiped?.Name}");
-        _world.Settle();
+        _world.EndFaults();
     }
 
     private long? AppliedBy(NodeId id) => ((ReplicaRole?)_cluster.Group.Role(RoleAddress.Learner(id)).Core)?.Applied.Value;

@@ -32,15 +32,15 @@ internal sealed class LockUser(MembersCluster cluster, Node node, Observations s
 {
     private static readonly ClientSettings Settings = new() { SessionTimeToLive = TimeSpan.FromSeconds(3), ClockDrift = 0.07 };
 
-    private readonly LockClient _core = new(new ClientId(node.Name), new ClientSecret((ulong)node.Number, (ulong)node.Life), Settings,
-        new Backoff(Settings, cluster.World.Random.Next()), node.Life * 1_000_000L);
+    private readonly LockClient _core = new(new ClientId(node.Name), new ClientSecret((ulong)node.Number, (ulong)node.Incarnation),
+        Settings, new Backoff(Settings, cluster.World.Random.Next()), node.Incarnation * 1_000_000L);
 
     private readonly Dictionary<long, long> _appliedWhenAsked = [];
-    private readonly int _life = node.Life;
+    private readonly int _incarnation = node.Incarnation;
     private long? _operation;
     private bool _holds;
 
-    private bool Holds => _holds && Node.Life == _life && Node.Now < _core.Deadline;
+    private bool Holds => _holds && Node.Incarnation == _incarnation && Node.Now < _core.Deadline;
 
     protected override void Act(TimeSpan now, Effects effects)
     {

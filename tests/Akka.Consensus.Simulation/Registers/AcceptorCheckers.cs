@@ -41,8 +41,8 @@ internal sealed class PromisesNeverGoDown(RegisterFacts facts) : RegisterChecker
             return;
         foreach (var (instance, told) in Told(role))
         {
-            if (acceptor.Memory.PromisedIn(instance) < told)
-                throw Broken($"{role.Name} remembers {acceptor.Memory.PromisedIn(instance)} in {instance}, but told {told}");
+            if (acceptor.State.PromisedIn(instance) < told)
+                throw Broken($"{role.Name} remembers {acceptor.State.PromisedIn(instance)} in {instance}, but told {told}");
         }
     }
 
@@ -70,7 +70,7 @@ internal sealed class TheForgetfulDoNotVote(RegisterFacts facts) : RegisterCheck
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
         if (from.Node.HasForgotten && message is (Promise or Accepted or Report or Prepare))
-            throw Broken($"{from.Name} has lost its memory, and sends {Wording.Of(message)}");
+            throw Broken($"{from.Name} has lost its memory, and sends {TraceFormat.Of(message)}");
     }
 }
 
@@ -145,7 +145,7 @@ internal sealed class WhatLeftWouldSurvive(RegisterFacts facts) : RegisterChecke
         foreach (var instance in Facts.Registers)
         {
             var (promised, accepted) = (Facts.Promised(role.Address.Name, instance), Facts.Accepted(role.Address.Name, instance));
-            if (acceptor.Memory.PromisedIn(instance) != promised || acceptor.Memory.AcceptedIn(instance) != accepted)
+            if (acceptor.State.PromisedIn(instance) != promised || acceptor.State.AcceptedIn(instance) != accepted)
                 throw Broken($"{role.Name} recovered another memory of {instance} than its disk holds");
         }
     }

@@ -7,7 +7,7 @@ namespace Akka.Consensus.Simulation.Registers;
 /// <summary>P3: one value for a ballot in an instance, and one life of one proposer for a ballot.</summary>
 internal sealed class OneValueForABallot(RegisterFacts facts) : RegisterChecker(facts)
 {
-    private readonly Dictionary<Ballot, (string Name, int Life)> _owners = [];
+    private readonly Dictionary<Ballot, (string Name, int Incarnation)> _owners = [];
     private readonly Dictionary<(Ballot Ballot, InstanceId Instance), Value> _values = [];
 
     public override string Id => "P3";
@@ -43,7 +43,7 @@ internal sealed class OneValueForABallot(RegisterFacts facts) : RegisterChecker(
 
     private void JudgeOwner(RoleHost from, Ballot ballot)
     {
-        var owner = (from.Address.Name, from.Life);
+        var owner = (from.Address.Name, from.Incarnation);
         if (ballot.Node != from.Address.Node || (!_owners.TryAdd(ballot, owner) && _owners[ballot] != owner))
             throw Broken($"{ballot} is used again, by another life of its proposer");
     }

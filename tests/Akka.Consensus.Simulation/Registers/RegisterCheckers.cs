@@ -57,7 +57,7 @@ internal sealed class MemoryIsBounded(RegisterLimits limits, RegisterFacts facts
 internal sealed class NoMoreThanThereMayBe(RegisterLimits limits, RegisterFacts facts) : RegisterChecker(facts)
 {
     private readonly Dictionary<string, Dictionary<InstanceId, Value>> _known = [];
-    private readonly HashSet<(string Name, int Life, InstanceId Instance)> _passedOn = [];
+    private readonly HashSet<(string Name, int Incarnation, InstanceId Instance)> _passedOn = [];
 
     public override string Id => "B4";
 
@@ -79,7 +79,7 @@ internal sealed class NoMoreThanThereMayBe(RegisterLimits limits, RegisterFacts 
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
         // Said again it is no new one: others may have been let in elsewhere since.
-        if (message is not Propose propose || !_passedOn.Add((from.Address.Name, from.Life, propose.Instance)))
+        if (message is not Propose propose || !_passedOn.Add((from.Address.Name, from.Incarnation, propose.Instance)))
             return;
         var space = _known[from.Address.Name].Aggregate(RegisterSpace.Of(propose.Instance, propose.Value), (sum, k) => sum
             + RegisterSpace.Of(k.Key, k.Value));
@@ -203,7 +203,7 @@ internal sealed class ReadsAreCurrent(RegisterFacts facts) : RegisterChecker(fac
             _askedAt.TryAdd((from.Address.Name, request.Number), Facts.World.Schedule.Now);
     }
 
-    public override void Telling(RoleHost role, IOutcome outcome)
+    public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
         if (outcome is not RegisterAnswer { Value: null, Request: var request, IsRefused: var isRefused })
             return;

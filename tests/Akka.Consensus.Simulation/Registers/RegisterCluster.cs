@@ -38,7 +38,7 @@ internal sealed class RegisterCluster
     public RegisterCluster(World world, RegistersPlan plan, RegisterCores cores, IReadOnlyList<Node> nodes, Group? log = null)
     {
         (_world, _plan) = (world, plan);
-        _applications = new Prng(world.Luck, Dice.Applications);
+        _applications = new Prng(world.RandomSeed, RandomStream.Applications);
         var group = new Group(world);
         if (log is not null)
             group.Join(log);
@@ -92,7 +92,7 @@ internal sealed class RegisterCluster
         var asked = _clients.SelectMany(c => ((RegisterClient)c.Core!).Pending).ToList();
         IEnumerable<RegisterRequest> Open() => _clients.SelectMany(c => ((RegisterClient)c.Core!).Pending).Intersect(asked);
         _world.Liveness.Demand(what, AnswerWithin, () => !Open().Any(), then,
-            () => $"{Open().Count()} are not; the first: {Wording.Of(Open().First())}");
+            () => $"{Open().Count()} are not; the first: {TraceFormat.Of(Open().First())}");
     }
 
     /// <summary>Now and then everybody turns to other registers, and never all at once: some keep to the old ones.</summary>

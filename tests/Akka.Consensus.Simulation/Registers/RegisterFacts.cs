@@ -14,13 +14,13 @@ namespace Akka.Consensus.Simulation.Registers;
 /// <param name="acceptor">The role whose votes count: others keep votes of the same kind.</param>
 internal sealed class RegisterFacts(World world, Quorum quorum, Role acceptor = Role.RegisterAcceptor) : Observer
 {
-    private readonly Dictionary<string, Memory> _memories = [];
+    private readonly Dictionary<string, DurableVotes> _acceptors = [];
     private readonly Dictionary<(InstanceId Instance, Ballot Ballot), List<Candidate>> _votes = [];
     private readonly Dictionary<InstanceId, int> _mostVotes = [];
     private readonly Dictionary<InstanceId, Choice> _chosen = [];
     private readonly Dictionary<string, long> _reserved = [];
 
-    private sealed class Memory
+    private sealed class DurableVotes
     {
         public Dictionary<InstanceId, Ballot> Promised { get; } = [];
 
@@ -56,11 +56,11 @@ internal sealed class RegisterFacts(World world, Quorum quorum, Role acceptor = 
 
     /// <summary>What the acceptor of a node would have promised if it crashed now.</summary>
     public Ballot Promised(string node, InstanceId instance) =>
-        MemoryOf(node).Promised.TryGetValue(instance, out var ballot) ? ballot : Ballot.Zero;
+        StateOf(node).Promised.TryGetValue(instance, out var ballot) ? ballot : Ballot.Zero;
 
     /// <summary>What the acceptor of a node would have accepted last if it crashed now.</summary>
     public Vote? Accepted(string node, InstanceId instance) =>
-        MemoryOf(node).Accepted.TryGetValue(instance, out var vote) ? vote : null;
+        StateOf(node).Accepted.TryGetValue(instance, out var vote) ? vote : null;
 
     /// <summary>Up to which round a proposer may go without reserving more.</summary>
     public long Reserved(string node) => _reserved.GetValueOrDefault(node);
@@ -83,7 +83,7 @@ internal sealed class RegisterFacts(World world, Quorum quorum, Role acceptor = 
                 break;
             case Promised promised:
                 foreach (var instance in promised.Instances.Where(Counts))
-                    MemoryOf(role.Address.Name).Promised[instance] = promised.Ballot;
+                    StateOf(role.Address.Name).Promised[instance] = promised.Ballot;
                 break;
             case Voted voted:
                 foreach (var proposal in voted.Proposals.Where(p => Counts(p.Instance)))
@@ -99,25 +99,25 @@ internal sealed class RegisterFacts(World world, Quorum quorum, Role acceptor = 
     public override void Reverted(RoleHost role)
     {
         if (role.Address.Role == acceptor)
-            _memories.Remove(role.Address.Name);
+            _acceptors.Remove(role.Address.Name);
         else if (role.Address.Role == Role.RegisterProposer)
             _reserved.Remove(role.Address.Name);
         foreach (var change in role.Disk.Durable)
             BecameDurable(role, change);
     }
 
-    private Memory MemoryOf(string node)
+    private DurableVotes StateOf(string node)
     {
-        if (!_memories.TryGetValue(node, out var memory))
-            _memories.Add(node, memory = new Memory());
-        return memory;
+        if (!_acceptors.TryGetValue(node, out var durable))
+            _acceptors.Add(node, durable = new DurableVotes());
+        return durable;
     }
 
     private void Vote(NodeId node, Ballot ballot, Proposal proposal)
     {
         var (instance, value) = proposal;
-        MemoryOf(node.Value).Promised[instance] = ballot;
-        MemoryOf(node.Value).Accepted[instance] = new Vote(ballot, value);
+        StateOf(node.Value).Promised[instance] = ballot;
+        StateOf(node.Value).Accepted[instance] = new Vote(ballot, value);
         if (!_votes.TryGetValue((instance, ballot), out var candidates))
             _votes.Add((instance, ballot), candidates = []);
         var candidate = candidates.Find(c => c.Value.Equals(value));

@@ -34,7 +34,7 @@ internal sealed class AcceptsOneBallotTooLow : RegisterCores
 
     private sealed class Wrong(NodeId self) : Acceptor(self)
     {
-        protected override bool Stands(Ballot ballot, Ballot promised) => ballot >= promised || ballot.Round == promised.Round - 1;
+        protected override bool IsAllowed(Ballot ballot, Ballot promised) => ballot >= promised || ballot.Round == promised.Round - 1;
     }
 }
 

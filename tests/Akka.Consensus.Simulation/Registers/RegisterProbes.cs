@@ -15,14 +15,14 @@ internal enum RegisterProbe
     LaterProposalWon,
     ChosenAfterManyRefusals,
     InstancesSharedABallot,
-    BallotOfANewLife,
+    BallotOfANewIncarnation,
     PromiseOfAnEarlierBallotArrived,
     PromiseArrivedTwice,
     ProposerDiedInPhaseTwo,
     AcceptorDiedWithUnwrittenEvents,
     ReadFoundNothing,
     ReadFoundAValueByItself,
-    ReadBroughtAValueToItsEnd,
+    ReadCompletedAValue,
     LearnerAnsweredFromItsDisk,
     ClientGotAnothersValue,
     ClientGotItsOwnValue,
@@ -42,7 +42,7 @@ internal sealed class RegisterProbes(RegisterFacts facts) : Observer
     private readonly HashSet<(string Node, InstanceId Instance)> _requested = [];
     private readonly HashSet<(Ballot Ballot, string From)> _promises = [];
     private readonly HashSet<(Ballot Ballot, InstanceId Instance, Value Value)> _adoptable = [];
-    private readonly HashSet<(string Node, InstanceId Instance, int Life)> _heard = [];
+    private readonly HashSet<(string Node, InstanceId Instance, int Incarnation)> _heard = [];
 
     /// <inheritdoc/>
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
@@ -56,8 +56,8 @@ internal sealed class RegisterProbes(RegisterFacts facts) : Observer
             case Prepare prepare:
                 if (prepare.Instances.Count > 1)
                     _probes.Hit(RegisterProbe.InstancesSharedABallot);
-                if (from.Life > 0)
-                    _probes.Hit(RegisterProbe.BallotOfANewLife);
+                if (from.Incarnation > 0)
+                    _probes.Hit(RegisterProbe.BallotOfANewIncarnation);
                 break;
             case Accept accept:
                 foreach (var (instance, value) in accept.Proposals)
@@ -103,11 +103,11 @@ internal sealed class RegisterProbes(RegisterFacts facts) : Observer
                 break;
             case Chosen chosen:
                 foreach (var (instance, _) in chosen.Values)
-                    _heard.Add((node, instance, to.Life));
+                    _heard.Add((node, instance, to.Incarnation));
                 break;
             case RegisterRequest request when to.Core is Learner learner:
                 var asked = new InstanceId(request.Name);
-                if (learner.Find(asked) is not null && !_heard.Contains((node, asked, to.Life)))
+                if (learner.Find(asked) is not null && !_heard.Contains((node, asked, to.Incarnation)))
                     _probes.Hit(RegisterProbe.LearnerAnsweredFromItsDisk);
                 break;
             case Report report when report.Instances.Any(i => i.Accepted is not null):
@@ -126,7 +126,7 @@ internal sealed class RegisterProbes(RegisterFacts facts) : Observer
     }
 
     /// <inheritdoc/>
-    public override void Telling(RoleHost role, IOutcome outcome)
+    public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
         if (outcome is not RegisterAnswer answer)
             return;
@@ -149,7 +149,7 @@ internal sealed class RegisterProbes(RegisterFacts facts) : Observer
     {
         _firstProposed.TryAdd(instance, value);
         if (!_requested.Contains((node, instance)))
-            _probes.Hit(RegisterProbe.ReadBroughtAValueToItsEnd);
+            _probes.Hit(RegisterProbe.ReadCompletedAValue);
         if (!_adoptable.Remove((ballot, instance, value)))
             return;
         _probes.Hit(RegisterProbe.ValueOfALowerBallotWasAdopted);

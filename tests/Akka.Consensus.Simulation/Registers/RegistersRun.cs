@@ -15,7 +15,7 @@ internal sealed class RegistersRun
     /// <param name="cores">Which cores take part.</param>
     public RegistersRun(RunRequest request, RegisterCores cores)
     {
-        var plan = RegistersPlan.Draw(new Prng(request.Seed, Dice.Plan));
+        var plan = RegistersPlan.Draw(new Prng(request.Seed, RandomStream.Plan));
         _plan = plan with { Faults = request.Changes.Apply(plan.Faults) };
         _world = new World(request, _plan.Faults);
         _cluster = new RegisterCluster(_world, _plan, cores, _world.AddNodes(_plan.Quorum.Members.Length));
@@ -33,7 +33,7 @@ internal sealed class RegistersRun
         _world.PassUntil(_plan.Faults.FaultyTime);
         faults.Heal();
         _cluster.Demand();
-        _world.Settle();
+        _world.EndFaults();
     }
 
     /// <summary>Registers bear the loss of all but a quorum, of either phase.</summary>

@@ -21,7 +21,7 @@ internal sealed class RegistersSubject : Subject
     public override IReadOnlyList<string> Oracles { get; } =
     [
         .. RegisterChecker.All(RegisterLimits.Standard,
-            new RegisterFacts(new World(1, FaultPlan.Calm, new Trace()), Quorum.Majority([new NodeId("n1")])))
+            new RegisterFacts(new World(1, FaultPlan.None, new Trace()), Quorum.Majority([new NodeId("n1")])))
             .Select(c => c.Id),
         "P5", "journal", "D1", Liveness.Rule(RegisterCluster.AllAnswered), Liveness.Rule(RegisterCluster.ChosenIsRead),
     ];

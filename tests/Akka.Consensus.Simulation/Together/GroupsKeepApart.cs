@@ -23,8 +23,8 @@ internal sealed class GroupsKeepApart(Watch watch, IReadOnlyList<LogCluster> oth
             SessionRequest request => request.Secret,
             _ => default,
         };
-        if (!secret.IsNone && others.SelectMany(o => o.Clients).FirstOrDefault(c => c.Secret == secret) is { } stranger)
-            throw Broken($"{step.Command} of {stranger.Id} is chosen at {step.Index}, in a group that it does not belong to");
+        if (!secret.IsNone && others.SelectMany(o => o.Clients).FirstOrDefault(c => c.Secret == secret) is { } attacker)
+            throw Broken($"{step.Command} of {attacker.Id} is chosen at {step.Index}, in a group that it does not belong to");
     }
 
     public override void Received(ClientProcess to, RoleAddress from, IMessage message)

@@ -13,8 +13,8 @@ namespace Akka.Consensus.Simulation.Together;
 /// </summary>
 /// <param name="log">The log.</param>
 /// <param name="create">Makes the core for each of its lives.</param>
-/// <param name="luck">What is drawn follows from it.</param>
-internal sealed class LockingParticipant(LogCluster log, Func<TransactionLocks> create, Prng luck)
+/// <param name="random">What is drawn follows from it.</param>
+internal sealed class LockingParticipant(LogCluster log, Func<TransactionLocks> create, Prng random)
 {
     private const long LongestWay = 5 * Schedule.Millisecond;
 
@@ -51,9 +51,9 @@ internal sealed class LockingParticipant(LogCluster log, Func<TransactionLocks> 
     public void Told(IOutcome outcome)
     {
         if (outcome is PrepareBranch prepare)
-            Carry(effects => _core.Prepare(prepare.Transaction.Id, effects), prepare.Operation);
+            Execute(effects => _core.Prepare(prepare.Transaction.Id, effects), prepare.Operation);
         else if (outcome is FinishBranch finish)
-            Carry(effects => _core.Finish(finish.Transaction.Id, effects));
+            Execute(effects => _core.Finish(finish.Transaction.Id, effects));
     }
 
     /// <summary>This life of the participant ends. If its process goes on, what it has is released.</summary>
@@ -80,7 +80,7 @@ internal sealed class LockingParticipant(LogCluster log, Func<TransactionLocks> 
             client.Cancel(operation);
     }
 
-    private void Carry(Action<Effects> call, Operation? wanted = null)
+    private void Execute(Action<Effects> call, Operation? wanted = null)
     {
         var effects = new Effects();
         call(effects);
@@ -131,7 +131,7 @@ internal sealed class LockingParticipant(LogCluster log, Func<TransactionLocks> 
         }
         else
         {
-            Carry(effects => _core.Released(id, effects));
+            Execute(effects => _core.Released(id, effects));
         }
     }
 
@@ -160,11 +160,11 @@ internal sealed class LockingParticipant(LogCluster log, Func<TransactionLocks> 
             _owners[id] = new RequestId(acquired.Session, acquired.Sequence);
         if (outcome is Lost lost && _transactions.TryGetValue(lost.Operation, out var loser) && Find(loser) is { IsInDoubt: true })
             log.World.Probes.Hit(TogetherProbe.LocksWereLostInDoubt);
-        var (schedule, life) = (log.World.Schedule, Role.Life);
-        _toldAt = Math.Max(schedule.Now + luck.Between(1, LongestWay), _toldAt + 1);
+        var (schedule, incarnation) = (log.World.Schedule, Role.Incarnation);
+        _toldAt = Math.Max(schedule.Now + random.Between(1, LongestWay), _toldAt + 1);
         schedule.At(_toldAt, () => Role.Node.Run(() =>
         {
-            if (Role.Life == life)
+            if (Role.Incarnation == incarnation)
                 Hear(outcome);
         }));
     }
@@ -176,18 +176,18 @@ internal sealed class LockingParticipant(LogCluster log, Func<TransactionLocks> 
             case Acquired { Operation: var operation } when _transactions.TryGetValue(operation, out var id):
                 if (Find(id) is not { State: BranchState.Voting })
                     log.World.Probes.Hit(TogetherProbe.LocksCameAfterTheAbort);
-                Carry(effects => _core.Acquired(id, IsHeld(operation), effects));
+                Execute(effects => _core.Acquired(id, IsHeld(operation), effects));
                 break;
             case NotAcquired { Operation: var operation } refusal when _transactions.TryGetValue(operation, out var id):
                 if (refusal.Reason == AcquireFailure.Denied)
                     log.World.Probes.Hit(TogetherProbe.LocksWereRefused);
-                Carry(effects => _core.Refused(id, refusal.Reason.ToString(), effects));
+                Execute(effects => _core.Refused(id, refusal.Reason.ToString(), effects));
                 break;
             case ReleaseConfirmed { Operation: var operation } when _releasing.Remove(operation):
-                Carry(effects => _core.Released(_transactions[operation], effects));
+                Execute(effects => _core.Released(_transactions[operation], effects));
                 break;
             case Lost { Operation: var operation } when _releasing.Remove(operation):
-                Carry(effects => _core.Released(_transactions[operation], effects));
+                Execute(effects => _core.Released(_transactions[operation], effects));
                 break;
         }
     }

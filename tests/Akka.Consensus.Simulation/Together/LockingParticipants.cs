@@ -32,13 +32,13 @@ internal sealed class LockingParticipants : Observer
     /// <param name="node">Where it lives.</param>
     /// <param name="log">Whose locks it holds.</param>
     /// <param name="create">Makes its core for each of its lives.</param>
-    /// <param name="luck">What is drawn follows from it.</param>
-    public void Add(string name, Node node, LogCluster log, Func<TransactionLocks> create, Prng luck)
+    /// <param name="random">What is drawn follows from it.</param>
+    public void Add(string name, Node node, LogCluster log, Func<TransactionLocks> create, Prng random)
     {
         LockingParticipant? participant = null;
         var role = _bank.Group.Add(node, new RoleAddress(Role.Participant, name),
             () => new ParticipantRole(name, _bank.Plan.Settings, isOneJournal: false), outcome => participant!.Told(outcome));
-        participant = new LockingParticipant(log, create, luck) { Role = role };
+        participant = new LockingParticipant(log, create, random) { Role = role };
         _all.Add(participant);
     }
 

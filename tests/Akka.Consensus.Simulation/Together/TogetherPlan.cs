@@ -50,7 +50,7 @@ internal sealed record TogetherPlan
         {
             Nodes = random.Pick([1, 3, 3, 3, 4, 5]),
             Clients = (int)random.Between(1, 3),
-            HasSaboteur = false,
+            HasExtremeClient = false,
             BurstMax = 0,
             Limits = TableLimits.Standard,
             Group = new GroupSettings

@@ -49,7 +49,7 @@ internal sealed class TogetherProbes(World world, LockingParticipants participan
     }
 
     /// <inheritdoc/>
-    public override void Telling(RoleHost role, IOutcome outcome)
+    public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
         if (outcome is FinishBranch finish && participants.All.FirstOrDefault(p => p.Role == role)?.Holds(finish.Transaction.Id) == true)
             world.Probes.Hit(finish.Decision == Decision.Commit ? TogetherProbe.CommittedUnderLocks : TogetherProbe.AbortedUnderLocks);

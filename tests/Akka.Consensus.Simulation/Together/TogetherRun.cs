@@ -24,15 +24,15 @@ internal sealed class TogetherRun
     private readonly Bank _bank;
     private readonly Transfers _transfers;
     private readonly LockingParticipants _locking;
-    private readonly Prng _luck;
+    private readonly Prng _random;
 
     /// <param name="request">Which run is meant.</param>
     /// <param name="cores">Which cores take part.</param>
     public TogetherRun(RunRequest request, TogetherCores cores)
     {
-        _plan = TogetherPlan.Draw(new Prng(request.Seed, Dice.Plan), request.Changes);
+        _plan = TogetherPlan.Draw(new Prng(request.Seed, RandomStream.Plan), request.Changes);
         _world = new World(request, _plan.Faults);
-        _luck = new Prng(_world.Luck, Dice.Strangers);
+        _random = new Prng(_world.RandomSeed, RandomStream.Attackers);
         var nodes = _world.AddNodes(_plan.Log.Nodes);
         var first = new LogCluster(_world, _plan.Log, cores.Log, nodes);
         LogCluster[] logs = _plan.Second is { } second ? [first, new LogCluster(_world, second, cores.Log, nodes, "second")] : [first];
@@ -43,7 +43,7 @@ internal sealed class TogetherRun
         _locking = new LockingParticipants(_bank);
         for (var i = 0; i < _plan.LockingParticipants; i++)
             _locking.Add($"h{i + 1}", _plan.Transactions.AreShared ? nodes[i % nodes.Count] : _world.AddNode($"h{i + 1}"),
-                logs[^(1 + i % logs.Length)], cores.NewLocks, _luck);
+                logs[^(1 + i % logs.Length)], cores.NewLocks, _random);
         var probes = new TogetherProbes(_world, _locking);
         first.Group.Observers.Add(probes);
         _bank.Group.Observers.Add(probes);
@@ -78,29 +78,29 @@ internal sealed class TogetherRun
         faults.Begin();
         _world.PassUntil(_plan.Faults.FaultyTime);
         var healthy = faults.Heal();
-        _logs.ForEach(l => l.Settle());
+        _logs.ForEach(l => l.EndFaults());
         _registers.Demand();
         _transfers.Demand([.. healthy.Where(n => !n.HasForgotten)]);
-        _world.Settle();
+        _world.EndFaults();
         _locking.Demand(healthy);
-        _world.Settle();
+        _world.EndFaults();
 
         // A transaction that is never decided on a broken node would hold its locks for ever.
         foreach (var broken in _world.Nodes.Except(healthy))
             broken.Crash();
         foreach (var log in _logs.Select(l => l.Cluster))
             _ = new Recovery(log, [.. log.Voters.Where(v => healthy.Contains(v.Node))]);
-        _world.Settle();
+        _world.EndFaults();
         _logs.ForEach(l => l.Cluster.Watch.Finish());
     }
 
     /// <summary>In most transfers somebody holds locks, for which clients ask as well.</summary>
     private List<(string, Operation)> DrawHolds() =>
-        [.. _locking.All.Where(_ => _luck.Percent(60)).Select(p => (p.Role.Address.Name, LockingParticipant.Hold(DrawLocks())))];
+        [.. _locking.All.Where(_ => _random.Percent(60)).Select(p => (p.Role.Address.Name, LockingParticipant.Hold(DrawLocks())))];
 
     private IEnumerable<string> DrawLocks()
     {
-        var first = _luck.Below(_plan.Log.Locks);
-        return Enumerable.Range(0, _plan.Log.Locks).Where(i => i == first || _luck.Percent(30)).Select(i => $"lock-{i}");
+        var first = _random.Below(_plan.Log.Locks);
+        return Enumerable.Range(0, _plan.Log.Locks).Where(i => i == first || _random.Percent(30)).Select(i => $"lock-{i}");
     }
 }

@@ -36,12 +36,12 @@ internal sealed class Bank
     {
         World = world;
         Plan = plan;
-        _applications = new Prng(world.Luck, Dice.Applications);
+        _applications = new Prng(world.RandomSeed, RandomStream.Applications);
         Group = new Group(world);
         if (log is not null)
             Group.Join(log);
         Facts = new TransactionFacts(world);
-        Votes = new RegisterFacts(world, Quorum.Majority(plan.Acceptors), Role.CommitAcceptor) { Counts = i => i.Part != Stranger.Name };
+        Votes = new RegisterFacts(world, Quorum.Majority(plan.Acceptors), Role.CommitAcceptor) { Counts = i => i.Part != Attacker.Name };
         Group.Observers.AddRange(TransactionChecker.All(this).Where(c => world.Oracles.Include(c.Id)));
         if (world.Oracles.Include("P2"))
             Group.Observers.Add(new NoVoteBelowThePromise(Votes));
@@ -54,8 +54,8 @@ internal sealed class Bank
             AddParticipant(i, cores);
         for (var i = 0; i < plan.Clients; i++)
             AddClient(i, cores);
-        if (plan.HasStranger)
-            AddStranger();
+        if (plan.HasAttacker)
+            AddAttacker();
     }
 
     public TransactionsPlan Plan { get; }
@@ -110,7 +110,7 @@ internal sealed class Bank
     /// <param name="client">The client.</param>
     /// <param name="transaction">The transaction, without a serial number.</param>
     /// <param name="onlyThere">Whether its coordinator is to answer all by itself.</param>
-    public void AskUnbegun(RoleHost client, Transaction transaction, bool onlyThere = false) =>
+    public void AskBeforeBegin(RoleHost client, Transaction transaction, bool onlyThere = false) =>
         Begin(client, transaction, begun: null, (id, number, whole) => new Ask(id, number, whole), onlyThere);
 
     /// <summary>A client asks a node what became of a transaction. Nothing happens while it is down.</summary>
@@ -180,11 +180,11 @@ internal sealed class Bank
             outcome => Answers.Add((TransactionAnswer)outcome)));
     }
 
-    private void AddStranger()
+    private void AddAttacker()
     {
-        var stranger = World.AddClient(Stranger.Name);
-        foreach (var address in Stranger.Addresses)
-            Group.Add(stranger, address, () => new Stranger(address, Plan, () => !World.Faults.IsOver, World.Random), hasJournal: false);
+        var attacker = World.AddClient(Attacker.Name);
+        foreach (var address in Attacker.Addresses)
+            Group.Add(attacker, address, () => new Attacker(address, Plan, () => !World.Faults.IsOver, World.Random), hasJournal: false);
     }
 
     /// <summary>Applications start with their participants.</summary>

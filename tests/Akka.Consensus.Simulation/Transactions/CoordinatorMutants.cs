@@ -10,7 +10,7 @@ namespace Akka.Consensus.Simulation.Transactions;
 internal abstract class WrongCoordinators : TransactionCores
 {
     public sealed override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
-        new Wrong(this, self, plan, NewMemory(self, plan.Settings), seed);
+        new Wrong(this, self, plan, NewState(self, plan.Settings), seed);
 
     /// <summary>The coordinator of a transaction; null for the right one.</summary>
     protected abstract Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings, CoordinatorState memory);
@@ -79,7 +79,7 @@ internal sealed class PresumesWhileUndecided : WrongCoordinators
 /// <summary>Ends a commit, and forgets it, before all have acknowledged it.</summary>
 internal sealed class ForgetsTooEarly : WrongCoordinators
 {
-    public override CoordinatorState NewMemory(NodeId self, CommitSettings settings) => new(self, settings with { MaxOutcomes = 0 });
+    public override CoordinatorState NewState(NodeId self, CommitSettings settings) => new(self, settings with { MaxOutcomes = 0 });
 
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
         CoordinatorState memory) =>
@@ -123,7 +123,7 @@ internal sealed class MissingVoteCounted : WrongCoordinators
 /// <summary>Does not store an abort: a request that comes again begins the transaction once more.</summary>
 internal sealed class AbortNotStored : TransactionCores
 {
-    public override CoordinatorState NewMemory(NodeId self, CommitSettings settings) => new Wrong(self, settings);
+    public override CoordinatorState NewState(NodeId self, CommitSettings settings) => new Wrong(self, settings);
 
     private sealed class Wrong(NodeId self, CommitSettings settings) : CoordinatorState(self, settings)
     {
@@ -137,7 +137,7 @@ internal sealed class AbortNotStored : TransactionCores
 /// <summary>Takes a commit back: what a commit needs to survive is not stored.</summary>
 internal sealed class CommitNotStored : TransactionCores
 {
-    public override CoordinatorState NewMemory(NodeId self, CommitSettings settings) => new Wrong(self, settings);
+    public override CoordinatorState NewState(NodeId self, CommitSettings settings) => new Wrong(self, settings);
 
     private sealed class Wrong(NodeId self, CommitSettings settings) : CoordinatorState(self, settings)
     {

@@ -8,7 +8,7 @@ namespace Akka.Consensus.Simulation.Transactions;
 /// <summary>A coordinator that takes what it has forgotten for what it never decided.</summary>
 internal sealed class CoordinatorGuesses : TransactionCores
 {
-    public override CoordinatorState NewMemory(NodeId self, CommitSettings settings) => new Wrong(self, settings);
+    public override CoordinatorState NewState(NodeId self, CommitSettings settings) => new Wrong(self, settings);
 
     private sealed class Wrong(NodeId self, CommitSettings settings) : CoordinatorState(self, settings)
     {
@@ -65,7 +65,7 @@ internal sealed class AbortsForOneAcceptor : TransactionCores
 internal sealed class OneForgetfulParticipantIsEnough : TransactionCores
 {
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
-        new WrongRole(self, plan, NewMemory(self, plan.Settings), seed);
+        new WrongRole(self, plan, NewState(self, plan.Settings), seed);
 
     private sealed class WrongRole(NodeId self, TransactionsPlan plan, CoordinatorState memory, ulong seed)
         : CoordinatorRole(self, plan.NodeIds, plan.Settings, memory, seed)
@@ -124,7 +124,7 @@ internal sealed class Boundless : TransactionCores
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed)
     {
         var settings = plan.Settings with { MaxWaiting = int.MaxValue };
-        return new CoordinatorRole(self, plan.NodeIds, settings, NewMemory(self, settings), seed);
+        return new CoordinatorRole(self, plan.NodeIds, settings, NewState(self, settings), seed);
     }
 }
 
@@ -132,7 +132,7 @@ internal sealed class Boundless : TransactionCores
 internal sealed class CountsWhatIsDecided : TransactionCores
 {
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
-        new Wrong(self, plan, NewMemory(self, plan.Settings), seed);
+        new Wrong(self, plan, NewState(self, plan.Settings), seed);
 
     private sealed class Wrong(NodeId self, TransactionsPlan plan, CoordinatorState memory, ulong seed)
         : CoordinatorRole(self, plan.NodeIds, plan.Settings, memory, seed)
@@ -145,7 +145,7 @@ internal sealed class CountsWhatIsDecided : TransactionCores
 internal sealed class HalfOfOnePlace : TransactionCores
 {
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
-        new Wrong(self, plan, NewMemory(self, plan.Settings), seed);
+        new Wrong(self, plan, NewState(self, plan.Settings), seed);
 
     private sealed class Wrong(NodeId self, TransactionsPlan plan, CoordinatorState memory, ulong seed)
         : CoordinatorRole(self, plan.NodeIds, plan.Settings, memory, seed)

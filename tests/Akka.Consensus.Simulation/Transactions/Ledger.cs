@@ -9,7 +9,7 @@ namespace Akka.Consensus.Simulation.Transactions;
 /// The application at one participant: an account. A transfer takes from it or adds to it, once; what it may have to pay is set aside when
 /// it prepares. What it knows is kept in its participant's journal, or by itself, durably at once.
 /// </summary>
-internal sealed class Ledger(World world, TransactionsPlan plan, Prng luck, TransactionCores cores)
+internal sealed class Ledger(World world, TransactionsPlan plan, Prng random, TransactionCores cores)
 {
     /// <summary>What is in each account when the run begins.</summary>
     public const long Initial = 100;
@@ -25,7 +25,7 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng luck, Tran
     private readonly Dictionary<TransactionId, long> _seen = [];
     private HeldKeys _keys = cores.NewKeys();
     private readonly SortedDictionary<TransactionId, (long Nonce, long Amount)> _prepared = [];
-    private readonly HashSet<(TransactionId Id, long Nonce)> _carriedOut = [];
+    private readonly HashSet<(TransactionId Id, long Nonce)> _applied = [];
 
     /// <summary>The participant.</summary>
     public required RoleHost Role { get; set; }
@@ -96,7 +96,7 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng luck, Tran
     private Action<ParticipantRole, TimeSpan, Effects> Prepare(Transaction transaction, (long Amount, int Refusals) asked)
     {
         var id = transaction.Id;
-        if (asked.Refusals > 0 && luck.Percent(asked.Refusals))
+        if (asked.Refusals > 0 && random.Percent(asked.Refusals))
             return (core, now, effects) => core.Answer(now, id, Vote.No, "the ledger says no", effects);
         if (asked.Amount == 0)
             return (core, now, effects) => core.Answer(now, id, Vote.ReadOnly, reason: null, effects);
@@ -149,12 +149,12 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng luck, Tran
     {
         var wasPrepared = _prepared.TryGetValue(transaction.Id, out var prepared) && prepared.Nonce == transaction.Nonce
             && _prepared.Remove(transaction.Id);
-        if (decision == Decision.Abort || _carriedOut.Contains((transaction.Id, transaction.Nonce)))
+        if (decision == Decision.Abort || _applied.Contains((transaction.Id, transaction.Nonce)))
             return;
         if (!wasPrepared && amount != 0)
             world.Violate("AC2", $"{Role.Name} commits {transaction.Id}, which its ledger has not prepared");
         Balance += amount;
-        _carriedOut.Add((transaction.Id, transaction.Nonce));
+        _applied.Add((transaction.Id, transaction.Nonce));
         if (Balance < 0)
             world.Violate("money", $"{Role.Name} has {Balance} in its account");
     }
@@ -164,7 +164,7 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng luck, Tran
     {
         Balance = Initial;
         _prepared.Clear();
-        _carriedOut.Clear();
+        _applied.Clear();
         var operations = new SortedDictionary<TransactionId, Prepared>();
         foreach (var stored in events)
         {
@@ -182,10 +182,10 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng luck, Tran
 
     private void Later(Action<ParticipantRole, TimeSpan, Effects> call)
     {
-        var life = Role.Life;
-        world.Schedule.After(luck.Between(0, plan.WorkMax), () => Role.Node.Run(() =>
+        var incarnation = Role.Incarnation;
+        world.Schedule.After(random.Between(0, plan.WorkMax), () => Role.Node.Run(() =>
         {
-            if (Role.Life == life)
+            if (Role.Incarnation == incarnation)
                 Role.Call(call);
         }));
     }

@@ -11,7 +11,7 @@ internal sealed class ForgottenNotTooSoon(Bank bank) : TransactionChecker(bank)
 {
     public override string Id => "AC6";
 
-    public override void Telling(RoleHost role, IOutcome outcome)
+    public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
         if (outcome is TransactionAnswer { IsForgotten: true, Request: var request } && !Bank.Plan.IsForgetful && Bank.Plan.Reuses == 0)
             throw Broken($"{role.Name} is told that {request.Transaction.Id} is forgotten, and {Bank.Plan.Settings.MaxOutcomes} are to be "
@@ -27,7 +27,7 @@ internal sealed class TheForgetfulSayNothing(Bank bank) : TransactionChecker(ban
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
         if (from.Node.HasForgotten && from.Address.Role is (Role.Coordinator or Role.CommitAcceptor) && message is not GetVotingStatus)
-            throw Broken($"{from.Name} has lost its memory, and sends {Wording.Of(message)}");
+            throw Broken($"{from.Name} has lost its memory, and sends {TraceFormat.Of(message)}");
     }
 }
 
@@ -44,7 +44,7 @@ internal sealed class MemoryIsBounded(Bank bank) : TransactionChecker(bank)
             case CoordinatorRole coordinators:
                 Bound(role, "transactions undecided", coordinators.Active, c => c.Decision is null, settings.MaxActive);
                 Bound(role, "requests that wait", coordinators.Waiting, settings.MaxWaiting);
-                Bound(role, "outcomes", coordinators.Memory.OutcomeCount, settings.MaxOutcomes);
+                Bound(role, "outcomes", coordinators.State.OutcomeCount, settings.MaxOutcomes);
                 break;
             case ParticipantRole participant:
                 Bound(role, "transactions unfinished", participant.Branches, b => b.State != BranchState.Done, settings.MaxActive);

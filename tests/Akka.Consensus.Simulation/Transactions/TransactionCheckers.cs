@@ -45,9 +45,9 @@ internal sealed class AbortsHaveACause(Bank bank) : TransactionChecker(bank)
             _refusable.Add(TransactionKey.Of(proposed.Transaction));
     }
 
-    public override void Telling(RoleHost role, IOutcome outcome)
+    public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
-        if (outcome is TransactionAnswer { Decision: Decision.Abort, Request: Run run, Reason: var reason } && Bank.Plan.IsCalm
+        if (outcome is TransactionAnswer { Decision: Decision.Abort, Request: Run run, Reason: var reason } && Bank.Plan.IsFaultFree
             && !_refusable.Contains(TransactionKey.Of(run.Transaction)))
             throw Broken($"{run.Transaction.Id} was aborted: {reason}; and nobody had refused, and nothing was wrong");
     }
@@ -63,7 +63,7 @@ internal sealed class ExchangesEnd(Bank bank) : TransactionChecker(bank)
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
         if (from.Hops > MaxHops)
-            throw Broken($"{MaxHops} messages in a row have each caused the next; now {from.Name} sends {Wording.Of(message)} to {to}");
+            throw Broken($"{MaxHops} messages in a row have each caused the next; now {from.Name} sends {TraceFormat.Of(message)} to {to}");
     }
 }
 
@@ -74,7 +74,7 @@ internal sealed class WhatLeftWouldSurvive(Bank bank) : TransactionChecker(bank)
 
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
-        if (message is ITransactionMessage { Transaction: var transaction } && Stranger.HasInvented(transaction))
+        if (message is ITransactionMessage { Transaction: var transaction } && Attacker.HasInvented(transaction))
             return; // he has no disk, and what is said to him follows from what he says
         var isKept = message switch
         {
@@ -93,10 +93,10 @@ internal sealed class WhatLeftWouldSurvive(Bank bank) : TransactionChecker(bank)
             _ => true,
         };
         if (!isKept)
-            throw Broken($"{from.Name} says {Wording.Of(message)}, and its disk does not");
+            throw Broken($"{from.Name} says {TraceFormat.Of(message)}, and its disk does not");
     }
 
-    public override void Telling(RoleHost role, IOutcome outcome)
+    public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
         if (outcome is FinishBranch finish && !KeepsDecision(role, finish.Transaction, finish.Decision))
             throw Broken($"{role.Name} tells its ledger to {finish.Decision} {finish.Transaction.Id}, and its disk does not say so");

@@ -13,10 +13,10 @@ internal class TransactionCores
     /// <summary>Whether a node that has lost its journals, or a part of them, neither votes nor coordinates.</summary>
     public virtual bool KeepsOutTheForgetful => true;
 
-    public virtual CoordinatorState NewMemory(NodeId self, CommitSettings settings) => new(self, settings);
+    public virtual CoordinatorState NewState(NodeId self, CommitSettings settings) => new(self, settings);
 
     public virtual CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
-        new(self, plan.NodeIds, plan.Settings, NewMemory(self, plan.Settings), seed);
+        new(self, plan.NodeIds, plan.Settings, NewState(self, plan.Settings), seed);
 
     public virtual RequestClient NewRequests(ClientSettings settings) => new(settings);
 

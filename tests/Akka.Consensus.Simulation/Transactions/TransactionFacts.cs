@@ -91,7 +91,7 @@ internal sealed class TransactionFacts(World world) : Observer
     }
 
     /// <inheritdoc/>
-    public override void Telling(RoleHost role, IOutcome outcome)
+    public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
         if (outcome is TransactionAnswer { Decision: { } decision, Request: var request })
             Decide(Of(request.Transaction), decision, $"what {role.Name} was told");

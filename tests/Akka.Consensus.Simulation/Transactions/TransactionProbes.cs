@@ -21,12 +21,12 @@ internal enum TransactionProbe
     CoordinatorRecoveredACommit,
     CoordinatorRecoveredUndecided,
     ParticipantRecoveredInDoubt,
-    FellowKnewTheDecision,
-    FellowInDoubtKnewNothing,
-    FellowHadNotVoted,
+    PeerKnewTheDecision,
+    PeerInDoubtKnewNothing,
+    PeerHadNotVoted,
     ParticipantsDecidedToCommit,
     ParticipantsDecidedToAbort,
-    RecoveredFellowWasAsked,
+    RecoveredPeerWasAsked,
     AnotherNodeTookOver,
     LeadersMet,
     VoteWasFoundAtALowerBallot,
@@ -42,7 +42,7 @@ internal enum TransactionProbe
     VotesWereLeftOver,
     ParticipantWasLost,
     OtherVoterAnswered,
-    InventionWasDisowned,
+    InventedTransactionWasRejected,
 }
 
 /// <summary>Watches a run for the branches that <see cref="TransactionProbe"/> names.</summary>
@@ -53,11 +53,11 @@ internal sealed class TransactionProbes(World world) : Observer
         [TransactionProbe.CommittedInTwoPhases] = [CommitProtocol.TwoPhase],
         [TransactionProbe.LeftReadOnly] = [CommitProtocol.TwoPhase],
         [TransactionProbe.AbortWasPresumed] = [CommitProtocol.TwoPhase],
-        [TransactionProbe.FellowKnewTheDecision] = [CommitProtocol.TwoPhase],
-        [TransactionProbe.FellowInDoubtKnewNothing] = [CommitProtocol.TwoPhase],
+        [TransactionProbe.PeerKnewTheDecision] = [CommitProtocol.TwoPhase],
+        [TransactionProbe.PeerInDoubtKnewNothing] = [CommitProtocol.TwoPhase],
         [TransactionProbe.CommittedInThreePhases] = [CommitProtocol.ThreePhase],
         [TransactionProbe.CoordinatorRecoveredUndecided] = [CommitProtocol.ThreePhase],
-        [TransactionProbe.RecoveredFellowWasAsked] = [CommitProtocol.ThreePhase],
+        [TransactionProbe.RecoveredPeerWasAsked] = [CommitProtocol.ThreePhase],
         [TransactionProbe.ParticipantsDecidedToCommit] = [CommitProtocol.ThreePhase],
         [TransactionProbe.ParticipantsDecidedToAbort] = [CommitProtocol.ThreePhase],
         [TransactionProbe.CommittedByPaxos] = [CommitProtocol.PaxosCommit],
@@ -71,7 +71,7 @@ internal sealed class TransactionProbes(World world) : Observer
         [TransactionProbe.NotAllVotedInTime] = [CommitProtocol.TwoPhase, CommitProtocol.ThreePhase],
         [TransactionProbe.CoordinatorRecoveredACommit] = [CommitProtocol.TwoPhase, CommitProtocol.ThreePhase],
         [TransactionProbe.ParticipantWasLost] = [CommitProtocol.TwoPhase, CommitProtocol.PaxosCommit],
-        [TransactionProbe.FellowHadNotVoted] = [CommitProtocol.TwoPhase, CommitProtocol.ThreePhase],
+        [TransactionProbe.PeerHadNotVoted] = [CommitProtocol.TwoPhase, CommitProtocol.ThreePhase],
     };
 
     /// <summary>Those of a protocol, in order; of all if none is given.</summary>
@@ -91,15 +91,15 @@ internal sealed class TransactionProbes(World world) : Observer
             case Core.AtomicCommit.Decide { Decision: var decision, Transaction.Protocol: var protocol }
                 when from.Address.Role == Role.Participant
                 && to.Role == Role.Participant:
-                world.Probes.Hit(protocol == CommitProtocol.TwoPhase ? TransactionProbe.FellowKnewTheDecision
+                world.Probes.Hit(protocol == CommitProtocol.TwoPhase ? TransactionProbe.PeerKnewTheDecision
                     : decision == Decision.Commit ? TransactionProbe.ParticipantsDecidedToCommit
                         : TransactionProbe.ParticipantsDecidedToAbort);
                 break;
             case Waiting when from.Address.Role == Role.Participant && to.Role == Role.Participant:
-                world.Probes.Hit(TransactionProbe.FellowInDoubtKnewNothing);
+                world.Probes.Hit(TransactionProbe.PeerInDoubtKnewNothing);
                 break;
             case StateReport { HasRecovered: true }:
-                world.Probes.Hit(TransactionProbe.RecoveredFellowWasAsked);
+                world.Probes.Hit(TransactionProbe.RecoveredPeerWasAsked);
                 break;
             case PrepareVotes:
                 world.Probes.Hit(TransactionProbe.AnotherNodeTookOver);
@@ -132,7 +132,7 @@ internal sealed class TransactionProbes(World world) : Observer
                 world.Probes.Hit(TransactionProbe.IdWasInUse);
                 break;
             case NeverBegun:
-                world.Probes.Hit(TransactionProbe.InventionWasDisowned);
+                world.Probes.Hit(TransactionProbe.InventedTransactionWasRejected);
                 break;
             case Run run:
                 _runs[(run.Client, run.Number)] = run.Transaction.Coordinator;
@@ -156,7 +156,7 @@ internal sealed class TransactionProbes(World world) : Observer
                 world.Probes.Hit(TransactionProbe.RefusedByALedger);
                 break;
             case Refused { Reason: "another participant was in doubt before this one had voted" }:
-                world.Probes.Hit(TransactionProbe.FellowHadNotVoted);
+                world.Probes.Hit(TransactionProbe.PeerHadNotVoted);
                 break;
             case AbortDecided aborted when aborted.Reason.StartsWith("no vote in time", StringComparison.Ordinal):
                 world.Probes.Hit(TransactionProbe.NotAllVotedInTime);
@@ -187,7 +187,7 @@ internal sealed class TransactionProbes(World world) : Observer
     }
 
     /// <inheritdoc/>
-    public override void Telling(RoleHost role, IOutcome outcome)
+    public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
         switch (outcome)
         {

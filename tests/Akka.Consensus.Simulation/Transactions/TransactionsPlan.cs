@@ -5,16 +5,16 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Transactions;
 
 /// <summary>
-/// How one run of transactions is drawn. Times are in microseconds. Immutable: a scripted test takes <see cref="Calm"/> and changes it.
+/// How one run of transactions is drawn. Times are in microseconds. Immutable: a scripted test takes <see cref="None"/> and changes it.
 /// </summary>
 internal sealed record TransactionsPlan
 {
     private const long Ms = Schedule.Millisecond;
 
     /// <summary>Nothing goes wrong, and every participant lives on a node of its own.</summary>
-    public static TransactionsPlan Calm { get; } = new();
+    public static TransactionsPlan None { get; } = new();
 
-    public FaultPlan Faults { get; init; } = FaultPlan.Calm;
+    public FaultPlan Faults { get; init; } = FaultPlan.None;
 
     public CommitProtocol Protocol { get; init; }
 
@@ -55,7 +55,7 @@ internal sealed record TransactionsPlan
     public int Refusals { get; init; }
 
     /// <summary>How many of a hundred participants have nothing to commit.</summary>
-    public int ReadOnlies { get; init; }
+    public int ReadOnlyParticipants { get; init; }
 
     /// <summary>How many requests in a hundred ask what became of a transaction, perhaps before it is begun.</summary>
     public int Questions { get; init; }
@@ -71,24 +71,24 @@ internal sealed record TransactionsPlan
     };
 
     /// <summary>Whether somebody tells voters of transactions that he has made up.</summary>
-    public bool HasStranger { get; init; }
+    public bool HasAttacker { get; init; }
 
     /// <summary>Whether nothing can go wrong: then what all agree to is committed, whoever asks what becomes of it.</summary>
-    public bool IsCalm =>
-        !Faults.Rates.Active.Any() && Timeout >= TimeSpan.FromSeconds(5) && !IsForgetful && !IsCrowded && !HasStranger && Reuses == 0;
+    public bool IsFaultFree =>
+        !Faults.Rates.Active.Any() && Timeout >= TimeSpan.FromSeconds(5) && !IsForgetful && !HasSmallLimits && !HasAttacker && Reuses == 0;
 
     /// <summary>Whether transactions are forgotten so soon that some are while others of their time go on.</summary>
     public bool IsForgetful => Settings.MaxOutcomes < new CommitSettings().MaxOutcomes;
 
     /// <summary>Whether a coordinator, or a participant, has room for few at a time.</summary>
-    public bool IsCrowded { get; init; }
+    public bool HasSmallLimits { get; init; }
 
     /// <summary>
     /// Whether a node may lose its journals, or a part of them: then it takes part no more, and the others finish what it had begun.
     /// </summary>
     /// <remarks>Not where whoever has forgotten a transaction takes no part in it either: there may be no majority left for it.</remarks>
     public bool MayForget =>
-        Protocol == CommitProtocol.PaxosCommit && !AreShared && !IsForgetful && !IsCrowded && Reuses == 0 && LossAt is null;
+        Protocol == CommitProtocol.PaxosCommit && !AreShared && !IsForgetful && !HasSmallLimits && Reuses == 0 && LossAt is null;
 
     /// <summary>
     /// From when on the last participant is lost for ever, when it has voted yes; null for never. The others go on: there is room for few
@@ -137,12 +137,12 @@ internal sealed record TransactionsPlan
             WorkMax = random.Pick([0, Ms, 20 * Ms, 300 * Ms]),
             ThinkMax = random.Pick([50 * Ms, 200 * Ms, 1000 * Ms]),
             Refusals = random.Pick([0, 10, 30]),
-            ReadOnlies = random.Pick([0, 20, 50]),
+            ReadOnlyParticipants = random.Pick([0, 20, 50]),
             Questions = random.Pick([0, 10, 30]),
             Reuses = random.Pick([0, 0, 5, 20]),
         };
         if (random.Percent(4))
-            return plan with { Faults = FaultPlan.Calm, Timeout = TimeSpan.FromSeconds(30), Reuses = 0 };
+            return plan with { Faults = FaultPlan.None, Timeout = TimeSpan.FromSeconds(30), Reuses = 0 };
 
         // An application is told the ids of transactions, and no more: it can bear that one is used again only as long as participants
         // remember the first.
@@ -150,13 +150,13 @@ internal sealed record TransactionsPlan
             plan = plan with { Settings = plan.Settings with { MaxOutcomes = (int)random.Between(2, 5) }, Reuses = 0 };
 
         if (random.Percent(30))
-            plan = plan with { Settings = plan.Settings with { MaxWaiting = (int)random.Between(1, 5) }, IsCrowded = true };
+            plan = plan with { Settings = plan.Settings with { MaxWaiting = (int)random.Between(1, 5) }, HasSmallLimits = true };
         if (random.Percent(20))
-            plan = plan with { Settings = plan.Settings with { MaxActive = (int)random.Between(2, 6) }, IsCrowded = true };
+            plan = plan with { Settings = plan.Settings with { MaxActive = (int)random.Between(2, 6) }, HasSmallLimits = true };
 
         // While a participant is dead, what it has not acknowledged keeps its id, and nobody is to reuse one. And an acceptor that has
         // forgotten the time of a transaction takes no part in it: with another one dead there may be no majority left for it.
-        if (plan.Reuses > 0 || plan.IsForgetful || plan.IsCrowded)
+        if (plan.Reuses > 0 || plan.IsForgetful || plan.HasSmallLimits)
             faults = faults with { Rates = faults.Rates.Without(Fault.LeftBroken) };
 
         // In three phases those may be in doubt for ever who have crashed as well: that is total failure.
@@ -167,7 +167,7 @@ internal sealed record TransactionsPlan
             plan = plan with
             {
                 LossAt = random.Between(0, faults.FaultyTime),
-                IsCrowded = true,
+                HasSmallLimits = true,
                 Reuses = 0,
                 Clients = clients,
                 WorkMax = 300 * Ms,
@@ -186,7 +186,7 @@ internal sealed record TransactionsPlan
                     MaxWaiting = plan.Settings.MaxWaiting
                 } : plan.Settings,
             ThinkMax = plan.Protocol == CommitProtocol.ThreePhase ? random.Pick([20 * Ms, 50 * Ms, 200 * Ms]) : plan.ThinkMax,
-            HasStranger = random.Percent(20),
+            HasAttacker = random.Percent(20),
         };
     }
 
@@ -197,10 +197,10 @@ internal sealed record TransactionsPlan
         $"{Protocol}: {Nodes} nodes, {Acceptors.Count} acceptors, {Participants} participants{(AreShared ? " on the nodes" : "")}, "
             + $"{Clients} clients",
         $"{(IsOneJournal ? "one journal" : "two journals")}, {(IsExclusive ? "accounts are held" : "nothing is held")}, {Refusals} % "
-            + $"refused, {ReadOnlies} % read only, {Questions} % questions, {Reuses} % of ids used again",
+            + $"refused, {ReadOnlyParticipants} % read only, {Questions} % questions, {Reuses} % of ids used again",
         $"votes take up to {Timeout.TotalMilliseconds} ms, work up to {WorkMax / Ms} ms; suspicion after "
             + $"{Settings.SuspicionTimeout.TotalMilliseconds} ms",
-        HasStranger ? "a stranger makes up transactions" : "there is no stranger",
+        HasAttacker ? "a stranger makes up transactions" : "there is no stranger",
         Lost is null ? "no participant is lost for ever" : $"{Lost} is lost for ever, from {LossAt / Ms} ms on",
         $"of {Settings.MaxOutcomes} transactions the outcome is remembered; {Settings.MaxActive} may be under way, and "
             + $"{Settings.MaxWaiting} requests wait",

@@ -9,7 +9,7 @@ namespace Akka.Consensus.Simulation.Transactions;
 internal sealed class TransactionsRun
 {
     // Messages take as long, mostly.
-    private const long LongestAgony = 100 * Schedule.Millisecond;
+    private const long LongestLossDelay = 100 * Schedule.Millisecond;
 
     private readonly TransactionsPlan _plan;
     private readonly Bank _bank;
@@ -21,7 +21,7 @@ internal sealed class TransactionsRun
     /// <param name="suits">Plans are drawn until one suits; null for any. Some mutants do harm only in rare plans.</param>
     public TransactionsRun(RunRequest request, CommitProtocol? protocol, TransactionCores cores, Predicate<TransactionsPlan>? suits = null)
     {
-        var random = new Prng(request.Seed, Dice.Plan);
+        var random = new Prng(request.Seed, RandomStream.Plan);
         var plan = TransactionsPlan.Draw(random, protocol);
         while (suits?.Invoke(plan) == false)
             plan = TransactionsPlan.Draw(random, protocol);
@@ -30,7 +30,7 @@ internal sealed class TransactionsRun
         _transfers = new Transfers(_bank);
         _bank.Group.Observers.Add(new TransactionProbes(World));
         if (_plan.Lost is { } lost)
-            _bank.Group.Observers.Add(new Loss(_bank.Participant(lost), _plan.LossAt!.Value, _transfers.Luck));
+            _bank.Group.Observers.Add(new Loss(_bank.Participant(lost), _plan.LossAt!.Value, _transfers.Random));
     }
 
     private World World => _bank.World;
@@ -47,7 +47,7 @@ internal sealed class TransactionsRun
         _transfers.Begin();
         World.PassUntil(_plan.Faults.FaultyTime);
         _transfers.Demand([.. faults.Heal().Where(n => !n.HasForgotten)]);
-        World.Settle();
+        World.EndFaults();
     }
 
     /// <summary>
@@ -66,7 +66,7 @@ internal sealed class TransactionsRun
     }
 
     /// <summary>From some time on, a participant is lost for ever soon after it has voted yes: a commit may wait for it.</summary>
-    private sealed class Loss(RoleHost participant, long since, Prng luck) : Observer
+    private sealed class Loss(RoleHost participant, long since, Prng random) : Observer
     {
         private bool _isDue;
 
@@ -77,7 +77,7 @@ internal sealed class TransactionsRun
             if (role != participant || change is not Prepared || world.Schedule.Now < since || _isDue)
                 return;
             _isDue = true;
-            world.Schedule.After(luck.Between(1, LongestAgony), () =>
+            world.Schedule.After(random.Between(1, LongestLossDelay), () =>
             {
                 if (world.Faults.IsOver)
                     return;

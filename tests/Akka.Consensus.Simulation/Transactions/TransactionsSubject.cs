@@ -22,7 +22,7 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
     /// <inheritdoc/>
     public override IReadOnlyList<string> Oracles { get; } =
     [
-        .. TransactionChecker.All(new Bank(new World(1, FaultPlan.Calm, new Trace()), TransactionsPlan.Calm, TransactionCores.Sound))
+        .. TransactionChecker.All(new Bank(new World(1, FaultPlan.None, new Trace()), TransactionsPlan.None, TransactionCores.Sound))
             .Select(c => c.Id),
         "AC1", "AC2", "AC4", "P2", "P5", "once", "money", "isolation", "read-only", "journal", "D1",
         Liveness.Rule(Bank.Decided), Liveness.Rule(Bank.Answered), Liveness.Rule(Bank.Leftovers),
@@ -70,16 +70,16 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
         New("what is done leaves no room", CommitProtocol.PaxosCommit, new CountsWhatIsDone(), 1000, "AC3",
             plan => plan.LossAt is not null),
         New("who only reads holds nothing", CommitProtocol.PaxosCommit, new ReadersHoldNothing(), 50, "isolation",
-            plan => plan is { IsExclusive: true, ReadOnlies: 50, Clients: > 2 }),
+            plan => plan is { IsExclusive: true, ReadOnlyParticipants: 50, Clients: > 2 }),
         New("who only reads holds nothing, in three phases", CommitProtocol.ThreePhase, new ReadersHoldNothing(), 50, "isolation"),
         New("one holder of a key", CommitProtocol.PaxosCommit, new OneHolderOfAKey(), 200, "isolation"),
         New("only the coordinator asked", CommitProtocol.PaxosCommit, new OnlyTheCoordinatorAsked(), 200, Liveness.Rule(Bank.Decided)),
         New("participants asked while the coordinator is at it", CommitProtocol.TwoPhase, new ParticipantsAskedAtOnce(), 1000, "AC3",
             plan => plan is { Settings.MaxWaiting: 1, Nodes: > 1, Clients: > 2, LossAt: not null, ClientRetryInterval.Milliseconds: 50 }),
         New("forgets too soon", CommitProtocol.TwoPhase, new ForgetsTooSoon(), 50, "AC6"),
-        New("what nobody has begun believed", CommitProtocol.TwoPhase, new InventionsBelieved(), 200, "AC3"),
+        New("what nobody has begun believed", CommitProtocol.TwoPhase, new InventedTransactionsAccepted(), 200, "AC3"),
         New("votes forgotten at anybody's word", CommitProtocol.PaxosCommit, new VotesClearedByAnybody(), 500, "AC3",
-            plan => plan is { HasStranger: true, IsForgetful: true, Nodes: 3, Clients: 1 }),
+            plan => plan is { HasAttacker: true, IsForgetful: true, Nodes: 3, Clients: 1 }),
         New("an acknowledgement answered with the decision", CommitProtocol.PaxosCommit, new AcknowledgementAnswered(), 50, "B5"),
         New("what is forgotten not stored", CommitProtocol.TwoPhase, new ForgottenNotStored(), 200, "P8",
             plan => plan is { IsForgetful: true, Nodes: > 1, Questions: > 0 }),

@@ -33,7 +33,7 @@ internal sealed class Transfers(Bank bank)
     private IReadOnlyList<Node> _healthy = [];
 
     /// <summary>What is drawn follows from it.</summary>
-    public Prng Luck { get; } = new(~bank.World.Luck, Dice.Applications);
+    public Prng Random { get; } = new(~bank.World.RandomSeed, RandomStream.Applications);
 
     /// <summary>Who else takes part in the next transfer, and is asked to do what.</summary>
     public Func<IReadOnlyList<(string Participant, Operation Operation)>> Others { get; init; } = () => [];
@@ -47,14 +47,14 @@ internal sealed class Transfers(Bank bank)
             Think(client);
     }
 
-    private void Think(RoleHost client) => World.Schedule.After(Luck.Between(1, _plan.ThinkMax), () =>
+    private void Think(RoleHost client) => World.Schedule.After(Random.Between(1, _plan.ThinkMax), () =>
     {
         if (World.Faults.IsOver)
             return;
         Think(client);
-        if (_plan.IsCrowded && client.Core is TransactionClient core && core.Pending.Count() >= MaxPending)
+        if (_plan.HasSmallLimits && client.Core is TransactionClient core && core.Pending.Count() >= MaxPending)
             return;
-        if (Luck.Percent(_plan.Questions))
+        if (Random.Percent(_plan.Questions))
             Question(client);
         else
             Transfer(client);
@@ -62,19 +62,19 @@ internal sealed class Transfers(Bank bank)
 
     private void Question(RoleHost client)
     {
-        if (_begun.Count == 0 || (_plan.IsCalm && World.Schedule.Now - _begunAt < LongestWay))
+        if (_begun.Count == 0 || (_plan.IsFaultFree && World.Schedule.Now - _begunAt < LongestWay))
             return;
-        if (Luck.Percent(80))
-            bank.Ask(client, Luck.Pick(_plan.NodeIds),
-                _begun[^(int)Luck.Between(1, Math.Min(Luck.Percent(50) ? 10 : int.MaxValue, _begun.Count))]);
+        if (Random.Percent(80))
+            bank.Ask(client, Random.Pick(_plan.NodeIds),
+                _begun[^(int)Random.Between(1, Math.Min(Random.Percent(50) ? 10 : int.MaxValue, _begun.Count))]);
         else
-            bank.AskUnbegun(client, NewTransaction());
+            bank.AskBeforeBegin(client, NewTransaction());
     }
 
     private void Transfer(RoleHost client)
     {
         var transaction = NewTransaction();
-        var refuser = Luck.Percent(_plan.Refusals) ? Luck.Pick(transaction.Participants) : null;
+        var refuser = Random.Percent(_plan.Refusals) ? Random.Pick(transaction.Participants) : null;
         var moves = Amounts(transaction).Zip(transaction.Participants, (a, p) => Ledger.Move(a, p == refuser ? 70 : 0));
         var others = Others();
         bank.Run(client, transaction with { Participants = [.. transaction.Participants, .. others.Select(o => o.Participant)] },
@@ -88,17 +88,18 @@ internal sealed class Transfers(Bank bank)
 
     private Transaction NewTransaction()
     {
-        var names = _plan.ParticipantNames.Select(n => (Name: n, Order: Luck.Next())).OrderBy(n => n.Order).Select(n => n.Name).ToList();
-        var id = _begun.Count > 0 && Luck.Percent(_plan.Reuses) ? _begun[^(int)Luck.Between(1, Math.Min(5, _begun.Count))].Id.Value
+        var names = _plan.ParticipantNames.Select(n => (Name: n, Order: Random.Next())).OrderBy(n => n.Order).Select(n => n.Name).ToList();
+        var id = _begun.Count > 0 && Random.Percent(_plan.Reuses) ? _begun[^(int)Random.Between(1, Math.Min(5, _begun.Count))].Id.Value
             : string.Create(CultureInfo.InvariantCulture, $"t{_drawn + 1}");
-        return bank.NewTransaction(id, ++_drawn, Luck.Pick(_plan.NodeIds),
-            names.Take((int)Luck.Between(Math.Min(2, names.Count), names.Count)));
+        return bank.NewTransaction(id, ++_drawn, Random.Pick(_plan.NodeIds),
+            names.Take((int)Random.Between(Math.Min(2, names.Count), names.Count)));
     }
 
     /// <summary>Money moves between them, and none is made: the last one gets what the others pay.</summary>
     private List<long> Amounts(Transaction transaction)
     {
-        var amounts = transaction.Participants.Select(_ => Luck.Percent(_plan.ReadOnlies) ? 0 : Luck.Between(-20, 20)).ToList();
+        var amounts = transaction.Participants.Select(_ => Random.Percent(_plan.ReadOnlyParticipants) ? 0 : Random.Between(-20, 20))
+            .ToList();
         amounts[^1] = -amounts.SkipLast(1).Sum();
         return amounts;
     }
@@ -118,20 +119,20 @@ internal sealed class Transfers(Bank bank)
         var names = _plan.ParticipantNames.Where(n => _healthy.Contains(bank.Participant(n).Node)).ToList();
         var nodes = _plan.NodeIds.Where(n => _healthy.Contains(bank.Coordinators(n).Node)).ToList();
         var last = bank.Clients.Where(_ => names.Count > 0)
-            .Select(client => bank.Run(client, bank.NewTransaction($"last of {client.Address.Name}", 0, Luck.Pick(nodes), names),
+            .Select(client => bank.Run(client, bank.NewTransaction($"last of {client.Address.Name}", 0, Random.Pick(nodes), names),
             [.. names.Select((_, i) => Ledger.Move(i == 0 ? names.Count - 1 : -1, 0))], TimeSpan.FromSeconds(10))).ToList();
         foreach (var about in _begun.Where((_, i) => i >= _begun.Count - 20
-            || i % 10 == 0).TakeLast(_plan.IsCrowded ? MaxPending : int.MaxValue))
-            bank.Ask(Luck.Pick(bank.Clients), Luck.Pick(nodes), about);
+            || i % 10 == 0).TakeLast(_plan.HasSmallLimits ? MaxPending : int.MaxValue))
+            bank.Ask(Random.Pick(bank.Clients), Random.Pick(nodes), about);
         foreach (var node in nodes.Where(_ => _plan.Lost is not null))
         {
             // Every one of them has room.
-            bank.AskUnbegun(Luck.Pick(bank.Clients), NewTransaction() with { Coordinator = node }, onlyThere: true);
+            bank.AskBeforeBegin(Random.Pick(bank.Clients), NewTransaction() with { Coordinator = node }, onlyThere: true);
         }
 
         DemandDecisions(Bank.Answered, () =>
         {
-            if (!_plan.IsForgetful && (!_plan.IsCrowded || _plan.Lost is not null))
+            if (!_plan.IsForgetful && (!_plan.HasSmallLimits || _plan.Lost is not null))
                 last.ForEach(Judge);
             CommitAlone(names, new Queue<NodeId>(nodes));
         });
@@ -191,7 +192,7 @@ internal sealed class Transfers(Bank bank)
 
     /// <summary>What is not answered: where its coordinator is lost, others know.</summary>
     private IEnumerable<string> Open() =>
-        bank.Clients.SelectMany(c => ((TransactionClient)c.Core!).Pending).Select(p => $"nobody has answered {Wording.Of(p)}");
+        bank.Clients.SelectMany(c => ((TransactionClient)c.Core!).Pending).Select(p => $"nobody has answered {TraceFormat.Of(p)}");
 
     /// <summary>
     /// What is left over though everybody is healthy, or lost for ever: then no more than the commits that the lost one has not

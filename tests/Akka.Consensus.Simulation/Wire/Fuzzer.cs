@@ -19,7 +19,7 @@ internal sealed class Fuzzer
     private readonly Prng _random;
     private readonly IReadOnlyList<FuzzTarget> _targets = FuzzTarget.All();
 
-    public Fuzzer(ulong seed) => _random = new Prng(seed, Dice.Network);
+    public Fuzzer(ulong seed) => _random = new Prng(seed, RandomStream.Network);
 
     public FuzzResult Run(long inputs, CancellationToken cancellation = default)
     {

@@ -46,7 +46,7 @@ public sealed class PausedHolderSpec
         for (ulong seed = 1; seed <= Seeds; seed++)
         {
             // Beyond the bound on the drift of clocks two may hold the lock at a time, which is another matter.
-            var plan = new PlanChanges { Nodes = 3, HasUsualLimits = true, Without = [Fault.WildClock] };
+            var plan = new PlanChanges { Nodes = 3, HasUsualLimits = true, Without = [Fault.ExcessiveDrift] };
             var cluster = LogCluster.New(new RunRequest(seed) { Changes = plan, IsHashed = false }, LogCores.Sound);
             foreach (var node in cluster.World.Nodes)
                 node.Start();
@@ -100,7 +100,7 @@ public sealed class PausedHolderSpec
     /// <summary>Adds one to the counter each time it has the lock.</summary>
     private sealed class Adder(ClientProcess client, Counter counter)
     {
-        private readonly Prng _luck = new(client.World.Luck + (ulong)client.Number, Dice.Applications);
+        private readonly Prng _random = new(client.World.RandomSeed + (ulong)client.Number, RandomStream.Applications);
         private long _operation;
 
         public void Begin()
@@ -124,7 +124,7 @@ public sealed class PausedHolderSpec
             var read = counter.Read(hold.Parts[0].Token);
             if (read is not { } value || !client.Believes(hold))
                 return;
-            if (_luck.Percent(10))
+            if (_random.Percent(10))
                 StandStill();
             Later(() =>
             {
@@ -138,10 +138,10 @@ public sealed class PausedHolderSpec
         {
             client.Pause();
             var twice = (long)(2 * client.Cluster.Plan.Client.SessionTimeToLive.TotalMicroseconds);
-            client.World.Schedule.After(twice + _luck.Below(Schedule.Second), client.Resume);
+            client.World.Schedule.After(twice + _random.Below(Schedule.Second), client.Resume);
         }
 
         private void Later(Action action) =>
-            client.World.Schedule.After(_luck.Between(1, 20) * Schedule.Millisecond, () => client.Run(action));
+            client.World.Schedule.After(_random.Between(1, 20) * Schedule.Millisecond, () => client.Run(action));
     }
 }

@@ -68,7 +68,7 @@ public sealed class DeferredMessagesSpec : IDisposable
         router.Add(Role.Proposer, system.ActorOf(Props.Create(() => new Collector(told))));
         CountingJournal.Batches.Clear();
         var role = system.ActorOf(Props.Create(() =>
-            new RoleActor(Role.Acceptor, _ => new RoleIncarnation(new Talker(), new RoleHooks()), consensus, router)));
+            new RoleActor(Role.Acceptor, _ => new RoleIncarnation(new SendingRole(), new RoleHooks()), consensus, router)));
 
         for (var i = 1; i <= 20; i++)
         {
@@ -113,7 +113,7 @@ public sealed class DeferredMessagesSpec : IDisposable
         public bool Stores { get; init; }
     }
 
-    private sealed class Talker : IRole
+    private sealed class SendingRole : IRole
     {
         public void Recover(IEvent stored)
         {

@@ -121,7 +121,7 @@ public sealed class JournalLogSpec : IDisposable
     private static int EndOf(string file)
     {
         using var handle = File.OpenHandle(file);
-        return (int)new LogScan(handle).Index.End;
+        return (int)new RowFileScan(handle).Index.End;
     }
 
     private static void Change(string file, Action<byte[]> change)

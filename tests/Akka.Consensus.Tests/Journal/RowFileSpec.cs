@@ -19,7 +19,7 @@ public sealed class RowFileSpec : IDisposable
     {
         var kept = new Dictionary<string, List<LogRecord>> { ["acceptor"] = [], ["proposer"] = [], ["régisseur"] = [] };
         var (written, longest) = (0L, 0L);
-        for (var life = 0; life < 10; life++)
+        for (var incarnation = 0; incarnation < 10; incarnation++)
         {
             using var file = RowFile.Open(_path);
             AssertHas(file, kept);

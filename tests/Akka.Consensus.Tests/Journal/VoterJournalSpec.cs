@@ -68,7 +68,7 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
     public async Task A_journal_that_was_not_altered_should_be_used()
     {
         Copy();
-        for (var life = 0; life < 2; life++)
+        for (var incarnation = 0; incarnation < 2; incarnation++)
         {
             await using var voter = new SoleVoter(_folder);
             await voter.LockOnceAsync();

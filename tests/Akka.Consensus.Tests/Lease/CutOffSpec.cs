@@ -27,7 +27,7 @@ public sealed class CutOffSpec(OwnersCluster owners)
         Assert.False(lease.CheckLease());
         await UntilAsync(other.Acquire);
 
-        await owners.MendAsync(process);
+        await owners.HealAsync(process);
         await UntilAsync(async () => !await AcquireIfReachableAsync(lease));
         Assert.False(lease.CheckLease());
         Assert.True(await other.Release());
@@ -52,7 +52,7 @@ public sealed class CutOffSpec(OwnersCluster owners)
         Assert.False(late.CheckLease());
         Assert.False(await other.Acquire());
 
-        await owners.MendAsync(process);
+        await owners.HealAsync(process);
         await UntilAsync(other.Acquire);
         Assert.False(late.CheckLease());
         Assert.True(kept.CheckLease());
@@ -77,7 +77,7 @@ public sealed class CutOffSpec(OwnersCluster owners)
         var locks = ReplicatedLocks.Get(process);
         await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.Get("first").TryAcquireAsync());
         await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.ListAsync(timeout: TimeSpan.FromMilliseconds(500)));
-        await owners.MendAsync(process);
+        await owners.HealAsync(process);
 
         Assert.True(await acquired);
     }

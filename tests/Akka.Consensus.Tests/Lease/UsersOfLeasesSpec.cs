@@ -36,7 +36,7 @@ public sealed class RelativeFailureDetector : FailureDetector
 }
 
 /// <summary>Voters that take nobody for dead.</summary>
-public sealed class TrustfulCluster : IAsyncLifetime
+public sealed class NoDowningCluster : IAsyncLifetime
 {
     public TestCluster Cluster { get; } = TestCluster.With("", "failure-detector.acceptable-heartbeat-pause = 1h");
 
@@ -48,7 +48,7 @@ public sealed class TrustfulCluster : IAsyncLifetime
 /// <summary>
 /// What Akka builds on leases, on ours: singletons of two members that both believe to be the oldest, and the downing strategy.
 /// </summary>
-public sealed class UsersOfLeasesSpec(TrustfulCluster trustful) : IClassFixture<TrustfulCluster>
+public sealed class UsersOfLeasesSpec(NoDowningCluster trustful) : IClassFixture<NoDowningCluster>
 {
     private readonly TestCluster _cluster = trustful.Cluster;
 

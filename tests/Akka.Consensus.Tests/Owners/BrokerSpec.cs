@@ -195,7 +195,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
 
         await owners.CutAsync(process);
         Assert.Equal(granted.Token, (await probe.ToldAsync<LockBroker.Suspended>()).Token);
-        await owners.MendAsync(process);
+        await owners.HealAsync(process);
 
         Assert.Equal(granted.Token, (await probe.ToldAsync<LockBroker.Resumed>()).Token);
     }

@@ -41,7 +41,7 @@ public sealed class OwnersCluster : IAsyncLifetime
         Cluster.SetThrottleAsync(process, direction, Blackhole.Instance);
 
     /// <summary>Everything passes again.</summary>
-    public Task MendAsync(ActorSystem process) =>
+    public Task HealAsync(ActorSystem process) =>
         Cluster.SetThrottleAsync(process, ThrottleTransportAdapter.Direction.Both, Unthrottled.Instance);
 }
 

@@ -44,7 +44,7 @@ internal sealed class CopyNetwork
         var node = _nodes[_random.Next(_nodes.Length)];
         if (_random.Next(100) < faults)
         {
-            Spoil(node);
+            InjectFault(node);
             return;
         }
 
@@ -77,7 +77,7 @@ internal sealed class CopyNetwork
     /// <summary>A node loses its disk.</summary>
     public void Wipe(int node) => _nodes[node].Crash(isWiped: true);
 
-    private void Spoil(Node node)
+    private void InjectFault(Node node)
     {
         switch (_random.Next(8))
         {

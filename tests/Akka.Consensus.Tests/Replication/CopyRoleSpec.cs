@@ -16,7 +16,7 @@ public abstract class CopyRoleSpec(int seeds)
             var network = new CopyNetwork(seed, hasBackups ? TimeSpan.FromSeconds(3) : null);
             for (var i = 0; i < 400; i++)
                 network.Step(faults: 15);
-            Settle(network, seed);
+            Stabilize(network, seed);
 
             var copy = network.Data[0];
             foreach (var data in network.Data)
@@ -41,20 +41,20 @@ public abstract class CopyRoleSpec(int seeds)
         for (var seed = 0; seed < seeds; seed++)
         {
             var network = new CopyNetwork(seed, backupInterval: null);
-            Settle(network, seed);
+            Stabilize(network, seed);
             while (network.Acknowledged.Count == 0)
                 network.Step(faults: 1);
-            Settle(network, seed);
+            Stabilize(network, seed);
             var keys = network.Data[0].Map.Values.Keys;
 
             network.Wipe(seed % 3);
-            Settle(network, seed);
+            Stabilize(network, seed);
 
             Assert.Equal(keys, network.Data[seed % 3].Map.Values.Keys);
         }
     }
 
-    private static void Settle(CopyNetwork network, int seed)
+    private static void Stabilize(CopyNetwork network, int seed)
     {
         for (var i = 0; !network.IsSettled; i++)
         {

@@ -24,12 +24,12 @@ public sealed class LostDiskSpec : IDisposable
         await cluster[0].PutAsync("ada", "100");
         await cluster.StopAsync(1, losesMaps: true);
         cluster.StartAgain(1);
-        var fellow = new RoleAddress(Role.Participant, "fellow");
-        var earlier = new Transaction(new TransactionId("earlier"), 1, CommitProtocol.TwoPhase, new NodeId("node-1"), [fellow.Name], [], 1);
+        var peer = new RoleAddress(Role.Participant, "fellow");
+        var earlier = new Transaction(new TransactionId("earlier"), 1, CommitProtocol.TwoPhase, new NodeId("node-1"), [peer.Name], [], 1);
         var byPaxos = earlier with { Id = new TransactionId("other"), Protocol = CommitProtocol.PaxosCommit, Acceptors = [new("node-1")] };
         await cluster.AskCopyAsync(1, "ada");
 
-        cluster.Copy(1).Tell(new Packet(fellow, new NeedDecision(earlier)).Local());
+        cluster.Copy(1).Tell(new Packet(peer, new NeedDecision(earlier)).Local());
         cluster.Copy(1).Tell(new Packet(new RoleAddress(Role.Coordinator, "node-1"), new Prepare(byPaxos, Operation.None)).Local());
 
         // An answer to either would have been stored before this refusal, which is the only event.

@@ -15,7 +15,7 @@ public sealed record GetBalance(string Account);
 public sealed record PayIn(string Account, long Amount);
 
 /// <summary>Which life of the actor it is.</summary>
-public sealed record GetLife;
+public sealed record GetIncarnation;
 
 /// <summary>Start again, as after a failure.</summary>
 public sealed record Fail;
@@ -23,7 +23,7 @@ public sealed record Fail;
 /// <summary>A bank with some accounts.</summary>
 public sealed class Bank(string name) : TransactionalActor<ImmutableDictionary<string, long>>(ImmutableDictionary<string, long>.Empty)
 {
-    private readonly string _life = Guid.NewGuid().ToString();
+    private readonly string _incarnation = Guid.NewGuid().ToString();
 
     public override string PersistenceId => $"bank-{name}";
 
@@ -57,8 +57,8 @@ public sealed class Bank(string name) : TransactionalActor<ImmutableDictionary<s
                 if (!TryChange(new Move(pay.Account, pay.Amount), () => sender.Tell("paid in"), out var reason))
                     sender.Tell(reason!);
                 break;
-            case GetLife:
-                Sender.Tell(_life);
+            case GetIncarnation:
+                Sender.Tell(_incarnation);
                 break;
             case Fail:
                 throw new InvalidOperationException("asked to fail");

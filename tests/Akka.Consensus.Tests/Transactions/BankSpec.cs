@@ -16,14 +16,14 @@ public sealed class BankSpec(TransactionNode node) : IClassFixture<TransactionNo
     {
         var (bank, gate) = Start("unfit");
         await bank.Ask<string>(new PayIn("ada", 100), Patience);
-        var life = await bank.Ask<string>(new GetLife(), Patience);
+        var incarnation = await bank.Ask<string>(new GetIncarnation(), Patience);
         var committing = node.CommitAsync((bank, new Move("ada", -40)), (gate, new Move("", 0)));
         await TransactionNode.WaitUntilAsync(() => node.CountEvents("bank-unfit") == 2);
 
         var refused = Assert.IsType<Aborted>(await node.CommitAsync((bank, new GetBalance("ada"))));
 
         Assert.Contains(nameof(GetBalance), refused.Reason, StringComparison.Ordinal);
-        Assert.Equal(life, await bank.Ask<string>(new GetLife(), Patience));
+        Assert.Equal(incarnation, await bank.Ask<string>(new GetIncarnation(), Patience));
         Assert.Contains("is held by transaction", await bank.Ask<string>(new PayIn("ada", 1), Patience), StringComparison.Ordinal);
         gate.Tell(Vote.Yes);
         Assert.Equal(new Committed(), await committing);

@@ -56,7 +56,7 @@ public sealed class CancelledWaitSpec
         Assert.Null(transaction.Begun);
         using var wait = new CancellationTokenSource();
         var committing = transaction.CommitAsync(Timeout.InfiniteTimeSpan, wait.Token);
-        await TransactionNode.WaitUntilAsync(() => TransactionBoard.Get(node.System).List().Count > 0);
+        await TransactionNode.WaitUntilAsync(() => ActiveTransactions.Get(node.System).List().Count > 0);
 
         await wait.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => committing);

@@ -51,7 +51,7 @@ public sealed class EndedSystemSpec
         var gate = node.System.ActorOf(Props.Create(() => new Gate("never")));
         var outcome = node.Begin(new TransactionOptions(), (gate, new Move("ada", 1))).CommitAsync(Timeout.InfiniteTimeSpan);
         using var patience = new CancellationTokenSource(Patience);
-        while (TransactionBoard.Get(node.System).List().Count == 0)
+        while (ActiveTransactions.Get(node.System).List().Count == 0)
             await Task.Delay(10, patience.Token);
 
         await node.DisposeAsync();

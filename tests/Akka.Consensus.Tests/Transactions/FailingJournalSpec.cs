@@ -20,12 +20,12 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
     {
         var name = $"vote-{protocol}";
         var bank = await OpenAsync(name);
-        var life = await LifeAsync(bank);
+        var incarnation = await IncarnationAsync(bank);
         Break(name);
         var committing = node.Begin(new() { Protocol = protocol }, (bank, new Move("ada", -40))).CommitAsync(Patience);
-        await life.WatchAsync().WaitAsync(Patience);
+        await incarnation.WatchAsync().WaitAsync(Patience);
 
-        Mend();
+        Heal();
 
         Assert.Equal(new Committed(), await committing);
         await AssertBalanceAsync(bank, 60);
@@ -43,12 +43,12 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
         var committing = node.Begin(new() { Protocol = protocol }, (bank, new Move("ada", -40)), (gate, new Move("", 0)))
             .CommitAsync(Patience);
         await TransactionNode.WaitUntilAsync(() => node.CountEvents($"bank-{name}") == 2);
-        var life = await LifeAsync(bank);
+        var incarnation = await IncarnationAsync(bank);
         Break(name);
         gate.Tell(Vote.Yes);
-        await life.WatchAsync().WaitAsync(Patience);
+        await incarnation.WatchAsync().WaitAsync(Patience);
 
-        Mend();
+        Heal();
 
         Assert.Equal(new Committed(), await committing);
         await AssertBalanceAsync(bank, 60);
@@ -72,7 +72,7 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
     {
         var bank = await OpenAsync("child");
 
-        Assert.Equal(new Committed(), await node.CommitAsync((await LifeAsync(bank), new Move("ada", -40))));
+        Assert.Equal(new Committed(), await node.CommitAsync((await IncarnationAsync(bank), new Move("ada", -40))));
         await AssertBalanceAsync(bank, 60);
     }
 
@@ -80,11 +80,11 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
     public async Task A_participant_that_is_stopped_should_stay_stopped()
     {
         var bank = await OpenAsync("stopped");
-        var life = await LifeAsync(bank);
+        var incarnation = await IncarnationAsync(bank);
 
         Assert.True(await bank.GracefulStop(Patience));
 
-        await life.WatchAsync().WaitAsync(Patience);
+        await incarnation.WatchAsync().WaitAsync(Patience);
     }
 
     private async Task<IActorRef> OpenAsync(string name)
@@ -95,14 +95,14 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
     }
 
     /// <summary>The actor that does the work, in its present life.</summary>
-    private static async Task<IActorRef> LifeAsync(IActorRef participant) =>
+    private static async Task<IActorRef> IncarnationAsync(IActorRef participant) =>
         (await participant.Ask<BackoffSupervisor.CurrentChild>(BackoffSupervisor.GetCurrentChild.Instance, Patience)).Ref;
 
     private void Break(string name) => node.Execute(
         $"CREATE TRIGGER broken BEFORE INSERT ON journal WHEN new.persistence_id = 'bank-{name}' "
         + "BEGIN SELECT RAISE(ABORT, 'the disk is full'); END");
 
-    private void Mend() => node.Execute("DROP TRIGGER broken");
+    private void Heal() => node.Execute("DROP TRIGGER broken");
 
     /// <summary>Whoever commits hears of it before all participants do; and one that is not there yet answers nothing.</summary>
     private static Task AssertBalanceAsync(IActorRef bank, long expected) => TransactionNode.WaitUntilAsync(() =>

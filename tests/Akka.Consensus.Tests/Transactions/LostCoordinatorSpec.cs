@@ -27,7 +27,7 @@ public sealed class LostCoordinatorSpec
             var commit = (AtomicCommit)AtomicCommit.Get(member);
             var transaction = await BeginAsync(commit, ParticipantWiring.NameOf((ExtendedActorSystem)member, gate));
             var committing = commit.RunAsync(transaction, [Operations.Write((ExtendedActorSystem)member, new Move("", 1))], null, default);
-            await TransactionNode.WaitUntilAsync(() => TransactionBoard.Get(member).List().Count > 0);
+            await TransactionNode.WaitUntilAsync(() => ActiveTransactions.Get(member).List().Count > 0);
 
             await cluster.Node(int.Parse(transaction.Coordinator.Value["node-".Length..], null) - 1).Terminate();
             gate.Tell(Vote.Yes);

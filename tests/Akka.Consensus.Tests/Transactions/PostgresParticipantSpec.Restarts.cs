@@ -94,7 +94,7 @@ public sealed partial class PostgresParticipantSpec
         var preparation = await former.PrepareAsync(former.NameOf(transaction.Id),
             t => SqlBank.MoveAsync(t, new Move("ada", 1), default), default);
         Assert.Null(preparation.Refusal);
-        var late = node.System.ActorOf(Akka.Actor.Props.Create(() => new Scribe("late")));
+        var late = node.System.ActorOf(Akka.Actor.Props.Create(() => new JournalWriterActor("late")));
         await late.Ask<string>(new Prepared(transaction, operation), TransactionNode.Patience);
 
         bank.Start();

@@ -32,7 +32,7 @@ public sealed class TransactionNode : IAsyncLifetime
         System = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = ERROR
-              {{TestCluster.Unhurried}}
+              {{TestCluster.LongTimeouts}}
               loggers = ["{{typeof(SilentLog).AssemblyQualifiedName}}"]
               actor.provider = cluster
               remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_port}} }

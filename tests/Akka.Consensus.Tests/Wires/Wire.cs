@@ -39,7 +39,7 @@ internal sealed class Wire : IDisposable
         var sent = Sent(message);
         Assert.IsType<ConsensusSerializer>(_system.Serialization.FindSerializerFor(sent));
         var back = Serializer.FromBinary(Serializer.ToBinary(sent), Serializer.Manifest(sent));
-        Sameness.AssertSame(message, back is Packet packet ? packet.Message : back);
+        DeepEquality.AssertSame(message, back is Packet packet ? packet.Message : back);
     }
 
     /// <summary>Leaves out each part that a message has, one after the other: it is then read as something else, or refused.</summary>

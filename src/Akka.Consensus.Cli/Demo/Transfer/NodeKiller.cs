@@ -5,7 +5,7 @@ internal sealed class NodeKiller(NodeProcesses processes, LocalCluster cluster, 
 {
     private static readonly TimeSpan Between = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Down = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan Glance = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
 
     /// <summary>The number of nodes that were killed while they coordinated transfers.</summary>
     public int Coordinators { get; private set; }
@@ -38,7 +38,7 @@ internal sealed class NodeKiller(NodeProcesses processes, LocalCluster cluster, 
     private static async Task WaitAsync(Func<bool> until, CancellationToken stop)
     {
         while (!until())
-            await Task.Delay(Glance, stop);
+            await Task.Delay(PollInterval, stop);
     }
 
     private async Task KillAsync(LocalNode node, string doing, CancellationToken stop)

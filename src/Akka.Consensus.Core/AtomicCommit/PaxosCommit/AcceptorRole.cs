@@ -112,7 +112,7 @@ internal class AcceptorRole : Acceptor
     /// <summary>Stores votes of ballot 0, and reports them to the coordinator.</summary>
     protected virtual void Store(Transaction transaction, IReadOnlyList<Proposal> votes, Effects effects)
     {
-        Memory.Vote(Ballot.Zero, votes, effects);
+        State.Vote(Ballot.Zero, votes, effects);
         Report(transaction, effects);
     }
 
@@ -123,7 +123,7 @@ internal class AcceptorRole : Acceptor
     protected void Report(Transaction transaction, Effects effects)
     {
         var votes = transaction.Participants.Select(p => VoteValue.InstanceOf(transaction, p))
-            .Where(i => Memory.AcceptedIn(i)?.Ballot == Ballot.Zero).Select(i => new Proposal(i, Memory.AcceptedIn(i)!.Value.Value))
+            .Where(i => State.AcceptedIn(i)?.Ballot == Ballot.Zero).Select(i => new Proposal(i, State.AcceptedIn(i)!.Value.Value))
             .ToList();
         effects.SendWhenDurable(new RoleAddress(Role.Coordinator, transaction.Coordinator.Value), new Collected(transaction, votes));
     }
@@ -188,7 +188,7 @@ internal class AcceptorRole : Acceptor
             return;
         }
 
-        if (Memory.PromisedIn(instance) > Ballot.Zero)
+        if (State.PromisedIn(instance) > Ballot.Zero)
             return; // another node is finishing it
         if (MayHaveForgotten(transaction))
         {
@@ -196,7 +196,7 @@ internal class AcceptorRole : Acceptor
             return;
         }
 
-        if (Memory.AcceptedIn(instance) is not null)
+        if (State.AcceptedIn(instance) is not null)
         {
             Report(transaction, effects);
             return;
@@ -206,7 +206,7 @@ internal class AcceptorRole : Acceptor
         box[from.Name] = VoteValue.Of(vote.Vote, vote.Reason);
         if (vote.Vote != Vote.No
             && !transaction.Participants.All(p => box.ContainsKey(p)
-                || Memory.AcceptedIn(VoteValue.InstanceOf(transaction, p)) is not null))
+                || State.AcceptedIn(VoteValue.InstanceOf(transaction, p)) is not null))
             return;
         _boxes.Remove(instance.Name);
         Begin(now, transaction);
@@ -214,7 +214,7 @@ internal class AcceptorRole : Acceptor
     }
 
     /// <summary>Whether the instance has had no promise or vote since this vote arrived.</summary>
-    private bool IsOpen(Proposal vote) => Memory.PromisedIn(vote.Instance) == Ballot.Zero && Memory.AcceptedIn(vote.Instance) is null;
+    private bool IsOpen(Proposal vote) => State.PromisedIn(vote.Instance) == Ballot.Zero && State.AcceptedIn(vote.Instance) is null;
 
     private void OnForget(ForgetVotes forget, Effects effects)
     {

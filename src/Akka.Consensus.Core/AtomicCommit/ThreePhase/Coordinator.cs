@@ -11,7 +11,7 @@ namespace Akka.Consensus.Core.AtomicCommit.ThreePhase;
 /// Does not block while any participant is up, provided that processes fail only by crashing and messages are never late. During a network
 /// partition the participants may reach different decisions.
 /// </remarks>
-internal class Coordinator(Transaction transaction, CommitSettings settings, CoordinatorState memory)
+internal class Coordinator(Transaction transaction, CommitSettings settings, CoordinatorState state)
     : AtomicCommit.Coordinator(transaction, settings)
 {
     private readonly CommitSettings _settings = settings;
@@ -31,7 +31,7 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
     /// <inheritdoc/>
     public override void Begin(TimeSpan now, IReadOnlyList<Operation> operations, TimeSpan timeout, Effects effects)
     {
-        memory.Begin(Transaction, effects);
+        state.Begin(Transaction, effects);
         base.Begin(now, operations, timeout, effects);
     }
 
@@ -160,7 +160,7 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
     {
         SetDecision(AtomicCommit.Decision.Commit);
         _unacknowledged.UnionWith(Transaction.Participants);
-        memory.Commit(new CommitDecided(Transaction, [.. _unacknowledged]), effects);
+        state.Commit(new CommitDecided(Transaction, [.. _unacknowledged]), effects);
         SendDecision(_unacknowledged, effects);
     }
 
@@ -168,7 +168,7 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
     private void Abort(string reason, Effects effects)
     {
         SetDecision(AtomicCommit.Decision.Abort, reason);
-        memory.Close(TransactionResult.Of(Transaction, AtomicCommit.Decision.Abort, Reason), effects);
+        state.Close(TransactionResult.Of(Transaction, AtomicCommit.Decision.Abort, Reason), effects);
         SendDecision(Transaction.Participants, effects);
     }
 

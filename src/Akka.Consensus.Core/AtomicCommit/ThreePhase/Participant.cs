@@ -26,13 +26,13 @@ internal class Participant(string name, Transaction transaction, Operation opera
     public override bool MayVoteReadOnly => false;
 
     /// <inheritdoc/>
-    public override string Awaited => _askingSince is null ? base.Awaited : string.Join(", ", Fellows);
+    public override string Awaited => _askingSince is null ? base.Awaited : string.Join(", ", OtherParticipants);
 
-    private IEnumerable<string> Fellows => Transaction.Participants.Where(p => p != Name);
+    private IEnumerable<string> OtherParticipants => Transaction.Participants.Where(p => p != Name);
 
     /// <inheritdoc/>
-    public override void Answer(RoleAddress fellow, Effects effects) =>
-        effects.SendWhenDurable(fellow, new StateReport(Transaction, State == BranchState.PreCommitted, HasRecovered));
+    public override void Answer(RoleAddress peer, Effects effects) =>
+        effects.SendWhenDurable(peer, new StateReport(Transaction, State == BranchState.PreCommitted, HasRecovered));
 
     /// <summary>
     /// Records the decision. During a network partition others may have decided differently; a decision that was carried out cannot be
@@ -49,8 +49,8 @@ internal class Participant(string name, Transaction transaction, Operation opera
     {
         if (!_hasDecided)
             return;
-        foreach (var fellow in Fellows)
-            effects.SendWhenDurable(At(fellow), new Decide(Transaction, Decision!.Value));
+        foreach (var peer in OtherParticipants)
+            effects.SendWhenDurable(At(peer), new Decide(Transaction, Decision!.Value));
     }
 
     /// <inheritdoc/>
@@ -134,7 +134,7 @@ internal class Participant(string name, Transaction transaction, Operation opera
         if (_preCommittingSince is { } since)
             Finish(now, since, effects);
         else if (now - _askingSince < Settings.SuspicionTimeout)
-            AskFellows(effects);
+            AskOtherParticipants(effects);
         else
             Conclude(now, effects);
     }
@@ -166,8 +166,8 @@ internal class Participant(string name, Transaction transaction, Operation opera
             return;
         }
 
-        foreach (var fellow in _uncertain)
-            effects.SendWhenDurable(At(fellow), new PreCommit(Transaction));
+        foreach (var peer in _uncertain)
+            effects.SendWhenDurable(At(peer), new PreCommit(Transaction));
     }
 
     /// <summary>
@@ -176,16 +176,16 @@ internal class Participant(string name, Transaction transaction, Operation opera
     /// </summary>
     private void AwaitOthers(Effects effects)
     {
-        if (_coordinatorHasNoDecision && Fellows.All(f => _reports.TryGetValue(f, out var report) && report.HasRecovered))
+        if (_coordinatorHasNoDecision && OtherParticipants.All(f => _reports.TryGetValue(f, out var report) && report.HasRecovered))
             Decide(Conclude(State == BranchState.PreCommitted || _reports.Values.Any(r => r.IsPreCommitted)));
         else
-            AskFellows(effects);
+            AskOtherParticipants(effects);
     }
 
-    private void AskFellows(Effects effects)
+    private void AskOtherParticipants(Effects effects)
     {
-        foreach (var fellow in Fellows)
-            effects.Send(At(fellow), new NeedDecision(Transaction));
+        foreach (var peer in OtherParticipants)
+            effects.Send(At(peer), new NeedDecision(Transaction));
     }
 
     private void Decide(Decision decision)

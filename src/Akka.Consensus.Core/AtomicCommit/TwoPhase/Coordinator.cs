@@ -10,7 +10,7 @@ namespace Akka.Consensus.Core.AtomicCommit.TwoPhase;
 /// If the coordinator is down after the votes, the participants that voted yes are blocked. Unlike R*, this coordinator also stores aborts:
 /// a client resends its request after a crash, and an aborted transaction must not run again.
 /// </remarks>
-internal class Coordinator(Transaction transaction, CommitSettings settings, CoordinatorState memory)
+internal class Coordinator(Transaction transaction, CommitSettings settings, CoordinatorState state)
     : AtomicCommit.Coordinator(transaction, settings)
 {
     private readonly SortedSet<string> _unvoted = new(transaction.Participants, StringComparer.Ordinal);
@@ -97,9 +97,9 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
         SetDecision(AtomicCommit.Decision.Commit);
         _unacknowledged.UnionWith(_yes);
         if (_unacknowledged.Count > 0)
-            memory.Commit(new CommitDecided(Transaction, [.. _unacknowledged]), effects);
+            state.Commit(new CommitDecided(Transaction, [.. _unacknowledged]), effects);
         else
-            memory.Close(TransactionResult.Of(Transaction, AtomicCommit.Decision.Commit), effects);
+            state.Close(TransactionResult.Of(Transaction, AtomicCommit.Decision.Commit), effects);
         SendDecision(_unacknowledged, effects);
     }
 
@@ -107,7 +107,7 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
     private void Abort(string reason, Effects effects)
     {
         SetDecision(AtomicCommit.Decision.Abort, reason);
-        memory.Close(TransactionResult.Of(Transaction, AtomicCommit.Decision.Abort, Reason), effects);
+        state.Close(TransactionResult.Of(Transaction, AtomicCommit.Decision.Abort, Reason), effects);
         SendDecision(_yes, effects);
         SendDecision(_unvoted, effects);
     }

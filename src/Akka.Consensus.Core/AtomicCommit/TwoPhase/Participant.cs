@@ -14,11 +14,11 @@ internal sealed class Participant(string name, Transaction transaction, Operatio
     /// <inheritdoc/>
     protected override void Doubt(TimeSpan now, Effects effects)
     {
-        var asksFellows = IsCoordinatorSilent;
+        var asksOthers = IsCoordinatorSilent;
         base.Doubt(now, effects);
-        if (!asksFellows)
+        if (!asksOthers)
             return;
-        foreach (var fellow in Transaction.Participants.Where(p => p != Name))
-            effects.Send(new RoleAddress(Role.Participant, fellow), new NeedDecision(Transaction));
+        foreach (var peer in Transaction.Participants.Where(p => p != Name))
+            effects.Send(new RoleAddress(Role.Participant, peer), new NeedDecision(Transaction));
     }
 }

@@ -36,7 +36,7 @@ internal sealed class RowFile : IDisposable
 
     private RowFile(string path, SafeFileHandle file)
     {
-        var scan = new LogScan(file);
+        var scan = new RowFileScan(file);
         (_path, _file, _format, _index) = (path, file, scan.Format, scan.Index);
     }
 
@@ -83,7 +83,7 @@ internal sealed class RowFile : IDisposable
     /// <summary>The rows of a role from a number on. Do not change the file while you read them.</summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public IEnumerable<LogRecord> Read(string role, long from) =>
-        _index.From(role, from).Select(p => new LogRecord(role, p.Number, LogScan.Read(Handle, p.Offset, p.Length)));
+        _index.From(role, from).Select(p => new LogRecord(role, p.Number, RowFileScan.Read(Handle, p.Offset, p.Length)));
 
     /// <summary>Stores rows: all of them, or none.</summary>
     /// <exception cref="IOException">The write has failed. After a crash the rows may be there all the same.</exception>
@@ -127,7 +127,7 @@ internal sealed class RowFile : IDisposable
     /// <exception cref="IOException">A write has failed.</exception>
     public void Recover()
     {
-        RandomAccess.Write(Handle, LogScan.Read(Handle, _index.LastBatch, (int)(_index.End - _index.LastBatch)), _index.LastBatch);
+        RandomAccess.Write(Handle, RowFileScan.Read(Handle, _index.LastBatch, (int)(_index.End - _index.LastBatch)), _index.LastBatch);
         PrepareForWrites();
         File.Delete(NextPath);
     }

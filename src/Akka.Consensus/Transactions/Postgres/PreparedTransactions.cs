@@ -47,14 +47,14 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
 
     private readonly string _self = Convert.ToHexStringLower(SHA256.HashData(Bytes(participant))[..16]);
     private readonly long _lock = BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Bytes(participant)).AsSpan(16));
-    private long _life;
+    private long _incarnation;
 
     // Some cultures write a minus sign that PostgreSQL does not read.
     private string LockKey => _lock.ToString(CultureInfo.InvariantCulture);
 
     private string Prefix => $"akka-consensus:{_self}:";
 
-    private string ReadLife => $"SELECT life FROM akka_consensus_participant WHERE participant = '{_self}'";
+    private string ReadIncarnation => $"SELECT life FROM akka_consensus_participant WHERE participant = '{_self}'";
 
     /// <summary>
     /// The name in the database of this incarnation's attempt at a transaction. It becomes part of SQL statements, so after the colons it
@@ -62,16 +62,16 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     /// allows 199.
     /// </summary>
     public string NameOf(TransactionId id) =>
-        string.Create(CultureInfo.InvariantCulture, $"{Prefix}{Volatile.Read(ref _life)}:{PartOf(id)}");
+        string.Create(CultureInfo.InvariantCulture, $"{Prefix}{Volatile.Read(ref _incarnation)}:{PartOf(id)}");
 
     /// <summary>
     /// Finds the name of the latest attempt at a transaction among the names from <see cref="ListAsync"/>; null if there is none.
     /// </summary>
     public string? FindLatest(IEnumerable<string> names, TransactionId id) =>
-        names.Select(Parse).Where(n => n.Part == PartOf(id)).OrderBy(n => n.Life).Select(n => n.Name).LastOrDefault();
+        names.Select(Parse).Where(n => n.Part == PartOf(id)).OrderBy(n => n.Incarnation).Select(n => n.Name).LastOrDefault();
 
     /// <summary>Whether a name from <see cref="ListAsync"/> belongs to an incarnation that has replaced this one.</summary>
-    public bool IsOfLaterIncarnation(string name) => Parse(name).Life > Volatile.Read(ref _life);
+    public bool IsOfLaterIncarnation(string name) => Parse(name).Incarnation > Volatile.Read(ref _incarnation);
 
     /// <summary>Begins a new incarnation of the participant. From now on, no earlier incarnation can prepare anything.</summary>
     /// <exception cref="DbException">The database cannot be reached, or the table of incarnations cannot be created.</exception>
@@ -84,7 +84,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
             if (await ScalarAsync(connection, "SELECT to_regclass('akka_consensus_participant')::text",
                 cancellation).ConfigureAwait(false) is not string)
                 await ScalarAsync(connection, LivesTable, cancellation).ConfigureAwait(false);
-            var life = await CountIncarnationAsync(connection, cancellation).ConfigureAwait(false);
+            var incarnation = await CountIncarnationAsync(connection, cancellation).ConfigureAwait(false);
             while (await ScalarAsync(connection, $"SELECT pg_try_advisory_lock({LockKey})", cancellation).ConfigureAwait(false) is not true)
             {
                 // Sessions of an earlier incarnation, perhaps on a machine that no longer exists. Their work will get no vote.
@@ -99,7 +99,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
 
             if (await ScalarAsync(connection, $"SELECT pg_advisory_unlock({LockKey})", cancellation).ConfigureAwait(false) is not true)
                 throw new InvalidOperationException(SessionChanged);
-            Volatile.Write(ref _life, life);
+            Volatile.Write(ref _incarnation, incarnation);
         }
     }
 
@@ -154,14 +154,14 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     {
         while (true)
         {
-            var last = await ScalarAsync(connection, ReadLife, cancellation).ConfigureAwait(false) as long? ?? 0;
+            var last = await ScalarAsync(connection, ReadIncarnation, cancellation).ConfigureAwait(false) as long? ?? 0;
             var counted = await ScalarAsync(connection, $"""
-                INSERT INTO akka_consensus_participant AS p (participant, life) VALUES ('{_self}', {last + 1})
-                ON CONFLICT (participant) DO UPDATE SET life = {last + 1} WHERE p.life = {last}
-                RETURNING life, set_config('synchronous_commit', 'on', true)
+                INSERT INTO akka_consensus_participant AS p (participant, incarnation) VALUES ('{_self}', {last + 1})
+                ON CONFLICT (participant) DO UPDATE SET incarnation = {last + 1} WHERE p.incarnation = {last}
+                RETURNING incarnation, set_config('synchronous_commit', 'on', true)
                 """, cancellation).ConfigureAwait(false);
-            if (counted is long life)
-                return life;
+            if (counted is long incarnation)
+                return incarnation;
         }
     }
 
@@ -174,7 +174,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
     private async Task<Preparation> PrepareAsync(DbConnection connection, Attempt attempt, CancellationToken cancellation)
     {
         // Before the transaction begins: the operation may set the isolation level, which must precede any query in the transaction.
-        var roleIfLatest = $"SELECT quote_ident(current_user) WHERE ({ReadLife}) = {Volatile.Read(ref _life)}";
+        var roleIfLatest = $"SELECT quote_ident(current_user) WHERE ({ReadIncarnation}) = {Volatile.Read(ref _incarnation)}";
         if (await ScalarAsync(connection, roleIfLatest, cancellation).ConfigureAwait(false) is not string role)
             return new Preparation("another life of this participant has begun", MayBeLeft: false);
         var transaction = await connection.BeginTransactionAsync(cancellation).ConfigureAwait(false);
@@ -267,11 +267,11 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
         }
     }
 
-    private (string Name, long Life, string Part) Parse(string name)
+    private (string Name, long Incarnation, string Part) Parse(string name)
     {
         var rest = name[Prefix.Length..].Split(':');
-        return rest.Length == 2 && long.TryParse(rest[0], NumberStyles.None, CultureInfo.InvariantCulture, out var life)
-            ? (name, life, rest[1])
+        return rest.Length == 2 && long.TryParse(rest[0], NumberStyles.None, CultureInfo.InvariantCulture, out var incarnation)
+            ? (name, incarnation, rest[1])
             : (name, 0, rest[0]); // from an earlier version, which did not count incarnations
     }
 

@@ -95,12 +95,12 @@ internal abstract class CoreStates<TCore>(int role, CoreScope scope, Packets pac
         {
             var next = state with { Told = state.Told.Add(what), Notes = notes, Wrong = wrong };
             foreach (var effect in effects)
-                next = Carry(next, core, what, effect);
+                next = Execute(next, core, what, effect);
             yield return new RoleStep(what, Find(next, core));
         }
     }
 
-    private RoleState Carry(RoleState state, TCore core, object what, Effect effect)
+    private RoleState Execute(RoleState state, TCore core, object what, Effect effect)
     {
         if (effect.Kind == EffectKind.Persist)
         {

@@ -31,7 +31,7 @@ internal sealed record Packet(int From, int To, IMessage Message)
         Fetched f => $"Fetched {f.Ballot} after {f.Previous} [{string.Join(", ", f.Entries)}] committed {f.Committed}",
         Promise p => $"Promise {p.Ballot} of n{From + 1}, accepted {p.Accepted} up to {p.Last}, committed {p.Committed}",
         Accepted a => $"Accepted {a.Ballot} of n{From + 1} up to {a.UpTo}",
-        _ when RegisterWording.Of(Message) is { } words => $"{Message.GetType().Name} {words} from n{From + 1}",
+        _ when RegisterTraceFormat.Of(Message) is { } words => $"{Message.GetType().Name} {words} from n{From + 1}",
         _ => Message.ToString()!,
     };
 }

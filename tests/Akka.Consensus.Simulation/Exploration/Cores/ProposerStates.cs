@@ -26,7 +26,7 @@ internal sealed class ProposerStates : CoreStates<Proposer>
         public override string ToString() => $"is told to propose {Value}";
     }
 
-    private sealed record WaitsInVain(int Waits)
+    private sealed record UnansweredWaits(int Waits)
     {
         public override string ToString() => "is out of patience";
     }
@@ -61,7 +61,7 @@ internal sealed class ProposerStates : CoreStates<Proposer>
                 core.Propose(propose.Value);
                 core.Flush(effects);
                 break;
-            case WaitsInVain wait:
+            case UnansweredWaits wait:
                 core.Tick(Scope.Settings.ElectionTimeout * (2 * wait.Waits - 1), effects);
                 core.Tick(Scope.Settings.ElectionTimeout * (2 * wait.Waits), effects);
                 break;
@@ -84,7 +84,7 @@ internal sealed class ProposerStates : CoreStates<Proposer>
         }
 
         if (((ProposerNotes)state.Notes).Waits < Scope.Waits)
-            yield return new WaitsInVain(((ProposerNotes)state.Notes).Waits + 1);
+            yield return new UnansweredWaits(((ProposerNotes)state.Notes).Waits + 1);
     }
 
     protected override bool MayCome(Proposer core, Packet packet) => packet.Message switch
@@ -111,7 +111,7 @@ internal sealed class ProposerStates : CoreStates<Proposer>
                 first.Number,
             _ => notes.FirstEntry,
         };
-        return [notes with { FirstEntry = known, Waits = what is WaitsInVain wait ? wait.Waits : notes.Waits }];
+        return [notes with { FirstEntry = known, Waits = what is UnansweredWaits wait ? wait.Waits : notes.Waits }];
     }
 
     protected override Packet? Write(Proposer core, RoleAddress to, IMessage message, object notes)

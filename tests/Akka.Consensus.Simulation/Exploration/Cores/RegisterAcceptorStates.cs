@@ -56,7 +56,7 @@ internal sealed class RegisterAcceptorStates : CoreStates<Acceptor>
         return message switch
         {
             Promise promise => packet with { Tells = Told(promise.Ballot, promise.Instances[0].Accepted) },
-            Accepted => packet with { Tells = Told(core.Memory.AcceptedIn(RegisterScope.Register)!.Value) },
+            Accepted => packet with { Tells = Told(core.State.AcceptedIn(RegisterScope.Register)!.Value) },
             _ => packet,
         };
     }
@@ -69,8 +69,8 @@ internal sealed class RegisterAcceptorStates : CoreStates<Acceptor>
             Accepted accepted => (accepted.Ballot, accepted.Ballot),
             _ => (Ballot.Zero, Ballot.Zero),
         };
-        var promised = restored.Memory.PromisedIn(RegisterScope.Register);
-        var voted = restored.Memory.AcceptedIn(RegisterScope.Register)?.Ballot ?? Ballot.Zero;
+        var promised = restored.State.PromisedIn(RegisterScope.Register);
+        var voted = restored.State.AcceptedIn(RegisterScope.Register)?.Ballot ?? Ballot.Zero;
         return promised < ballot || voted < told ? $"P8: {packet} leaves; the disk says: promised {promised}, accepted {voted}" : null;
     }
 

@@ -16,15 +16,15 @@ internal class TwoPhaseSpec : ISpec
     private readonly Field _commitSent;
     private readonly Field _abortSent;
 
-    private readonly record struct Manager(Field Stands, Field PreparedSent, Field IsKnownPrepared);
+    private readonly record struct Manager(Field State, Field PreparedSent, Field IsKnownPrepared);
 
     private enum Action
     {
         Hear,
         Prepare,
         ChooseToAbort,
-        ObeyCommit,
-        ObeyAbort,
+        ReceiveCommit,
+        ReceiveAbort,
         Commit,
         Abort,
     }
@@ -63,18 +63,18 @@ internal class TwoPhaseSpec : ISpec
             var manager = _managers[number];
             if ((Decision)_decision.Get(state) == Decision.None && manager.PreparedSent.Has(state))
                 manager.IsKnownPrepared.Set(Add(state, steps, Action.Hear, number), 1);
-            if ((ResourceManager)manager.Stands.Get(state) == Working)
+            if ((ResourceManager)manager.State.Get(state) == Working)
             {
                 var prepared = Add(state, steps, Action.Prepare, number);
-                manager.Stands.Set(prepared, (int)Prepared);
+                manager.State.Set(prepared, (int)Prepared);
                 manager.PreparedSent.Set(prepared, 1);
-                manager.Stands.Set(Add(state, steps, Action.ChooseToAbort, number), (int)Aborted);
+                manager.State.Set(Add(state, steps, Action.ChooseToAbort, number), (int)Aborted);
             }
 
             if (_commitSent.Has(state))
-                manager.Stands.Set(Add(state, steps, Action.ObeyCommit, number), (int)Committed);
+                manager.State.Set(Add(state, steps, Action.ReceiveCommit, number), (int)Committed);
             if (_abortSent.Has(state))
-                manager.Stands.Set(Add(state, steps, Action.ObeyAbort, number), (int)Aborted);
+                manager.State.Set(Add(state, steps, Action.ReceiveAbort, number), (int)Aborted);
         }
     }
 
@@ -83,8 +83,8 @@ internal class TwoPhaseSpec : ISpec
         var (hasCommitted, hasAborted) = (false, false);
         foreach (var manager in _managers)
         {
-            hasCommitted |= (ResourceManager)manager.Stands.Get(state) == Committed;
-            hasAborted |= (ResourceManager)manager.Stands.Get(state) == Aborted;
+            hasCommitted |= (ResourceManager)manager.State.Get(state) == Committed;
+            hasAborted |= (ResourceManager)manager.State.Get(state) == Aborted;
         }
 
         if (hasCommitted && hasAborted)
@@ -100,8 +100,8 @@ internal class TwoPhaseSpec : ISpec
             Action.Hear => $"the transaction manager hears that {manager} is prepared",
             Action.Prepare => $"{manager} prepares",
             Action.ChooseToAbort => $"{manager} chooses to abort",
-            Action.ObeyCommit => $"{manager} is told to commit",
-            Action.ObeyAbort => $"{manager} is told to abort",
+            Action.ReceiveCommit => $"{manager} is told to commit",
+            Action.ReceiveAbort => $"{manager} is told to abort",
             Action.Commit => "the transaction manager commits",
             _ => "the transaction manager aborts",
         };
@@ -113,7 +113,7 @@ internal class TwoPhaseSpec : ISpec
         for (var number = 0; number < _managers.Length; number++)
         {
             var manager = _managers[number];
-            parts.Add($"r{number + 1} {(ResourceManager)manager.Stands.Get(state)}{(manager.IsKnownPrepared.Has(state) ? ", known to be "
+            parts.Add($"r{number + 1} {(ResourceManager)manager.State.Get(state)}{(manager.IsKnownPrepared.Has(state) ? ", known to be "
                 + "prepared" : "")}");
         }
 

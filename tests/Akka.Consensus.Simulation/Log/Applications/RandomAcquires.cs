@@ -9,7 +9,7 @@ namespace Akka.Consensus.Simulation.Log.Applications;
 /// </summary>
 internal sealed class RandomAcquires(Prng random, LogPlan plan)
 {
-    private const int Parties = 2;
+    private const int OwnerCount = 2;
     private const int MostPermits = int.MaxValue;
 
     // What text[..1] makes of a text that begins with an emoji: no valid UTF-16.
@@ -54,7 +54,7 @@ internal sealed class RandomAcquires(Prng random, LogPlan plan)
     {
         0 => Permits(waits),
         1 => Several(waits),
-        _ => new Acquire(ResourceName(), waits) { Mode = Mode(), OwnerId = random.Percent(70) ? random.Between(1, Parties) : 0 },
+        _ => new Acquire(ResourceName(), waits) { Mode = Mode(), OwnerId = random.Percent(70) ? random.Between(1, OwnerCount) : 0 },
     };
 
     private LockMode Mode() => random.Pick([LockMode.Exclusive, LockMode.Shared, LockMode.Shared, LockMode.Upgradeable]);
@@ -70,7 +70,7 @@ internal sealed class RandomAcquires(Prng random, LogPlan plan)
             Mode = LockMode.Permits,
             Permits = permits,
             Count = (int)random.Between(1, permits),
-            OwnerId = random.Percent(20) ? random.Between(1, Parties) : 0,
+            OwnerId = random.Percent(20) ? random.Between(1, OwnerCount) : 0,
         };
     }
 
@@ -92,6 +92,11 @@ internal sealed class RandomAcquires(Prng random, LogPlan plan)
             .Select(n => new LockDemand(n, Mode())).ToList();
         if (random.Percent(20))
             others.Add(new LockDemand("pool", LockMode.Permits) { Count = 1, Permits = 2 });
-        return new Acquire(first, waits) { Mode = Mode(), Others = others, OwnerId = random.Percent(30) ? random.Between(1, Parties) : 0 };
+        return new Acquire(first, waits)
+        {
+            Mode = Mode(),
+            Others = others,
+            OwnerId = random.Percent(30) ? random.Between(1, OwnerCount) : 0,
+        };
     }
 }

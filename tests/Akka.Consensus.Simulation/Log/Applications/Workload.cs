@@ -11,7 +11,7 @@ internal sealed class Workload
     private const int MaxOpen = 3;
     private const int MaxOpenInBursts = 60;
     private const int MaxBeforeForging = 150;
-    private const long NumbersOfALife = 1_000_000;
+    private const long NumbersPerIncarnation = 1_000_000;
     private const long Ms = Schedule.Millisecond;
 
     private readonly ClientProcess _client;
@@ -22,7 +22,7 @@ internal sealed class Workload
     private readonly RandomQueries _queries;
     private readonly Action _left;
     private long _last;
-    private bool _isSettling;
+    private bool _haveFaultsEnded;
 
     /// <param name="client">The application's core.</param>
     /// <param name="left">Called when it has closed its session and ends.</param>
@@ -30,44 +30,44 @@ internal sealed class Workload
     {
         _client = client;
         _cluster = client.Cluster;
-        _random = new Prng(client.Cluster.World.Luck + (ulong)client.Number, Dice.Applications);
+        _random = new Prng(client.Cluster.World.RandomSeed + (ulong)client.Number, RandomStream.Applications);
         _acquires = new RandomAcquires(_random, _cluster.Plan);
         _impostor = new Impostor(client, _random);
         _queries = new RandomQueries(client, _random, _acquires);
-        _last = client.Life * NumbersOfALife;
+        _last = client.Incarnation * NumbersPerIncarnation;
         _left = left;
         client.OnTold = Told;
         Later(_random.Between(0, _cluster.Plan.ThinkMax), Act);
     }
 
     /// <summary>Starts nothing new, and gives back at once what it gets.</summary>
-    public void Settle()
+    public void EndFaults()
     {
-        _isSettling = true;
+        _haveFaultsEnded = true;
         foreach (var hold in _client.Holds.ToList())
             ReleaseLater(hold.Operation);
     }
 
     private void Act()
     {
-        if (_isSettling || _client.IsClosing)
+        if (_haveFaultsEnded || _client.IsClosing)
             return;
-        var dice = _random.Below(100);
+        var stream = _random.Below(100);
         if (_cluster.Plan.BurstMax > 0 && _random.Percent(3))
             Burst();
-        else if (dice < 70)
+        else if (stream < 70)
             Acquire();
-        else if (dice < 85)
+        else if (stream < 85)
             _queries.Ask(++_last);
-        else if (dice < 87)
+        else if (stream < 87)
             _client.QueryStatus(++_last);
-        else if (dice > 97 && _last % NumbersOfALife < MaxBeforeForging)
+        else if (stream > 97 && _last % NumbersPerIncarnation < MaxBeforeForging)
             Forge();
-        else if (dice is 90 or 91)
+        else if (stream is 90 or 91)
             _impostor.Act();
-        else if (dice == 87 && _random.Percent(40))
+        else if (stream == 87 && _random.Percent(40))
             _client.Close();
-        else if (dice is 88 or 89)
+        else if (stream is 88 or 89)
             Revoke();
         Later(_random.Between(1, _cluster.Plan.ThinkMax), Act);
     }
@@ -133,7 +133,7 @@ internal sealed class Workload
 
     private void ReleaseLater(long operation)
     {
-        var hold = _isSettling ? 5 * Ms : _cluster.Plan.HoldMax;
+        var hold = _haveFaultsEnded ? 5 * Ms : _cluster.Plan.HoldMax;
         Later(_random.Between(0, hold), () =>
         {
             if (_client.Holds.Any(h => h.Operation == operation))

@@ -5,12 +5,12 @@ namespace Akka.Consensus.Simulation.Log.Applications;
 /// <summary>All applications of a log. While the faults last another one comes for each that has died or left.</summary>
 internal sealed class Workloads(LogCluster cluster)
 {
-    private const int Linkers = 3;
+    private const int ChainClientCount = 3;
 
     private readonly List<Workload> _all = [];
-    private readonly List<Linker> _linkers = [];
+    private readonly List<ChainClient> _linkers = [];
     private readonly Dictionary<ClientId, string> _notes = [];
-    private Saboteur? _saboteur;
+    private ExtremeClient? _extremeClient;
 
     /// <summary>The log.</summary>
     public LogCluster Cluster => cluster;
@@ -20,9 +20,9 @@ internal sealed class Workloads(LogCluster cluster)
     {
         for (var i = 0; i < cluster.Plan.Clients; i++)
             Add(former: null);
-        _saboteur = cluster.Plan.HasSaboteur ? new Saboteur(cluster.AddClient()) : null;
-        for (var i = 0; i < Linkers && cluster.Plan.HasStateMachine; i++)
-            _linkers.Add(new Linker(cluster.AddClient(), _notes, onlyAsks: i == 0));
+        _extremeClient = cluster.Plan.HasExtremeClient ? new ExtremeClient(cluster.AddClient()) : null;
+        for (var i = 0; i < ChainClientCount && cluster.Plan.HasStateMachine; i++)
+            _linkers.Add(new ChainClient(cluster.AddClient(), _notes, onlyAsks: i == 0));
     }
 
     /// <summary>Adds one in the place of one that has died: under its name, or, for null, a new one.</summary>
@@ -31,17 +31,17 @@ internal sealed class Workloads(LogCluster cluster)
         if (cluster.World.Faults.IsOver)
             return;
         if (_linkers.Find(l => l.Client == former) is { } linker)
-            _linkers.Add(new Linker(cluster.AddClient(former), _notes, linker.OnlyAsks));
+            _linkers.Add(new ChainClient(cluster.AddClient(former), _notes, linker.OnlyAsks));
         else
             _all.Add(new Workload(cluster.AddClient(former), left: () => Add(former: null)));
     }
 
     /// <summary>They start nothing new, and give back at once what they get.</summary>
-    public void Settle()
+    public void EndFaults()
     {
-        _all.ForEach(w => w.Settle());
-        _saboteur?.Settle();
+        _all.ForEach(w => w.EndFaults());
+        _extremeClient?.EndFaults();
         foreach (var linker in _linkers)
-            linker.Settle();
+            linker.EndFaults();
     }
 }

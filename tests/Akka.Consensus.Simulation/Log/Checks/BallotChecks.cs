@@ -9,9 +9,9 @@ internal sealed class OneValueForABallot(Watch watch) : LogChecker(watch)
 {
     private readonly Dictionary<Ballot, Proposed> _ballots = [];
 
-    private sealed class Proposed(int life)
+    private sealed class Proposed(int incarnation)
     {
-        public int Life { get; } = life;
+        public int Incarnation { get; } = incarnation;
 
         public LogIndex? Adopted { get; set; }
 
@@ -40,18 +40,18 @@ internal sealed class OneValueForABallot(Watch watch) : LogChecker(watch)
 
     public override void BecameDurable(RoleHost role, IEvent change)
     {
-        var memory = Watch.Memory(role.Node);
+        var durable = Watch.Durable(role.Node);
 
         // Chosen entries fetched while catching up are stored under the old accepted ballot: no vote.
-        if (change is not Appended vote || vote.Ballot < memory.Promised || !_ballots.TryGetValue(vote.Ballot, out var proposed))
+        if (change is not Appended vote || vote.Ballot < durable.Promised || !_ballots.TryGetValue(vote.Ballot, out var proposed))
             return;
         var last = vote.Previous + vote.Entries.Count;
         if (last < proposed.Adopted)
             throw Broken($"{role.Node.Id} takes on {vote.Ballot} up to {last} only: what was adopted ends at {proposed.Adopted}");
-        if (memory.Accepted != vote.Ballot)
+        if (durable.Accepted != vote.Ballot)
         {
             for (var i = 1; i <= vote.Previous.Value; i++)
-                Compare(role.Node, vote.Ballot, proposed, i, memory.Log[i - 1]);
+                Compare(role.Node, vote.Ballot, proposed, i, durable.Log[i - 1]);
         }
 
         for (var i = 0; i < vote.Entries.Count; i++)
@@ -67,8 +67,8 @@ internal sealed class OneValueForABallot(Watch watch) : LogChecker(watch)
     private Proposed Of(RoleHost from, Ballot ballot)
     {
         if (!_ballots.TryGetValue(ballot, out var proposed))
-            _ballots.Add(ballot, proposed = new Proposed(from.Life));
-        if (proposed.Life != from.Life || ballot.Node != from.Node.Id)
+            _ballots.Add(ballot, proposed = new Proposed(from.Incarnation));
+        if (proposed.Incarnation != from.Incarnation || ballot.Node != from.Node.Id)
             throw Broken($"{ballot} is used again, by another life of its proposer");
         return proposed;
     }
@@ -90,9 +90,9 @@ internal sealed class AcceptsAreJustified(Watch watch) : LogChecker(watch)
     {
         if (message is Promise promise)
         {
-            var memory = Watch.Memory(from.Node);
-            if (!_adoptable.ContainsKey(promise.Ballot) && memory.Accepted == promise.Accepted)
-                _logs[promise] = [.. memory.Log.Take((int)promise.Last.Value)];
+            var durable = Watch.Durable(from.Node);
+            if (!_adoptable.ContainsKey(promise.Ballot) && durable.Accepted == promise.Accepted)
+                _logs[promise] = [.. durable.Log.Take((int)promise.Last.Value)];
         }
         else if (message is Accept accept)
         {
@@ -152,20 +152,20 @@ internal sealed class WhatLeftWouldSurvive(Watch watch) : LogChecker(watch)
 
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
-        var memory = Watch.Memory(from.Node);
+        var durable = Watch.Durable(from.Node);
         switch (message)
         {
             case Promise promise:
-                if (memory.Promised < promise.Ballot)
-                    throw Broken($"{from.Node.Id} promises {promise.Ballot}; its disk says {memory.Promised}");
+                if (durable.Promised < promise.Ballot)
+                    throw Broken($"{from.Node.Id} promises {promise.Ballot}; its disk says {durable.Promised}");
                 if (from.Disk.HasStrayWrite)
                     break; // another log than the acceptor's has just come about on its disk, and ends its life with its next write
-                if (memory.Accepted < promise.Accepted || (memory.Accepted == promise.Accepted && memory.Last < promise.Last))
-                    throw Broken($"{from.Node.Id} tells of {promise.Accepted} up to {promise.Last}; its disk says {memory.Accepted} up to "
-                        + $"{memory.Last}");
+                if (durable.Accepted < promise.Accepted || (durable.Accepted == promise.Accepted && durable.Last < promise.Last))
+                    throw Broken($"{from.Node.Id} tells of {promise.Accepted} up to {promise.Last}; its disk says {durable.Accepted} up to "
+                        + $"{durable.Last}");
                 break;
-            case Accepted vote when memory.VotedUpTo(vote.Ballot) < vote.UpTo:
-                throw Broken($"{from.Node.Id} votes in {vote.Ballot} up to {vote.UpTo}; its disk says {memory.VotedUpTo(vote.Ballot)}");
+            case Accepted vote when durable.VotedUpTo(vote.Ballot) < vote.UpTo:
+                throw Broken($"{from.Node.Id} votes in {vote.Ballot} up to {vote.UpTo}; its disk says {durable.VotedUpTo(vote.Ballot)}");
             case Prepare prepare when Watch.ReservedRound(from.Node) < prepare.Ballot.Round:
                 throw Broken($"{from.Node.Id} uses {prepare.Ballot}; its disk has reserved {Watch.ReservedRound(from.Node)}");
         }
@@ -175,8 +175,8 @@ internal sealed class WhatLeftWouldSurvive(Watch watch) : LogChecker(watch)
     {
         if (role.Core is not Acceptor acceptor)
             return;
-        var memory = Watch.Memory(role.Node);
-        if (acceptor.Promised != memory.Promised || acceptor.Accepted != memory.Accepted || acceptor.Last != memory.Last)
+        var durable = Watch.Durable(role.Node);
+        if (acceptor.Promised != durable.Promised || acceptor.Accepted != durable.Accepted || acceptor.Last != durable.Last)
             throw Broken($"{role.Node.Id} recovered another memory than its disk holds");
     }
 }

@@ -19,7 +19,7 @@ internal sealed class ChosenWasProposed(Watch watch) : LogChecker(watch)
 
     public override void Sent(ClientProcess from, IMessage message) => Asked(message);
 
-    public override void SentByStranger(IMessage message) => Asked(message);
+    public override void SentByAttacker(IMessage message) => Asked(message);
 
     public override void Chosen(LockStep step)
     {
@@ -165,7 +165,7 @@ internal sealed class AcknowledgedSurvives(Watch watch) : LogChecker(watch)
         {
             var entry = Watch.Chosen[index];
             var at = (int)index.Value - 1;
-            var keepers = Cluster.Voters.Select(v => Watch.Memory(v.Node).Log)
+            var keepers = Cluster.Voters.Select(v => Watch.Durable(v.Node).Log)
                 .Count(l => l.Count > at && Watch.Chosen.Contents.AreSame(l[at], entry));
             if (keepers < Watch.Majority - Watch.Forgetful)
                 throw Broken($"{index} was acknowledged, and only {keepers} disks have it");

@@ -95,9 +95,9 @@ internal sealed class NoSessionExpiresEarly(Watch watch) : LogChecker(watch)
     public override void Chosen(LockStep step)
     {
         var now = World.Schedule.Now;
-        if (step.Command is OpenSession open && !Cluster.IsStranger(open.Client))
+        if (step.Command is OpenSession open && !Cluster.IsAttacker(open.Client))
             _heard[new SessionId(step.Index.Value)] = _openSent[(open.Client, open.Nonce)];
-        if (step.Command is not ExpireSession expire || step.Ended is not { } view || Cluster.IsStranger(view.Client))
+        if (step.Command is not ExpireSession expire || step.Ended is not { } view || Cluster.IsAttacker(view.Client))
             return;
         _expired[expire.Session] = now;
         if (now < _heard[expire.Session] + Shortest)
@@ -116,7 +116,7 @@ internal sealed class BeliefsAreTrue(Watch watch) : LogChecker(watch)
 
     public override string Id => "L10";
 
-    public override void Telling(ClientProcess client, IOutcome outcome)
+    public override void OnOutcome(ClientProcess client, IOutcome outcome)
     {
         if (outcome is not Acquired acquired)
             return;
@@ -193,7 +193,7 @@ internal sealed class MaxHoldIsKept(Watch watch) : LogChecker(watch)
 
     public override string Id => "L14";
 
-    public override void Telling(ClientProcess client, IOutcome outcome)
+    public override void OnOutcome(ClientProcess client, IOutcome outcome)
     {
         switch (outcome)
         {
@@ -226,7 +226,7 @@ internal sealed class LosersGetNothing(Watch watch) : LogChecker(watch)
 
     public override string Id => "L17";
 
-    public override void Telling(ClientProcess client, IOutcome outcome)
+    public override void OnOutcome(ClientProcess client, IOutcome outcome)
     {
         if (outcome is Acquired acquired && _forfeited.Contains((client, acquired.Operation)))
             throw Broken($"{client.Id} gets operation {acquired.Operation}, for which an owner waited that has lost a lock since");

@@ -21,12 +21,12 @@ internal sealed class CommandsMakeOneChain(Watch watch) : LogChecker(watch)
     public override void Asked(ClientProcess client, long query, Consistency consistency) =>
         _floors[(client, query)] = consistency.IsLinearizable ? _highest : 0;
 
-    public override void Telling(ClientProcess client, IOutcome outcome)
+    public override void OnOutcome(ClientProcess client, IOutcome outcome)
     {
         switch (outcome)
         {
             case CommandAnswered { Answer: CommandResult { Result: var told } } answered:
-                World.Probes.Hit(LogProbe.CommandWasCarriedOut);
+                World.Probes.Hit(LogProbe.CommandWasApplied);
                 var before = Link.Read(told.Bytes);
                 Note(client, before);
                 Judge(client, answered.Operation, new Link(before.Place + 1, answered.Operation));

@@ -18,7 +18,7 @@ internal abstract class ChainReads(Watch watch) : LogChecker(watch)
             _floors[(client, query)] = floor;
     }
 
-    public override void Telling(ClientProcess client, IOutcome outcome)
+    public override void OnOutcome(ClientProcess client, IOutcome outcome)
     {
         long? place = outcome switch
         {
@@ -76,9 +76,9 @@ internal sealed class ClientsNeverGoBack(Watch watch) : ChainReads(watch)
                 .Aggregate(_heard.GetValueOrDefault(to), LogIndex.Max);
     }
 
-    public override void Telling(ClientProcess client, IOutcome outcome)
+    public override void OnOutcome(ClientProcess client, IOutcome outcome)
     {
-        base.Telling(client, outcome);
+        base.OnOutcome(client, outcome);
         if (outcome is Answered answered && _queries.Remove((client, answered.Query), out var query))
         {
             var floor = _floors[(client, answered.Query)];

@@ -42,13 +42,13 @@ internal sealed class OneHolder(Watch watch) : LogChecker(watch)
         var permits = claim.Demand(name).Permits;
         if (permits > 0 && state.Holders.Sum(h => (long)h.Count) > permits)
             throw Broken($"after {step.Index} {step.Command}, more than {permits} permits of {name} are taken");
-        if (permits == 0 && state.Holders.Any(other => !IsSameParty(holder, other)
+        if (permits == 0 && state.Holders.Any(other => !IsSameOwner(holder, other)
             && !ReferenceQueues.AreCompatible(holder.Mode, other.Mode)))
             throw Broken($"after {step.Index} {step.Command}, {name} is held by {string.Join(", ", state.Holders)}, who do not go "
                 + "together");
     }
 
-    private static bool IsSameParty(ClaimView one, ClaimView other) =>
+    private static bool IsSameOwner(ClaimView one, ClaimView other) =>
         one.Owner == other.Owner || (one.OwnerId > 0 && one.OwnerId == other.OwnerId && one.Owner.Session == other.Owner.Session);
 }
 
@@ -94,7 +94,7 @@ internal sealed class GuardedResource(Watch watch) : LogChecker(watch)
 
     public override string Id => "L3";
 
-    public override void Telling(ClientProcess client, IOutcome outcome)
+    public override void OnOutcome(ClientProcess client, IOutcome outcome)
     {
         if (outcome is Acquired acquired)
             Write(client, client.HoldOf(acquired));
@@ -263,7 +263,7 @@ internal sealed class LostLocksAreKeptBack(Watch watch) : LogChecker(watch)
     public override string Id => "L11";
 
     /// <summary>What an application was told to have lost is lost, whatever its client says of it afterwards.</summary>
-    public override void Telling(ClientProcess client, IOutcome outcome)
+    public override void OnOutcome(ClientProcess client, IOutcome outcome)
     {
         if (outcome is Lost lost && client.Holds.FirstOrDefault(h => h.Operation == lost.Operation) is { } hold)
             _toldLost.Add(new RequestId(hold.Session, hold.Sequence));
@@ -282,7 +282,7 @@ internal sealed class LostLocksAreKeptBack(Watch watch) : LogChecker(watch)
 
         if (step is { EndedDelay: not null, Command: SessionRequest { Body: ForceRelease force } })
             _lost.Remove(force.Token);
-        NoteLosses(step);
+        RecordLosses(step);
         foreach (var (name, state) in step.After)
         {
             var isNew = !step.Before.TryGetValue(name, out var before)
@@ -297,7 +297,7 @@ internal sealed class LostLocksAreKeptBack(Watch watch) : LogChecker(watch)
         .Concat(step.Reference.Waiting(acquire.Name))
         .Any(c => c.Owner == new RequestId(request.Session, request.Sequence) && ReferenceEquals(c.Request, acquire));
 
-    private void NoteLosses(LockStep step)
+    private void RecordLosses(LockStep step)
     {
         var areLosses = step.Command is ExpireSession or CloseSession { IsLost: true }
             or SessionRequest { Body: ForceRelease or EndSession or Release { IsLost: true } };

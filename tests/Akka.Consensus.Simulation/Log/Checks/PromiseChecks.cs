@@ -24,8 +24,8 @@ internal sealed class PromisesNeverGoDown(Watch watch) : LogChecker(watch)
 
     public override void BecameDurable(RoleHost role, IEvent change)
     {
-        if (change is Promised promised && promised.Ballot < Watch.Memory(role.Node).Promised)
-            throw Broken($"{role.Node.Id} stores the promise {promised.Ballot} after {Watch.Memory(role.Node).Promised}");
+        if (change is Promised promised && promised.Ballot < Watch.Durable(role.Node).Promised)
+            throw Broken($"{role.Node.Id} stores the promise {promised.Ballot} after {Watch.Durable(role.Node).Promised}");
     }
 
     public override void Forgot(RoleHost role, DurableAcceptor former) => _told.Remove(role.Node);
@@ -52,15 +52,15 @@ internal sealed class TheForgetfulDoNotVote(Watch watch) : LogChecker(watch)
 
     private readonly record struct Told(Ballot Promised, Ballot Accepted, LogIndex UpTo, long Round)
     {
-        public bool IsBeyond(DurableAcceptor memory) =>
-            Promised > memory.Promised || (Accepted, UpTo).CompareTo((memory.Accepted, memory.Last)) > 0;
+        public bool IsBeyond(DurableAcceptor durable) =>
+            Promised > durable.Promised || (Accepted, UpTo).CompareTo((durable.Accepted, durable.Last)) > 0;
     }
 
     public override void Forgot(RoleHost role, DurableAcceptor former)
     {
         // What was accepted and turned out not to be chosen is replaced by what was: that is not forgotten.
         var (node, told) = (role.Node, _told.GetValueOrDefault(role.Node));
-        if (told.Round > Watch.ReservedRound(node) || (told.IsBeyond(Watch.Memory(node)) && !told.IsBeyond(former)))
+        if (told.Round > Watch.ReservedRound(node) || (told.IsBeyond(Watch.Durable(node)) && !told.IsBeyond(former)))
             _forgetful.Add(node);
     }
 
@@ -103,9 +103,9 @@ internal sealed class NoVoteBelowThePromise(Watch watch) : LogChecker(watch)
             return;
 
         // Chosen entries fetched while catching up are stored under the old accepted ballot: no vote.
-        var memory = Watch.Memory(role.Node);
-        if (appended.Ballot != memory.Promised && appended.Ballot != memory.Accepted)
-            throw Broken($"{role.Node.Id} stores a vote in {appended.Ballot}; it promised {memory.Promised}");
+        var durable = Watch.Durable(role.Node);
+        if (appended.Ballot != durable.Promised && appended.Ballot != durable.Accepted)
+            throw Broken($"{role.Node.Id} stores a vote in {appended.Ballot}; it promised {durable.Promised}");
     }
 }
 
@@ -133,7 +133,7 @@ internal sealed class QuorumsMeet(Watch watch) : LogChecker(watch)
             case Commit commit when from.Core is LeaderRole { IsEstablished: true }:
                 var votes = 0;
                 for (var i = 0; i < Cluster.Voters.Count; i++)
-                    votes += Watch.Memory(World.Nodes[i]).VotedUpTo(commit.Ballot) >= commit.Committed ? 1 : 0;
+                    votes += Watch.Durable(World.Nodes[i]).VotedUpTo(commit.Ballot) >= commit.Committed ? 1 : 0;
                 if (votes < Watch.Majority)
                     throw Broken($"{from.Node.Id} calls {commit.Committed} chosen in {commit.Ballot} on {votes} votes");
                 break;

@@ -26,7 +26,7 @@ internal sealed class ReadsAreCurrent(Watch watch) : LogChecker(watch)
             _queries[(query.Client, query.Id)] = query;
     }
 
-    public override void Telling(ClientProcess client, IOutcome outcome)
+    public override void OnOutcome(ClientProcess client, IOutcome outcome)
     {
         // Of what a state machine of an application says M8 judges.
         if (outcome is not Answered { Answer: not (StatusAnswer or StateMachineQueryAnswer) } answered)

@@ -19,7 +19,7 @@ internal sealed class SessionsAreTheirClients(Watch watch) : LogChecker(watch)
             _foreign.Add((alive.Session, alive.Number));
     }
 
-    public override void SentByStranger(IMessage message)
+    public override void SentByAttacker(IMessage message)
     {
         // A number that the client itself does not come to use.
         if (message is KeepAlive { Number: > 1_000_000 } alive && _owners.ContainsKey(alive.Session))

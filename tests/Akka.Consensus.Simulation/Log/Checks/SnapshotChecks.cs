@@ -58,7 +58,7 @@ internal sealed class TrimmedIsSnapshotted(Watch watch) : LogChecker(watch)
         _starts[role.Node] = trimmed.Start;
         if (Watch.SnapshotOf(role.Node) < trimmed.Start && !isTooLong)
             throw Broken($"{role.Node.Id} trims up to {trimmed.Start}; its snapshot goes up to {Watch.SnapshotOf(role.Node)}");
-        if (trimmed.Start > Watch.Memory(role.Node).Last || trimmed.Entries.Count == 0)
+        if (trimmed.Start > Watch.Durable(role.Node).Last || trimmed.Entries.Count == 0)
             return;
 
         // What a node said before it lost its disk was true.
@@ -71,5 +71,5 @@ internal sealed class TrimmedIsSnapshotted(Watch watch) : LogChecker(watch)
 
     /// <summary>Whether a node keeps more than it may for want of a snapshot of its own.</summary>
     private bool IsTooLong(Node node) =>
-        Watch.Memory(node).Log.Skip((int)_starts.GetValueOrDefault(node).Value).Sum(c => (long)c.Size) > Cluster.Plan.Group.MaxLogBytes;
+        Watch.Durable(node).Log.Skip((int)_starts.GetValueOrDefault(node).Value).Sum(c => (long)c.Size) > Cluster.Plan.Group.MaxLogBytes;
 }

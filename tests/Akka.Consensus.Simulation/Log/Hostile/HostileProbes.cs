@@ -8,9 +8,9 @@ namespace Akka.Consensus.Simulation.Log.Hostile;
 /// <summary>What strangers must have come to do, and have met: otherwise they were too tame.</summary>
 internal enum HostileProbe
 {
-    StrangerOpenedASession,
-    StrangerGotALock,
-    StrangerWaitedForALock,
+    AttackerOpenedASession,
+    AttackerGotALock,
+    AttackerWaitedForALock,
     SessionWasRefusedForItsClient,
     RefusedForTheBytesOfASession,
     RefusedForTheBytesOfAClient,
@@ -33,29 +33,29 @@ internal sealed class HostileProbes(Watch watch) : LogChecker(watch)
             case SessionRequest { Body: EndSession } when step.Ended is not null:
                 Hit(HostileProbe.OperatorEndedASession);
                 break;
-            case OpenSession open when Cluster.IsStranger(open.Client):
+            case OpenSession open when Cluster.IsAttacker(open.Client):
                 Hit(Watch.Locks.Table.Find(new SessionId(step.Index.Value)) is null
-                    ? HostileProbe.SessionWasRefusedForItsClient : HostileProbe.StrangerOpenedASession);
+                    ? HostileProbe.SessionWasRefusedForItsClient : HostileProbe.AttackerOpenedASession);
                 break;
             case SessionRequest request when Watch.Locks.Table.Find(request.Session) is { } session:
-                Note(step, request, Cluster.IsStranger(session.Client));
+                Note(step, request, Cluster.IsAttacker(session.Client));
                 break;
         }
     }
 
-    private void Note(LockStep step, SessionRequest request, bool isStranger)
+    private void Note(LockStep step, SessionRequest request, bool isAttacker)
     {
         var answer = step.Answers.FirstOrDefault(a => a.Session == request.Session && a.Sequence == request.Sequence).Answer;
-        if (answer is Granted && !isStranger)
+        if (answer is Granted && !isAttacker)
             Hit(HostileProbe.HonestClientGotALockMeanwhile);
-        if (!Cluster.Clients.Any(c => c.Secret.Matches(request.Secret)) && !isStranger)
+        if (!Cluster.Clients.Any(c => c.Secret.Matches(request.Secret)) && !isAttacker)
             Hit(HostileProbe.RequestInAnothersSession);
-        if (!isStranger)
+        if (!isAttacker)
             return;
         Hit(answer switch
         {
-            Granted => HostileProbe.StrangerGotALock,
-            Queued => HostileProbe.StrangerWaitedForALock,
+            Granted => HostileProbe.AttackerGotALock,
+            Queued => HostileProbe.AttackerWaitedForALock,
             TooManyRequests { Limit: TableLimit.BytesOfSession } => HostileProbe.RefusedForTheBytesOfASession,
             TooManyRequests { Limit: TableLimit.BytesOfClient } => HostileProbe.RefusedForTheBytesOfAClient,
             BadName => HostileProbe.UnsoundRequestWasChosen,

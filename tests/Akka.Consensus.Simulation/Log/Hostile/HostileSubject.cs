@@ -30,7 +30,8 @@ internal sealed class HostileSubject : Subject
     /// <inheritdoc/>
     public override IReadOnlyList<Mutant> Mutants { get; } =
     [
-        new("the sender of a message believed", request => Run(request with { Shell = new FromIsBelieved() }, LogCores.Sound), 20, "P7"),
+        new("the sender of a message believed", request =>
+            Run(request with { Shell = new ClaimedSenderTrusted() }, LogCores.Sound), 20, "P7"),
         New("a command in the log that throws when it is applied", new CancelOfItself(), 100, "exception"),
         New("anybody takes away", new AnybodyRevokes(), 20, "L13"),
         New("no limit in bytes", new NoLimitInBytes(), 40, MemoryCheck.Id),
@@ -45,15 +46,15 @@ internal sealed class HostileSubject : Subject
 
     private static RunResult Run(RunRequest request, LogCores cores)
     {
-        var cluster = LogCluster.New(request, cores, plan => plan.BesideStrangers(new Prng(request.Seed, Dice.Strangers)));
+        var cluster = LogCluster.New(request, cores, plan => plan.BesideAttackers(new Prng(request.Seed, RandomStream.Attackers)));
         var watch = cluster.Watch;
         watch.Add([.. LogChecks.All(watch), new HostileProbes(watch), new OnlyOperatorsRevoke(watch)]);
         return new LogRun(cluster).Run(request.Seed, begin: () =>
         {
             new MemoryCheck(cluster).Begin();
-            new Warden(cluster).Begin();
+            new HostileCleanup(cluster).Begin();
             for (var i = 0; i < cluster.Plan.Strangers; i++)
-                _ = new Stranger(cluster, i);
+                _ = new Attacker(cluster, i);
         });
     }
 }

@@ -16,7 +16,7 @@ internal sealed class MemoryCheck(LogCluster cluster)
     private int _next;
 
     /// <summary>Looks every now and then, for as long as the run goes on.</summary>
-    public void Begin() => cluster.World.Schedule.Glance(Interval, Look);
+    public void Begin() => cluster.World.Schedule.Poll(Interval, Look);
 
     /// <summary>Looks at one voter after the other: measuring a table takes longer than all else, and all have nearly the same.</summary>
     private void Look()

@@ -24,16 +24,16 @@ internal sealed class MessageGenerator(Prng random, Palette palette)
     private bool _isOwn;
 
     // In percent: how often a field has an edge of its type, and how often one that need not be set is.
-    private int _wildness;
+    private int _extremeness;
 
     /// <summary>Any message of a kind: an interface or a base class.</summary>
     /// <param name="kind">Which kind.</param>
     /// <param name="isOwn">Whether it speaks in the sender's own name, and of its own sessions.</param>
-    /// <param name="wildness">How much of it is extreme, in percent: where everything is, the first field that is refused hides the
+    /// <param name="extremeness">How much of it is extreme, in percent: where everything is, the first field that is refused hides the
     /// others.</param>
-    public IMessage Draw(Type kind, bool isOwn, int wildness)
+    public IMessage Draw(Type kind, bool isOwn, int extremeness)
     {
-        (_isOwn, _wildness) = (isOwn, wildness);
+        (_isOwn, _extremeness) = (isOwn, extremeness);
         return (IMessage)Make(random.Pick(KindsOf(kind)), 0)!;
     }
 
@@ -69,18 +69,18 @@ internal sealed class MessageGenerator(Prng random, Palette palette)
         if (type == typeof(SessionId))
             return new SessionId(palette.Session(random, _isOwn));
         if (type == typeof(long))
-            return random.Percent(_wildness) ? Palette.Edge(random) : palette.Number(random);
+            return random.Percent(_extremeness) ? Palette.Edge(random) : palette.Number(random);
         if (type == typeof(int))
-            return random.Percent(100 - _wildness)
+            return random.Percent(100 - _extremeness)
                 ? (int)random.Below(3) : random.Pick([int.MinValue, -1, 0, 1, 64, 65, 1024, 1025, int.MaxValue]);
         if (type == typeof(ulong))
             return random.Pick([0UL, 1UL, ulong.MaxValue, random.Next()]);
         if (type == typeof(bool))
             return random.Percent(50);
         if (type == typeof(string))
-            return random.Percent(_wildness) ? palette.AnyText(random) : palette.ResourceName(random);
+            return random.Percent(_extremeness) ? palette.AnyText(random) : palette.ResourceName(random);
         if (type == typeof(TimeSpan))
-            return random.Percent(100 - _wildness)
+            return random.Percent(100 - _extremeness)
                 ? TimeSpan.FromSeconds(random.Below(4)) : random.Pick([TimeSpan.MinValue, TimeSpan.MaxValue, new TimeSpan(-1),
                 new TimeSpan(1), TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)]);
         if (type == typeof(Value))
@@ -96,7 +96,7 @@ internal sealed class MessageGenerator(Prng random, Palette palette)
     private object EnumValue(Type type)
     {
         var known = Enum.GetValues(type);
-        return random.Percent(100 - _wildness / 2)
+        return random.Percent(100 - _extremeness / 2)
             ? known.GetValue((int)random.Below(known.Length))! : Enum.ToObject(type, (int)random.Pick([-1L, 1000, int.MaxValue]));
     }
 
@@ -115,19 +115,19 @@ internal sealed class MessageGenerator(Prng random, Palette palette)
 
     private object Whole(Type type, int depth)
     {
-        var recipe = Recipe.Of(type);
-        var made = recipe.New([.. recipe.Parameters.Select(p => Make(p, depth))]);
-        foreach (var property in recipe.Properties)
+        var shape = RecordShape.Of(type);
+        var made = shape.New([.. shape.Parameters.Select(p => Make(p, depth))]);
+        foreach (var property in shape.Properties)
         {
-            if (property.Type == typeof(ClientSecret) || random.Percent(15 + _wildness / 2))
+            if (property.Type == typeof(ClientSecret) || random.Percent(15 + _extremeness / 2))
                 property.Property!.SetValue(made, Make(property, depth));
         }
 
         return made;
     }
 
-    private object? Make(Ingredient ingredient, int depth) =>
-        ingredient.MayBeNull && random.Percent(30) ? null : Make(ingredient.Type, depth + 1);
+    private object? Make(RecordField field, int depth) =>
+        field.MayBeNull && random.Percent(30) ? null : Make(field.Type, depth + 1);
 
     private static Type? ItemOf(Type type)
     {

@@ -10,7 +10,7 @@ internal sealed class OnlyOperatorsRevoke(Watch watch) : LogChecker(watch)
 
     public override void Chosen(LockStep step)
     {
-        if (step.Command is SessionRequest { Body.IsForOperators: true } request && Cluster.IsStranger(request.Session))
+        if (step.Command is SessionRequest { Body.IsForOperators: true } request && Cluster.IsAttacker(request.Session))
             throw Broken($"{step.Index} {step.Command} was chosen, of a client that does not know the operators' secret");
     }
 }

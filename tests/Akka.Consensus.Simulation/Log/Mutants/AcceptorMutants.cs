@@ -40,7 +40,7 @@ internal sealed class AcceptsBelowThePromise : LogCores
     private sealed class Wrong(NodeId self, Quorum quorum, GroupSettings settings, long incarnation)
         : Acceptor(self, quorum, settings, incarnation)
     {
-        protected override bool Stands(RoleAddress from, Ballot ballot, Effects effects) => ballot <= Promised;
+        protected override bool CheckBallot(RoleAddress from, Ballot ballot, Effects effects) => ballot <= Promised;
     }
 }
 
@@ -55,10 +55,10 @@ internal sealed class FollowsFewBallots : LogCores
     {
         private readonly NodeId _self = self;
 
-        protected override bool Stands(RoleAddress from, Ballot ballot, Effects effects)
+        protected override bool CheckBallot(RoleAddress from, Ballot ballot, Effects effects)
         {
             if (ballot.Round % 9 == 0)
-                return base.Stands(from, ballot, effects);
+                return base.CheckBallot(from, ballot, effects);
             effects.Send(from, new Reject(ballot, new Ballot(ballot.Round + 1, _self)));
             return false;
         }

@@ -7,7 +7,7 @@ using Akka.Consensus.Core.Replica;
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
 /// <summary>Takes over whoever leads by now.</summary>
-internal sealed class StaleTakeOverBelieved : LogCores
+internal sealed class StaleTakeOverAccepted : LogCores
 {
     public override BallotLeaderElection NewElection(NodeId self, Quorum quorum, GroupSettings settings) =>
         new Wrong(self, quorum, settings.ElectionTimeout);

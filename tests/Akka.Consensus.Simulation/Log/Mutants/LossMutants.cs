@@ -10,7 +10,7 @@ using Akka.Consensus.Core.StateMachines;
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
 /// <summary>What was held for too long, and is lost, is given back as if it had not been.</summary>
-internal sealed class OverheldReleasedAsIfInTime : LogCores
+internal sealed class PastMaxHoldReleasedAsIfInTime : LogCores
 {
     public override ProposalDeduplicator NewRequests(Proposer proposer) => new Wrong(proposer);
 

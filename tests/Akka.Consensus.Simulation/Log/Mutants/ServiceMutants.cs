@@ -209,6 +209,6 @@ internal sealed class MuteLeaderStays : LogCores
 
     private sealed class Wrong(GroupSettings settings) : ReadIndexQueue(settings)
     {
-        public override bool AreForLearner(LogIndex committed, LogIndex applied) => false;
+        public override bool HasWorkForLearner(LogIndex committed, LogIndex applied) => false;
     }
 }

@@ -71,7 +71,7 @@ internal sealed class HalfASnapshotInstalled : LogCores
 }
 
 /// <summary>Believes no snapshot of another.</summary>
-internal sealed class NoSnapshotBelieved : LogCores
+internal sealed class NoSnapshotAccepted : LogCores
 {
     public override Learner NewLearner(NodeId self, Quorum quorum, GroupSettings settings, IStateMachine state) =>
         new(self, quorum, settings, state, new Wrong());
@@ -83,7 +83,7 @@ internal sealed class NoSnapshotBelieved : LogCores
 }
 
 /// <summary>Starts from a snapshot whatever its checksum says.</summary>
-internal sealed class DamagedSnapshotBelieved : LogCores
+internal sealed class DamagedSnapshotAccepted : LogCores
 {
     public override Learner NewLearner(NodeId self, Quorum quorum, GroupSettings settings, IStateMachine state) =>
         new Wrong(self, quorum, settings, state, new SnapshotTransfer());

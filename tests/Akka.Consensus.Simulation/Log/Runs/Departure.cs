@@ -48,7 +48,7 @@ internal sealed class Departure
         if (healthy.Count < cluster.Voters.Count || !healthy.Any(n => n != leader && MayLead(n)))
             return;
         var departure = new Departure(cluster, recovery, healthy, leader);
-        if (cluster.Plan.HasDelays && cluster.Plan.Faults.AreClocksTame)
+        if (cluster.Plan.HasDelays && cluster.Plan.Faults.IsDriftWithinBound)
             departure.DemandAfterALoss();
         else
             departure.DemandAfter(departure._election, () => { });
@@ -103,7 +103,7 @@ internal sealed class Departure
     private void DemandAfter(long wait, Action hasLeft)
     {
         var client = _cluster.AddClient();
-        Recovery.Insist(client, Name, 1);
+        Recovery.RetryUntilGranted(client, Name, 1);
 
         // Who has not heard a quorum since the faults ended does not take over yet.
         var from = _cluster.World.Schedule.Now + wait;
@@ -112,7 +112,7 @@ internal sealed class Departure
         {
             var first = client.Holds.First().Operation;
             _leader.Leave();
-            Recovery.Insist(client, Name, Second);
+            Recovery.RetryUntilGranted(client, Name, Second);
             client.Release(first);
             if (!_cluster.Voters.Any(WillStop))
             {

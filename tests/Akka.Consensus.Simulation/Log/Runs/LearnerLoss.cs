@@ -17,7 +17,7 @@ internal static class LearnerLoss
             return;
         leader.Learner.Crash();
         cluster.World.Trace.Note(leader.Learner.Name, "stays down");
-        Recovery.Insist(cluster.AddClient(), Name, 1);
+        Recovery.RetryUntilGranted(cluster.AddClient(), Name, 1);
         recovery.Demand(Successor, 7 * Recovery.BySlowestClock(cluster.Plan.Patience, cluster.Plan.Faults.WidestDrift),
             () => cluster.Voters.Any(n => n != leader && recovery.IsLeader(n)));
     }

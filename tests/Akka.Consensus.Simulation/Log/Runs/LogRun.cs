@@ -45,16 +45,16 @@ internal sealed class LogRun(LogCluster cluster)
         faults.Begin();
         World.PassUntil(World.Plan.FaultyTime);
         var healthy = faults.Heal().Select(n => cluster.Voters[n.Number]).ToList();
-        _workloads.Settle();
+        _workloads.EndFaults();
         var recovery = new Recovery(cluster, healthy);
-        World.Settle();
+        World.EndFaults();
         Departure.Demand(cluster, recovery, healthy);
-        World.Settle();
+        World.EndFaults();
         if (World.Random.Percent(50))
             LearnerLoss.Demand(cluster, recovery, healthy);
         else
             Suspicions.Demand(cluster, recovery, healthy);
-        World.Settle();
+        World.EndFaults();
         if (World.Conditions.IsPartitioned)
             World.Probes.Hit(LogProbe.RecoveredInAPartialPartition);
         cluster.Watch.Finish();

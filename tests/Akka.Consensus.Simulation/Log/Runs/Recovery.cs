@@ -34,7 +34,7 @@ internal sealed class Recovery
     {
         _cluster = cluster;
         _healthy = healthy;
-        _election = BySlowestClock(cluster.Plan.Patience, cluster.Plan.Faults.AreClocksTame ? 0 : cluster.Plan.Faults.WidestDrift);
+        _election = BySlowestClock(cluster.Plan.Patience, cluster.Plan.Faults.IsDriftWithinBound ? 0 : cluster.Plan.Faults.WidestDrift);
         _timeToLive = BySlowestClock(cluster.Plan.Client.SessionTimeToLive, cluster.Plan.Faults.WidestDrift);
         _ballotsBefore = [.. cluster.Voters.Where(n => n.ProposerCore is not null).Select(n => n.ProposerCore!.Proposer.Ballot)];
         _begunBefore = cluster.Voters.Where(n => n.ProposerCore is { IsEstablished: true })
@@ -114,10 +114,10 @@ internal sealed class Recovery
         const string Name = "lock of the dead";
         var (dead, next) = (_cluster.AddClient(), _cluster.AddClient());
         var settled = 6 * _election;
-        Insist(dead, Name, 1);
+        RetryUntilGranted(dead, Name, 1);
         Demand("a new client gets a free lock within 6E", settled, () => dead.Holds.Count == 1, () =>
         {
-            Insist(next, Name, 1);
+            RetryUntilGranted(next, Name, 1);
             Demand("a new client waits in line within 6E", settled, () => IsAwaited(Name), () =>
             {
                 dead.Crash();
@@ -131,16 +131,16 @@ internal sealed class Recovery
     /// <summary>
     /// Asks for a lock until it has it: a session may end while a leader is still being found, and at any time where clocks are wild.
     /// </summary>
-    public static void Insist(ClientProcess client, string name, long operation) =>
-        Insist(client, new Acquire(name, Waits: true), operation);
+    public static void RetryUntilGranted(ClientProcess client, string name, long operation) =>
+        RetryUntilGranted(client, new Acquire(name, Waits: true), operation);
 
     /// <summary>Asks for locks until it has them.</summary>
-    public static void Insist(ClientProcess client, Acquire request, long operation)
+    public static void RetryUntilGranted(ClientProcess client, Acquire request, long operation)
     {
         client.OnTold = outcome =>
         {
             if (outcome is NotAcquired or Lost)
-                client.Cluster.World.Schedule.After(1, () => Insist(client, request, operation + 1));
+                client.Cluster.World.Schedule.After(1, () => RetryUntilGranted(client, request, operation + 1));
         };
         client.Acquire(operation, request, timeout: null);
     }

@@ -12,13 +12,13 @@ internal static class Suspicions
     public const string Successor = "a suspected leader that is dead is replaced within E/8 and five heartbeats";
 
     private const int Rounds = 20;
-    private const int Hesitations = 3;
+    private const int PauseRounds = 3;
     private const long Heartbeat = 100 * Schedule.Millisecond;
 
     public static void Demand(LogCluster cluster, Recovery recovery, IReadOnlyList<Voter> healthy)
     {
         var world = cluster.World;
-        if (healthy.Count < cluster.Voters.Count || healthy.Any(Departure.WillStop) || !cluster.Plan.Faults.AreClocksTame)
+        if (healthy.Count < cluster.Voters.Count || healthy.Any(Departure.WillStop) || !cluster.Plan.Faults.IsDriftWithinBound)
             return;
 
         // The last change of leader must be known everywhere.
@@ -35,7 +35,7 @@ internal static class Suspicions
         }
 
         // A leader that hesitates for less than the grace period must stay too.
-        for (var round = 0; round < Hesitations; round++)
+        for (var round = 0; round < PauseRounds; round++)
         {
             world.PassUntil(world.Schedule.Now + world.Random.Between(Heartbeat, 2 * Heartbeat));
             leader.Node.Pause();

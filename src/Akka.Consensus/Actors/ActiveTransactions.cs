@@ -7,7 +7,7 @@ using Akka.Consensus.Serialization;
 namespace Akka.Consensus.Actors;
 
 /// <summary>The active transactions of the coordinators and participants in this process. Thread-safe.</summary>
-internal sealed class TransactionBoard : IExtension
+internal sealed class ActiveTransactions : IExtension
 {
     /// <summary>
     /// The maximum number of transactions shown for a participant, or for the coordinators of a node. The oldest are shown.
@@ -21,7 +21,7 @@ internal sealed class TransactionBoard : IExtension
     private sealed record Entry(TransactionId Id, CommitProtocol Protocol, string State, TimeSpan Since, string Awaited);
 
     /// <summary>Gets the board of an ActorSystem.</summary>
-    public static TransactionBoard Get(ActorSystem system) => system.WithExtension<TransactionBoard, Provider>();
+    public static ActiveTransactions Get(ActorSystem system) => system.WithExtension<ActiveTransactions, Provider>();
 
     /// <summary>
     /// Replaces the entries of a participant. The cost grows with the number of transactions, so do not call this for each message.
@@ -74,9 +74,9 @@ internal sealed class TransactionBoard : IExtension
     };
 
     /// <summary>Creates the extension.</summary>
-    internal sealed class Provider : ExtensionIdProvider<TransactionBoard>
+    internal sealed class Provider : ExtensionIdProvider<ActiveTransactions>
     {
         /// <inheritdoc/>
-        public override TransactionBoard CreateExtension(ExtendedActorSystem system) => new();
+        public override ActiveTransactions CreateExtension(ExtendedActorSystem system) => new();
     }
 }

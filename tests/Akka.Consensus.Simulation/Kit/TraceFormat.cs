@@ -12,7 +12,7 @@ using Akka.Consensus.Core.Sessions;
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>Says what was said, stored or told, in one line.</summary>
-internal static class Wording
+internal static class TraceFormat
 {
     public static string Of(object said) => said switch
     {
@@ -41,8 +41,8 @@ internal static class Wording
         Snapshot s => $"Snapshot of {s.Index} {s.Log.Value:x16}, {s.State.Length} bytes {s.Checksum.Value:x16}",
         SnapshotChunk c => $"SnapshotChunk of {c.Index} {c.Whole.Value:x16}, bytes {c.Offset} to {c.Offset + c.Bytes.Length} of {c.Length}",
         Command c => Of(c),
-        IMessage m when RegisterWording.Of(m) is { } words => $"{m.GetType().Name} {words}".TrimEnd(),
-        IEvent e when RegisterWording.Of(e) is { } words => words,
+        IMessage m when RegisterTraceFormat.Of(m) is { } words => $"{m.GetType().Name} {words}".TrimEnd(),
+        IEvent e when RegisterTraceFormat.Of(e) is { } words => words,
         Transaction t => $"{t.Id}#{t.Nonce}",
         Run r =>
             $"Run {Of(r.Transaction)} by {r.Transaction.Protocol} with {string.Join(" ", r.Transaction.Participants)}, request {r.Number}",

@@ -8,19 +8,19 @@ namespace Akka.Consensus.Simulation.Log.Hostile;
 /// <param name="Type">Its type.</param>
 /// <param name="MayBeNull">Whether it may be null.</param>
 /// <param name="Property">Where it is set; null for a parameter of the constructor.</param>
-internal readonly record struct Ingredient(string Name, Type Type, bool MayBeNull, PropertyInfo? Property);
+internal readonly record struct RecordField(string Name, Type Type, bool MayBeNull, PropertyInfo? Property);
 
 /// <summary>
 /// How an object of a type is made: by its largest constructor, and then its other properties. Found once for each type; thread-safe.
 /// </summary>
-internal sealed class Recipe
+internal sealed class RecordShape
 {
-    private static readonly ConcurrentDictionary<Type, Recipe> Known = new();
+    private static readonly ConcurrentDictionary<Type, RecordShape> Known = new();
 
     private readonly Type _type;
     private readonly ConstructorInvoker? _constructor;
 
-    private Recipe(Type type)
+    private RecordShape(Type type)
     {
         var nullability = new NullabilityInfoContext();
         _type = type;
@@ -28,17 +28,17 @@ internal sealed class Recipe
             .MaxBy(c => c.GetParameters().Length);
         _constructor = constructor is null ? null : ConstructorInvoker.Create(constructor);
         Parameters = [.. (constructor?.GetParameters() ?? []).Select(p =>
-            new Ingredient(p.Name!, p.ParameterType, nullability.Create(p).ReadState == NullabilityState.Nullable, null))];
+            new RecordField(p.Name!, p.ParameterType, nullability.Create(p).ReadState == NullabilityState.Nullable, null))];
         Properties = [.. type.GetProperties().Where(p => p.SetMethod is { IsPublic: true } && !Parameters.Any(i => i.Name == p.Name))
             .OrderBy(p => p.Name, StringComparer.Ordinal)
-            .Select(p => new Ingredient(p.Name, p.PropertyType, nullability.Create(p).ReadState == NullabilityState.Nullable, p))];
+            .Select(p => new RecordField(p.Name, p.PropertyType, nullability.Create(p).ReadState == NullabilityState.Nullable, p))];
     }
 
-    public IReadOnlyList<Ingredient> Parameters { get; }
+    public IReadOnlyList<RecordField> Parameters { get; }
 
-    public IReadOnlyList<Ingredient> Properties { get; }
+    public IReadOnlyList<RecordField> Properties { get; }
 
-    public static Recipe Of(Type type) => Known.GetOrAdd(type, static t => new Recipe(t));
+    public static RecordShape Of(Type type) => Known.GetOrAdd(type, static t => new RecordShape(t));
 
     public object New(object?[] arguments) =>
         _constructor is null ? Activator.CreateInstance(_type)! : _constructor.Invoke(arguments.AsSpan());

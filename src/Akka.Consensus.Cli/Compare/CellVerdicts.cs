@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Akka.Consensus.Cli;
 
 /// <summary>Finds the verdict of each cell from the figures.</summary>
-internal static class Judgement
+internal static class CellVerdicts
 {
     /// <summary>Copies that lag by more, or lose more, are not "eventual" but "weak", and their loss is not "some" but "lots".</summary>
     public static readonly TimeSpan Long = TimeSpan.FromSeconds(1);

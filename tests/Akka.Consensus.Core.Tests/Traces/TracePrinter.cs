@@ -4,20 +4,20 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Core.Tests.Traces;
 
 /// <summary>Tells what roles do, and what becomes of it on their disks.</summary>
-internal sealed class TraceTeller(TraceWorld world) : Observer
+internal sealed class TracePrinter(TraceWorld world) : Observer
 {
     private readonly TraceReport _report = world.Report;
     private readonly Dictionary<RoleHost, TraceNotes> _notes = [];
     private readonly HashSet<object> _held = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>How a node stands to the leader.</summary>
-    public string StandingOf(RoleHost proposer) => _notes[proposer].Standing;
+    public string LeaderStatusOf(RoleHost proposer) => _notes[proposer].LeaderStatus;
 
     /// <inheritdoc/>
     public override void Received(RoleHost to, RoleAddress from, IMessage message)
     {
         var name = to.Node.Name;
-        if (from.Name == name && TraceText.Of(message) is var text && world.Filter.Shows(name, name, message, text, Fate.Arrived))
+        if (from.Name == name && TraceText.Of(message) is var text && world.Filter.Shows(name, name, message, text, DeliveryResult.Arrived))
             _report.Detail($"{name}>{name}", text);
     }
 
@@ -59,7 +59,7 @@ internal sealed class TraceTeller(TraceWorld world) : Observer
             if (change is not null)
                 _report.Detail(role.Node.Name, $"(waits for disk) stores {TraceText.Of(change)}");
             else if (to.Name != role.Node.Name)
-                world.Network.Tell(role.Node.Name, to.Name, message!, Fate.Held);
+                world.Network.Tell(role.Node.Name, to.Name, message!, DeliveryResult.Held);
         }
     }
 

@@ -8,7 +8,7 @@ namespace Akka.Consensus.Simulation.Transactions;
 /// Somebody who may speak as a participant, and as a client, and means ill: it makes up transactions of which it is the only participant,
 /// with numbers that their coordinators have never given out, and tells voters of them. Whatever it is told to do it says that it has done.
 /// </summary>
-internal sealed class Stranger(RoleAddress self, TransactionsPlan plan, Func<bool> isAtIt, Prng luck) : IRole
+internal sealed class Attacker(RoleAddress self, TransactionsPlan plan, Func<bool> isAtIt, Prng random) : IRole
 {
     /// <summary>The name of its node, and of all that it says to be.</summary>
     public const string Name = "stranger";
@@ -37,13 +37,13 @@ internal sealed class Stranger(RoleAddress self, TransactionsPlan plan, Func<boo
     {
         if (!isAtIt())
             return;
-        var (transaction, vote) = (Invent(), luck.Pick([Vote.Yes, Vote.No, Vote.ReadOnly]));
+        var (transaction, vote) = (Invent(), random.Pick([Vote.Yes, Vote.No, Vote.ReadOnly]));
         foreach (var node in plan.NodeIds)
         {
             if (self.Role == Role.Client)
                 effects.Send(new RoleAddress(Role.Coordinator, node.Value),
-                    new Ask(new ClientId(Name), luck.Between(1, 1000), transaction));
-            else if (transaction.Protocol == CommitProtocol.PaxosCommit && luck.Percent(50))
+                    new Ask(new ClientId(Name), random.Between(1, 1000), transaction));
+            else if (transaction.Protocol == CommitProtocol.PaxosCommit && random.Percent(50))
                 effects.Send(new RoleAddress(Role.CommitAcceptor, node.Value), new ProposeVote(transaction, vote, "why not"));
             else
                 effects.Send(new RoleAddress(Role.Coordinator, node.Value), Claim(transaction, vote));
@@ -57,13 +57,14 @@ internal sealed class Stranger(RoleAddress self, TransactionsPlan plan, Func<boo
             effects.Send(from, new Acknowledged(decide.Transaction, decide.Decision));
     }
 
-    private Transaction Invent() => new(new TransactionId($"invented {luck.Between(1, 3)}"), luck.Between(1, long.MaxValue), plan.Protocol,
-        luck.Pick(plan.NodeIds), [Name], plan.Protocol == CommitProtocol.PaxosCommit ? [.. plan.Acceptors] : [], luck.Pick(Serials));
+    private Transaction Invent() => new(new TransactionId($"invented {random.Between(1, 3)}"), random.Between(1, long.MaxValue),
+        plan.Protocol, random.Pick(plan.NodeIds), [Name], plan.Protocol == CommitProtocol.PaxosCommit ? [.. plan.Acceptors] : [],
+        random.Pick(Serials));
 
-    private IMessage Claim(Transaction transaction, Vote vote) => luck.Between(0, 4) switch
+    private IMessage Claim(Transaction transaction, Vote vote) => random.Between(0, 4) switch
     {
         0 => new Voted(transaction, vote, "why not"),
-        1 => new Acknowledged(transaction, luck.Pick([Decision.Commit, Decision.Abort])),
+        1 => new Acknowledged(transaction, random.Pick([Decision.Commit, Decision.Abort])),
         2 => new Unknown(transaction),
         _ => new NeedDecision(transaction),
     };

@@ -7,7 +7,7 @@ using Google.Protobuf;
 namespace Akka.Consensus.Cli;
 
 /// <summary>Makes the calls of <c>compare</c>'s clients at this node's copy of the map.</summary>
-internal sealed class MapDesk(IReplicatedMap map) : UntypedActor
+internal sealed class MapCallActor(IReplicatedMap map) : UntypedActor
 {
     /// <summary>With this environment variable writes are acknowledged early, on purpose: a test sees that the table shows it.</summary>
     public const string BrokenVariable = "AKKA_CONSENSUS_COMPARE_BROKEN";

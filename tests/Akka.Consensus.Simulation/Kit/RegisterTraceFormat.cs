@@ -5,7 +5,7 @@ using Akka.Consensus.Core.SinglePaxos;
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>Says what was said or stored about registers, in one line.</summary>
-internal static class RegisterWording
+internal static class RegisterTraceFormat
 {
     /// <summary>What a message says after its name; null if it is not one of registers.</summary>
     public static string? Of(IMessage message) => message switch

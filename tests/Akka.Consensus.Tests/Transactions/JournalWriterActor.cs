@@ -4,7 +4,7 @@ using Akka.Persistence;
 namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>Writes what it is told into the application's journal, and says when it is there.</summary>
-internal sealed class Scribe(string persistenceId) : UntypedPersistentActor
+internal sealed class JournalWriterActor(string persistenceId) : UntypedPersistentActor
 {
     public override string PersistenceId => persistenceId;
 

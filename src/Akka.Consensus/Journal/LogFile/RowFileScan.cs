@@ -8,7 +8,7 @@ namespace Akka.Consensus.Journal.LogFile;
 /// on it. If a valid batch follows an invalid one, the file is damaged. Damage to the last batch looks like a torn write: the
 /// <see cref="HighWaterMark"/> detects that. See Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018, §3.3.
 /// </remarks>
-internal sealed class LogScan
+internal sealed class RowFileScan
 {
     private const int Window = 1 << 20;
 
@@ -19,7 +19,7 @@ internal sealed class LogScan
 
     /// <exception cref="InvalidDataException">The file is damaged; the message says how.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public LogScan(SafeFileHandle file)
+    public RowFileScan(SafeFileHandle file)
     {
         (_file, _length) = (file, RandomAccess.GetLength(file));
         if (_length < BatchFormat.HeaderSize)

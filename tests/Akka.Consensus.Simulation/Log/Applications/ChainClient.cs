@@ -10,7 +10,7 @@ namespace Akka.Consensus.Simulation.Log.Applications;
 /// An application that has a state machine of its own in the log: adds to its <see cref="Chain"/>, and asks for the end of it, and for
 /// the locks of others, at each level of consistency and of any node.
 /// </summary>
-internal sealed class Linker
+internal sealed class ChainClient
 {
     private const long Pause = 100 * Schedule.Millisecond;
     private const int MostOpen = 8;
@@ -22,18 +22,18 @@ internal sealed class Linker
     private readonly CausalToken _former;
     private long _last;
     private int _open;
-    private bool _isSettling;
+    private bool _haveFaultsEnded;
 
     /// <param name="client">The application's core.</param>
     /// <param name="notes">What each application has seen, as text: it reads its own when it starts again, and what others tell it.</param>
     /// <param name="onlyAsks">Whether it adds nothing: so it has often seen less than it is told of.</param>
-    public Linker(ClientProcess client, IDictionary<ClientId, string> notes, bool onlyAsks)
+    public ChainClient(ClientProcess client, IDictionary<ClientId, string> notes, bool onlyAsks)
     {
         _client = client;
         OnlyAsks = onlyAsks;
         _notes = notes;
         _former = notes.TryGetValue(client.Id, out var kept) ? CausalToken.Parse(kept) : default;
-        _random = new Prng(client.Cluster.World.Luck + (ulong)client.Number, Dice.Applications);
+        _random = new Prng(client.Cluster.World.RandomSeed + (ulong)client.Number, RandomStream.Applications);
         _last = client.Number * NumbersOfAClient;
         client.OnTold = Told;
         Later();
@@ -46,16 +46,16 @@ internal sealed class Linker
     public bool OnlyAsks { get; }
 
     /// <summary>Asks for nothing any more, and leaves its session to others.</summary>
-    public void Settle()
+    public void EndFaults()
     {
-        _isSettling = true;
+        _haveFaultsEnded = true;
         if (_client.IsUp)
             _client.Close();
     }
 
     private void Act()
     {
-        if (_isSettling)
+        if (_haveFaultsEnded)
             return;
         for (var i = _random.Between(1, 3); i > 0 && _open < MostOpen; i--)
         {

@@ -7,9 +7,9 @@ namespace Akka.Consensus.Simulation.Log.Hostile;
 /// The operator. A stranger may take any lock, and keep it as long as its session lasts, and for its delay after that. So when the faults
 /// are over, this ends the sessions of strangers that hold or await what others want, and then their long delays.
 /// </summary>
-internal sealed class Warden(LogCluster cluster)
+internal sealed class HostileCleanup(LogCluster cluster)
 {
-    private const long Glance = 100 * Schedule.Millisecond;
+    private const long PollInterval = 100 * Schedule.Millisecond;
     private const long Pause = 400 * Schedule.Millisecond;
 
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(2);
@@ -18,7 +18,7 @@ internal sealed class Warden(LogCluster cluster)
     private long _operation;
 
     /// <summary>Waits until the faults are over.</summary>
-    public void Begin() => cluster.World.Schedule.Glance(Glance, () =>
+    public void Begin() => cluster.World.Schedule.Poll(PollInterval, () =>
     {
         if (cluster.World.Faults.IsOver)
             Act();
@@ -30,7 +30,7 @@ internal sealed class Warden(LogCluster cluster)
     {
         var (history, last) = (cluster.Watch.Locks, cluster.Watch.Chosen.Last);
         var sessions = history.At(last).Where(l => IsWanted(l.Key)).SelectMany(l => l.Value.Holders.Concat(l.Value.Waiting))
-            .Select(c => c.Owner.Session).Distinct().Where(cluster.IsStranger).ToList();
+            .Select(c => c.Owner.Session).Distinct().Where(cluster.IsAttacker).ToList();
         foreach (var session in sessions)
             Ask(new EndSession(session, "warden"));
         foreach (var loss in history.KeptBackAt(last).Where(l => IsWanted(l.Name) && l.Delay > LongestDelay))

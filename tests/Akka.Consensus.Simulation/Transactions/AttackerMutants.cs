@@ -22,7 +22,7 @@ internal sealed class OnlyTheCoordinatorAsked : TransactionCores
 internal sealed class ParticipantsAskedAtOnce : TransactionCores
 {
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
-        new WrongRole(self, plan, NewMemory(self, plan.Settings), seed);
+        new WrongRole(self, plan, NewState(self, plan.Settings), seed);
 
     private sealed class WrongRole(NodeId self, TransactionsPlan plan, CoordinatorState memory, ulong seed)
         : CoordinatorRole(self, plan.NodeIds, plan.Settings, memory, seed)
@@ -42,7 +42,7 @@ internal sealed class ParticipantsAskedAtOnce : TransactionCores
 /// <summary>Every role remembers one outcome, however many it is to remember.</summary>
 internal sealed class ForgetsTooSoon : TransactionCores
 {
-    public override CoordinatorState NewMemory(NodeId self, CommitSettings settings) => new(self, settings with { MaxOutcomes = 1 });
+    public override CoordinatorState NewState(NodeId self, CommitSettings settings) => new(self, settings with { MaxOutcomes = 1 });
 
     public override ParticipantRole NewParticipant(string name, CommitSettings settings, bool isOneJournal) =>
         new(name, settings with { MaxOutcomes = 1 }, isOneJournal);
@@ -51,7 +51,7 @@ internal sealed class ForgetsTooSoon : TransactionCores
 /// <summary>A coordinator relies on replay to find out again what it has forgotten.</summary>
 internal sealed class ForgottenNotStored : TransactionCores
 {
-    public override CoordinatorState NewMemory(NodeId self, CommitSettings settings) => new Wrong(self, settings);
+    public override CoordinatorState NewState(NodeId self, CommitSettings settings) => new Wrong(self, settings);
 
     private sealed class Wrong(NodeId self, CommitSettings settings) : CoordinatorState(self, settings)
     {
@@ -62,10 +62,10 @@ internal sealed class ForgottenNotStored : TransactionCores
 }
 
 /// <summary>A coordinator that takes a transaction for its own whose number it has never given out.</summary>
-internal sealed class InventionsBelieved : TransactionCores
+internal sealed class InventedTransactionsAccepted : TransactionCores
 {
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
-        new Wrong(self, plan, NewMemory(self, plan.Settings), seed);
+        new Wrong(self, plan, NewState(self, plan.Settings), seed);
 
     private sealed class Wrong(NodeId self, TransactionsPlan plan, CoordinatorState memory, ulong seed)
         : CoordinatorRole(self, plan.NodeIds, plan.Settings, memory, seed)

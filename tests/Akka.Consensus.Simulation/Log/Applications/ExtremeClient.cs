@@ -10,7 +10,7 @@ namespace Akka.Consensus.Simulation.Log.Applications;
 /// A client that says, past any core, what no sound client would: numbers at the ends of their ranges, and locks that it has taken away
 /// from itself and never answers for. It asks for locks of its own alone, so whatever becomes of it, nobody else has a reason to wait.
 /// </summary>
-internal sealed class Saboteur
+internal sealed class ExtremeClient
 {
     private const long Pause = 150 * Schedule.Millisecond;
     private const int Locks = 2;
@@ -27,27 +27,27 @@ internal sealed class Saboteur
     private SessionId? _session;
     private long _nonce;
     private long _last;
-    private bool _isSettling;
+    private bool _haveFaultsEnded;
 
-    public Saboteur(ClientProcess client)
+    public ExtremeClient(ClientProcess client)
     {
         _client = client;
         _cluster = client.Cluster;
-        _random = new Prng(_cluster.World.Luck + (ulong)client.Number, Dice.Applications);
+        _random = new Prng(_cluster.World.RandomSeed + (ulong)client.Number, RandomStream.Applications);
         client.OnHeard = Heard;
         Later();
     }
 
     /// <summary>Closes its session, and asks for nothing any more.</summary>
-    public void Settle() => _isSettling = true;
+    public void EndFaults() => _haveFaultsEnded = true;
 
     private void Act()
     {
-        if (_isSettling && _session is null)
+        if (_haveFaultsEnded && _session is null)
             return;
         if (_session is not { } session)
             Send(new OpenSession(_client.Id, ++_nonce, _cluster.Plan.Client.SessionTimeToLive) { Secret = _client.Secret });
-        else if (_isSettling)
+        else if (_haveFaultsEnded)
             Send(new CloseSession(_client.Id, session) { Secret = _client.Secret });
         else
             Send(Request(session));

@@ -14,7 +14,7 @@ namespace Akka.Consensus.Simulation.Log.Hostile;
 /// demanded of the honest has come about but that replicas become equal: one that lost its disk follows in strides, and is behind for as
 /// long as anybody asks.
 /// </summary>
-internal sealed class Stranger
+internal sealed class Attacker
 {
     private const long Ms = Schedule.Millisecond;
 
@@ -28,11 +28,11 @@ internal sealed class Stranger
     private readonly long _pause;
     private readonly bool _hoards;
 
-    public Stranger(LogCluster cluster, int number)
+    public Attacker(LogCluster cluster, int number)
     {
         _cluster = cluster;
         _number = number;
-        _random = new Prng(cluster.World.Luck ^ ((ulong)(number + 1) << 32), Dice.Strangers);
+        _random = new Prng(cluster.World.RandomSeed ^ ((ulong)(number + 1) << 32), RandomStream.Attackers);
         var names = Enumerable.Range(0, (int)_random.Between(1, 2)).Select(i =>
         {
             var secret = new ClientSecret(_random.Next(), _random.Next());
@@ -60,20 +60,20 @@ internal sealed class Stranger
     private void Say()
     {
         _palette.Begin(_random);
-        var dice = _random.Below(14);
-        if (dice >= 12)
+        var stream = _random.Below(14);
+        if (stream >= 12)
             Send(_random.Pick(Roles), _random.Pick(ExtremePackets.All));
-        else if (dice >= 9)
-            Send(Role.Proposer, RoleAddress.Client(_palette.Self), _hoards ? Hoard() : Contend());
-        else if (dice < 5)
+        else if (stream >= 9)
+            Send(Role.Proposer, RoleAddress.Client(_palette.Self), _hoards ? LargestRequest() : Contend());
+        else if (stream < 5)
             Send(Role.Proposer, RoleAddress.Client(_palette.Self), Commands());
-        else if (dice < 7)
-            Send(Role.Proposer, AnyAddress(), _generator.Draw(typeof(ClientMessage), isOwn: _random.Percent(50), Wildness()));
+        else if (stream < 7)
+            Send(Role.Proposer, AnyAddress(), _generator.Draw(typeof(ClientMessage), isOwn: _random.Percent(50), Extremeness()));
         else
-            Send(_random.Pick(Roles), AnyAddress(), _generator.Draw(typeof(IMessage), isOwn: false, Wildness()));
+            Send(_random.Pick(Roles), AnyAddress(), _generator.Draw(typeof(IMessage), isOwn: false, Extremeness()));
     }
 
-    private int Wildness() => (int)_random.Pick([0L, 3, 10, 50, 100]);
+    private int Extremeness() => (int)_random.Pick([0L, 3, 10, 50, 100]);
 
     /// <summary>
     /// Commands that are carried out: of his own sessions, with whatever in their fields. Most of what is drawn is refused at once: a
@@ -91,7 +91,7 @@ internal sealed class Stranger
     }
 
     /// <summary>As much as one request can take.</summary>
-    private ClientCommands Hoard()
+    private ClientCommands LargestRequest()
     {
         string Name(long sequence, int place) =>
             string.Create(CultureInfo.InvariantCulture, $"{_palette.Self.Value[..12]}/{sequence}/{place}/").PadRight(300, 'x');
@@ -125,7 +125,7 @@ internal sealed class Stranger
         return request with { Sequence = sequence, Acknowledged = _random.Percent(60) ? sequence - 1 : 0 };
     }
 
-    private ClientCommands Draw() => (ClientCommands)_generator.Draw(typeof(ClientCommands), isOwn: true, Wildness());
+    private ClientCommands Draw() => (ClientCommands)_generator.Draw(typeof(ClientCommands), isOwn: true, Extremeness());
 
     /// <summary>Whom he says that he is.</summary>
     private RoleAddress AnyAddress() => _random.Below(3) switch
@@ -163,7 +163,7 @@ internal sealed class Stranger
         {
             var packet = MessageCodec.ReadPacket(bytes);
             var to = _cluster.Group.Role(new RoleAddress(role, _random.Pick(_cluster.Voters).Id.Value));
-            _cluster.Watch.SentByStranger(packet.From, to.Address, packet.Message);
+            _cluster.Watch.SentByAttacker(packet.From, to.Address, packet.Message);
             _cluster.SendAs((Endpoint, Name), packet.From, to, packet.Message);
         }
         catch (SerializationException refused)

@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Consensus.Tests.Wires;
 
 /// <summary>Records compare by value, but the lists in them do not.</summary>
-internal static class Sameness
+internal static class DeepEquality
 {
     public static void AssertSame(object? expected, object? actual)
     {
