@@ -11,10 +11,6 @@ namespace Akka.Consensus;
 /// </remarks>
 internal static class PrintableLogging
 {
-    /// <summary>Logs at the level DEBUG.</summary>
-    public static void Debug(this ILoggingAdapter log, string format, params object?[] values) =>
-        Write(log, LogLevel.DebugLevel, null, format, values);
-
     /// <summary>Logs at the level INFO.</summary>
     public static void Info(this ILoggingAdapter log, string format, params object?[] values) =>
         Write(log, LogLevel.InfoLevel, null, format, values);

@@ -16,12 +16,12 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
     // missing.
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(100);
 
-    private readonly ReplicatedLocks _session;
+    private readonly SessionClient _session;
     private readonly TimeSpan _usual;
 
     internal ReplicatedStateMachines(ActorSystem system)
     {
-        _session = (ReplicatedLocks)ReplicatedLocks.Get(system);
+        _session = ((ReplicatedLocks)ReplicatedLocks.Get(system)).Client;
         _usual = Consensus.Get(system).Settings.RequestTimeout;
     }
 
@@ -31,7 +31,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         system.WithExtension<ReplicatedStateMachines, ReplicatedStateMachinesProvider>();
 
     /// <inheritdoc/>
-    public CausalToken Seen => _session.Seen;
+    public CausalToken Seen => new(_session.Current.Seen);
 
     /// <inheritdoc/>
     public StateMachineClient<TCommand, TAnswer> Get<TCommand, TAnswer>(string name, IStateMachineSerializer? serializer = null)

@@ -20,7 +20,7 @@ public sealed class AmnesiaSpec(HealedCluster healed)
         Move(Directory.EnumerateFiles(cluster.FolderOf(Victim)).Where(f => !f.EndsWith(".conf", StringComparison.Ordinal)), aside);
 
         cluster.Restart(Victim);
-        await Wait.UntilAsync(() => cluster.LogOf(Victim).Split('\n').Any(l => l.Contains("does not vote", StringComparison.Ordinal)
+        await UntilAsync(() => cluster.LogOf(Victim).Split('\n').Any(l => l.Contains("does not vote", StringComparison.Ordinal)
             && l.Contains("journal", StringComparison.Ordinal)), () => cluster.LogOf(Victim));
         var health = await cluster.RunAsync("health", "--contact", cluster.ContactOf(Victim));
         Assert.True(health.ExitCode == 1, health.ToString());

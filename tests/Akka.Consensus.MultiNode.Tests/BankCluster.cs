@@ -46,7 +46,7 @@ public sealed class BankCluster : IAsyncLifetime
     /// <summary>Waits until the banks of every node answer.</summary>
     public async Task WaitForAllAsync()
     {
-        using var patience = new CancellationTokenSource(Tool.Patience);
+        using var patience = new CancellationTokenSource(Patience);
         foreach (var node in _cluster.Nodes)
             await Banks.WaitForAsync(Node(node), patience.Token);
     }
@@ -77,16 +77,16 @@ public sealed class BankCluster : IAsyncLifetime
     /// <summary>Whether the bank on node-2 has done its part of a transaction.</summary>
     public async Task<bool> IsPostedAsync(string id)
     {
-        using var patience = new CancellationTokenSource(Tool.Patience);
+        using var patience = new CancellationTokenSource(Patience);
         var (_, postings) = await Banks.ReadBooksAsync(Node("node-2"), patience.Token);
         return postings.Any(p => p.Transfer == id);
     }
 
     /// <summary>Waits until the bank on node-2 has voted yes in a transaction, and does not know what was decided.</summary>
-    public Task UntilInDoubtAsync(string id) => Wait.UntilAsync(async () => await DoubtOfBankAsync(id) is not null);
+    public Task UntilInDoubtAsync(string id) => UntilAsync(async () => await DoubtOfBankAsync(id) is not null);
 
     /// <summary>Waits until it does not any more.</summary>
-    public Task UntilCertainAsync(string id) => Wait.UntilAsync(async () => await DoubtOfBankAsync(id) is null);
+    public Task UntilCertainAsync(string id) => UntilAsync(async () => await DoubtOfBankAsync(id) is null);
 
     /// <summary>
     /// Fails if the bank on node-2 ends its doubt before it has lasted for so long, by its own clock; and unless it says that it waits for
@@ -95,7 +95,7 @@ public sealed class BankCluster : IAsyncLifetime
     public async Task AssertBlockedAsync(string id, string coordinator, TimeSpan longEnough)
     {
         await UntilInDoubtAsync(id);
-        await Wait.UntilAsync(async () =>
+        await UntilAsync(async () =>
         {
             var doubt = await DoubtOfBankAsync(id);
             Assert.Equal($"coordinator {coordinator}", doubt?.Awaited);
@@ -107,12 +107,12 @@ public sealed class BankCluster : IAsyncLifetime
     public Task UntilBankHasVotedAsync(string id)
     {
         var bank = BankClient.BankOf(Node("node-2"));
-        return Wait.UntilAsync(async () => (await TransactionsAsync()).Any(t => t.Id.Value == id && t.State == "undecided"
+        return UntilAsync(async () => (await TransactionsAsync()).Any(t => t.Id.Value == id && t.State == "undecided"
             && t.Awaited is { Length: > 0 } awaited && !awaited.Contains(bank, StringComparison.Ordinal)));
     }
 
     /// <summary>Waits until every process answers, and knows of no transaction.</summary>
-    public Task UntilNothingIsOpenAsync() => Wait.UntilAsync(async () =>
+    public Task UntilNothingIsOpenAsync() => UntilAsync(async () =>
         (await ListsAsync()).Count == _cluster.Nodes.Count + 1 && (await TransactionsAsync()).Count == 0);
 
     /// <summary>What the bank on node-2 says of a transaction that it is in doubt about; null if it says that it is not.</summary>
@@ -120,13 +120,13 @@ public sealed class BankCluster : IAsyncLifetime
     {
         var node = Node("node-2");
         TransactionList? said = null;
-        await Wait.UntilAsync(async () => (said = (await ListsAsync()).FirstOrDefault(l => l.Process == $"{node.Address}")) is not null);
+        await UntilAsync(async () => (said = (await ListsAsync()).FirstOrDefault(l => l.Process == $"{node.Address}")) is not null);
         return said!.Items.FirstOrDefault(t => t.Id.Value == id && t.Place == BankClient.BankOf(node) && t.State == "in doubt");
     }
 
     private async Task<List<TransactionStatus>> TransactionsAsync() => [.. (await ListsAsync()).SelectMany(l => l.Items)];
 
-    private Task<IReadOnlyList<TransactionList>> ListsAsync() => TransactionLists.AskAsync(_member, CollectTime, Tool.Patience);
+    private Task<IReadOnlyList<TransactionList>> ListsAsync() => TransactionLists.AskAsync(_member, CollectTime, Patience);
 
     private LocalNode Node(string id) => new(id, _cluster.PortOf(id), _cluster.FolderOf(id));
 }

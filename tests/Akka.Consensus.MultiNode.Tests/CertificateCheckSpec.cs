@@ -105,7 +105,7 @@ public sealed class CertificateCheckSpec : IDisposable
         new ExpiryNotice("late.pem", DateTime.Now.AddDays(300), said.Enqueue).Repeat(alarm, TimeSpan.FromMilliseconds(1));
 
         new ExpiryNotice("soon.pem", DateTime.Now.AddDays(10), said.Enqueue).Repeat(alarm, TimeSpan.FromMilliseconds(1));
-        await Wait.UntilAsync(() => said.Count >= 3);
+        await UntilAsync(() => said.Count >= 3);
         alarm.Stop();
 
         Assert.All(said, s => Assert.Contains("'soon.pem' expires on", s, StringComparison.Ordinal));

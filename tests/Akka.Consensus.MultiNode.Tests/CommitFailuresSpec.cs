@@ -37,7 +37,7 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
             killed.SetResult();
         });
 
-        await killed.Task.WaitAsync(Tool.Patience);
+        await killed.Task.WaitAsync(Patience);
 
         // Both have voted yes now, and none knows: they ask each other in vain.
         await cluster.AssertBlockedAsync("coordinator-early", "node-1", SeveralRetries);
@@ -105,7 +105,7 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
             killed.SetResult();
         });
 
-        await killed.Task.WaitAsync(Tool.Patience);
+        await killed.Task.WaitAsync(Patience);
         cluster.Start("node-2");
         await cluster.AssertBlockedAsync("both", "node-1", SeveralRetries);
         Assert.False(decision.IsCompleted);
@@ -142,8 +142,8 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
             onDecision?.Invoke();
             decided.TrySetResult(decision);
         });
-        _ = FailIfNotBegunAsync(cluster.OrderAsync(id, protocol, "node-1", participant, Tool.Patience), decided);
-        return decided.Task.WaitAsync(Tool.Patience);
+        _ = FailIfNotBegunAsync(cluster.OrderAsync(id, protocol, "node-1", participant, Patience), decided);
+        return decided.Task.WaitAsync(Patience);
     }
 
     private static async Task FailIfNotBegunAsync(Task<TransferResult> order, TaskCompletionSource<Decision> decided)

@@ -11,26 +11,15 @@ public sealed class ComposeFile
 
     public Dictionary<string, object?> Volumes { get; init; } = [];
 
-    /// <summary>The top of the repository.</summary>
-    public static string Top { get; } = FindTop();
-
     /// <summary>The services that run a node.</summary>
     public IReadOnlyDictionary<string, ComposeService> Nodes =>
         Services.Where(s => s.Value.Command.FirstOrDefault() == "node").ToDictionary(s => s.Key, s => s.Value);
 
     public static ComposeFile Read()
     {
-        using var text = File.OpenText(Path.Combine(Top, "docker-compose.yml"));
+        using var text = File.OpenText(Path.Combine(Repository.Root, "docker-compose.yml"));
         return new DeserializerBuilder().WithNamingConvention(UnderscoredNamingConvention.Instance).IgnoreUnmatchedProperties().Build()
             .Deserialize<ComposeFile>(new MergingParser(new Parser(text)));
-    }
-
-    private static string FindTop()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "Akka.Consensus.sln")))
-            folder = folder.Parent ?? throw new InvalidOperationException("the tests run within the repository");
-        return folder.FullName;
     }
 }
 
@@ -64,7 +53,7 @@ public sealed class ComposeService
 
     /// <summary>The file on this machine that the container sees at a path.</summary>
     public string OnHost(string path) =>
-        Path.GetFullPath(Path.Combine(ComposeFile.Top, Mounts[Path.GetDirectoryName(path)!], Path.GetFileName(path)));
+        Path.GetFullPath(Path.Combine(Repository.Root, Mounts[Path.GetDirectoryName(path)!], Path.GetFileName(path)));
 }
 
 /// <summary>From what its image is built.</summary>

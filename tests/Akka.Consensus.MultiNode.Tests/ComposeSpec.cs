@@ -18,7 +18,7 @@ public sealed class ComposeSpec
 
     private readonly ComposeFile _file = ComposeFile.Read();
 
-    private string Dockerfile => File.ReadAllText(Path.Combine(ComposeFile.Top, _file.Services["worker"].Build.Dockerfile));
+    private string Dockerfile => File.ReadAllText(Path.Combine(Repository.Root, _file.Services["worker"].Build.Dockerfile));
 
     [Fact(DisplayName = "Every command of the compose file should be one that the tool understands")]
     public void Every_command_should_be_understood()
@@ -89,7 +89,7 @@ public sealed class ComposeSpec
         foreach (var (name, service) in _file.Services)
         {
             var files = CertificateVariables.Select(variable => service.OnHost(service.Environment[variable]));
-            Assert.All(files, f => Assert.Equal(Path.Combine(ComposeFile.Top, "certificates", name), Path.GetDirectoryName(f)));
+            Assert.All(files, f => Assert.Equal(Path.Combine(Repository.Root, "certificates", name), Path.GetDirectoryName(f)));
             Assert.All(service.Volumes.Where(v => v.StartsWith('.')), v => Assert.EndsWith(":ro", v, StringComparison.Ordinal));
         }
     }
@@ -123,8 +123,8 @@ public sealed class ComposeSpec
         var copied = lines.Where(l => l.StartsWith("COPY ", StringComparison.Ordinal) && !l.Contains("--from", StringComparison.Ordinal))
             .SelectMany(l => l.Split(' ')[1..^1]).ToList();
         Assert.NotEmpty(copied);
-        Assert.All(copied, c => Assert.True(Path.Exists(Path.Combine(ComposeFile.Top, c)), c));
-        var kept = File.ReadAllLines(Path.Combine(ComposeFile.Top, _file.Services["worker"].Build.Dockerfile + ".dockerignore"));
+        Assert.All(copied, c => Assert.True(Path.Exists(Path.Combine(Repository.Root, c)), c));
+        var kept = File.ReadAllLines(Path.Combine(Repository.Root, _file.Services["worker"].Build.Dockerfile + ".dockerignore"));
         Assert.Superset(copied.Select(c => $"!{c}").ToHashSet(), kept.ToHashSet());
     }
 

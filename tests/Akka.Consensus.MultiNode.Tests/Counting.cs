@@ -31,7 +31,7 @@ internal sealed class Counting(RealCluster cluster, int turns)
     /// <summary>Waits until so many turns were taken.</summary>
     public async Task ReachAsync(int taken)
     {
-        await Wait.UntilAsync(async () =>
+        await UntilAsync(async () =>
         {
             foreach (var ended in _loops.Where(l => l.IsCompleted))
                 Assert.True((await ended).ExitCode == 0, $"{await ended}");

@@ -21,7 +21,7 @@ public sealed partial class DeadMemberSpec(HealedCluster healed)
         Assert.True(locked.ExitCode == 0, $"{locked}");
         await cluster.UntilSeenAsync("node-2", m => !m.Reachable);
         await cluster.UntilSeenAsync("node-3", m => m is { Reachable: true, IsMember: false });
-        await Wait.UntilAsync(async () => Regex.IsMatch(
+        await UntilAsync(async () => Regex.IsMatch(
             (await cluster.RunAsync("cluster", "show")).Output, "node-2.* unreachable.*\n.*node-3.* joining"));
     }
 
@@ -47,7 +47,7 @@ public sealed partial class DeadMemberSpec(HealedCluster healed)
             contact.Replace($":{Address.Parse(contact).Port}", $":{port + i}", StringComparison.Ordinal)).ToList();
         using var tail = Tool.Start(["tail", "--name", "moved", "--contact", old[0], "--contact", moved[2]], cluster.Folder,
             timeout: "30s");
-        Assert.Contains("following", await tail.StandardError.ReadLineAsync().WaitAsync(Tool.Patience), StringComparison.Ordinal);
+        Assert.Contains("following", await tail.StandardError.ReadLineAsync().WaitAsync(Patience), StringComparison.Ordinal);
 
         await cluster.KillAllAsync();
         foreach (var node in cluster.Nodes)
@@ -63,7 +63,7 @@ public sealed partial class DeadMemberSpec(HealedCluster healed)
         var locked = await Tool.RunAsync(["lock", "moved", "--wait", "5m", "--", "true"], cluster.Folder, string.Join(',', moved));
 
         Assert.True(locked.ExitCode == 0, $"{locked}");
-        while (await tail.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience) is { } line
+        while (await tail.StandardOutput.ReadLineAsync().WaitAsync(Patience) is { } line
             && !line.Contains("granted", StringComparison.Ordinal))
         {
             // the heading of the table

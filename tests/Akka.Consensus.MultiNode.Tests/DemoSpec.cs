@@ -49,7 +49,7 @@ public sealed partial class DemoSpec
     private static async Task<string> FirstSharedFileAsync(string folder)
     {
         string? found = null;
-        await Wait.UntilAsync(() => (found = Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
+        await UntilAsync(() => (found = Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
             .FirstOrDefault(f => !f.Contains("node-", StringComparison.Ordinal) && new FileInfo(f).Length > 0)) is not null);
         return found!;
     }

@@ -125,7 +125,7 @@ public sealed class FilesSpec : IDisposable
         using (var writer = new FileStream(OwnFile.OpenInheritedToAppend(log), FileAccess.Write))
             writer.Write(new byte[NodeLog.Longest]);
 
-        await Wait.UntilAsync(() => File.Exists(log + ".1") && new FileInfo(log).Length < NodeLog.Longest);
+        await UntilAsync(() => File.Exists(log + ".1") && new FileInfo(log).Length < NodeLog.Longest);
         Assert.Equal(0, (await cluster.RunAsync("lock", "x", "--", "true")).ExitCode);
     }
 

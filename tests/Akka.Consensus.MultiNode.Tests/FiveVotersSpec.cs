@@ -82,10 +82,10 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
             akka.consensus.client.contact-points = ["{{string.Join("\", \"", _cluster.Nodes.Select(_cluster.ContactOf))}}"]
             """).WithFallback(HoconFiles.Client()));
         var locks = ReplicatedLocks.Get(near);
-        var held = await locks.Get("cut").AcquireAsync(Tool.Patience);
+        var held = await locks.Get("cut").AcquireAsync(Patience);
 
         five.Partition.Cut([port, .. cut.Select(_cluster.PortOf)]);
-        await using var next = await _cluster.Locks.Get("cut").AcquireAsync(Tool.Patience);
+        await using var next = await _cluster.Locks.Get("cut").AcquireAsync(Patience);
 
         Assert.Equal(LockState.Lost, held.State);
         Assert.True(next.Token > held.Token);
@@ -94,7 +94,7 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
         Assert.Equal(process, _cluster.ProcessOf(leader));
 
         five.Partition.Heal();
-        var after = await locks.Get("after").AcquireAsync(Tool.Patience);
+        var after = await locks.Get("after").AcquireAsync(Patience);
         Assert.True(after.Token > next.Token);
         await UntilAllAgreeAsync("cut", next.Token.Value);
         await near.Terminate();

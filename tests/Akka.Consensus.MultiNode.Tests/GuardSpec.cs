@@ -23,7 +23,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         var name = $"guarded-{signal}-{isByName}";
         using var holder = _cluster.Start("lock", name, "--ttl", Tool.ShortTtl, "--", "sh", "-c",
             "trap '' TERM; echo $$; while :; do sleep 0.05; done");
-        var command = await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience);
+        var command = await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience);
 
         if (isByName)
             Tool.Signal(signal, [holder.Id, .. ChildrenOf(holder.Id).Where(IsCalledLikeTheTool)]);
@@ -43,7 +43,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         var asked = Path.Combine(_cluster.Folder, "asked");
         using var holder = _cluster.Start("lock", "late", "--ttl", Tool.ShortTtl, "--", "sh", "-c",
             $"trap 'touch {asked}' TERM; echo $$; while :; do sleep 0.05; done");
-        var command = int.Parse((await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience))!, CultureInfo.InvariantCulture);
+        var command = int.Parse((await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience))!, CultureInfo.InvariantCulture);
         var guard = ChildrenOf(holder.Id).Single();
 
         // It finds words of `lock` when it goes on, which were true when they were written.
@@ -61,7 +61,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     public async Task When_the_first_process_is_killed_the_others_should_be_ended()
     {
         using var holder = _cluster.Start("lock", "group", "--", "sh", "-c", "setsid sleep 600 >/dev/null 2>&1 & echo $!; kill -9 $$");
-        var left = int.Parse((await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience))!, CultureInfo.InvariantCulture);
+        var left = int.Parse((await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience))!, CultureInfo.InvariantCulture);
 
         Assert.Equal(137, (await Tool.EndAsync(holder)).ExitCode);
         Assert.False(IsRunning(left));
@@ -71,7 +71,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     public async Task When_a_script_dies_of_a_signal_its_children_should_be_ended_before_the_lock_is_released()
     {
         using var holder = _cluster.Start("lock", "script", "--", "sh", "-c", "sleep 600 >/dev/null 2>&1 & echo $!; wait");
-        var child = int.Parse((await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience))!, CultureInfo.InvariantCulture);
+        var child = int.Parse((await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience))!, CultureInfo.InvariantCulture);
 
         Tool.Signal(holder.Id, "TERM");
 
@@ -84,9 +84,9 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     public async Task A_guard_that_comes_too_late_should_not_start_the_command()
     {
         var started = Path.Combine(_cluster.Folder, "started");
-        var before = await _cluster.Locks.Get("unstarted").AcquireAsync(Tool.Patience);
+        var before = await _cluster.Locks.Get("unstarted").AcquireAsync(Patience);
         using var holder = _cluster.Start("lock", "unstarted", "--ttl", Tool.ShortTtl, "--", "touch", started);
-        await Wait.UntilAsync(async () => (await _cluster.Locks.DescribeAsync("unstarted", Tool.Patience)).Waiting > 0);
+        await UntilAsync(async () => (await _cluster.Locks.DescribeAsync("unstarted", Patience)).Waiting > 0);
         var guard = ChildrenOf(holder.Id).Single();
         Tool.Signal(guard, "STOP");
         await before.DisposeAsync();
@@ -105,7 +105,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     public async Task A_guard_that_was_stopped_should_go_by_the_last_word()
     {
         using var holder = _cluster.Start("lock", "heard", "--ttl", "10s", "--", "sh", "-c", "echo runs; read line; exit 3");
-        await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience);
+        await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience);
         var guard = ChildrenOf(holder.Id).Single();
 
         // Longer than the lock is sure without a word: the time is what is tested, nothing is waited for.
@@ -136,7 +136,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     {
         using var holder = _cluster.Start("lock", "left", "--ttl", Tool.ShortTtl, "--", "sh", "-c",
             "sh -c 'while :; do sleep 0.05; done' & echo $!; read line");
-        var left = int.Parse((await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience))!, CultureInfo.InvariantCulture);
+        var left = int.Parse((await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience))!, CultureInfo.InvariantCulture);
         var guard = ChildrenOf(holder.Id).Single();
 
         // The command ends while `lock` can do nothing, and it is another's before `lock` hears of that.
@@ -226,7 +226,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     {
         using var holder = _cluster.Start("lock", $"signal-{signal}", "--", "sh", "-c",
             $"trap 'exit 3' {signal}; echo ready; while :; do sleep 0.05; done");
-        await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience);
+        await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience);
 
         Tool.Signal(holder.Id, signal);
 
@@ -242,7 +242,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         var mark = $"mark-{Guid.NewGuid():N}";
         var name = $"tree-{mark}";
         using var holder = _cluster.Start("lock", name, "--", "sh", "-c", script.Replace("{0}", mark, StringComparison.Ordinal));
-        await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience);
+        await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience);
 
         await _cluster.ForceReleaseAsync(name);
         var ended = await Tool.EndAsync(holder);
@@ -260,7 +260,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
             "-c", "trap '' HUP CHLD; exec \"$@\"", "sh", Tool.Executable, "lock", "ignoring", "--wait", "5m", "--",
             "sh", "-c", "echo runs; read line; exit 3",
         ], contacts: _cluster.Contacts);
-        await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience);
+        await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience);
 
         Tool.Signal("HUP", [holder.Id, .. ChildrenOf(holder.Id), .. ChildrenOf(holder.Id).SelectMany(ChildrenOf)]);
         await holder.StandardInput.WriteLineAsync();
@@ -285,7 +285,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     {
         var holder = _cluster.Start("lock", NameFor(mark), "--ttl", Tool.ShortTtl, "--", "env", "-i", "PATH=/usr/bin:/bin",
             "sh", "-c", script.Replace("{0}", mark, StringComparison.Ordinal), mark);
-        Assert.Equal("ready", await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience));
+        Assert.Equal("ready", await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience));
         return holder;
     }
 
@@ -293,17 +293,17 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         Assert.DoesNotContain(Directory.EnumerateDirectories("/proc"),
             p => CommandLineOf(p).Contains($"\0{mark}\0", StringComparison.Ordinal));
 
-    private static Task UntilGoneAsync(int process) => Wait.UntilAsync(() => !IsRunning(process));
+    private static Task UntilGoneAsync(int process) => UntilAsync(() => !IsRunning(process));
 
     private static async Task UntilWordIsUnreadAsync(int guard)
     {
-        await Wait.UntilAsync(() => FieldsOf(guard) is ["T", ..]);
+        await UntilAsync(() => FieldsOf(guard) is ["T", ..]);
 
         // Its last argument but one is the pipe from `lock`. `read -t 0` tells whether there is something to read, and takes nothing.
         var orders = CommandLineOf($"/proc/{guard}").TrimEnd('\0').Split('\0')[^2];
         string[] look = ["-c", $"read -t 0 </proc/{guard}/fd/{orders}"];
         Ended? looked = null;
-        await Wait.UntilAsync(async () => (looked = await Tool.EndAsync(Tool.Start("bash", look))).ExitCode == 0, () => $"{looked}");
+        await UntilAsync(async () => (looked = await Tool.EndAsync(Tool.Start("bash", look))).ExitCode == 0, () => $"{looked}");
     }
 
     private static bool IsRunning(int process) =>

@@ -16,7 +16,7 @@ public sealed class IdleSpec(SteadyCluster steady)
         await cluster.GrantAsync("x");
         await cluster.Locks.CloseAsync();
         await cluster.LeaveAloneAsync();
-        await Wait.UntilAsync(async () => (await cluster.Locks.ListSessionsAsync(Tool.Patience)).Count == 0);
+        await UntilAsync(async () => (await cluster.Locks.ListSessionsAsync(Patience)).Count == 0);
         await cluster.LeaveAloneAsync();
         var before = await SettledJournalsAsync(cluster);
         var threads = cluster.Nodes.ToDictionary(n => n, n => ThreadsOf(cluster.ProcessOf(n)));
@@ -40,7 +40,7 @@ public sealed class IdleSpec(SteadyCluster steady)
     private static async Task<List<(string, long, DateTime)>> SettledJournalsAsync(RealCluster cluster)
     {
         var journals = Journals(cluster);
-        await Wait.UntilAsync(async () =>
+        await UntilAsync(async () =>
         {
             var earlier = journals;
             await Task.Delay(TimeSpan.FromSeconds(1));

@@ -116,7 +116,7 @@ public sealed class JournalIntegritySpec(HealedCluster healed)
     private static async Task ChangeAsync(string file, LoggedProcess? node, RealCluster cluster)
     {
         var before = Convert.ToHexString(File.ReadAllBytes(file));
-        await Wait.UntilAsync(() => node?.HasExited == true || before != Convert.ToHexString(File.ReadAllBytes(file)));
+        await UntilAsync(() => node?.HasExited == true || before != Convert.ToHexString(File.ReadAllBytes(file)));
         Assert.False(node is { HasExited: true }, $"it ended: {cluster.LogOf(Victim)}");
     }
 

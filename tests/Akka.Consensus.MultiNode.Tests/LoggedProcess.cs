@@ -49,7 +49,7 @@ public sealed class LoggedProcess : IAsyncDisposable
     public async Task<string> SaidAsync(string words)
     {
         string? line = null;
-        await Wait.UntilAsync(() =>
+        await UntilAsync(() =>
         {
             var isOver = _reading.IsCompleted;
             line = Lines.FirstOrDefault(l => l.Contains(words, StringComparison.Ordinal));
@@ -70,7 +70,7 @@ public sealed class LoggedProcess : IAsyncDisposable
     /// <returns>Its exit code.</returns>
     public async Task<int> EndAsync()
     {
-        using var patience = new CancellationTokenSource(Tool.Patience);
+        using var patience = new CancellationTokenSource(Patience);
         await _process.WaitForExitAsync(patience.Token);
         await _reading.WaitAsync(patience.Token);
         return _process.ExitCode;

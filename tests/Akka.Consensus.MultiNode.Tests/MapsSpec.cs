@@ -45,8 +45,8 @@ public sealed class MapsSpec : IAsyncLifetime
         IReplicatedMap[] maps = [member.Get("stock"), member.Get("archive")];
         foreach (var map in maps)
         {
-            var version = await new TypedMap<int>(map).PutAsync("apples", 7, Tool.Patience);
-            await Wait.UntilAsync(async () => (await map.ListCopiesAsync()).All(c => c.Position == version));
+            var version = await new TypedMap<int>(map).PutAsync("apples", 7, Patience);
+            await UntilAsync(async () => (await map.ListCopiesAsync()).All(c => c.Position == version));
         }
 
         await _cluster.KillAsync("node-1");
@@ -60,7 +60,7 @@ public sealed class MapsSpec : IAsyncLifetime
         {
             var promoted = await OperateAsync("promote", map.Name, "node-2");
             Assert.True(promoted.ExitCode == 0, $"{promoted}");
-            Assert.Equal(7, (await new TypedMap<int>(map).GetAsync("apples", timeout: Tool.Patience)).Value);
+            Assert.Equal(7, (await new TypedMap<int>(map).GetAsync("apples", timeout: Patience)).Value);
         }
 
         Assert.Matches("Count: 0 writes", (await OperateAsync("discarded", "stock")).Output);
@@ -72,11 +72,11 @@ public sealed class MapsSpec : IAsyncLifetime
         var behind = await _cluster.LeaderAsync() == "node-1" ? "node-2" : "node-1";
         var (writer, reader) = ((await JoinAsync(behind)).Get("news"), (await JoinAsync(behind)).Get("news"));
         var first = await WriteAsync(writer, 1);
-        await Wait.UntilAsync(async () => (await ReadAsync(2, reader, Consistency.Eventual)).Content.Value == 1);
+        await UntilAsync(async () => (await ReadAsync(2, reader, Consistency.Eventual)).Content.Value == 1);
 
         // The copy has all that the reader has seen once it has this.
-        await writer.PutAsync("mark", default, Tool.Patience);
-        await Wait.UntilAsync(async () => (await reader.GetAsync("mark", Consistency.Eventual, Tool.Patience)).Version > 0);
+        await writer.PutAsync("mark", default, Patience);
+        await UntilAsync(async () => (await reader.GetAsync("mark", Consistency.Eventual, Patience)).Version > 0);
         Network.Cut(_cluster.PortOf(behind));
         Recording[] writes = [first, await WriteAsync(writer, 2)];
 
@@ -101,12 +101,12 @@ public sealed class MapsSpec : IAsyncLifetime
 
     private async Task<Recording> WriteAsync(IReplicatedMap map, long value)
     {
-        await new TypedMap<long>(map).PutAsync("today", value, Tool.Patience);
+        await new TypedMap<long>(map).PutAsync("today", value, Patience);
         return new Recording(1, Access.Write("today", value), ++_time, ++_time);
     }
 
     private async Task<Recording> ReadAsync(int process, IReplicatedMap map, Consistency level) => new(
-        process, Access.Read("today", (await new TypedMap<long>(map).GetAsync("today", level, Tool.Patience)).Value), ++_time, ++_time);
+        process, Access.Read("today", (await new TypedMap<long>(map).GetAsync("today", level, Patience)).Value), ++_time, ++_time);
 
     private Task<Ended> OperateAsync(params string[] arguments) => Tool.EndAsync(
         Tool.Start("env", ["AKKA_CONSENSUS_OPERATOR_SECRET=sesame", Tool.Executable, "map", .. arguments], contacts: _cluster.Contacts));

@@ -117,7 +117,7 @@ public sealed class NodeSpec(HealedCluster healed)
 
     private static async Task<string> SaidAsync(Process process, string word)
     {
-        using var patience = new CancellationTokenSource(Tool.Patience);
+        using var patience = new CancellationTokenSource(Patience);
         while (await process.StandardOutput.ReadLineAsync(patience.Token) is { } line)
         {
             if (line.Contains(word, StringComparison.Ordinal))

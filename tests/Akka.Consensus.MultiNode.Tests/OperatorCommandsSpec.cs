@@ -46,8 +46,8 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
     public async Task A_lock_that_its_owner_holds_twice_should_be_taken_away_without_ending_its_delay()
     {
         var twice = _cluster.Locks.Get("twice", new LockOptions { Owner = new LockOwner(), Delay = TimeSpan.FromHours(1) });
-        await using var outer = await twice.AcquireAsync(Tool.Patience);
-        await using var inner = await twice.AcquireAsync(Tool.Patience);
+        await using var outer = await twice.AcquireAsync(Patience);
+        await using var inner = await twice.AcquireAsync(Patience);
 
         var taken = await _cluster.RunAsync("release", "twice", "--force");
 
@@ -61,7 +61,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         var file = Path.Combine(_cluster.Folder, "tail.txt");
         using var tail = Tool.Start("sh", ["-c", "exec \"$0\" tail --name in-a-file > \"$1\" 2>&1", Tool.Executable, file],
             contacts: _cluster.Contacts);
-        using var patience = new CancellationTokenSource(Tool.Patience);
+        using var patience = new CancellationTokenSource(Patience);
         while (!File.Exists(file) || !File.ReadAllText(file).Contains("granted", StringComparison.Ordinal))
         {
             patience.Token.ThrowIfCancellationRequested();
@@ -120,8 +120,8 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         var next = await _cluster.RunAsync("lock", "of-ended", "--", "true");
         var again = await _cluster.RunAsync("sessions", "end", session);
         var sessions = Parsed(await _cluster.RunAsync("sessions", "--json"));
-        var log = Events(await _cluster.RunAsync("log", "--json"));
-        var table = await _cluster.RunAsync("log");
+        var log = Events(await _cluster.RunAsync("log", "--after", session, "--json"));
+        var table = await _cluster.RunAsync("log", "--after", session);
         var help = await _cluster.RunAsync("sessions", "end", "--help");
 
         Assert.Equal((1, 0, 0, 1), (unknown.ExitCode, ended.ExitCode, next.ExitCode, again.ExitCode));
@@ -146,7 +146,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         using var other = cluster.Start("lock", "of-another", "--", "sh", "-c", UntilTold);
         await other.StandardOutput.ReadLineAsync();
         await using var connection = ClusterConnection.Open(cluster.Access);
-        await Task.WhenAll(connection.OpenSessions(Sessions).Select((l, i) => l.Get($"of-many/{i}").AcquireAsync(Tool.Patience)));
+        await Task.WhenAll(connection.OpenSessions(Sessions).Select((l, i) => l.Get($"of-many/{i}").AcquireAsync(Patience)));
 
         var none = await cluster.RunAsync("sessions", "end", "--client", "nobody is called so");
         var both = await cluster.RunAsync("sessions", "end", "7", "--client", "x");
@@ -218,10 +218,10 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         // A shell makes what it starts in the background ignore Ctrl+C; a terminal does not.
         using var tail = Tool.Start("env", ["--default-signal=INT", Tool.Executable, "tail", "--name", "followed", "--json"],
             contacts: _cluster.Contacts);
-        Assert.Contains("following", await tail.StandardError.ReadLineAsync().WaitAsync(Tool.Patience), StringComparison.Ordinal);
+        Assert.Contains("following", await tail.StandardError.ReadLineAsync().WaitAsync(Patience), StringComparison.Ordinal);
 
         var locked = await _cluster.RunAsync("lock", "followed", "--", "sh", "-c", "echo $AKKA_CONSENSUS_TOKEN");
-        var told = JsonDocument.Parse((await tail.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience))!).RootElement;
+        var told = JsonDocument.Parse((await tail.StandardOutput.ReadLineAsync().WaitAsync(Patience))!).RootElement;
         Tool.Signal(tail.Id, "INT");
         var ended = await Tool.EndAsync(tail);
 
@@ -251,7 +251,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
     private async Task<JsonElement> UntilWaitingAsync(string name, int count)
     {
         JsonElement shown = default;
-        await Wait.UntilAsync(async () =>
+        await UntilAsync(async () =>
         {
             shown = Parsed(await _cluster.RunAsync("locks", name, "--json")).GetProperty("locks")[0];
             return shown.GetProperty("waiting").GetInt32() == count;

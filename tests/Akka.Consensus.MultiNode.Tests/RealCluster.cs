@@ -46,7 +46,7 @@ public sealed class RealCluster : IAsyncDisposable
     public string Program { get; set; } = Tool.Executable;
 
     /// <summary>The members, as this process sees and changes them.</summary>
-    public IConsensusMembers Members => new ConsensusMembers(Connection.System, Tool.Patience);
+    public IConsensusMembers Members => new ConsensusMembers(Connection.System, Patience);
 
     /// <summary>What a client is told in AKKA_CONSENSUS_CONTACT.</summary>
     public string Contacts => string.Join(',', Nodes.Select(ContactOf));
@@ -111,7 +111,7 @@ public sealed class RealCluster : IAsyncDisposable
 
     /// <summary>Runs the tool against this cluster.</summary>
     /// <remarks>
-    /// A lock is waited for as long as <see cref="Tool.Patience"/> where <c>--wait</c> does not say: how busy the machine is must not
+    /// A lock is waited for as long as <see cref="Patience"/> where <c>--wait</c> does not say: how busy the machine is must not
     /// matter.
     /// </remarks>
     public Task<Ended> RunAsync(params string[] arguments) => Tool.EndAsync(Start(arguments));
@@ -145,8 +145,8 @@ public sealed class RealCluster : IAsyncDisposable
         // Voters believe a participant only if it is a member, and a member needs the node that lets it in until all know of it.
         var isUp = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Akka.Cluster.Cluster.Get(member).RegisterOnMemberUp(isUp.SetResult);
-        await isUp.Task.WaitAsync(Tool.Patience);
-        await Wait.UntilAsync(() => Task.FromResult(peers.Members.Count() > Nodes.Count));
+        await isUp.Task.WaitAsync(Patience);
+        await UntilAsync(() => Task.FromResult(peers.Members.Count() > Nodes.Count));
         return member;
     }
 
@@ -154,21 +154,21 @@ public sealed class RealCluster : IAsyncDisposable
     /// <returns>The token.</returns>
     public async Task<long> GrantAsync(string name)
     {
-        await using var held = await Locks.Get(name).AcquireAsync(Tool.Patience);
+        await using var held = await Locks.Get(name).AcquireAsync(Patience);
         return held.Token.Value;
     }
 
     /// <summary>Takes a lock away from its holder, however long a busy machine needs for that.</summary>
     public async Task ForceReleaseAsync(string name)
     {
-        foreach (var holder in (await Locks.DescribeAsync(name, Tool.Patience)).Holders)
-            await Locks.ForceReleaseAsync(name, holder.Token!.Value, "a test", Tool.Patience);
+        foreach (var holder in (await Locks.DescribeAsync(name, Patience)).Holders)
+            await Locks.ForceReleaseAsync(name, holder.Token!.Value, "a test", Patience);
     }
 
     /// <summary>The id of the node that leads, when one does.</summary>
     public async Task<string> LeaderAsync()
     {
-        using var patience = new CancellationTokenSource(Tool.Patience);
+        using var patience = new CancellationTokenSource(Patience);
         return (await Leaders.WaitAsync(Locks, patience.Token)).Leader!;
     }
 
@@ -176,7 +176,7 @@ public sealed class RealCluster : IAsyncDisposable
     public async Task UntilSeenAsync(string node, Func<MemberStatus, bool> isSo)
     {
         GroupStatus? status = null;
-        await Wait.UntilAsync(async () => (status = await Leaders.TryAskAsync(Locks, CancellationToken.None)) is not null
+        await UntilAsync(async () => (status = await Leaders.TryAskAsync(Locks, CancellationToken.None)) is not null
             && isSo(status.Members.Single(m => m.Id == node)), () => $"{string.Join('\n', status?.Members ?? [])}");
     }
 
@@ -185,7 +185,7 @@ public sealed class RealCluster : IAsyncDisposable
     {
         var gateway = new NodeGateway(Connection.System, Actor.Address.Parse(ContactOf(node)));
         EventQueryAnswer? told = null;
-        await Wait.UntilAsync(async () =>
+        await UntilAsync(async () =>
         {
             told = await gateway.TryAskAsync<EventQueryAnswer>(
                 (client, id) => new EventQuery(client, id, null, name, IsLinearizable: false), Step, CancellationToken.None);
@@ -212,7 +212,7 @@ public sealed class RealCluster : IAsyncDisposable
     {
         using var process = Process.GetProcessById(ProcessOf(node));
         Tool.Signal(process.Id, "TERM");
-        await process.WaitForExitAsync().WaitAsync(Tool.Patience);
+        await process.WaitForExitAsync().WaitAsync(Patience);
     }
 
     /// <summary>What a node has logged; nothing before its start.</summary>
@@ -269,7 +269,7 @@ public sealed class RealCluster : IAsyncDisposable
 
     /// <summary>Waits until a node has logged these words.</summary>
     public Task UntilLoggedAsync(string node, string words) =>
-        Wait.UntilAsync(() => LogOf(node).Contains(words, StringComparison.Ordinal), () => LogOf(node));
+        UntilAsync(() => LogOf(node).Contains(words, StringComparison.Ordinal), () => LogOf(node));
 
     /// <summary>Starts a node again at another port.</summary>
     public async Task RestartElsewhereAsync(string node)
@@ -299,7 +299,7 @@ public sealed class RealCluster : IAsyncDisposable
         NodeHealth? health = null;
         foreach (var contact in Access.Contacts)
         {
-            await Wait.UntilAsync(async () =>
+            await UntilAsync(async () =>
             {
                 health = await NodeHealth.OfAsync(Connection.System, contact, hasTls: false, CancellationToken.None);
                 return health.IsHealthy;
@@ -385,7 +385,7 @@ public sealed class RealCluster : IAsyncDisposable
         {
             using var process = Process.GetProcessById(id);
             process.Kill();
-            await process.WaitForExitAsync().WaitAsync(Tool.Patience);
+            await process.WaitForExitAsync().WaitAsync(Patience);
         }
         catch (ArgumentException)
         {

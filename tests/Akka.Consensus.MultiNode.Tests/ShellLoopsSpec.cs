@@ -19,7 +19,7 @@ public sealed class ShellLoopsSpec
         await counting.ReachAsync(counting.All / 4);
         var stopped = await cluster.LeaderAsync();
         await cluster.StopAsync(stopped);
-        await Wait.UntilAsync(async () => await cluster.LeaderAsync() != stopped);
+        await UntilAsync(async () => await cluster.LeaderAsync() != stopped);
         var leads = cluster.Nodes.SelectMany(n => cluster.LogOf(n).Split('\n'))
             .Where(l => l.Contains(" leads with ballot ", StringComparison.Ordinal)).ToList();
         Assert.True(leads.Exists(l => l.Contains($"handed over by {stopped}", StringComparison.Ordinal)), string.Join('\n', leads));

@@ -22,7 +22,7 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
     public async Task No_command_should_show_a_hostile_name_as_it_is()
     {
         await using var connection = ClusterConnection.Open(_cluster.Access);
-        await using var held = await connection.Locks.Get(Hostile, new LockOptions { Value = Hostile }).AcquireAsync(Tool.Patience);
+        await using var held = await connection.Locks.Get(Hostile, new LockOptions { Value = Hostile }).AcquireAsync(Patience);
         var cases = Cases(Path.Combine(_cluster.Folder, "hostile")).ToLookup(c => c.Command, c => c.Arguments);
 
         Assert.Equal(PathsOf(CommandTree.Build(), "").Order(), cases.Select(c => c.Key).Append("tail").Order());
@@ -38,9 +38,9 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
             "--json"] })
         {
             using var tail = _cluster.Start(arguments);
-            var following = await tail.StandardError.ReadLineAsync().WaitAsync(Tool.Patience);
+            var following = await tail.StandardError.ReadLineAsync().WaitAsync(Patience);
             await _cluster.RunAsync("lock", Hostile + "tail", "--", "true");
-            var told = await tail.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience);
+            var told = await tail.StandardOutput.ReadLineAsync().WaitAsync(Patience);
             Tool.Signal(tail.Id, "TERM");
             var ended = await Tool.EndAsync(tail);
 

@@ -8,7 +8,6 @@ namespace Akka.Consensus.MultiNode.Tests;
 internal sealed class TestAuthority : IDisposable
 {
     public const string ForServers = "1.3.6.1.5.5.7.3.1";
-    public const string ForClients = "1.3.6.1.5.5.7.3.2";
 
     private static readonly DateTimeOffset Now = DateTimeOffset.UtcNow;
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
 
@@ -8,6 +9,8 @@ namespace Akka.Consensus.MultiNode.Tests;
 internal sealed class TimedParticipant(string name, Func<Task> beforeVote, Action<Decision> decided) : ParticipantActor
 {
     private sealed record Ready(TransactionId Id);
+
+    private bool _hasVoted;
 
     public override string PersistenceId => name;
 
@@ -21,7 +24,12 @@ internal sealed class TimedParticipant(string name, Func<Task> beforeVote, Actio
 
     protected override void OnMessage(object message)
     {
-        if (message is Ready ready)
-            CastVote(ready.Id, Vote.Yes);
+        if (message is not Ready ready)
+            return;
+        _hasVoted = true;
+        CastVote(ready.Id, Vote.Yes);
     }
+
+    // A participant that is asked for the decision before it has voted aborts. That would race with the test's own steps.
+    private protected override bool Ignores(IMessage message) => message is NeedDecision && !_hasVoted;
 }

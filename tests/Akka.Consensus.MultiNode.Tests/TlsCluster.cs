@@ -115,7 +115,7 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
     {
         Ended? health = null;
         var contact = AddressOf(Nodes.ToList().IndexOf(node) + 1);
-        await Wait.UntilAsync(async () => (health = await RunAsync(node, "health", "--contact", contact)).ExitCode == 0,
+        await UntilAsync(async () => (health = await RunAsync(node, "health", "--contact", contact)).ExitCode == 0,
             () => $"{health}\n{string.Join('\n', _nodes[node].Lines)}");
     }
 

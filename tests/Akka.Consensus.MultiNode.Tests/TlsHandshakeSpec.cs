@@ -39,7 +39,7 @@ public sealed class TlsHandshakeSpec : IDisposable
             RemoteCertificateValidationCallback = (_, certificate, _, _) => own.Equals(certificate),
         }));
 
-        Assert.Null(await accepted.WaitAsync(Tool.Patience));
+        Assert.Null(await accepted.WaitAsync(Patience));
         Assert.True(stream.IsAuthenticated, "the stranger has not shown his certificate");
         Assert.False(linked.Pending());
     }

@@ -125,7 +125,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         await File.WriteAllTextAsync(cluster.AuthorityFile, both);
         using var holder = cluster.StartCommand("holder", "lock", "held", "--wait", "5m", "--ttl", "1m", "--",
             "sh", "-c", "echo held; read line; exit 3");
-        Assert.Equal("held", await holder.StandardOutput.ReadLineAsync().WaitAsync(Tool.Patience));
+        Assert.Equal("held", await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience));
 
         foreach (var authority in new[] { cluster.Authority, successor })
         {
@@ -145,7 +145,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
     [Fact(DisplayName = "Who hangs up during a handshake should end nobody")]
     public async Task Who_hangs_up_should_end_nobody()
     {
-        await Wait.UntilAsync(() => cluster.HungUp >= 3, () => "nobody asked the one who hangs up");
+        await UntilAsync(() => cluster.HungUp >= 3, () => "nobody asked the one who hangs up");
 
         await cluster.ReadyAsync();
         Assert.True(cluster.IsRunning(1) && cluster.IsRunning(2));
@@ -173,7 +173,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         {
             await stream.AuthenticateAsClientAsync("127.0.0.1");
             await stream.WriteAsync(new byte[64]);
-            Assert.Equal(0, await stream.ReadAsync(new byte[1]).AsTask().WaitAsync(Tool.Patience)); // hung up
+            Assert.Equal(0, await stream.ReadAsync(new byte[1]).AsTask().WaitAsync(Patience)); // hung up
         }
         catch (Exception refused) when (refused is AuthenticationException or IOException)
         {
@@ -181,7 +181,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         }
     }
 
-    private Task UntilLoggedAsync(int node, string reason) => Wait.UntilAsync(
+    private Task UntilLoggedAsync(int node, string reason) => UntilAsync(
         () => cluster.LogOf(node)
             .Any(l => l.Contains("TLS: refused", StringComparison.Ordinal) && l.Contains(reason, StringComparison.Ordinal)),
         () => $"node-{node} did not say '{reason}'");

@@ -12,9 +12,6 @@ public sealed record Ended(int ExitCode, string Output, string Error)
 /// <summary>The command line tool, run as a user runs it: the built executable, in a process of its own.</summary>
 public static class Tool
 {
-    /// <summary>Far longer than anything here takes; a test that hangs ends with this.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
-
     /// <summary>A time to live whose end a test waits for. A holder that stalls for three seconds still keeps its command.</summary>
     public const string ShortTtl = "10s";
 
@@ -90,13 +87,10 @@ public static class Tool
 
     private static string Find()
     {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        var configuration = folder.FullName.Contains($"{Path.DirectorySeparatorChar}Release{Path.DirectorySeparatorChar}",
+        var configuration = AppContext.BaseDirectory.Contains($"{Path.DirectorySeparatorChar}Release{Path.DirectorySeparatorChar}",
             StringComparison.Ordinal)
             ? "Release"
             : "Debug";
-        while (!File.Exists(Path.Combine(folder.FullName, "Akka.Consensus.sln")))
-            folder = folder.Parent ?? throw new InvalidOperationException("the tests run within the repository");
-        return Path.Combine(folder.FullName, "src", "Akka.Consensus.Cli", "bin", configuration, "net10.0", "akka-consensus");
+        return Path.Combine(Repository.Root, "src", "Akka.Consensus.Cli", "bin", configuration, "net10.0", "akka-consensus");
     }
 }

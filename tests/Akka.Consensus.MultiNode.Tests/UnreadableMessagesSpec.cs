@@ -37,7 +37,7 @@ public sealed class UnreadableMessagesSpec(SharedCluster shared) : IClassFixture
 
         // Of this the node says something in any case, and after all that came before it.
         proposer.Tell(new Packet(Core.RoleAddress.Proposer(new NodeId("node-2")), new Heartbeat()));
-        await Wait.UntilAsync(() => shared.Cluster.LogOf("node-1") is var said
+        await UntilAsync(() => shared.Cluster.LogOf("node-1") is var said
             && said.Contains("messages were refused", StringComparison.Ordinal)
             && said.Contains(Said, StringComparison.Ordinal));
 

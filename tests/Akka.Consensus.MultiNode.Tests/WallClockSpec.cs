@@ -66,7 +66,7 @@ public sealed class WallClockSpec(SteadyCluster steady)
         Assert.True(long.Parse(waited.Output, CultureInfo.InvariantCulture) > before, waited.ToString());
     }
 
-    private static async Task<string> BallotAsync(RealCluster cluster) => (await cluster.Locks.GetStatusAsync(Tool.Patience)).Ballot!;
+    private static async Task<string> BallotAsync(RealCluster cluster) => (await cluster.Locks.GetStatusAsync(Patience)).Ballot!;
 
     /// <summary>Holds the lock until a line comes, and says the token and the time meanwhile.</summary>
     private static Process Hold(RealCluster cluster, WallClock clock) => Tool.Start(
@@ -81,7 +81,7 @@ public sealed class WallClockSpec(SteadyCluster steady)
     /// <returns>The token.</returns>
     private static async Task<long> ReadUntilAsync(Process holder, TimeSpan off, TimeSpan forSoLong)
     {
-        using var patience = new CancellationTokenSource(Tool.Patience);
+        using var patience = new CancellationTokenSource(Patience);
         var since = new Stopwatch();
         while (await holder.StandardOutput.ReadLineAsync(patience.Token) is { } line)
         {

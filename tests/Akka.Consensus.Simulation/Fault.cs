@@ -1,10 +1,9 @@
 namespace Akka.Consensus.Simulation;
 
 /// <summary>
-/// What can go wrong. Each is counted when it strikes, once for each message, write, process or cut that it strikes, and only while the
-/// faulty time lasts. What follows from a fault is not counted again (the messages behind one that is late, the writes of a process that
-/// stands still, the election after a crash), with one exception: each message that a cut link swallows is a lost message, in a row of its
-/// own.
+/// The kinds of faults. A fault is counted when it is injected, once per affected message, write, process or partition, and only during the
+/// fault phase. Its consequences are not counted (the messages behind a late one, the writes of a paused process, the election after a
+/// crash). The one exception is a message lost on a cut link, which is counted in a separate row.
 /// </summary>
 internal enum Fault
 {
@@ -14,13 +13,13 @@ internal enum Fault
     /// <summary>A message arrives twice.</summary>
     Doubling,
 
-    /// <summary>A message overtakes an earlier one of the same pair. One that might have and did not is no fault.</summary>
+    /// <summary>A message overtakes an earlier one between the same endpoints. Only an actual reordering counts.</summary>
     Overtaking,
 
-    /// <summary>A message is later than the longest usual delay of its run, by up to seconds.</summary>
+    /// <summary>A message takes longer than the run's normal maximum delay, by up to seconds.</summary>
     Straggling,
 
-    /// <summary>A message is held in a clogged link, and released with all others when the link is clear.</summary>
+    /// <summary>A message is held in a clogged link, and released with all others when the link clears.</summary>
     Clogging,
 
     /// <summary>Two groups of processes are cut off from each other.</summary>
@@ -29,7 +28,7 @@ internal enum Fault
     /// <summary>Links are cut in one direction only.</summary>
     OneWay,
 
-    /// <summary>Some links between nodes are cut: who can reach whom is no longer the same for all.</summary>
+    /// <summary>Some links between nodes are cut, so that nodes differ in which others they can reach.</summary>
     Partial,
 
     /// <summary>One node is cut off from all others.</summary>
@@ -41,14 +40,14 @@ internal enum Fault
     /// <summary>A message is lost on a cut link.</summary>
     CutMessage,
 
-    /// <summary>A write takes longer than the disk's usual longest time.</summary>
+    /// <summary>A write takes longer than the disk's normal maximum.</summary>
     SlowWrite,
 
-    /// <summary>A write hangs: for seconds, or until it is given up.</summary>
+    /// <summary>A write hangs for seconds, or until it times out.</summary>
     HungWrite,
 
     /// <summary>
-    /// A write fails: nothing of it is stored, or a part, or all, or all of it later. The role stops and is started again.
+    /// A write fails. Nothing, a part or all of it is stored, or all of it is stored later. The role stops and is restarted.
     /// </summary>
     FailedWrite,
 
@@ -58,10 +57,10 @@ internal enum Fault
     /// <summary>A node crashes and starts again with an empty disk.</summary>
     WipedDisk,
 
-    /// <summary>A node crashes and starts again with its disk as it was some time before.</summary>
+    /// <summary>A node crashes and restarts with an earlier state of its disk.</summary>
     RevertedDisk,
 
-    /// <summary>A node crashes. Of what was not durable a random prefix is kept.</summary>
+    /// <summary>A node crashes. A random prefix of its pending writes is kept.</summary>
     NodeCrash,
 
     /// <summary>All nodes crash at once.</summary>
@@ -70,7 +69,7 @@ internal enum Fault
     /// <summary>One role of a node stops and is started again.</summary>
     RoleCrash,
 
-    /// <summary>A node stands still.</summary>
+    /// <summary>A node is paused.</summary>
     NodePause,
 
     /// <summary>A node is asked to stop, hands over if it leads, and stops.</summary>
@@ -79,18 +78,18 @@ internal enum Fault
     /// <summary>A client crashes.</summary>
     ClientCrash,
 
-    /// <summary>A client stands still, perhaps for longer than its session lives.</summary>
+    /// <summary>A client is paused, possibly for longer than its session's time to live.</summary>
     ClientPause,
 
-    /// <summary>A clock runs faster or slower than clients are told that clocks do.</summary>
+    /// <summary>A clock drifts beyond the bound that clients assume.</summary>
     ExcessiveDrift,
 
-    /// <summary>A node is left dead, cut off, or with one link, when the others are healed.</summary>
+    /// <summary>A node is left down, isolated, or with one link, when the others are healed.</summary>
     LeftBroken,
 
     /// <summary>A node crashes, and one bit of a journal or of the snapshot changes.</summary>
     FlippedBit,
 
-    /// <summary>A node's disk takes no snapshot any more.</summary>
+    /// <summary>A node's disk no longer stores snapshots.</summary>
     RefusedSnapshot,
 }

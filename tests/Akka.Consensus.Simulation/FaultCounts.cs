@@ -1,6 +1,6 @@
 namespace Akka.Consensus.Simulation;
 
-/// <summary>How often each fault struck.</summary>
+/// <summary>How often each fault was injected.</summary>
 internal sealed class FaultCounts
 {
     private readonly long[] _counts = new long[FaultTable.Rows.Count];

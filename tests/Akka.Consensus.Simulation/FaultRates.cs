@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Akka.Consensus.Simulation;
 
 /// <summary>
-/// How hard each fault strikes in one run, in the measure of its row of the <see cref="FaultTable"/>; 0 is never. Immutable.
+/// The intensity of each fault in one run, in the unit of its row in the <see cref="FaultTable"/>; 0 means never. Immutable.
 /// </summary>
 internal sealed class FaultRates
 {
@@ -11,17 +11,17 @@ internal sealed class FaultRates
 
     private FaultRates(long[] rates) => _rates = rates;
 
-    /// <summary>Nothing ever strikes.</summary>
+    /// <summary>No faults.</summary>
     public static FaultRates None { get; } = new(new long[FaultTable.Rows.Count]);
 
     public long this[Fault fault] => _rates[(int)fault];
 
-    /// <summary>The faults that take part.</summary>
+    /// <summary>The enabled faults.</summary>
     public IEnumerable<Fault> Active => FaultTable.Rows.Where(r => this[r.Fault] > 0).Select(r => r.Fault);
 
     /// <summary>
-    /// Draws which take part, and how hard. Half of the numbers come from the hardest third of their range: at low rates an acceptor that
-    /// forgets goes unnoticed for millions of steps.
+    /// Draws the enabled faults and their intensities. Half of the intensities come from the top third of their range: at low rates, an
+    /// acceptor that loses state goes unnoticed for millions of steps.
     /// </summary>
     public static FaultRates Draw(Prng random)
     {
@@ -37,10 +37,10 @@ internal sealed class FaultRates
         return new FaultRates(rates);
     }
 
-    /// <summary>The same without one of them.</summary>
+    /// <summary>A copy with one fault disabled.</summary>
     public FaultRates Without(Fault fault) => With(fault, 0);
 
-    /// <summary>The same with one of them at another rate.</summary>
+    /// <summary>A copy with another rate for one fault.</summary>
     public FaultRates With(Fault fault, long rate)
     {
         var rates = (long[])_rates.Clone();
@@ -48,7 +48,7 @@ internal sealed class FaultRates
         return new FaultRates(rates);
     }
 
-    /// <summary>The same, striking so many times in a hundred.</summary>
+    /// <summary>A copy with the fault frequencies scaled to a percentage.</summary>
     public FaultRates Scaled(int percent)
     {
         var rates = FaultTable.Rows.Select(r => r.Measure switch

@@ -1,30 +1,30 @@
 namespace Akka.Consensus.Simulation;
 
-/// <summary>What the number means that says how hard a fault strikes.</summary>
+/// <summary>The unit of a fault's intensity.</summary>
 internal enum Measure
 {
-    /// <summary>So many times in a million messages, writes, or whatever it strikes.</summary>
+    /// <summary>Occurrences per million messages, writes, or other targets.</summary>
     Chance,
 
-    /// <summary>On average once in so many microseconds.</summary>
+    /// <summary>The mean interval between occurrences, in microseconds.</summary>
     Interval,
 
-    /// <summary>So many parts per million.</summary>
+    /// <summary>A magnitude, in parts per million.</summary>
     Extent,
 
-    /// <summary>Nothing: it follows from others.</summary>
+    /// <summary>No intensity: the fault results from other faults.</summary>
     None,
 }
 
-/// <summary>How a fault takes part in the swarm.</summary>
-/// <param name="Fault">Which.</param>
-/// <param name="Measure">What its number means.</param>
-/// <param name="Share">In how many of a hundred seeds it takes part; 0 where a plan draws that by itself.</param>
-/// <param name="Mildest">The number at its mildest.</param>
-/// <param name="Hardest">The number at its hardest.</param>
+/// <summary>The swarm testing parameters of a fault.</summary>
+/// <param name="Fault">The fault.</param>
+/// <param name="Measure">The unit of its intensity.</param>
+/// <param name="Share">The percentage of seeds that enable it; 0 if a plan draws that itself.</param>
+/// <param name="Mildest">The mildest intensity.</param>
+/// <param name="Hardest">The most severe intensity.</param>
 internal sealed record FaultRow(Fault Fault, Measure Measure, int Share = 0, long Mildest = 0, long Hardest = 0);
 
-/// <summary>All faults, with how often and how hard they strike.</summary>
+/// <summary>All faults, with their frequencies and intensities.</summary>
 internal static class FaultTable
 {
     private const long Ms = Schedule.Millisecond;
@@ -63,15 +63,15 @@ internal static class FaultTable
         new(Fault.RefusedSnapshot, Measure.Interval, 0, 4 * Second, Second / 2),
     ];
 
-    /// <summary>The names that a person types, in the order of <see cref="Fault"/>.</summary>
+    /// <summary>The command-line names, in the order of <see cref="Fault"/>.</summary>
     public static IReadOnlyList<string> Names { get; } = [.. Rows.Select(r => Kebab(r.Fault.ToString()))];
 
-    /// <summary>The names of those that can be switched on and off.</summary>
+    /// <summary>The names of the faults that can be switched on and off.</summary>
     public static IReadOnlyList<string> Switches { get; } = [.. Rows.Where(r => r.Measure != Measure.None).Select(r => Name(r.Fault))];
 
     public static string Name(Fault fault) => Names[(int)fault];
 
-    /// <summary>The fault with this name; null if there is none, or none that can be switched.</summary>
+    /// <summary>The fault with this name; null if there is none, or it cannot be switched.</summary>
     public static Fault? Find(string name)
     {
         var row = Rows.FirstOrDefault(r => r.Measure != Measure.None && Name(r.Fault) == name);

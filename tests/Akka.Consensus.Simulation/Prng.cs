@@ -1,8 +1,6 @@
 namespace Akka.Consensus.Simulation;
 
-/// <summary>
-/// What random numbers are for. Each use draws from a stream of its own, so that a change to one leaves the others as they were.
-/// </summary>
+/// <summary>The uses of random numbers. Each use has its own stream, so that a change to one does not affect the others.</summary>
 internal enum RandomStream
 {
     Plan,
@@ -16,7 +14,7 @@ internal enum RandomStream
 }
 
 /// <summary>
-/// Random numbers of our own: the same seed gives the same numbers in every version of .NET (System.Random does not promise that).
+/// A random number generator that gives the same numbers for a seed in every version of .NET. System.Random does not guarantee that.
 /// </summary>
 /// <remarks>xoshiro256** of Blackman and Vigna (2018), seeded by splitmix64. Not thread-safe.</remarks>
 internal sealed class Prng
@@ -36,13 +34,13 @@ internal sealed class Prng
         _d = SplitMix(ref seed);
     }
 
-    /// <summary>The numbers of a seed for one use.</summary>
+    /// <summary>Creates the stream of a seed for one use.</summary>
     public Prng(ulong seed, RandomStream stream)
         : this(Mixed(seed) ^ Mixed(~(ulong)stream))
     {
     }
 
-    /// <summary>A seed for the same plan with other luck; of 0, the seed itself.</summary>
+    /// <summary>Derives a seed for the same plan with other random numbers. Variation 0 gives the seed itself.</summary>
     public static ulong Reseeded(ulong seed, int variation) => variation == 0 ? seed : Mixed(seed ^ Mixed((ulong)variation));
 
     public ulong Next()
@@ -64,10 +62,10 @@ internal sealed class Prng
     /// <summary>Both ends included.</summary>
     public long Between(long low, long high) => low + Below(high - low + 1);
 
-    /// <summary>True so many times in a million.</summary>
+    /// <summary>True with a probability given in parts per million.</summary>
     public bool Chance(long partsPerMillion) => partsPerMillion > 0 && Below(Million) < partsPerMillion;
 
-    /// <summary>True so many times in a hundred.</summary>
+    /// <summary>True with a probability given in percent.</summary>
     public bool Percent(int percent) => Below(100) < percent;
 
     public T Pick<T>(IReadOnlyList<T> items) => items[(int)Below(items.Count)];

@@ -1,20 +1,20 @@
 namespace Akka.Consensus.Simulation;
 
-/// <summary>Something that happens when its time has come: an object, where it happens so often that closures would be a burden.</summary>
+/// <summary>A scheduled event as an object, for events so frequent that closures would be too expensive.</summary>
 internal abstract class ScheduledEvent
 {
     public abstract void Happen();
 }
 
 /// <summary>
-/// Virtual time, in microseconds, and what happens when. Things due at the same time happen in the order they were scheduled.
+/// Virtual time, in microseconds, and the event queue. Events that are due at the same time run in the order they were scheduled.
 /// </summary>
 internal class Schedule
 {
     public const long Millisecond = 1_000;
     public const long Second = 1_000_000;
 
-    // Time and order in one number: 2^39 microseconds are six days, and a run that schedules 2^24 things does not end.
+    // Time and order share one number: 2^39 microseconds are six days, and a run that schedules 2^24 events is considered endless.
     private const int SequenceBits = 24;
 
     private readonly PriorityQueue<object, long> _due = new(1024);
@@ -24,7 +24,7 @@ internal class Schedule
 
     public long Now { get; protected set; }
 
-    /// <summary>How many things have happened: messages delivered, ticks, writes finished, faults, and what applications did.</summary>
+    /// <summary>The number of steps so far: message deliveries, ticks, completed writes, faults and application actions.</summary>
     public long Steps => _happened - _glances;
 
     public void After(long delay, Action action) => At(Now + delay, action);
@@ -33,14 +33,14 @@ internal class Schedule
 
     public void At(long time, ScheduledEvent scheduled) => Add(time, scheduled);
 
-    /// <summary>As <see cref="After"/>, for those who only look: what they do is not counted as a step of the run.</summary>
+    /// <summary>Like <see cref="After"/>, for actions that only observe. They do not count as steps of the run.</summary>
     public void Poll(long delay, Action look) => After(delay, () =>
     {
         _glances++;
         look();
     });
 
-    /// <summary>Lets the next thing happen, if it is due before the end.</summary>
+    /// <summary>Runs the next event, if it is due before the end.</summary>
     public bool Step(long end)
     {
         if (!_due.TryPeek(out var next, out var key) || key >> SequenceBits >= end)
@@ -59,7 +59,7 @@ internal class Schedule
         return true;
     }
 
-    /// <summary>Something is to happen: a <see cref="ScheduledEvent"/>, or an <see cref="Action"/>.</summary>
+    /// <summary>Schedules a <see cref="ScheduledEvent"/> or an <see cref="Action"/>.</summary>
     protected virtual void Add(long time, object what)
     {
         if (_sequence >> SequenceBits > 0)

@@ -1,8 +1,8 @@
 namespace Akka.Consensus.Simulation;
 
-/// <summary>Something that must always hold did not.</summary>
-/// <param name="id">Which: a name of the list of oracles.</param>
-/// <param name="what">What was seen instead.</param>
+/// <summary>An invariant was violated.</summary>
+/// <param name="id">The name of the oracle.</param>
+/// <param name="what">A description of the violation.</param>
 internal sealed class ViolationException(string id, string what) : Exception($"{id}: {what}")
 {
     public string Id { get; } = id;

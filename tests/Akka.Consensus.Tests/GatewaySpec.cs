@@ -18,7 +18,6 @@ namespace Akka.Consensus.Tests;
 /// <summary>What a process outside the cluster can say to three voters, each in an ActorSystem with a port of its own.</summary>
 public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster>
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
     private static readonly NodeId Named = new("node-2");
     private static readonly ClientId Client = new("outsider");
 
@@ -173,6 +172,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         target.Tell(question, modest);
 
         await answer.ReadAsync().AsTask().WaitAsync(Patience);
+        await answers.WaitToReadAsync().AsTask().WaitAsync(Patience);
         Assert.InRange(answers.Count, 1, Questions / 2);
     }
 

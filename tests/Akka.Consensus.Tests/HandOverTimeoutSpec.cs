@@ -22,10 +22,10 @@ public sealed class HandOverTimeoutSpec
             }
             """));
         using var hanging = Inbox.Create(system);
-        var asked = hanging.ReceiveAsync(TestCluster.Patience);
+        var asked = hanging.ReceiveAsync(Patience);
         ShutdownHandOver.BeforeShutdown(system, Consensus.Get(system), hanging.Receiver);
 
-        await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterLeavingReason.Instance).WaitAsync(TestCluster.Patience);
+        await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterLeavingReason.Instance).WaitAsync(Patience);
 
         Assert.IsType<HandOverLeadership>(await asked);
     }

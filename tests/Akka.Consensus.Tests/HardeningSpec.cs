@@ -11,15 +11,13 @@ namespace Akka.Consensus.Tests;
 /// <summary>What whoever can connect must not be able to do.</summary>
 public sealed class HardeningSpec
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     [Theory(DisplayName = "A type that a message on the wire names should be created by Akka as it is, and not by a node that refuses "
         + "JSON")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_type_that_a_message_names_should_not_be_created(bool refuses)
     {
-        var shipped = await File.ReadAllTextAsync(Path.Combine(ReadmeSpec.Root, "hocon", "serialization.conf"));
+        var shipped = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "hocon", "serialization.conf"));
         using var victim = System(refuses ? shipped : "");
         using var attacker = System("");
         var arrived = new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously);

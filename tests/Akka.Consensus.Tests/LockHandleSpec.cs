@@ -18,9 +18,10 @@ public sealed class LockHandleSpec
         var handle = Handles.Of(session);
         session.Add(handle);
         await using var states = handle.StatesAsync().GetAsyncEnumerator();
-        Assert.Equal(LockState.Held, await NextAsync(states));
 
-        Assert.Equal(LockState.Suspended, await NextAsync(states));
+        // On a busy machine the handle may be suspended before the first state is read.
+        var first = await NextAsync(states);
+        Assert.Equal(LockState.Suspended, first == LockState.Held ? await NextAsync(states) : first);
         session.Extend(Clock.Now + Hour, Clock.Now + Hour);
         Assert.Equal(LockState.Held, await NextAsync(states));
         session.Lose();

@@ -310,10 +310,5 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         Assert.Equal((held.Token, true), (gone.WasGranted, gone.IsRemembered));
     }
 
-    private async Task WaitingAsync(string name, int count)
-    {
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while ((await First.DescribeAsync(name, cancellationToken: patience.Token)).Waiting != count)
-            await Task.Delay(10, patience.Token);
-    }
+    private Task WaitingAsync(string name, int count) => First.UntilWaitingAsync(name, count);
 }

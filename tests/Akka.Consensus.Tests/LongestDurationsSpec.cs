@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.SinglePaxos;
 using Akka.Consensus.Locks;
@@ -14,8 +15,6 @@ namespace Akka.Consensus.Tests;
 /// <summary>What one call says must not cost the others of its process what they hold: the session is shared by all.</summary>
 public sealed class LongestDurationsSpec(TestCluster cluster) : IClassFixture<TestCluster>
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     [Fact(DisplayName = "The longest durations should mean that there is no limit, and cost nobody a lock")]
     public async Task The_longest_durations_should_mean_no_limit()
     {
@@ -64,14 +63,14 @@ public sealed class LongestDurationsSpec(TestCluster cluster) : IClassFixture<Te
         client.Tell(second);
 
         await Assert.ThrowsAsync<ArgumentException>(() => second.Result.Task.WaitAsync(Patience));
-        client.Tell(new CancelCall(first.Number));
-        Assert.Null(await first.Result.Task.WaitAsync(Patience));
         Assert.True(await kept.ConfirmAsync());
-        Assert.Equal(LockState.Held, kept.State);
+        await kept.ReleaseAsync();
+        await using var granted = (await first.Result.Task.WaitAsync(Patience)).Handle;
+        Assert.Equal(LockState.Held, granted?.State);
 
-        // Two questions of one number: no application can ask so. They go to a node that does not exist, so the first stays pending.
-        static QueryCall Asked() => new(new LockQuery(default, 1L << 50, "alone/kept", "", IsLinearizable: true), Patience,
-            new TaskCompletionSource<IQueryAnswer?>(TaskCreationOptions.RunContinuationsAsynchronously), Only: new NodeId("nobody"));
+        // Two acquires of one number: no application can ask so. The first waits for the lock, so it is pending when the second arrives.
+        static AcquireCall Asked() => new(1L << 50, new Acquire("alone/kept", Waits: true), new AcquireTerms(), new LockOwner(),
+            Queued: null, new(TaskCreationOptions.RunContinuationsAsynchronously));
     }
 
     [Fact(DisplayName = "A transaction may be waited for as long as anybody likes")]

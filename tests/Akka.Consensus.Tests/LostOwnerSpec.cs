@@ -14,8 +14,6 @@ namespace Akka.Consensus.Tests;
 /// <summary>An owner that has lost a lock by the clock, of which the client's core, which looks now and then, does not know yet.</summary>
 public sealed class LostOwnerSpec : IDisposable
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     private readonly ActorSystem _system = ActorSystem.Create("client");
 
     [Fact(DisplayName = "What an owner is granted after it has lost another lock should be given back, and not be handed out")]

@@ -7,8 +7,6 @@ namespace Akka.Consensus.Tests;
 /// <summary>Clients outside that reach all voters, while one voter reaches no other.</summary>
 public sealed class MinoritySpec : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     private readonly TestCluster _cluster = TestCluster.ThatCanBeCut();
 
     public Task InitializeAsync() => _cluster.InitializeAsync();
@@ -28,12 +26,5 @@ public sealed class MinoritySpec : IAsyncLifetime
 
         Assert.Equal(LockState.Held, after.State);
         Assert.True(await before.ConfirmAsync());
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while (!await condition())
-            await Task.Delay(20, patience.Token);
     }
 }

@@ -6,8 +6,6 @@ namespace Akka.Consensus.Tests;
 /// <summary>Where the voters have a secret for operators, nobody else takes anything away from others.</summary>
 public sealed class OperatorSecretSpec
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     [Fact(DisplayName = "Without the operators' secret a client should neither take a lock away nor end a session, and be told what it "
         + "lacks; with it it should")]
     public async Task Only_operators_should_take_things_away()

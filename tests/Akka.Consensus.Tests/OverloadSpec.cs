@@ -15,8 +15,6 @@ public sealed class BusyLeader : IAsyncLifetime
 /// <summary>More than there is room for: in the process that asks, and in the cluster.</summary>
 public sealed class OverloadSpec(BusyLeader queue) : IClassFixture<BusyLeader>
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     private readonly TestCluster _cluster = queue.Cluster;
 
     [Fact(DisplayName = "What an overloaded leader refuses should be asked again, until everybody has had a turn")]

@@ -30,7 +30,7 @@ public sealed class PeersSpec : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        using var patience = new CancellationTokenSource(TestCluster.Patience);
+        using var patience = new CancellationTokenSource(Patience);
         var cluster = Cluster.Cluster.Get(_system);
         await cluster.JoinAsync(cluster.SelfAddress, patience.Token);
         while (!cluster.State.SeenBy.Contains(cluster.SelfAddress))

@@ -20,8 +20,6 @@ public sealed class ReadLevelsSpec : IAsyncLifetime
 {
     private const string Name = "counter";
 
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     private readonly TestCluster _cluster =
         TestCluster.ThatCanBeCut($"state-machines.{Name} = \"{typeof(Counter).FullName}, Akka.Consensus.Tests\"");
 
@@ -76,7 +74,8 @@ public sealed class ReadLevelsSpec : IAsyncLifetime
         var behind = await FollowerAsync(owner);
         await CutOffAsync(behind);
         await using var held = await owner.Get("after").AcquireAsync(Patience);
-        Task<LockQueryAnswer> AskAsync(ReplicatedLocks locks, Consistency consistency, TimeSpan timeout) => locks.AskAsync<LockQueryAnswer>(
+        Task<LockQueryAnswer> AskAsync(ReplicatedLocks locks, Consistency consistency, TimeSpan timeout) =>
+            locks.Client.AskAsync<LockQueryAnswer>(
             id => new LockQuery(default, id, held.Name, "", IsLinearizable: true), consistency, timeout, CancellationToken.None, behind);
 
         Assert.Empty((await AskAsync(owner, Consistency.Eventual, Patience)).Locks);
@@ -110,13 +109,6 @@ public sealed class ReadLevelsSpec : IAsyncLifetime
     private Task SetAsync(NodeId node, ThrottleMode mode) =>
         _cluster.SetThrottleAsync(_cluster.Node(node.Value[^1] - '1'), ThrottleTransportAdapter.Direction.Both, mode);
 
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while (!await condition())
-            await Task.Delay(20, patience.Token);
-    }
-
     /// <summary>A process that notes what it does. An increment is a write of the number that it makes.</summary>
     private sealed class Recorder(int number, ActorSystem system, Func<long> tick)
     {
@@ -132,7 +124,7 @@ public sealed class ReadLevelsSpec : IAsyncLifetime
         public async Task<Recording> ReadAsync(Consistency consistency, NodeId? only = null, TimeSpan? timeout = null)
         {
             var call = tick();
-            var answer = await Locks.AskAsync<StateMachineQueryAnswer>(
+            var answer = await Locks.Client.AskAsync<StateMachineQueryAnswer>(
                 id => new StateMachineQuery(default, id, Name, new Value([]), IsLinearizable: true), consistency, timeout ?? Patience,
                     default,
                 only);

@@ -13,7 +13,7 @@ namespace Akka.Consensus.Tests;
 /// <summary>The READMEs say what is so.</summary>
 public sealed partial class ReadmeSpec(TestCluster cluster) : IClassFixture<TestCluster>
 {
-    internal static readonly string Root = FindRoot();
+    private static readonly string Root = Repository.Root;
 
     private static readonly string[] Files =
     [
@@ -128,7 +128,7 @@ public sealed partial class ReadmeSpec(TestCluster cluster) : IClassFixture<Test
 
         var salary = Akka.Consensus.Transactions.AtomicCommit.Get(system).Begin();
         salary.Enlist(ada, new ReadmeTransactions.Deposit(100));
-        Assert.Equal(new Akka.Consensus.Transactions.Committed(), await salary.CommitAsync(TestCluster.Patience));
+        Assert.Equal(new Akka.Consensus.Transactions.Committed(), await salary.CommitAsync(Patience));
         Assert.Equal("both have it",
             await ReadmeTransactions.TransferAsync(system, await IdleAsync(ada, 100), Open("carl"), CancellationToken.None));
     }
@@ -136,9 +136,7 @@ public sealed partial class ReadmeSpec(TestCluster cluster) : IClassFixture<Test
     /// <summary>Whoever commits hears of it before the participants do.</summary>
     private static async Task<IActorRef> IdleAsync(IActorRef account, long balance)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while (await account.Ask<long>("balance", patience.Token) != balance)
-            await Task.Delay(20, patience.Token);
+        await UntilAsync(async () => await account.Ask<long>("balance", Patience) == balance);
         return account;
     }
 
@@ -164,7 +162,7 @@ public sealed partial class ReadmeSpec(TestCluster cluster) : IClassFixture<Test
     public async Task The_code_that_reads_with_a_token_should_run()
     {
         var locks = ReplicatedLocks.Get(cluster.Node(2));
-        await using var held = await locks.Get("orders/42").AcquireAsync(TestCluster.Patience);
+        await using var held = await locks.Get("orders/42").AcquireAsync(Patience);
 
         Assert.Equal(held.Token, Assert.Single(await ReadmeExample.ReadAsync(locks, CancellationToken.None)).Token);
     }
@@ -187,7 +185,7 @@ public sealed partial class ReadmeSpec(TestCluster cluster) : IClassFixture<Test
         ReadmeExample.Ship(cluster.Node(0), Guarded.Props(me), held, me);
 
         Assert.Equal(1, SqlDatabase.Execute(connection, "DELETE FROM orders WHERE state = 'packed'"));
-        Assert.Equal("ship 42", await answers.Task.WaitAsync(TestCluster.Patience));
+        Assert.Equal("ship 42", await answers.Task.WaitAsync(Patience));
         await Assert.ThrowsAsync<StaleTokenException>(
             () => ReadmeExample.PackAsync(database.Guard, connection, old, CancellationToken.None));
     }
@@ -204,16 +202,14 @@ public sealed partial class ReadmeSpec(TestCluster cluster) : IClassFixture<Test
         Assert.Equal("before", await leaders.Reader.ReadAsync());
         var schedule = new Schedule();
         var leading = ReadmeExample.LeadAsync(locks, schedule, CancellationToken.None);
-        using var patience = new CancellationTokenSource(TestCluster.Patience);
-        while ((await locks.DescribeAsync("akka.consensus.election/scheduler", cancellationToken: patience.Token)).Waiting == 0)
-            await Task.Delay(10, patience.Token);
+        await locks.UntilWaitingAsync("akka.consensus.election/scheduler", 1);
 
         await before.ResignAsync("up to 41");
         await leading;
 
         Assert.Equal("up to 41", schedule.From);
         foreach (var leader in new[] { null, "10.0.0.7:8080", null })
-            Assert.Equal(leader, await leaders.Reader.ReadAsync(patience.Token));
+            Assert.Equal(leader, await leaders.Reader.ReadAsync().AsTask().WaitAsync(Patience));
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => following);
     }
@@ -226,11 +222,11 @@ public sealed partial class ReadmeSpec(TestCluster cluster) : IClassFixture<Test
         var shipping = system.ActorOf(Props.Create(() => new Keeper(shipped)));
         var shipper = system.ActorOf(Props.Create(() => new ReadmeExample.Shipper(ReplicatedLocks.Get(system).Broker, shipping)));
 
-        var fenced = Assert.IsType<Fenced>(await shipped.Task.WaitAsync(TestCluster.Patience));
+        var fenced = Assert.IsType<Fenced>(await shipped.Task.WaitAsync(Patience));
         Assert.Equal("ship 42", fenced.Message);
         Assert.True(await ReplicatedLocks.Get(cluster.Node(0)).ForceReleaseAsync("orders/42", fenced.Token, "ops"));
 
-        await shipper.WatchAsync().WaitAsync(TestCluster.Patience);
+        await shipper.WatchAsync().WaitAsync(Patience);
     }
 
     [Theory(DisplayName = "Every setting that the README names should exist")]
@@ -259,14 +255,6 @@ public sealed partial class ReadmeSpec(TestCluster cluster) : IClassFixture<Test
             Assert.Equal(typeof(ConsensusLease), Type.GetType(config.GetString(lease), throwOnError: true));
             Assert.Equal(config.GetString(lease), Consensus.DefaultConfig().GetString(lease));
         }
-    }
-
-    private static string FindRoot()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "Akka.Consensus.sln")))
-            folder = folder.Parent ?? throw new InvalidOperationException("the tests run within the repository");
-        return folder.FullName;
     }
 
     /// <summary>Keeps the first thing that it is told.</summary>

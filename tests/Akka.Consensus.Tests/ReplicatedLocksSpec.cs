@@ -6,8 +6,6 @@ namespace Akka.Consensus.Tests;
 /// <summary>The API, on three voters with journals on disk.</summary>
 public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<TestCluster>
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     [Fact(DisplayName = "A lock should have one owner at a time, and each a higher token")]
     public async Task A_lock_should_have_one_owner_at_a_time()
     {

@@ -8,8 +8,6 @@ namespace Akka.Consensus.Tests;
 /// <summary>A client and a voter whose connections fall silent, and new ones work: as after a long cut of the network.</summary>
 public sealed class SilentConnectionsSpec
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     [Theory(DisplayName = "A connection that has fallen silent should be given up for a new one, by Akka's own transport and by ours")]
     [InlineData(false)]
     [InlineData(true)]

@@ -10,8 +10,6 @@ namespace Akka.Consensus.Tests;
 /// <summary>Who waits for a lock while an outage takes longer than its session lives.</summary>
 public sealed class StandbySpec(OwnersCluster owners) : IClassFixture<OwnersCluster>
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     private readonly TestCluster _cluster = owners.Cluster;
 
     [Fact(DisplayName = "Who waits should go on waiting after an outage that took longer than its session lived, in a new place in line, "

@@ -18,9 +18,6 @@ namespace Akka.Consensus.Tests;
 /// </summary>
 public sealed class TestCluster : IAsyncLifetime
 {
-    /// <summary>Far longer than anything in these tests takes, on however busy a machine: what hangs ends with this.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
-
     /// <summary>
     /// Below <c>akka</c>: a call that names no timeout outlasts a stall and an election. A test that waits for one to expire sets its own.
     /// </summary>
@@ -80,7 +77,7 @@ public sealed class TestCluster : IAsyncLifetime
         using var patience = new CancellationTokenSource(Patience);
         while (true)
         {
-            var answer = await locks.AskAsync<LockQueryAnswer>(id => new LockQuery(default, id, "any", "", IsLinearizable: false),
+            var answer = await locks.Client.AskAsync<LockQueryAnswer>(id => new LockQuery(default, id, "any", "", IsLinearizable: false),
                 Consistency.Eventual, Patience, patience.Token, new NodeId($"node-{index + 1}"));
             if (answer.Applied >= seen.Index)
                 return;

@@ -28,16 +28,14 @@ public sealed class TwoGroupsSpec : IAsyncLifetime
         Consensus.Get(other);
         var (here, there) = (_cluster.Client("session-ttl = 10m"), ReplicatedLocks.Get(other));
 
-        await using var one = await here.Get("shared-name").AcquireAsync(TestCluster.Patience);
-        await using var two = await there.Get("shared-name").AcquireAsync(TestCluster.Patience);
+        await using var one = await here.Get("shared-name").AcquireAsync(Patience);
+        await using var two = await there.Get("shared-name").AcquireAsync(Patience);
 
         Assert.Equal((LockState.Held, LockState.Held), (one.State, two.State));
-        using var patience = new CancellationTokenSource(TestCluster.Patience);
-        while (AkkaCluster.Get(other).State.Members.Count < 4)
-            await Task.Delay(20, patience.Token);
-        var (mine, theirs) = (await here.GetStatusAsync(TestCluster.Patience), await there.GetStatusAsync(TestCluster.Patience));
+        await UntilAsync(() => AkkaCluster.Get(other).State.Members.Count >= 4);
+        var (mine, theirs) = (await here.GetStatusAsync(Patience), await there.GetStatusAsync(Patience));
         Assert.Equal(("default", 3), (mine.Group, mine.Members.Count));
         Assert.Equal(("other", 1, "lone"), (theirs.Group, theirs.Members.Count, theirs.Leader));
-        Assert.Single(await there.ListSessionsAsync(TestCluster.Patience));
+        Assert.Single(await there.ListSessionsAsync(Patience));
     }
 }

@@ -21,8 +21,6 @@ public sealed class UntrustedModeSpec : IDisposable
 {
     private const string Acceptor = "/system/consensus/default/acceptor";
 
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly List<ActorSystem> _systems = [];
 
@@ -233,7 +231,7 @@ public sealed class UntrustedModeSpec : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static Task<string> ShippedAsync(string name) => File.ReadAllTextAsync(Path.Combine(ReadmeSpec.Root, "hocon", $"{name}.conf"));
+    private static Task<string> ShippedAsync(string name) => File.ReadAllTextAsync(Path.Combine(Repository.Root, "hocon", $"{name}.conf"));
 
     private static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
 
@@ -246,13 +244,6 @@ public sealed class UntrustedModeSpec : IDisposable
         var errors = new ConcurrentQueue<string>();
         system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new ErrorListener(errors))), typeof(Error));
         return errors;
-    }
-
-    private static async Task UntilAsync(Func<bool> holds)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while (!holds())
-            await Task.Delay(20, patience.Token);
     }
 
     /// <summary>A cluster of one voter.</summary>
@@ -274,7 +265,7 @@ public sealed class UntrustedModeSpec : IDisposable
 
     private ActorSystem Start(string name, string config, bool isUntrusted = false, Config? trusted = null)
     {
-        var shipped = isUntrusted ? File.ReadAllText(Path.Combine(ReadmeSpec.Root, "hocon", "remote.conf")) : "";
+        var shipped = isUntrusted ? File.ReadAllText(Path.Combine(Repository.Root, "hocon", "remote.conf")) : "";
         var system = ActorSystem.Create(name, ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = WARNING

@@ -17,11 +17,11 @@ public sealed class WithoutAQuorumSpec : IAsyncLifetime
     {
         // The time to live counts by the log: without a quorum no session ends.
         var locks = _cluster.Client($"contact-points = [\"{_cluster.ContactOf(0)}\"], session-ttl = 1h");
-        var held = await locks.Get("left").AcquireAsync(TestCluster.Patience);
+        var held = await locks.Get("left").AcquireAsync(Patience);
         await _cluster.UntilAppliedAsync(0, locks.Seen);
 
         await Task.WhenAll(_cluster.Node(1).Terminate(), _cluster.Node(2).Terminate());
-        var seen = Assert.Single(await locks.ListAsync("left", Consistency.Eventual, TestCluster.Patience));
+        var seen = Assert.Single(await locks.ListAsync("left", Consistency.Eventual, Patience));
         var refusal = await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.ListAsync("left",
             timeout: TimeSpan.FromSeconds(2)));
 

@@ -11,8 +11,6 @@ internal static class Terminal
     /// <summary>The next line of standard input; null at its end.</summary>
     public static string? ReadLine() => Console.ReadLine();
 
-    public static Stream OpenInput() => Console.OpenStandardInput();
-
     /// <summary>Whether the output goes to a file or a pipe.</summary>
     public static bool IsRedirected => Console.IsOutputRedirected;
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Consensus.Actors;
 using Akka.Consensus.Replication.Wire;
 using Akka.Event;
 
@@ -75,10 +76,5 @@ internal sealed class StrategyCheck : UntypedActor, IWithTimers
 
         if (!_different.Keys.Any(d => d.Node == node))
             _same.Add(node);
-    }
-
-    private sealed class Tick
-    {
-        public static Tick Instance { get; } = new();
     }
 }

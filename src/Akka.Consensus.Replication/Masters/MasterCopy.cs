@@ -3,7 +3,6 @@ using Akka.Cluster;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Replication.Copies;
 using Akka.Consensus.Replication.Wire;
-using Akka.Event;
 using Akka.Persistence;
 
 namespace Akka.Consensus.Replication.Masters;
@@ -19,7 +18,6 @@ internal sealed class MasterCopy : UntypedPersistentActor
     private const int CheckpointInterval = 10_000;
     private const int EntriesAtOnce = 100;
 
-    private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<string, MergedEntry> _recovered = new(StringComparer.Ordinal);
     private readonly WriteOrder<Action> _writes = new(action => action());
     private readonly MasterStore _store;

@@ -143,9 +143,4 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
         });
         _values = 0; // the checkpoint's own values must not make the next one due
     }
-
-    private sealed class Tick
-    {
-        public static Tick Instance { get; } = new();
-    }
 }

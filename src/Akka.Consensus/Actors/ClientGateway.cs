@@ -41,11 +41,11 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Timers.StartPeriodicTimer(Sweep.Instance, Sweep.Instance, Tunnels.SweepInterval);
+    protected override void PreStart() => Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, Tunnels.SweepInterval);
 
     protected override void OnReceive(object message)
     {
-        if (message is Sweep)
+        if (message is Tick)
             _tunnels.Sweep();
         else if (message is GetLatencyReport && _cell.NumberOfMessages < _limit)
             Sender.Tell(_latency.Report());
@@ -66,9 +66,4 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers
         ListVotes => Role.RegisterAcceptor,
         _ => Role.Proposer,
     };
-
-    private sealed class Sweep
-    {
-        public static Sweep Instance { get; } = new();
-    }
 }

@@ -312,9 +312,4 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         _consensus.Fail($"the {Peers.NameOf(_self.Role)} stops for good: {reason.Message}");
         Context.Stop(Self);
     }
-
-    private sealed class Tick
-    {
-        public static Tick Instance { get; } = new();
-    }
 }

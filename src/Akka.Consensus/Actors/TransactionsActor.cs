@@ -30,11 +30,11 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Timers.StartPeriodicTimer(Sweep.Instance, Sweep.Instance, Tunnels.SweepInterval);
+    protected override void PreStart() => Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, Tunnels.SweepInterval);
 
     protected override void OnReceive(object message)
     {
-        if (message is Sweep)
+        if (message is Tick)
             _tunnels.Sweep();
         else if (message is Packet { Message: ListTransactions asked } packet)
             Answer(packet, asked);
@@ -61,9 +61,4 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
 
     private IActorRef Remote(Akka.Actor.Address node) =>
         ((ExtendedActorSystem)Context.System).Provider.ResolveActorRef(ActorPath.Parse(node + Self.Path.ToStringWithoutAddress()));
-
-    private sealed class Sweep
-    {
-        public static Sweep Instance { get; } = new();
-    }
 }

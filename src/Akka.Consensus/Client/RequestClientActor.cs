@@ -159,9 +159,4 @@ internal sealed class RequestClientActor(ConsensusSettings settings, IClientTran
         limit.Leave();
         result.TrySetResult(reply);
     }
-
-    private sealed class Tick
-    {
-        public static Tick Instance { get; } = new();
-    }
 }

@@ -51,9 +51,4 @@ internal sealed class VoterFinder(OutsideTransport transport) : UntypedActor, IW
     }
 
     private Packet Question() => new(RoleAddress.Client(_id.Name), new StatusQuery(_id.Name, ++_last) { Secret = _id.Secret });
-
-    private sealed class Tick
-    {
-        public static Tick Instance { get; } = new();
-    }
 }

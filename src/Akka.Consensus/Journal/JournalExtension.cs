@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Consensus.Journal.Postgres;
 
 namespace Akka.Consensus.Journal;
 
@@ -67,7 +68,7 @@ internal sealed class JournalExtension : IExtension
         var settings = JournalSettings.Create(system.Settings.Config.GetConfig("akka.consensus"));
         var directory = Path.GetFullPath(settings.DataDirectory);
         WaitForTerminated(directory);
-        var store = JournalStores.Open(settings);
+        IJournalStore store = settings.Store == JournalSettings.PostgreSql ? PostgresStore.Open(settings) : EmbeddedStore.Open(settings);
         if (store.Notice is { } notice)
             system.Log.Warning("{0}", notice);
         return new JournalExtension(system, store, directory);

@@ -14,7 +14,11 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
 {
     private AcquireFailure? _lastFailure;
 
-    // The last request got no answer. It may still be granted, and is then released; until then it is in the way of the next one.
+    // A request that got no answer may still be granted, and is then released. The next request has the same owner, so it enters that
+    // grant again instead of being refused.
+    private LockOwner _owner = new();
+
+    // An owner belongs to one session. So the grant of an unanswered request is in the way if its session has ended for the client only.
     private bool _isUnanswered;
 
     /// <summary>Acquires the lock.</summary>
@@ -29,8 +33,8 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
         try
         {
             await before.WaitAsync(timeout.Token).ConfigureAwait(false);
-            var locks = await LocksAsync(timeout.Token).ConfigureAwait(false);
-            return await AskAsync(locks, timeout.Token).ConfigureAwait(false);
+            var client = await ClientAsync(timeout.Token).ConfigureAwait(false);
+            return await AskAsync(client, timeout.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
@@ -43,18 +47,20 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
         }
     }
 
-    /// <summary>Gets the locks on another thread: the first use starts them, and on a voter this opens the journal, which blocks.</summary>
-    private Task<ReplicatedLocks> LocksAsync(CancellationToken timeout) =>
-        Task.Run(() => system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>(), CancellationToken.None).WaitAsync(timeout);
+    /// <summary>Gets the client on another thread: the first use starts it, and on a voter this opens the journal, which blocks.</summary>
+    private Task<SessionClient> ClientAsync(CancellationToken timeout) =>
+        Task.Run(() => system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client, CancellationToken.None).WaitAsync(timeout);
 
-    private async Task<LockHandle?> AskAsync(ReplicatedLocks locks, CancellationToken timeout)
+    private async Task<LockHandle?> AskAsync(SessionClient client, CancellationToken timeout)
     {
         while (true)
         {
             var mayBlockItself = _isUnanswered;
             _isUnanswered = true;
-            var answer = await locks.AcquireAsync(new Acquire(name, Waits: false), LockOptions.Default, timeout: null, queued: null,
-                timeout).ConfigureAwait(false);
+            var answer = await client.AcquireAsync(new Acquire(name, Waits: false), new LockOptions { Owner = _owner }, timeout: null,
+                queued: null, timeout).ConfigureAwait(false);
+            if (answer.Handle is not null || _owner.HasLost)
+                _owner = new LockOwner();
             switch (answer)
             {
                 case { Handle: { State: not LockState.Lost } granted }:
@@ -65,15 +71,15 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
                     if (!mayBlockItself)
                         return null;
 
-                    // By then the earlier request has been sent again, and its grant released.
-                    await Task.Delay(2 * locks.RetryInterval, timeout).ConfigureAwait(false);
+                    // By then the client has asked again to close its earlier session.
+                    await Task.Delay(2 * client.Settings.Client.RetryInterval, timeout).ConfigureAwait(false);
                     continue;
                 case { Failure.Reason: AcquireFailure.Closed }:
                     throw new LeaseException($"'{name}' cannot be acquired: the client has been closed, or its ActorSystem has ended");
             }
 
             _lastFailure = answer.Failure?.Reason ?? AcquireFailure.SessionLost;
-            await Task.Delay(locks.MinBackoff, timeout).ConfigureAwait(false);
+            await Task.Delay(client.Settings.Client.MinBackoff, timeout).ConfigureAwait(false);
         }
     }
 }

@@ -53,7 +53,7 @@ internal sealed class BrokerClaim(IActorRef owner, LockBroker.Acquire request)
                 { Handle: { } held } => (held, null),
                 { Failure: { } failure } when AcquireFailures.IsOthers(failure) =>
                     (null, new LockBroker.Denied(Name, failure.Detail is "" ? null : failure.Detail)),
-                _ => (null, Failed(AcquireFailures.Of(result.Failure!, Name, request.Timeout, locks.MaxOperations, _cancel.Token))),
+                _ => (null, Failed(AcquireFailures.Of(result.Failure!, Name, request.Timeout, locks.Client.MaxOperations, _cancel.Token))),
             };
         }
         catch (Exception failure)

@@ -376,11 +376,6 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
         FlushSoon();
     }
 
-    private sealed class Tick
-    {
-        public static Tick Instance { get; } = new();
-    }
-
     private sealed class Flush
     {
         public static Flush Instance { get; } = new();

@@ -5,27 +5,27 @@ namespace Akka.Consensus.Locks;
 /// <summary>A lock, a semaphore or several locks of an ActorSystem.</summary>
 /// <param name="request">The request to the cluster. Each call sets whether it waits, and its owner.</param>
 /// <param name="options">How to hold the lock.</param>
-/// <param name="locks">The locks of the ActorSystem.</param>
-internal sealed class ReplicatedLock(Acquire request, LockOptions options, ReplicatedLocks locks) : IReplicatedLock
+/// <param name="client">The session of the ActorSystem.</param>
+internal sealed class ReplicatedLock(Acquire request, LockOptions options, SessionClient client) : IReplicatedLock
 {
     public string Name => request.Name;
 
     public async Task<LockHandle> AcquireAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         var result = await AskAsync(timeout, queued: null, cancellationToken).ConfigureAwait(false);
-        return result.Handle ?? throw AcquireFailures.Of(result.Failure!, Name, timeout, locks.MaxOperations, cancellationToken);
+        return result.Handle ?? throw AcquireFailures.Of(result.Failure!, Name, timeout, client.MaxOperations, cancellationToken);
     }
 
     public async Task<LockHandle?> TryAcquireAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default)
     {
         var result = await AskAsync(timeout, queued: null, cancellationToken).ConfigureAwait(false);
         if (result.Failure is { } failure && !AcquireFailures.IsOthers(failure))
-            throw AcquireFailures.Of(failure, Name, timeout, locks.MaxOperations, cancellationToken);
+            throw AcquireFailures.Of(failure, Name, timeout, client.MaxOperations, cancellationToken);
         return result.Handle;
     }
 
     /// <summary>Acquires the lock and returns the result.</summary>
     internal Task<AcquireResult> AskAsync(TimeSpan? timeout, Action<int>? queued, CancellationToken cancellationToken) =>
-        locks.AcquireAsync(request with { Waits = timeout != TimeSpan.Zero }, options, Durations.Wait(timeout, nameof(timeout)), queued,
+        client.AcquireAsync(request with { Waits = timeout != TimeSpan.Zero }, options, Durations.Wait(timeout, nameof(timeout)), queued,
             cancellationToken);
 }

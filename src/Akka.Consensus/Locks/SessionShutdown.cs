@@ -13,10 +13,10 @@ namespace Akka.Consensus.Locks;
 internal static class SessionShutdown
 {
     /// <summary>Registers the task with CoordinatedShutdown.</summary>
-    public static void BeforeLeaving(ActorSystem system, ReplicatedLocks locks, TimeSpan limit) => CoordinatedShutdown.Get(system)
+    public static void BeforeLeaving(ActorSystem system, SessionClient client, TimeSpan limit) => CoordinatedShutdown.Get(system)
         .AddTask(CoordinatedShutdown.PhaseClusterExitingDone, "consensus-close-session", async () =>
         {
-            await locks.CloseAsync(limit).ConfigureAwait(false);
+            await client.CloseAsync(limit).ConfigureAwait(false);
             return Done.Instance;
         });
 }

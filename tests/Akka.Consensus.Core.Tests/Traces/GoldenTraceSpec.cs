@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.Tests.Traces;
 /// </summary>
 public sealed class GoldenTraceSpec
 {
-    private static readonly string Folder = FindFolder();
+    private static readonly string Folder = Path.Combine(Repository.Root, "tests", "Akka.Consensus.Core.Tests", "testdata");
 
     public static TheoryData<string> Names =>
         new(Directory.GetFiles(Folder, "*.txt").Select(f => Path.GetFileName(f)).Order(StringComparer.Ordinal));
@@ -72,13 +72,5 @@ public sealed class GoldenTraceSpec
         var difference = LineDifference.Between(written, replayed);
         if (difference.Length > 0)
             Assert.Fail($"{name}: minus is what is written there, plus is what came out\n{difference}");
-    }
-
-    private static string FindFolder()
-    {
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        while (!File.Exists(Path.Combine(folder.FullName, "Akka.Consensus.sln")))
-            folder = folder.Parent ?? throw new InvalidOperationException("the tests run within the repository");
-        return Path.Combine(folder.FullName, "tests", "Akka.Consensus.Core.Tests", "testdata");
     }
 }

@@ -11,7 +11,6 @@ namespace Akka.Consensus.Core.Tests.Traces;
 /// <summary>The product's own cores, without what is drawn at random in earnest: journals have the numbers 1, 2 and so on.</summary>
 internal sealed class TraceCores : LogCores
 {
-    private readonly HashSet<NodeId> _begun = [];
     private long _lastJournal;
 
     /// <summary>A log whose rules are judged as in any simulation.</summary>

@@ -25,7 +25,7 @@ public sealed class Host : IAsyncDisposable
     }
 
     /// <summary>Waits until what it said last of its members is that so many are up.</summary>
-    public Task HasMembersAsync(int count) => Wait.UntilAsync(() => _process.Lines
+    public Task HasMembersAsync(int count) => UntilAsync(() => _process.Lines
         .LastOrDefault(l => l.StartsWith(HostApplication.Members, StringComparison.Ordinal)) == $"{HostApplication.Members} {count}",
         () => $"{this}");
 

@@ -29,7 +29,7 @@ public sealed class DisasterSpec
             await ConsensusRegister.Get(writer).DecideAsync(key, value);
         }
 
-        await old.Locks.Get("held").AcquireAsync(Tool.Patience);
+        await old.Locks.Get("held").AcquireAsync(Patience);
         await old.DoAsync("backup good");
         var later = await old.GrantAsync("later");
         await old.KillAllAsync();
@@ -48,7 +48,7 @@ public sealed class DisasterSpec
         await using var node = LoggedProcess.Start(Tool.Executable, "node", "--id", "new", "--join", "--data", In("new"),
             "--config", In("new.conf"));
         using var reader = ClientOf($"akka.tcp://consensus@127.0.0.1:{port}");
-        Assert.True((await ReplicatedLocks.Get(reader).Get("held").AcquireAsync(Tool.Patience)).Token.Value > later);
+        Assert.True((await ReplicatedLocks.Get(reader).Get("held").AcquireAsync(Patience)).Token.Value > later);
         foreach (var (key, value) in Values)
         {
             Assert.Equal(value, (await ReplicatedMaps.Get(reader).Get("news").GetAsync(key)).Value.ToArray());
@@ -67,7 +67,7 @@ public sealed class DisasterSpec
         Operating.AssertRefused(await RecoverAsync(cluster, ""), "already runs");
         await cluster.KillAsync("node-1");
         cluster.Restart("node-3");
-        var unknownToSurvivor = await cluster.Locks.Get("resource").AcquireAsync(Tool.Patience);
+        var unknownToSurvivor = await cluster.Locks.Get("resource").AcquireAsync(Patience);
         var guard = new FencingGuard();
         guard.Accept(unknownToSurvivor.Token);
         await cluster.KillAllAsync();

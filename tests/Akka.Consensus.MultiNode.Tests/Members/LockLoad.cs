@@ -24,13 +24,13 @@ internal sealed class LockLoad
     }
 
     public static async Task<LockLoad> StartAsync(RealCluster cluster) =>
-        new(cluster.Locks, await cluster.Locks.Get("held").AcquireAsync(Tool.Patience));
+        new(cluster.Locks, await cluster.Locks.Get("held").AcquireAsync(Patience));
 
     /// <summary>Waits for further grants.</summary>
     public Task GoesOnAsync()
     {
         var enough = _history.Count + 4 * Clients;
-        return Wait.UntilAsync(() => _history.Count > enough || _clients.IsCompleted);
+        return UntilAsync(() => _history.Count > enough || _clients.IsCompleted);
     }
 
     public async Task JudgeAsync(RealCluster cluster)
@@ -40,7 +40,7 @@ internal sealed class LockLoad
         await _clients;
         Assert.Equal(Verdict.Legal, LinearizabilityChecker.Check(new FencedMutexModel(), [.. _history]).Verdict);
         Assert.NotEqual(LockState.Lost, _held.State);
-        Assert.Equal(_held.Token, Assert.Single((await cluster.Locks.DescribeAsync("held", Tool.Patience)).Holders).Token);
+        Assert.Equal(_held.Token, Assert.Single((await cluster.Locks.DescribeAsync("held", Patience)).Holders).Token);
     }
 
     private async Task RunAsync(IReplicatedLock wanted, int client)
@@ -48,7 +48,7 @@ internal sealed class LockLoad
         while (!_isOver)
         {
             var asked = Stopwatch.GetTimestamp();
-            var held = await wanted.AcquireAsync(Tool.Patience);
+            var held = await wanted.AcquireAsync(Patience);
             _history.Enqueue(new(client, LockOp.Acquire(client, held.Token.Value), asked, Stopwatch.GetTimestamp()));
             await Task.Delay(TimeSpan.FromMilliseconds(20)); // the work under the lock
             asked = Stopwatch.GetTimestamp();

@@ -54,7 +54,7 @@ public sealed class MembersSpec
         cluster.Restart("node-6");
         await cluster.RestartElsewhereAsync("node-7");
         Assert.Equal("red", await cluster.DoAsync("decide colour blue"));
-        await Wait.UntilAsync(async () => (await cluster.Locks.GetStatusAsync(Tool.Patience)).Members.All(m => m.IsMember));
+        await UntilAsync(async () => (await cluster.Locks.GetStatusAsync(Patience)).Members.All(m => m.IsMember));
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class MembersSpec
         await cluster.DoAsync($"members add {await cluster.StartSpareAsync()} --learner");
         var token = await cluster.GrantAsync("near");
         await cluster.UntilToldAsync("node-4", "near", events => events.Any(e => e.Token.Value == token));
-        using var patience = new CancellationTokenSource(Tool.Patience);
+        using var patience = new CancellationTokenSource(Patience);
         await using var changes = cluster.Members.WatchAsync(patience.Token).GetAsyncEnumerator();
         await changes.MoveNextAsync();
         Assert.Equal(MemberRole.Learner, changes.Current.Members[3].Role);

@@ -31,8 +31,8 @@ internal static class Operating
     }
 
     public static Task UntilMembersAsync(this RealCluster cluster, Func<GroupMembers, bool> areSo) =>
-        Wait.UntilAsync(async () => areSo(await cluster.Members.ListAsync()));
+        UntilAsync(async () => areSo(await cluster.Members.ListAsync()));
 
     public static Task UntilLevelIsRaisedAsync(this RealCluster cluster) =>
-        Wait.UntilAsync(async () => (await cluster.Locks.GetStatusAsync(Tool.Patience)).Level == Core.Configuration.Versions.Current);
+        UntilAsync(async () => (await cluster.Locks.GetStatusAsync(Patience)).Level == Core.Configuration.Versions.Current);
 }

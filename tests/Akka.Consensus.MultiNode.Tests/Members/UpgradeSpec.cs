@@ -65,7 +65,7 @@ public sealed class UpgradeSpec : IDisposable
             git -C "$0" archive "$(cat "$0/tests/Akka.Consensus.MultiNode.Tests/previous-version.txt")" | tar -x &&
             dotnet build src/Akka.Consensus.Cli -c Release -p:RunAnalyzers=false -p:NuGetAudit=false --disable-build-servers
             """;
-        var built = await Tool.EndAsync(Tool.Start("sh", ["-c", Script, ComposeFile.Top], _folder.FullName));
+        var built = await Tool.EndAsync(Tool.Start("sh", ["-c", Script, Repository.Root], _folder.FullName));
         Assert.True(built.ExitCode == 0, $"this test needs a clone with its history: {built}");
         return Path.Combine(_folder.FullName, "src", "Akka.Consensus.Cli", "bin", "Release", "net10.0", "akka-consensus");
     }

@@ -10,20 +10,20 @@ internal sealed record CampaignOptions
 
     public required ulong Seeds { get; init; }
 
-    /// <summary>No seed is begun after so long.</summary>
+    /// <summary>The time after which no new seed is started.</summary>
     public TimeSpan Limit { get; init; } = TimeSpan.MaxValue;
 
-    /// <summary>How many are run at the same time.</summary>
+    /// <summary>The number of seeds that run in parallel.</summary>
     public int Parallel { get; init; } = Environment.ProcessorCount;
 
-    /// <summary>No seed is begun after so many have failed.</summary>
+    /// <summary>The number of failures after which no new seed is started.</summary>
     public int MaxFailures { get; init; } = 10;
 
     /// <inheritdoc cref="RunRequest.IsHashed"/>
     public bool IsHashed { get; init; }
 }
 
-/// <summary>Many runs of a subject, at the same time and yet told in the order of the seeds.</summary>
+/// <summary>Runs many seeds of a subject in parallel, and reports them in seed order.</summary>
 internal sealed class Campaign(Subject subject, CampaignOptions options, CancellationToken cancelled = default)
 {
     private readonly Lock _lock = new();
@@ -41,7 +41,7 @@ internal sealed class Campaign(Subject subject, CampaignOptions options, Cancell
     public Action<RunResult, CampaignResult>? Told { get; init; }
 
     /// <summary>
-    /// Runs until seeds or time are used up, too much has failed, or somebody cancels: whatever was run up to then is told.
+    /// Runs until the seeds or the time are exhausted, too many runs fail, or it is cancelled. Reports the runs completed until then.
     /// </summary>
     public CampaignResult Run()
     {

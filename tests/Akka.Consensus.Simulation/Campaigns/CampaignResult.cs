@@ -2,18 +2,18 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Campaigns;
 
-/// <summary>What became of many runs. All of it but the times follows from the seeds.</summary>
+/// <summary>The result of many runs. Everything except the wall-clock times is determined by the seeds.</summary>
 internal sealed class CampaignResult(Subject subject)
 {
-    /// <summary>At least one fault in so many steps, or the runs were too tame.</summary>
+    /// <summary>A campaign must inject at least one fault per this many steps.</summary>
     public const int StepsForAFault = 30;
 
     private readonly List<RunResult> _failures = [];
 
-    /// <summary>How many were run.</summary>
+    /// <summary>The number of seeds that were run.</summary>
     public long Seeds { get; private set; }
 
-    /// <summary>How many things happened in all of them.</summary>
+    /// <summary>The total number of steps.</summary>
     public long Steps { get; private set; }
 
     /// <summary>How much work was done.</summary>
@@ -22,28 +22,28 @@ internal sealed class CampaignResult(Subject subject)
     /// <summary>How much virtual time passed.</summary>
     public TimeSpan Time { get; private set; }
 
-    /// <summary>What struck.</summary>
+    /// <summary>The injected faults.</summary>
     public FaultCounts Faults { get; } = new();
 
-    /// <summary>What was visited.</summary>
+    /// <summary>The probe hits.</summary>
     public Probes Probes { get; } = new();
 
     /// <summary>The probes that no run has hit.</summary>
     public IEnumerable<Enum> Missed => subject.Probes.Where(p => Probes[p] == 0);
 
-    /// <summary>The runs in which something did not hold, in the order of their seeds.</summary>
+    /// <summary>The runs with a violation, in seed order.</summary>
     public IReadOnlyList<RunResult> Failures => _failures;
 
-    /// <summary>How long it took.</summary>
+    /// <summary>The wall-clock duration.</summary>
     public TimeSpan Took { get; set; }
 
-    /// <summary>The run that took longest, and how long; null before the first.</summary>
+    /// <summary>The slowest run and its duration; null before the first run.</summary>
     public (RunResult Run, TimeSpan Took)? Slowest { get; private set; }
 
-    /// <summary>Whether too few faults struck to show anything.</summary>
+    /// <summary>Whether too few faults were injected for a meaningful result.</summary>
     public bool HasTooFewFaults => Faults.Total * StepsForAFault < Steps;
 
-    /// <summary>Whether everything held, and the faults were wild enough.</summary>
+    /// <summary>Whether there was no violation, enough faults were injected, and every probe was hit.</summary>
     public bool IsFine => Failures.Count == 0 && !HasTooFewFaults && !Missed.Any();
 
     public void Add(RunResult run, TimeSpan took)

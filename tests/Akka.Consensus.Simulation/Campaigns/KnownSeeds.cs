@@ -4,17 +4,17 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Campaigns;
 
 /// <summary>
-/// The seed in which each known-wrong variant was caught when the search was made last. When the simulator changes, a seed may stop being
-/// the right one: then another is looked for, which takes longer.
+/// The seed that caught each mutant in the last search. A change to the simulator can invalidate a seed. Other seeds are then searched,
+/// which takes longer.
 /// </summary>
 internal static class KnownSeeds
 {
     private static readonly Dictionary<(string Command, string Mutant), ulong> Seeds = Read();
 
-    /// <summary>The seed of a variant; the first one if none is noted.</summary>
+    /// <summary>The known seed of a mutant; 1 if none is recorded.</summary>
     public static ulong Of(Subject subject, Mutant mutant) => Seeds.GetValueOrDefault((CommandOf(subject), mutant.Name), 1UL);
 
-    /// <summary>What to say when a variant is not caught in its seed.</summary>
+    /// <summary>The failure message for a mutant that is not caught.</summary>
     public static string Missed(Subject subject, Mutant mutant) =>
         $"'{mutant.Name}' is not caught any more: `{CommandOf(subject)} --only \"{mutant.Name}\"` shows what is seen instead";
 

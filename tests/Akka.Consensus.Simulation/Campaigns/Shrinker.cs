@@ -3,24 +3,24 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Campaigns;
 
 /// <summary>The smallest run that was found to fail in the same way.</summary>
-/// <param name="Changes">What it takes.</param>
-/// <param name="Run">What becomes of it.</param>
+/// <param name="Changes">The plan changes that produce it.</param>
+/// <param name="Run">Its result.</param>
 /// <param name="Tries">How many runs were tried.</param>
 internal sealed record ShrunkRun(PlanChanges Changes, RunResult Run, int Tries);
 
 /// <summary>
-/// Makes a failing run smaller: fewer nodes, clients, locks and kinds of faults, lower rates, less time, keeping what still breaks the same
-/// invariant. A smaller cluster lives another life, so each step is tried with some other luck as well.
+/// Shrinks a failing run: fewer nodes, clients, locks and kinds of faults, lower rates, less time. A change is kept if the run still
+/// violates the same invariant. A smaller cluster executes differently, so each change is also tried with other random numbers.
 /// </summary>
 /// <remarks>Greedy delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", TSE 2002, §3).</remarks>
-/// <param name="run">Runs a seed of what fails.</param>
+/// <param name="run">Runs a seed of the failing subject.</param>
 /// <param name="cancelled">Ends the search early.</param>
 internal sealed class Shrinker(Func<RunRequest, RunResult> run, CancellationToken cancelled = default)
 {
     private const int FirstVariations = 2;
     private const int MaxVariations = 64;
 
-    // What it takes to set up a run, however short it is.
+    // The cost of setting up a run, in steps. Even the shortest run is charged this much.
     private const int StepsOfATry = 1000;
 
     private PlanChanges _smallest = PlanChanges.None;
@@ -33,13 +33,13 @@ internal sealed class Shrinker(Func<RunRequest, RunResult> run, CancellationToke
 
     /// <summary>Shrinks a failed run.</summary>
     /// <param name="failed">The run.</param>
-    /// <param name="changes">What it differs in from what its seed draws.</param>
-    /// <param name="budget">How many steps all tries together may take, about.</param>
+    /// <param name="changes">How the run differs from the plan of its seed.</param>
+    /// <param name="budget">The approximate total number of steps for all tries.</param>
     public ShrunkRun Shrink(RunResult failed, PlanChanges changes, long budget)
     {
         (_smallest, _run, _tries) = (changes, failed, 0);
 
-        // First what takes part. Time comes last: with other luck the same thing may take longer to go wrong.
+        // Shrink size and faults first, and time last: with other random numbers the same failure may take longer to occur.
         _budget = budget * 2 / 3;
         Try(Fewer);
         _budget += budget / 3;
@@ -50,14 +50,14 @@ internal sealed class Shrinker(Func<RunRequest, RunResult> run, CancellationToke
 
     private bool IsOver => _budget <= 0 || cancelled.IsCancellationRequested;
 
-    /// <summary>Goes on from each smaller run that is found, with more and more luck, until nothing helps.</summary>
+    /// <summary>Continues from each smaller run that is found, with an increasing number of variations, until no candidate fails.</summary>
     private void Try(Func<IEnumerable<PlanChanges>> candidates)
     {
         for (var variations = FirstVariations; variations <= MaxVariations && !IsOver; variations *= 2)
         {
             while (!IsOver && candidates().Any(c => IsAccepted(c, variations)))
             {
-                // a smaller one was found: all over again, from there
+                // a smaller run was found: start again from it
             }
         }
     }
@@ -103,7 +103,7 @@ internal sealed class Shrinker(Func<RunRequest, RunResult> run, CancellationToke
         }
     }
 
-    /// <summary>The same, where it happens to go wrong sooner: a shorter trace to read.</summary>
+    /// <summary>Looks for a variation of the same plan that fails sooner, and so has a shorter trace.</summary>
     private void ShortenByVariation()
     {
         for (var variation = 1; variation <= MaxVariations && !IsOver; variation++)
@@ -124,7 +124,7 @@ internal sealed class Shrinker(Func<RunRequest, RunResult> run, CancellationToke
     {
         for (var variation = 0; variation < variations && !IsOver; variation++)
         {
-            // The luck that has failed so far comes first.
+            // Try the variation of the current failing run first.
             var changes = candidate with { Variation = variation == 0 ? _smallest.Variation : variation };
             if (Run(changes) is not { } run)
                 continue;
@@ -135,7 +135,7 @@ internal sealed class Shrinker(Func<RunRequest, RunResult> run, CancellationToke
         return false;
     }
 
-    /// <summary>Null if it does not fail in the same way.</summary>
+    /// <summary>Returns null if the run does not fail in the same way.</summary>
     private RunResult? Run(PlanChanges changes)
     {
         var tried = run(new RunRequest(_run!.Seed) { Changes = changes });

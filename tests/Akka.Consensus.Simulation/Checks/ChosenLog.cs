@@ -4,11 +4,11 @@ using Akka.Consensus.Core;
 namespace Akka.Consensus.Simulation.Checks;
 
 /// <summary>
-/// What is chosen, by definition: a phase-2 quorum has it durably accepted in one ballot. Taking on a ballot is a vote for every entry
-/// of the log. Judges P5 and M1 by itself: an index is chosen once, and whoever votes in a higher ballot votes for the same.
+/// The chosen log, by definition: an entry is chosen when a phase-2 quorum has durably accepted it in one ballot. Adopting a ballot is a
+/// vote for every entry of the log. Checks P5 and M1: an index is chosen once, and votes in higher ballots are for the same entry.
 /// </summary>
 /// <param name="majority">How many votes make a quorum.</param>
-/// <param name="violate">Called with the rule that is broken, and how.</param>
+/// <param name="violate">Called with the violated rule and a description.</param>
 internal sealed class ChosenLog(int majority, Action<string, string> violate)
 {
     private readonly List<(Command Command, Ballot Ballot)> _chosen = [];
@@ -23,20 +23,16 @@ internal sealed class ChosenLog(int majority, Action<string, string> violate)
 
     public LogIndex Last => new(_chosen.Count);
 
-    /// <summary>By what entries are compared.</summary>
+    /// <summary>The hashes by which entries are compared.</summary>
     public ContentHashes Contents { get; } = new();
 
     public Command this[LogIndex index] => _chosen[(int)index.Value - 1].Command;
 
-    /// <summary>The members that voted for an entry that is not yet, or was just, chosen.</summary>
-    public int VotersOf(LogIndex index, Ballot ballot) =>
-        _votes.TryGetValue((index.Value, ballot), out var candidates) ? candidates.Max(c => BitOperations.PopCount(c.Voters)) : 0;
-
-    /// <summary>Takes note of a durable vote.</summary>
+    /// <summary>Records a durable vote.</summary>
     /// <param name="node">The number of the member.</param>
     /// <param name="ballot">The ballot.</param>
-    /// <param name="previous">It voted for the entries after this index.</param>
-    /// <param name="durable">Its memory now.</param>
+    /// <param name="previous">The vote covers the entries after this index.</param>
+    /// <param name="durable">The member's current durable state.</param>
     /// <param name="chosen">Called for each index that this vote makes chosen.</param>
     public void Vote(int node, Ballot ballot, LogIndex previous, DurableAcceptor durable, Action<LogIndex, Command> chosen)
     {

@@ -8,8 +8,8 @@ using Akka.Consensus.Core;
 namespace Akka.Consensus.Simulation.Checks;
 
 /// <summary>
-/// A hash of all that an object says, by its fields, whatever they are: by code that neither the product's fingerprints nor its
-/// equality have a part in. A field that is added to a message is seen without anybody's doing.
+/// Hashes the whole content of an object by reflection, independently of the product's fingerprints and equality. A field that is added to
+/// a message is included automatically.
 /// </summary>
 internal static class ContentHash
 {

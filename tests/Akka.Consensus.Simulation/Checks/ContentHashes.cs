@@ -3,8 +3,8 @@ using Akka.Consensus.Core;
 namespace Akka.Consensus.Simulation.Checks;
 
 /// <summary>
-/// Compares commands by all that they say, and not by the product's equality. Each object is looked at once: the same ones are compared
-/// again and again. Not thread-safe; one for each run.
+/// Compares commands by their whole content, not by the product's equality. Hashes are cached, because the same objects are compared
+/// repeatedly. Not thread-safe; one instance per run.
 /// </summary>
 internal sealed class ContentHashes
 {
@@ -17,6 +17,6 @@ internal sealed class ContentHashes
         return hash;
     }
 
-    /// <summary>Whether two commands say the same.</summary>
+    /// <summary>Whether two commands have the same content.</summary>
     public bool AreSame(Command one, Command other) => ReferenceEquals(one, other) || Of(one) == Of(other);
 }

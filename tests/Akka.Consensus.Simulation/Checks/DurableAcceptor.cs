@@ -3,11 +3,11 @@ using Akka.Consensus.Core.MultiPaxos;
 
 namespace Akka.Consensus.Simulation.Checks;
 
-/// <summary>What an acceptor's disk says: what would be left of its memory if it crashed now. Replays events by code of its own.</summary>
-/// <param name="former">What the disk said before it lost some of it: what was voted, was voted.</param>
+/// <summary>An acceptor's durable state: what would remain if it crashed now. Replays events independently of the product's code.</summary>
+/// <param name="former">The state before the disk lost data. Votes that were cast still count.</param>
 internal sealed class DurableAcceptor(DurableAcceptor? former = null)
 {
-    /// <summary>The name of what it judges by itself: a journal that says what no acceptor may say.</summary>
+    /// <summary>The name of the oracle that this class checks: a journal must not contain rows that no acceptor may write.</summary>
     public const string Id = "rows";
 
     private readonly Dictionary<Ballot, LogIndex> _votedUpTo = former is null ? [] : new(former._votedUpTo);
@@ -20,7 +20,7 @@ internal sealed class DurableAcceptor(DurableAcceptor? former = null)
 
     public LogIndex Last => new(Log.Count);
 
-    /// <summary>Up to where it ever voted in a ballot.</summary>
+    /// <summary>The highest index for which the acceptor ever voted in a ballot.</summary>
     public LogIndex VotedUpTo(Ballot ballot) => _votedUpTo.TryGetValue(ballot, out var upTo) ? upTo : new LogIndex(-1);
 
     public void Apply(IEvent change, ChosenLog chosen)
@@ -41,7 +41,7 @@ internal sealed class DurableAcceptor(DurableAcceptor? former = null)
                 break;
             case AcceptorCheckpoint trimmed:
 
-                // What a snapshot stands for that goes further than the log did belongs to no ballot that this acceptor knows.
+                // A snapshot that extends beyond the log belongs to no ballot that this acceptor knows.
                 var isRestart = trimmed.Accepted == Ballot.Zero && trimmed.Entries.Count == 0;
                 if (trimmed.Promised != Promised || (trimmed.Accepted != Accepted && !isRestart))
                     throw new ViolationException(Id,
@@ -49,7 +49,7 @@ internal sealed class DurableAcceptor(DurableAcceptor? former = null)
                 if (trimmed.Start > chosen.Last)
                     throw new ViolationException(Id, $"a journal is trimmed up to {trimmed.Start}; chosen is {chosen.Last}");
 
-                // Snapshots stand for what was dropped; here it is kept, to compare it with what others vote for.
+                // Snapshots replace the trimmed entries. They are kept here, for comparison with the votes of other acceptors.
                 Log.Clear();
                 for (var index = new LogIndex(1); index <= trimmed.Start; index = index.Next)
                     Log.Add(chosen[index]);

@@ -4,9 +4,9 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Simulation.Checks;
 
-/// <summary>One lock that somebody holds or awaits.</summary>
-/// <param name="Holders">Those who have it, in the order of their grants.</param>
-/// <param name="Waiting">Those who wait, first in line first.</param>
+/// <summary>A lock that is held or awaited.</summary>
+/// <param name="Holders">The holders, in grant order.</param>
+/// <param name="Waiting">The waiters, in queue order.</param>
 internal sealed record LockState(IReadOnlyList<ClaimView> Holders, IReadOnlyList<ClaimView> Waiting)
 {
     /// <summary>The permits of a semaphore; 0 for a lock.</summary>
@@ -16,7 +16,7 @@ internal sealed record LockState(IReadOnlyList<ClaimView> Holders, IReadOnlyList
 
     public FencingToken Token => Holders[0].Token;
 
-    /// <summary>What an owner has of it; null if nothing.</summary>
+    /// <summary>An owner's claim on the lock; null if it does not hold it.</summary>
     public ClaimView? Of(RequestId owner)
     {
         foreach (var holder in Holders)
@@ -29,30 +29,32 @@ internal sealed record LockState(IReadOnlyList<ClaimView> Holders, IReadOnlyList
     }
 }
 
-/// <summary>What one chosen command did to the locks, by the product's table, and what it should have done, by the reference.</summary>
+/// <summary>
+/// The effect of one chosen command on the locks: the actual one in the product's table, and the expected one in the reference.
+/// </summary>
 internal sealed record LockStep(LogIndex Index, Command Command, IReadOnlyDictionary<string, LockState> Before,
     IReadOnlyDictionary<string, LockState> After, SessionView? Ended, IReadOnlyList<SessionAnswer> Answers,
     ReferenceLocks Reference, IReadOnlyList<ExpectedAnswer> Expected)
 {
-    /// <summary>What the product's table says has happened.</summary>
+    /// <summary>The events that the product's table reported.</summary>
     public required IReadOnlyList<LockEvent> Events { get; init; }
 
-    /// <summary>Whether it is a request that has not been answered before.</summary>
+    /// <summary>Whether the command is a request that has not been answered before.</summary>
     public required bool IsFirst { get; init; }
 
-    /// <summary>The locks that are kept back from now on, by the reference.</summary>
+    /// <summary>The lock delays that begin with this command, according to the reference.</summary>
     public required IReadOnlyList<ReferenceLoss> Losses { get; init; }
 
-    /// <summary>The lock that is kept back no more; null for none.</summary>
+    /// <summary>The lock whose lock delay has ended; null for none.</summary>
     public required string? EndedDelay { get; init; }
 }
 
 /// <summary>
-/// Carries out what is chosen, once, on a table of the variant under test and on the reference, and remembers every state: what any replica
-/// may show at an index. The table's state is the reference's in every field, or L1, L6 or L15 breaks.
+/// Applies each chosen command once to the table under test and to the reference, and records every state, which is what a replica may show
+/// at that index. The table must equal the reference in every field, or L1, L6 or L15 is violated.
 /// </summary>
 /// <param name="table">The table.</param>
-/// <param name="limits">What it is to keep to.</param>
+/// <param name="limits">The limits that the table must enforce.</param>
 internal sealed class LockHistory(SessionTable table, TableLimits limits)
 {
     private static readonly Dictionary<string, LockState> Nobody = [];
@@ -71,33 +73,33 @@ internal sealed class LockHistory(SessionTable table, TableLimits limits)
     private readonly List<Fingerprint> _fingerprints = [Fingerprint.Empty];
     private readonly Effects _effects = new();
 
-    /// <summary>The table that carried out everything chosen.</summary>
+    /// <summary>The table with all chosen commands applied.</summary>
     public SessionTable Table => table;
 
     public ReferenceLocks Reference => _reference;
 
     public ReferenceSessions Sessions { get; } = new();
 
-    /// <summary>All that has happened, in the order of the log.</summary>
+    /// <summary>All lock events, in log order.</summary>
     public IReadOnlyList<LockEvent> Events => _events;
 
-    /// <summary>The first answer to each request, as far as there was one.</summary>
+    /// <summary>The first answer to each request that was answered.</summary>
     public IReadOnlyDictionary<RequestId, Answer> Answers => _answers;
 
-    /// <summary>What a request was granted, by the history: of each of its locks a token.</summary>
+    /// <summary>The grants of a request in the history: one token for each of its locks.</summary>
     public IReadOnlyList<LockEvent> GrantsOf(RequestId owner) => _grants.GetValueOrDefault(owner) ?? [];
 
     /// <summary>The locks that are held after the entry at an index.</summary>
     public IReadOnlyDictionary<string, LockState> At(LogIndex index) => _states[(int)index.Value];
 
-    /// <summary>Who has a lock and who waits for it after the entry at an index.</summary>
+    /// <summary>The holders and waiters of a lock after the entry at an index.</summary>
     public LockState LineAt(LogIndex index, string name) =>
         At(index).TryGetValue(name, out var held) ? held : _awaited[(int)index.Value].GetValueOrDefault(name) ?? new LockState([], []);
 
-    /// <summary>The locks that somebody holds or awaits after the entry at an index.</summary>
+    /// <summary>The locks that are held or awaited after the entry at an index.</summary>
     public IEnumerable<string> NamesAt(LogIndex index) => At(index).Keys.Concat(_awaited[(int)index.Value].Keys);
 
-    /// <summary>The locks that are kept back after the entry at an index.</summary>
+    /// <summary>The lock delays in effect after the entry at an index.</summary>
     public IEnumerable<ReferenceLoss> KeptBackAt(LogIndex index) => _keptBack[(int)index.Value];
 
     /// <summary>The highest token that was granted up to the entry at an index.</summary>
@@ -187,6 +189,6 @@ internal sealed class LockHistory(SessionTable table, TableLimits limits)
         };
     }
 
-    /// <summary>Since when somebody holds or waits, each replica says by its own clock.</summary>
+    /// <summary>Removes the time since which a claim holds or waits: each replica measures it by its own clock.</summary>
     private static ClaimView WithoutTime(ClaimView claim) => claim with { Since = null };
 }

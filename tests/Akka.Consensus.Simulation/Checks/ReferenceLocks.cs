@@ -7,23 +7,23 @@ using Akka.Consensus.Core.StateMachines;
 namespace Akka.Consensus.Simulation.Checks;
 
 /// <summary>
-/// What the table said to a command, as far as it may have refused it for want of bytes. The reference counts no bytes: it believes a
-/// refusal, but only where what it knows of takes a good part of the limit.
+/// The table's response to a command, used to recognize refusals due to a byte limit. The reference does not count bytes exactly. It
+/// accepts such a refusal only if its own estimate is a substantial part of the limit.
 /// </summary>
 /// <param name="OfSession">Why a session was not opened; null if it was.</param>
-/// <param name="Answer">What a request was answered; null for nothing.</param>
-/// <param name="HasEnded">Whether a session ended: who ends his own is answered nothing, and was not refused.</param>
+/// <param name="Answer">The answer to a request; null for none.</param>
+/// <param name="HasEnded">Whether a session ended. A request that ends its own session gets no answer, but was not refused.</param>
 internal readonly record struct ByteRefusal(TableLimit? OfSession, Answer? Answer, bool HasEnded);
 
 /// <summary>The answer that a request should get.</summary>
 /// <param name="Request">The request.</param>
-/// <param name="Kind">Of which kind.</param>
-/// <param name="Whole">All of it; null where tokens and places in line are judged by themselves.</param>
+/// <param name="Kind">The type of the answer.</param>
+/// <param name="Whole">The whole answer; null where tokens and queue positions are checked separately.</param>
 internal readonly record struct ExpectedAnswer(RequestId Request, Type Kind, Answer? Whole = null);
 
 /// <summary>
-/// The lock service as one would explain it at a blackboard: for each name those who have it and a line of those who want it. Written apart
-/// from the product's tables, to compare them with. It does not invent tokens: it takes over the ones it sees.
+/// A simple reference model of the lock service: each name has a list of holders and a queue of waiters. It is written independently of the
+/// product's tables, which are compared with it. It does not generate tokens, but adopts the ones it observes.
 /// </summary>
 internal sealed class ReferenceLocks(TableLimits limits)
 {
@@ -35,7 +35,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
 
     private ByteRefusal _refusal;
 
-    /// <summary>What is said to a request: all of it, or only of which kind.</summary>
+    /// <summary>An expected answer: the whole answer, or only its type.</summary>
     private readonly record struct Said(Type Kind, Answer? Whole)
     {
         public static implicit operator Said(Answer whole) => new(whole.GetType(), whole);
@@ -51,27 +51,25 @@ internal sealed class ReferenceLocks(TableLimits limits)
 
         public Int128 Forgotten { get; set; }
 
-        /// <summary>The acquires that were taken away by force and never released: the client may not know.</summary>
+        /// <summary>The acquires that were revoked and never released. The client may not know of the revocation.</summary>
         public HashSet<long> RevokedLocks { get; } = [];
 
         public bool IsInWindow(long sequence, int window) => sequence > Forgotten && sequence <= Forgotten + window;
 
-        /// <summary>Whether a command is its own client's.</summary>
+        /// <summary>Whether a command comes from the session's own client.</summary>
         public bool IsOwn(ClientSecret shown) => shown.High == secret.High && shown.Low == secret.Low;
     }
 
-    /// <summary>The locks that somebody holds.</summary>
+    /// <summary>The locks that are held.</summary>
     public IEnumerable<string> Held => _lines.Held;
 
     /// <summary>All acquires that hold or wait.</summary>
     public IReadOnlyList<ReferenceClaim> Claims => _lines.All;
 
-    /// <summary>The locks that somebody waits for.</summary>
+    /// <summary>The locks that have waiters.</summary>
     public IEnumerable<string> Awaited => _lines.Awaited;
 
-    /// <summary>
-    /// For the loss of which token the last command ended, as an operator wanted, that a lock is kept back; null for none.
-    /// </summary>
+    /// <summary>The token whose lock delay the last command ended at an operator's request; null for none.</summary>
     public FencingToken? Freed { get; private set; }
 
     public bool IsOpen(SessionId session) => _sessions.ContainsKey(session);
@@ -80,10 +78,10 @@ internal sealed class ReferenceLocks(TableLimits limits)
 
     public IReadOnlyList<ReferenceClaim> Waiting(string name) => _lines.Waiting(name);
 
-    /// <summary>For whom somebody waits who wants a lock.</summary>
+    /// <summary>The claims that block a waiter on a lock.</summary>
     public IEnumerable<ReferenceClaim> WaitedFor(ReferenceClaim waiter, string name) => _lines.BlockersOf(waiter, waiter.Demand(name));
 
-    /// <summary>Whether something holds while a refused request stands in the lines where it would have waited.</summary>
+    /// <summary>Evaluates a condition with a refused request temporarily added to the queues in which it would have waited.</summary>
     public bool IsTrueWith(ReferenceClaim refused, Func<bool> condition)
     {
         _lines.Enqueue(refused);
@@ -92,17 +90,17 @@ internal sealed class ReferenceLocks(TableLimits limits)
         return isTrue;
     }
 
-    /// <summary>Whether nobody gets a lock for now, because its last holder was lost.</summary>
+    /// <summary>Whether a lock is in a lock delay, because its last holder was lost.</summary>
     public bool IsKeptBack(string name) => _lines.IsKeptBack(name);
 
-    /// <summary>Whether somebody who waits could have all that he waits for.</summary>
+    /// <summary>Whether any waiter could be granted all its locks.</summary>
     public bool IsAnyoneServable => _lines.NextServable() is not null;
 
-    /// <param name="index">Where the command stands.</param>
+    /// <param name="index">The log index of the command.</param>
     /// <param name="command">The command.</param>
-    /// <param name="tokens">The token with which a request holds a lock before it.</param>
-    /// <param name="refusal">What the table said to it.</param>
-    /// <returns>The answers it should give, in any order.</returns>
+    /// <param name="tokens">Returns the token with which a request holds a lock before the command.</param>
+    /// <param name="refusal">The table's response to the command.</param>
+    /// <returns>The expected answers, in any order.</returns>
     public IReadOnlyList<ExpectedAnswer> Apply(LogIndex index, Command command, Func<string, RequestId, FencingToken?> tokens,
         ByteRefusal refusal)
     {
@@ -179,7 +177,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
             session.Answers.Add(request.Sequence, answer);
         }
 
-        // Who ends his own session has nobody left to be answered.
+        // A request that ends its own session gets no answer.
         if (!IsOpen(request.Session))
             return;
         _answers.Add(new ExpectedAnswer(new RequestId(request.Session, request.Sequence), answer.Kind, answer.Whole));
@@ -190,7 +188,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
         && !(_refusal.OfSession is TableLimit.BytesOfClient && IsGoodPart(BytesOf(open.Client), limits.BytesOfClient))
         && !(_refusal.OfSession is TableLimit.Bytes && IsGoodPart(_sessions.Keys.Sum(BytesOf), limits.Bytes));
 
-    /// <summary>Whether a request was refused for want of bytes, and may have been.</summary>
+    /// <summary>Whether the table refused a request because of a byte limit, and the refusal is plausible.</summary>
     private bool IsRefusedForBytes(SessionId session) => _refusal.Answer switch
     {
         TooManyRequests { Limit: TableLimit.BytesOfSession } => IsGoodPart(BytesOf(session), limits.BytesOfSession),
@@ -199,7 +197,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
         _ => false,
     };
 
-    /// <summary>Whether there may be no room for a word to the next holder: it is left out then.</summary>
+    /// <summary>Whether there may be no room for a note to the next holder. The note is then omitted.</summary>
     public bool MayLackRoom(SessionId session) => IsOpen(session) && (IsGoodPart(BytesOf(session), limits.BytesOfSession)
         || IsGoodPart(BytesOf(_sessions[session].Client), limits.BytesOfClient) || IsGoodPart(_sessions.Keys.Sum(BytesOf), limits.Bytes));
 
@@ -212,11 +210,11 @@ internal sealed class ReferenceLocks(TableLimits limits)
 
     private long BytesOf(ClientId client) => _sessions.Where(s => s.Value.Client == client).Sum(s => BytesOf(s.Key));
 
-    /// <summary>A count of its own: of texts, of what holds them, and of a claim more, which is the one that was refused.</summary>
+    /// <summary>An independent estimate: the strings, the objects that hold them, and one more claim for the refused request.</summary>
     private long BytesOf(SessionId session) => 4_000 + _sessions[session].Answers.Count * 400
         + _lines.All.Where(c => c.Owner.Session == session).Sum(BytesOf);
 
-    /// <summary>Who requests a delay takes the room for it from the beginning.</summary>
+    /// <summary>A claim that requests a lock delay reserves the bytes for it from the start.</summary>
     private static long BytesOf(ReferenceClaim claim) => 400 + 2 * (claim.Request.Value?.Length ?? 0)
         + claim.Request.Demands.Sum(d => 300 + 2 * d.Name.Length + (claim.Request.Delay > TimeSpan.Zero ? 500 + 2 * d.Name.Length : 0));
 
@@ -300,7 +298,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
     }
 
     /// <summary>
-    /// The limit that a further request of a session would exceed. What was taken from it, and it may not know of, counts as one.
+    /// The limit that another request of a session would exceed. Revoked locks that the client may not know of count as requests.
     /// </summary>
     private TableLimit? WhyNoMore(SessionId id, Session session)
     {
@@ -343,7 +341,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
             return new Released();
         }
 
-        // And it gets nothing for which it waits.
+        // The owner's waiting requests are revoked too.
         var waits = _lines.All.Where(c => !c.IsHeld && c.IsOf(found));
         foreach (var claim in _lines.Holders(force.Name).Where(h => h.IsOf(found)).Concat(waits).ToList())
         {

@@ -4,27 +4,27 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Simulation.Checks;
 
-/// <summary>A lock that is kept back after its owner was lost.</summary>
+/// <summary>A lock delay: a lock that is not granted for a while after its owner was lost.</summary>
 /// <param name="Token">The owner's token.</param>
 /// <param name="Name">The lock.</param>
-/// <param name="Delay">For how long.</param>
+/// <param name="Delay">The duration of the delay.</param>
 internal readonly record struct ReferenceLoss(FencingToken Token, string Name, TimeSpan Delay);
 
-/// <summary>Which locks are lost, told from who held before and who holds after: nobody asks the product.</summary>
+/// <summary>Derives the lost locks from the holders before and after each command, independently of the product.</summary>
 internal sealed class ReferenceLosses
 {
     private readonly Dictionary<FencingToken, (ReferenceLoss Loss, LogIndex At)> _keptBack = [];
     private List<(string Name, ReferenceClaim Claim)> _held = [];
 
-    /// <summary>All that is kept back now.</summary>
+    /// <summary>The current lock delays.</summary>
     public IEnumerable<ReferenceLoss> KeptBack => _keptBack.Values.Select(k => k.Loss);
 
-    /// <summary>A command was chosen, and the reference has carried it out.</summary>
-    /// <param name="index">Where it stands.</param>
+    /// <summary>Called after the reference has applied a chosen command.</summary>
+    /// <param name="index">The log index of the command.</param>
     /// <param name="command">The command.</param>
     /// <param name="held">The locks before it.</param>
     /// <param name="reference">The locks after it.</param>
-    /// <returns>What was lost, and is kept back; and the lock that no longer is.</returns>
+    /// <returns>The new lock delays, and the lock whose delay has ended.</returns>
     public (IReadOnlyList<ReferenceLoss> Losses, string? Ended) Apply(
         LogIndex index, Command command, IReadOnlyDictionary<string, LockState> held, ReferenceLocks reference)
     {
@@ -38,7 +38,7 @@ internal sealed class ReferenceLosses
 
         foreach (var loss in losses)
         {
-            // Each re-entry has its own delay: the longest counts, from the last loss on.
+            // Each re-entry has its own delay. The longest applies, measured from the last loss.
             var longest = _keptBack.TryGetValue(loss.Token, out var before)
                 && before.Loss.Delay > loss.Delay ? before.Loss.Delay : loss.Delay;
             _keptBack[loss.Token] = (loss with { Delay = longest }, index);

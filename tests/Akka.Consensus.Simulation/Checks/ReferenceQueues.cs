@@ -17,13 +17,13 @@ internal sealed class ReferenceClaim(RequestId owner, Acquire request)
 
     public LockDemand Demand(string name) => request.Demands.First(d => d.Name == name);
 
-    /// <summary>Whether both were made in one name.</summary>
+    /// <summary>Whether both claims have the same owner.</summary>
     public bool IsOf(ReferenceClaim other) =>
         other.Owner == owner || (request.OwnerId > 0 && other.Owner.Session == owner.Session && other.Request.OwnerId == request.OwnerId);
 }
 
-/// <summary>Who has and who wants what: lists, looked through from the beginning each time.</summary>
-/// <param name="upgrades">How many of those who have a part may stand before all who have none.</param>
+/// <summary>The holders and waiters of all locks, in plain lists that are searched linearly.</summary>
+/// <param name="upgrades">How many waiters that already hold a lock may be queued ahead of all other waiters.</param>
 internal sealed class ReferenceQueues(int upgrades)
 {
     private readonly SortedDictionary<string, List<ReferenceClaim>> _holders = new(StringComparer.Ordinal);
@@ -48,19 +48,19 @@ internal sealed class ReferenceQueues(int upgrades)
 
     public void KeepBack(string name, FencingToken token, LogIndex lostAt) => _keptBack[token] = (name, lostAt);
 
-    /// <summary>The time is over that began with a loss; another loss, since, is none of its business.</summary>
+    /// <summary>Ends the lock delay that began with a given loss. The delay of a later loss is not affected.</summary>
     public void EndDelay(FencingToken token, LogIndex lostAt)
     {
         if (_keptBack.TryGetValue(token, out var kept) && kept.LostAt == lostAt)
             _keptBack.Remove(token);
     }
 
-    /// <summary>An operator ends what a lock is kept back for.</summary>
-    /// <returns>Whether it was kept back for the loss of that token.</returns>
+    /// <summary>Ends a lock delay at an operator's request.</summary>
+    /// <returns>Whether the lock had a delay for the loss of that token.</returns>
     public bool Free(string name, FencingToken token) =>
         _keptBack.TryGetValue(token, out var kept) && kept.Name == name && _keptBack.Remove(token);
 
-    /// <summary>As what a name is in use: so many permits, 0 for a lock; null if it is not in use.</summary>
+    /// <summary>The number of permits with which a name is in use: 0 for a lock, null if the name is not in use.</summary>
     public int? PermitsOf(string name)
     {
         if (Holders(name).Concat(Waiting(name)).FirstOrDefault() is { } user)
@@ -101,11 +101,13 @@ internal sealed class ReferenceQueues(int upgrades)
         }
     }
 
-    /// <summary>Somebody who waits, is first wherever he waits, and could have all of it.</summary>
+    /// <summary>A waiter that is first in all its queues and could be granted all its locks.</summary>
     public ReferenceClaim? NextServable() => All.Where(c => !c.IsHeld)
         .FirstOrDefault(c => c.Request.Demands.All(d => Waiting(d.Name)[0] == c && IsFree(c, d)));
 
-    /// <summary>Whether somebody who just came could have all of it: nobody is overtaken but by who has a part already.</summary>
+    /// <summary>
+    /// Whether a new claim can be granted all its locks at once. Only an owner that already holds a lock may overtake its waiters.
+    /// </summary>
     public bool IsServableAtOnce(ReferenceClaim claim) => claim.Request.Demands.All(d =>
         IsFree(claim, d) && (Waiting(d.Name).Count == 0 || (d.Permits == 0 && Holders(d.Name).Any(h => h.IsOf(claim)))));
 
@@ -123,7 +125,7 @@ internal sealed class ReferenceQueues(int upgrades)
     public static bool AreCompatible(LockMode one, LockMode other) =>
         one != LockMode.Exclusive && other != LockMode.Exclusive && (one == LockMode.Shared || other == LockMode.Shared);
 
-    /// <summary>Whether an owner waits for someone who waits for ... him.</summary>
+    /// <summary>Whether an owner transitively waits for itself.</summary>
     public bool WaitsForItself(ReferenceClaim claim)
     {
         var seen = new List<ReferenceClaim>();
@@ -140,16 +142,16 @@ internal sealed class ReferenceQueues(int upgrades)
         return false;
     }
 
-    /// <summary>
-    /// Who is in the way of somebody who does not want to wait: a holder, or else whoever is first in line; null for nobody.
-    /// </summary>
+    /// <summary>The claim that blocks a request that does not wait: a holder, or else the first waiter; null for none.</summary>
     public ReferenceClaim? BlockerOf(ReferenceClaim claim) =>
         claim.Request.Demands.Select(d => Holders(d.Name).FirstOrDefault(h => IsInTheWay(h, claim, d))).FirstOrDefault(h => h is not null)
         ?? claim.Request.Demands.SelectMany(d => Waiting(d.Name).Take(1).Concat(Holders(d.Name)).Take(1)).FirstOrDefault();
 
     private IEnumerable<ReferenceClaim> BlockersOf(ReferenceClaim waiter) => waiter.Request.Demands.SelectMany(d => BlockersOf(waiter, d));
 
-    /// <summary>For whom somebody waits who wants a lock: holders, and those who stand before him. Who is in no line is the last.</summary>
+    /// <summary>
+    /// The claims that block a waiter on a lock: conflicting holders and earlier waiters. A claim that is not queued counts as last.
+    /// </summary>
     public IEnumerable<ReferenceClaim> BlockersOf(ReferenceClaim waiter, LockDemand demand) =>
         Waiting(demand.Name).TakeWhile(w => w != waiter).Where(w => !w.IsOf(waiter))
             .Concat(Holders(demand.Name).Where(h => IsInTheWay(h, waiter, demand)));

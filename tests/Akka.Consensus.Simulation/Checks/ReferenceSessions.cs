@@ -3,9 +3,7 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Simulation.Checks;
 
-/// <summary>
-/// The sessions as the log has them, told from the product's table by code of its own; and what was said of them at each index.
-/// </summary>
+/// <summary>The sessions according to the log, derived independently of the product's table, with their state at each index.</summary>
 internal sealed class ReferenceSessions
 {
     private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(500);
@@ -20,20 +18,20 @@ internal sealed class ReferenceSessions
     /// <summary>The open sessions after the entry at an index, oldest first, with how many of their requests hold or wait.</summary>
     public IReadOnlyList<ListedSession> At(LogIndex index) => _states[(int)index.Value];
 
-    /// <summary>Up to which request a session had said, at an index, that it knows the answers.</summary>
+    /// <summary>The highest request whose answer a session had acknowledged at an index.</summary>
     public long AcknowledgedAt(SessionId session, LogIndex index)
     {
         var said = _acknowledged.GetValueOrDefault(session, []);
         return said.LastOrDefault(a => a.Index <= index).UpTo;
     }
 
-    /// <summary>Whose a session is, or was.</summary>
+    /// <summary>The client of an open or ended session.</summary>
     public string ClientOf(SessionId session) => _clients.GetValueOrDefault(session, "");
 
-    /// <summary>What its client showed when it opened a session.</summary>
+    /// <summary>The secret with which the client opened a session.</summary>
     public ClientSecret SecretOf(SessionId session) => _secrets[session];
 
-    /// <summary>A command was chosen, and the reference has carried it out.</summary>
+    /// <summary>Called after the reference has applied a chosen command.</summary>
     public void Apply(LogIndex index, Command command, ReferenceLocks reference)
     {
         var session = new SessionId(index.Value);

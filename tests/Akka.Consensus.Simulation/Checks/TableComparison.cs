@@ -9,7 +9,7 @@ internal static class TableComparison
 {
     private const string ProbeName = "lock that nobody else wants";
 
-    /// <summary>What a table shows otherwise than the reference did; null for nothing.</summary>
+    /// <summary>Describes how a table differs from the reference; null if it does not.</summary>
     public static string? Difference(SessionTable table, LockHistory history, LogIndex index)
     {
         var locks = table.Locks;
@@ -34,8 +34,8 @@ internal static class TableComparison
     }
 
     /// <summary>
-    /// What a table that was read from a snapshot answers otherwise than it should: asked again, each request must get its first answer, if
-    /// the client may still need it; and the next token must be the next. This changes the table.
+    /// Describes a wrong answer of a table that was restored from a snapshot. A repeated request must get its first answer if the client
+    /// may still need it, and the next grant must get the next token. This changes the table.
     /// </summary>
     public static string? WrongAnswer(SessionTable table, LockHistory history, LogIndex index)
     {
@@ -44,7 +44,7 @@ internal static class TableComparison
             if (table.Find(owner.Session) is null || history.AnsweredAt(new SessionAnswer(owner.Session, owner.Sequence, first)) > index)
                 continue;
 
-            // A request of this kind gets 'not held' if it is carried out: nothing of the sort may happen.
+            // This request is answered with 'not held' if it is executed, which must not happen.
             var again = Ask(table, index.Next,
                 new SessionRequest(owner.Session, owner.Sequence, 0,
                     new Release("", 0, default))

@@ -3,20 +3,20 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Commands;
 
-/// <summary>One run, as a person asks for it.</summary>
-/// <param name="Subject">What is run.</param>
+/// <summary>One run, as specified on the command line.</summary>
+/// <param name="Subject">The subject to run.</param>
 /// <param name="Seed">Its seed.</param>
-/// <param name="Mutant">The known-wrong variant to run; null for the product's own cores.</param>
-/// <param name="Changes">How it differs from what the seed draws.</param>
+/// <param name="Mutant">The mutant to run; null for the product's own cores.</param>
+/// <param name="Changes">How the run differs from the plan of its seed.</param>
 internal sealed record AskedRun(Subject Subject, ulong Seed, Mutant? Mutant, PlanChanges Changes)
 {
-    /// <summary>A seed as it is.</summary>
+    /// <summary>A seed without changes.</summary>
     public AskedRun(Subject subject, ulong seed)
         : this(subject, seed, Mutant: null, PlanChanges.None)
     {
     }
 
-    /// <summary>What a person types to see it.</summary>
+    /// <summary>The command line that replays the run.</summary>
     public string Command
     {
         get
@@ -27,10 +27,10 @@ internal sealed record AskedRun(Subject Subject, ulong Seed, Mutant? Mutant, Pla
         }
     }
 
-    /// <summary>What a person types to give this program a command.</summary>
+    /// <summary>The full command line for a command of this program.</summary>
     public static string Line(string command) => $"dotnet run -c Release --project tests/Akka.Consensus.Simulation -- {command.Trim()}";
 
-    /// <summary>Runs it, perhaps with other changes. A mutant is judged by its own oracles alone.</summary>
+    /// <summary>Runs it, possibly with other changes. A mutant is checked only by its own oracles.</summary>
     public RunResult Run(RunRequest request) =>
         Mutant is null ? Subject.Run(request) : Mutant.Run(request with { Oracles = Oracles.Only(Mutant.By) });
 

@@ -8,7 +8,7 @@ using Akka.Consensus.Checkers.Models;
 
 namespace Akka.Consensus.Simulation.Commands;
 
-/// <summary><c>check</c>: judges a recorded history. The exit code is that of the verdict, or says that there is none.</summary>
+/// <summary><c>check</c>: checks a recorded history. The exit code gives the verdict, or indicates that there is none.</summary>
 internal static class CheckCommand
 {
     private const int Broken = 70;
@@ -44,7 +44,7 @@ internal static class CheckCommand
         return command;
     }
 
-    /// <summary>A number of seconds, with a fraction or without; the unit may be written, as for other commands.</summary>
+    /// <summary>Parses a number of seconds, with an optional fraction. The unit is accepted too, as in other commands.</summary>
     private static TimeSpan? ParseTime(ArgumentResult option)
     {
         var text = option.Tokens[0].Value;
@@ -84,7 +84,7 @@ internal static class CheckCommand
         {
             return Fail(error, $"{file}: {unreadable.Message}", ExitCodes.WrongUsage);
         }
-#pragma warning disable CA1031 // whatever went wrong must not end with the exit code of a verdict
+#pragma warning disable CA1031 // an unexpected exception must not produce the exit code of a verdict
         catch (Exception failure)
 #pragma warning restore CA1031
         {

@@ -6,7 +6,7 @@ using Akka.Consensus.Checkers.Models;
 
 namespace Akka.Consensus.Simulation.Commands;
 
-/// <summary>Judges a recorded history and prints the verdict, and why if it is illegal.</summary>
+/// <summary>Checks a recorded history and prints the verdict, with an explanation if the history is illegal.</summary>
 internal sealed class CheckReport(IReadOnlyList<RecordedOperation> recorded, TextWriter output)
 {
     private const int MostSituations = 10;

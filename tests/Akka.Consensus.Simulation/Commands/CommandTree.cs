@@ -11,13 +11,13 @@ using Akka.Consensus.Simulation.Transactions;
 namespace Akka.Consensus.Simulation.Commands;
 
 /// <summary>
-/// The command line: <c>run</c>, <c>replay</c>, <c>shrink</c>, <c>verify</c>, <c>mutants</c>, <c>check</c>, <c>explore</c>, and
-/// <c>registers</c>, <c>transactions</c>, <c>hostile</c> and <c>together</c>. The exit code is 1 if anything is not as it should be, 64 if
-/// the command line is wrong, 130 if the work was interrupted.
+/// The command line: <c>run</c>, <c>replay</c>, <c>shrink</c>, <c>verify</c>, <c>mutants</c>, <c>check</c>, <c>fuzz</c>, <c>explore</c>,
+/// <c>registers</c>, <c>transactions</c>, <c>hostile</c>, <c>together</c> and <c>members</c>. The exit code is 1 if a check fails, 64 if
+/// the command line is wrong, and 130 if the work was interrupted.
 /// </summary>
 internal static class CommandTree
 {
-    /// <summary>Does what a command line says.</summary>
+    /// <summary>Executes a command line.</summary>
     public static int Run(string[] args, TextWriter output, TextWriter error)
     {
         var parsed = Build(output).Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });

@@ -6,7 +6,7 @@ using Akka.Consensus.Simulation.Exploration.Specs;
 
 namespace Akka.Consensus.Simulation.Commands;
 
-/// <summary>The command <c>explore</c>: one specification of any size, or everything of which it is known what must come of it.</summary>
+/// <summary>The command <c>explore</c>: explores one specification of any size, or all models whose expected results are known.</summary>
 internal static class ExploreCommand
 {
     private const int UsualLimit = 50_000_000;

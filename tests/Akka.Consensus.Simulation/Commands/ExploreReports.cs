@@ -5,7 +5,7 @@ using Akka.Consensus.Simulation.Exploration.Engine;
 
 namespace Akka.Consensus.Simulation.Commands;
 
-/// <summary>Explores, and prints what came of it.</summary>
+/// <summary>Runs explorations and prints the results.</summary>
 internal static class ExploreReports
 {
     /// <summary>Explores one specification.</summary>
@@ -32,7 +32,7 @@ internal static class ExploreReports
         }
     }
 
-    /// <summary>Explores specifications whose number of states is known, and cores; fails if anything is not as it must be.</summary>
+    /// <summary>Explores the specifications with known state counts, and the cores. Fails on any unexpected result.</summary>
     public static int All(IEnumerable<PublishedCount> published, IEnumerable<CoreExploration> cores, TextWriter output)
     {
         var isFine = true;
@@ -45,7 +45,7 @@ internal static class ExploreReports
             isFine &= Report(explored.Counterexample, output) == ExitCodes.Fine;
         }
 
-        // As many at a time as there are processors, each taken up when one is free.
+        // One exploration per processor. The next one starts when a processor is free.
         var results = Partitioner.Create(cores, EnumerablePartitionerOptions.NoBuffering).AsParallel().AsOrdered()
             .WithMergeOptions(ParallelMergeOptions.NotBuffered).Select(c => (c, c.Run()));
         foreach (var (exploration, result) in results)

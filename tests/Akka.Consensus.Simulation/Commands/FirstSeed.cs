@@ -3,10 +3,10 @@ using System.Globalization;
 
 namespace Akka.Consensus.Simulation.Commands;
 
-/// <summary>Where a campaign begins: at a seed that is named, 1 if none is, or at one that nobody is likely to have run before.</summary>
+/// <summary>The first seed of a campaign: the given one, 1 by default, or a random one that has probably never been run.</summary>
 internal sealed class FirstSeed
 {
-    // Few enough digits to be typed, and far above all seeds that are counted from 1.
+    // Short enough to type, and far above the seeds of campaigns that start at 1.
     private const long Lowest = 1_000_000_000;
     private const long Highest = 1_000_000_000_000;
 
@@ -28,8 +28,8 @@ internal sealed class FirstSeed
         });
     }
 
-    /// <summary>The first seed. One that was drawn is printed with the command that repeats it.</summary>
-    /// <param name="parsed">What was typed.</param>
+    /// <summary>Returns the first seed. A random seed is printed with the command that repeats the campaign.</summary>
+    /// <param name="parsed">The parsed command line.</param>
     /// <param name="seeds">How many seeds will be run.</param>
     /// <param name="command">The command and its other options.</param>
     /// <param name="output">Where to print.</param>

@@ -5,7 +5,7 @@ using Akka.Consensus.Simulation.Wire;
 
 namespace Akka.Consensus.Simulation.Commands;
 
-/// <summary>The command <c>fuzz</c>: mutated messages for all that reads bytes from other processes.</summary>
+/// <summary>The command <c>fuzz</c>: feeds mutated messages to all code that reads bytes from other processes.</summary>
 internal static class FuzzCommand
 {
     public static Command Create(TextWriter output)

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Akka.Consensus.Simulation.Commands;
 
 /// <summary>
-/// Turns the first Ctrl+C, or SIGTERM, into a request to end: what is under way is finished and reported. The second ends the process.
+/// Turns the first Ctrl+C or SIGTERM into a cancellation: work in progress is finished and reported. The second ends the process.
 /// </summary>
 internal sealed class Interruption : IDisposable
 {

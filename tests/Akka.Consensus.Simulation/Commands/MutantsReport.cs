@@ -3,10 +3,10 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Commands;
 
-/// <summary><c>mutants</c>: a table of the known-wrong variants, with the seed that caught each.</summary>
+/// <summary><c>mutants</c>: prints a table of the mutants, with the seed that caught each.</summary>
 internal sealed class MutantsReport(TextWriter output, CancellationToken cancelled)
 {
-    /// <summary>Judges those whose name has a text in it, each in its known seed first if there is one.</summary>
+    /// <summary>Runs the mutants whose name contains a text. Tries the known seed of each first, if there is one.</summary>
     public int Run(IReadOnlyList<Mutant> all, string only, Func<Mutant, ulong>? known = null)
     {
         var mutants = all.Where(m => m.Name.Contains(only, StringComparison.OrdinalIgnoreCase)).ToList();

@@ -15,12 +15,14 @@ internal static class ExitCodes
 /// <summary>What the reports have in common.</summary>
 internal static class Output
 {
-    /// <summary>Writes a line, with numbers as they look everywhere.</summary>
+    /// <summary>Writes a line, formatted with the invariant culture.</summary>
     public static void Line(this TextWriter output, FormattableString line) =>
         output.WriteLine(line.ToString(CultureInfo.InvariantCulture));
 }
 
-/// <summary>Says on the error stream, every few seconds, how far long work is: the report itself stays the same from run to run.</summary>
+/// <summary>
+/// Reports progress every few seconds. It writes to the error stream, so that the report itself is the same in every run.
+/// </summary>
 internal sealed class Progress
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);

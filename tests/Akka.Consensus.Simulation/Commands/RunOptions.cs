@@ -5,7 +5,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Commands;
 
-/// <summary>The options that say which run of a subject is meant.</summary>
+/// <summary>The options that select a run of a subject.</summary>
 internal sealed class RunOptions
 {
     private readonly Argument<ulong> _seed = new("seed") { Description = "The seed." };
@@ -59,8 +59,8 @@ internal sealed class RunOptions
             command.Add(option);
     }
 
-    /// <param name="parsed">What was typed.</param>
-    /// <param name="chosen">Which of the subject is run.</param>
+    /// <param name="parsed">The parsed command line.</param>
+    /// <param name="chosen">The variant of the subject to run.</param>
     public AskedRun Read(ParseResult parsed, Subject chosen) =>
         new(chosen, parsed.GetValue(_seed), parsed.GetValue(_mutant), new PlanChanges
         {

@@ -3,7 +3,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Commands;
 
-/// <summary>A campaign: many seeds, and what came of them. The first failure is shrunk.</summary>
+/// <summary>Runs a campaign and prints its results. The first failure is shrunk.</summary>
 internal sealed class RunReport(Subject subject, TextWriter output, CancellationToken cancelled)
 {
     private const int ShrinkEffort = 30;
@@ -35,7 +35,7 @@ internal sealed class RunReport(Subject subject, TextWriter output, Cancellation
         return isFine ? ExitCodes.Fine : ExitCodes.Wrong;
     }
 
-    /// <summary>Begins no try after <see cref="ShrinkTime"/>: the command <c>shrink</c> is for a longer search.</summary>
+    /// <summary>Starts no try after <see cref="ShrinkTime"/>. The command <c>shrink</c> allows a longer search.</summary>
     private void Shrink(RunResult failed)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancelled);

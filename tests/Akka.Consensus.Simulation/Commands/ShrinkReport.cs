@@ -3,7 +3,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Commands;
 
-/// <summary><c>shrink</c>: the smallest run that is found to fail as a given one does, as one command that replays it.</summary>
+/// <summary><c>shrink</c>: searches for the smallest run that fails like a given one, and prints the command that replays it.</summary>
 internal sealed class ShrinkReport(TextWriter output, CancellationToken cancelled)
 {
     private const long Million = 1_000_000;

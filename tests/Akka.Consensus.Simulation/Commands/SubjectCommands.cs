@@ -5,13 +5,12 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Commands;
 
 /// <summary>
-/// The commands of a <see cref="Subject"/>: a campaign, <c>replay</c> for one seed, <c>shrink</c>, <c>verify</c>, and <c>mutants</c> for
-/// its known-wrong variants.
+/// The commands of a <see cref="Subject"/>: a campaign, <c>replay</c> for one seed, <c>shrink</c>, <c>verify</c> and <c>mutants</c>.
 /// </summary>
 /// <param name="subject">The subject.</param>
 /// <param name="output">Where the reports go.</param>
-/// <param name="options">Options of its own, which say which of it is run.</param>
-/// <param name="choose">Reads them.</param>
+/// <param name="options">The subject's own options, which select a variant of it.</param>
+/// <param name="choose">Returns the variant that the options select.</param>
 internal sealed class SubjectCommands(Subject subject, TextWriter output, IReadOnlyList<Option> options, Func<ParseResult, Subject> choose)
 {
     public SubjectCommands(Subject subject, TextWriter output)
@@ -19,7 +18,7 @@ internal sealed class SubjectCommands(Subject subject, TextWriter output, IReadO
     {
     }
 
-    /// <summary>The campaign, with all others under it.</summary>
+    /// <summary>The campaign command, with all other commands as subcommands.</summary>
     public Command All(string description)
     {
         var command = Run(subject.Name, description);
@@ -28,10 +27,10 @@ internal sealed class SubjectCommands(Subject subject, TextWriter output, IReadO
         return command;
     }
 
-    /// <summary>All but the campaign.</summary>
+    /// <summary>All commands except the campaign.</summary>
     public IEnumerable<Command> Others() => [Replay(), Shrink(), Verify(), Hashes(), Mutants()];
 
-    /// <summary>Many seeds.</summary>
+    /// <summary>The campaign command, which runs many seeds.</summary>
     public Command Run(string name, string description)
     {
         var (seeds, from, parallel) = (Seeds(), new FirstSeed(), Parallel());
@@ -97,7 +96,7 @@ internal sealed class SubjectCommands(Subject subject, TextWriter output, IReadO
         return command;
     }
 
-    /// <summary>What <c>verify</c> starts.</summary>
+    /// <summary>The hidden command that <c>verify</c> runs in its child processes.</summary>
     private Command Hashes()
     {
         var (seeds, from, parallel) = (Seeds(), From(), Parallel());

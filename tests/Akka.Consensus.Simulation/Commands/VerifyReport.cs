@@ -7,9 +7,7 @@ using Process = System.Diagnostics.Process;
 
 namespace Akka.Consensus.Simulation.Commands;
 
-/// <summary>
-/// <c>verify</c>: each seed in two processes, which hash strings each in its own way; every trace must be the same in both.
-/// </summary>
+/// <summary><c>verify</c>: runs each seed in two processes, which hash strings differently. Every trace must be the same in both.</summary>
 internal sealed class VerifyReport(TextWriter output, CancellationToken cancelled)
 {
     public int Verify(Subject subject, ulong from, ulong seeds)
@@ -25,8 +23,8 @@ internal sealed class VerifyReport(TextWriter output, CancellationToken cancelle
         return same == seeds ? ExitCodes.Fine : ExitCodes.Wrong;
     }
 
-    /// <summary>Compares what two processes print, line by line, as it comes.</summary>
-    /// <returns>How many lines both have printed, and alike.</returns>
+    /// <summary>Compares the output of two processes line by line, as it arrives.</summary>
+    /// <returns>The number of lines that are equal in both.</returns>
     public ulong Compare(TextReader first, TextReader second, ulong lines)
     {
         var progress = new Progress();
@@ -47,7 +45,7 @@ internal sealed class VerifyReport(TextWriter output, CancellationToken cancelle
         return same;
     }
 
-    /// <summary>What each of the processes does: a line for each seed, with its number and the hash of its trace.</summary>
+    /// <summary>Runs in each child process: prints one line per seed, with the seed and the hash of its trace.</summary>
     public static int PrintHashes(Subject subject, CampaignOptions options, TextWriter output, CancellationToken cancelled)
     {
         var campaign = new Campaign(subject, options with { IsHashed = true }, cancelled)
@@ -69,7 +67,7 @@ internal sealed class VerifyReport(TextWriter output, CancellationToken cancelle
         return Process.Start(start)!;
     }
 
-    /// <summary>The program that runs this assembly: the one that runs it now, where that is dotnet itself.</summary>
+    /// <summary>The host that runs this assembly: the current host, if that is dotnet itself.</summary>
     private static string Host()
     {
         if (Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") is { Length: > 0 } host)

@@ -3,16 +3,16 @@ using Akka.Consensus.Simulation.Exploration.Specs;
 
 namespace Akka.Consensus.Simulation.Exploration;
 
-/// <summary>A specification of which it is known how many distinct states it has.</summary>
+/// <summary>A specification with a known number of distinct states.</summary>
 /// <param name="Name">The specification, and its sizes.</param>
-/// <param name="Create">Makes it.</param>
+/// <param name="Create">Creates the specification.</param>
 /// <param name="Distinct">How many distinct states there are.</param>
 internal sealed record PublishedCount(string Name, Func<ISpec> Create, int Distinct)
 {
     public override string ToString() => Name;
 }
 
-/// <summary>What TLC counts for the specifications of github.com/tlaplus/Examples, without symmetry.</summary>
+/// <summary>The state counts of TLC for the specifications in github.com/tlaplus/Examples, without symmetry.</summary>
 internal static class PublishedCounts
 {
     public static IReadOnlyList<PublishedCount> All { get; } =

@@ -2,7 +2,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Faults;
 
-/// <summary>What happens to the disks of whole nodes: they are full for a while, or lose their memory.</summary>
+/// <summary>Faults of a node's whole disk: it is full for a while, or loses data.</summary>
 internal sealed class DiskFaults(World world, FaultModel model, Prng random, ProcessFaults processes)
 {
     private const long Ms = Schedule.Millisecond;
@@ -10,7 +10,7 @@ internal sealed class DiskFaults(World world, FaultModel model, Prng random, Pro
 
     private readonly List<Node> _forgetful = [];
 
-    /// <summary>The nodes that have lost memory.</summary>
+    /// <summary>The nodes that have lost data.</summary>
     public IReadOnlyCollection<Node> Forgetful => _forgetful;
 
     public void Fill()
@@ -23,7 +23,7 @@ internal sealed class DiskFaults(World world, FaultModel model, Prng random, Pro
 
     public void Wipe()
     {
-        // Before a group is founded there is nothing to forget; and a voter that was known would stand in the way of it.
+        // Before a group is bootstrapped there is no state to lose, and a wiped voter that is already known would block the bootstrap.
         if (!model.MayForget || PickForgetful() is not { } node)
             return;
         processes.Crash(node);
@@ -31,7 +31,7 @@ internal sealed class DiskFaults(World world, FaultModel model, Prng random, Pro
         world.Faults.Note(Fault.WipedDisk, node.Name, "has an empty disk");
     }
 
-    /// <summary>The roles of a node share a file: all go back to the same moment.</summary>
+    /// <summary>The roles of a node share a file, so all revert to the same moment.</summary>
     public void Revert()
     {
         if (!model.MayForget || PickForgetful() is not { } node)
@@ -44,7 +44,8 @@ internal sealed class DiskFaults(World world, FaultModel model, Prng random, Pro
     }
 
     /// <summary>
-    /// A bit changes in a journal, or in a snapshot. A journal must be refused; a snapshot is no loss, for others have one.
+    /// Flips a bit in a journal or a snapshot. A corrupt journal must be refused. A corrupt snapshot is no loss, because other nodes have
+    /// one.
     /// </summary>
     public void FlipBit()
     {
@@ -68,7 +69,7 @@ internal sealed class DiskFaults(World world, FaultModel model, Prng random, Pro
         node.IsDamaged = true;
     }
 
-    /// <summary>A node stores no snapshots any more. A quorum always does: the others rely on it.</summary>
+    /// <summary>Makes a node stop storing snapshots. A quorum always keeps storing them, because the other nodes rely on it.</summary>
     public void RefuseSnapshots()
     {
         var node = random.Pick(model.Voters);
@@ -78,7 +79,7 @@ internal sealed class DiskFaults(World world, FaultModel model, Prng random, Pro
         world.Faults.Note(Fault.RefusedSnapshot, node.Name, "stores no snapshots any more");
     }
 
-    /// <summary>A node that may lose its memory: in a whole run so few that a quorum keeps its own.</summary>
+    /// <summary>Picks a node that may lose its state. Over a whole run, a quorum always keeps its state.</summary>
     private Node? PickForgetful()
     {
         var node = random.Pick(model.Voters);

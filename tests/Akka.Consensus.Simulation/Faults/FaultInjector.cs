@@ -2,7 +2,9 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Faults;
 
-/// <summary>Strikes processes, links and disks while the faulty time lasts; then heals a quorum and leaves the rest as it is.</summary>
+/// <summary>
+/// Injects process, link and disk faults during the fault phase. Then heals at least a quorum, and leaves the rest broken.
+/// </summary>
 internal sealed class FaultInjector
 {
     private const long Ms = Schedule.Millisecond;
@@ -24,14 +26,14 @@ internal sealed class FaultInjector
         _disks = new DiskFaults(world, model, _random, _processes);
     }
 
-    /// <summary>All nodes start, within 50 ms; and all clients that are nodes.</summary>
+    /// <summary>Starts all nodes, and all clients that are nodes, within 50 ms.</summary>
     public void Start()
     {
         foreach (var node in _world.All)
             _world.Schedule.After(_random.Between(0, 50 * Ms), node.Start);
     }
 
-    /// <summary>The faults begin.</summary>
+    /// <summary>Starts injecting faults.</summary>
     public void Begin()
     {
         Inject(Fault.NodeCrash, _processes.CrashNode);
@@ -54,13 +56,13 @@ internal sealed class FaultInjector
         Inject(Fault.RefusedSnapshot, _disks.RefuseSnapshots);
     }
 
-    /// <summary>The faults end for a quorum of the voters, for all nodes that are none, and for all clients that live.</summary>
+    /// <summary>Ends the faults for at least a quorum of the voters, for all other nodes, and for all running clients.</summary>
     /// <returns>The healthy nodes.</returns>
     public IReadOnlyList<Node> Heal()
     {
         _world.Trace.Note("everything", "is as it is left: the faults end");
 
-        // A quorum of those who remember is among the healthy: the rest of the memory may be just that of the others.
+        // The healthy nodes include a quorum that has kept its state. Otherwise some state might exist only on the broken nodes.
         var shuffled = _model.Voters.Where(n => !n.IsGone).Select(n => (Node: n, Order: _random.Next()))
             .OrderBy(n => _disks.Forgetful.Contains(n.Node)).ThenBy(n => n.Order).Select(n => n.Node).ToList();
         var least = _model.IsFounded && _random.Chance(_world.Plan.Rates[Fault.LeftBroken]) ? _model.Quorum : shuffled.Count;
@@ -83,13 +85,15 @@ internal sealed class FaultInjector
         return healthy;
     }
 
-    /// <summary>Dead, cut off, or linked to one healthy node only (the chain and the constrained election of OmniPaxos, §2).</summary>
+    /// <summary>
+    /// Leaves a node down, isolated, or linked to one healthy node (the chained and constrained-election scenarios of OmniPaxos, §2).
+    /// </summary>
     private void LeaveBroken(Node node, Node link)
     {
         switch (_random.Below(3))
         {
             case 0:
-                // What it has said and has not arrived yet, perhaps for seconds, would let it seem alive.
+                // Its messages may be in flight for seconds, and would make it seem alive.
                 _world.Faults.Note(Fault.LeftBroken, node.Name, "stays dead");
                 node.Crash();
                 _world.Conditions.CutOff(node.Number);

@@ -2,45 +2,42 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Faults;
 
-/// <summary>
-/// What the faults may do to a protocol, and what they must leave whole. As it stands, any node may crash, and none may lose its memory or
-/// stay broken.
-/// </summary>
+/// <summary>The faults that a protocol must tolerate. By default any node may crash, but none may lose its state or stay broken.</summary>
 internal class FaultModel(World world)
 {
     protected World World => world;
 
-    /// <summary>The nodes of which some may lose their memory, and some may stay broken when the faults end.</summary>
+    /// <summary>The nodes of which some may lose their state, and some may stay broken when the faults end.</summary>
     public virtual IReadOnlyList<Node> Voters => [];
 
-    /// <summary>How many of them must keep their memory, and be well in the end.</summary>
+    /// <summary>How many voters must keep their state, and be healthy in the end.</summary>
     public virtual int Quorum => Voters.Count;
 
-    /// <summary>Whether there is anything yet that a node could forget.</summary>
+    /// <summary>Whether the group is bootstrapped, so that a node has state to lose.</summary>
     public virtual bool IsFounded => true;
 
-    /// <summary>Whether a node may lose its memory.</summary>
+    /// <summary>Whether a node may lose its state.</summary>
     public virtual bool MayForget => IsFounded;
 
-    /// <summary>The node that leads the others; null if none does.</summary>
+    /// <summary>The current leader; null if there is none.</summary>
     public virtual Node? Leader => null;
 
-    /// <summary>How long a client stands still at most.</summary>
+    /// <summary>The maximum duration of a client pause.</summary>
     public virtual long LongestClientPause => 6 * Schedule.Second;
 
-    /// <summary>The clients that live.</summary>
+    /// <summary>The running clients.</summary>
     public IEnumerable<Process> Clients => world.Clients.Where(c => c.IsUp);
 
-    /// <summary>A node is asked to stop, a while before it does.</summary>
+    /// <summary>Called when a node is asked to stop, some time before it does.</summary>
     public virtual void Leave(Node node)
     {
     }
 
-    /// <summary>A client has crashed. Unless a subject has it otherwise it is a <see cref="Node"/>, and starts again.</summary>
+    /// <summary>Called when a client has crashed. By default the client is a <see cref="Node"/>, and restarts.</summary>
     public virtual void Crashed(Process client, Prng random) =>
         world.Schedule.After(random.Between(Schedule.Millisecond, world.Plan.DownMax), ((Node)client).Start);
 
-    /// <summary>A client that stood still is about to go on.</summary>
+    /// <summary>Called before a paused client resumes.</summary>
     public virtual void Resuming(Process client)
     {
     }

@@ -2,9 +2,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Faults;
 
-/// <summary>
-/// What happens to links: they are cut, for whole groups, in one direction, some of them, all of one process; or clogged.
-/// </summary>
+/// <summary>Link faults. Links are clogged, or cut: between groups, in one direction, partially, or around one process.</summary>
 internal sealed class LinkFaults(World world, FaultModel model, Prng random)
 {
     private const long Ms = Schedule.Millisecond;
@@ -20,7 +18,7 @@ internal sealed class LinkFaults(World world, FaultModel model, Prng random)
         Cut(Fault.Split, side, all.Except(side), isOneWay: false);
     }
 
-    /// <summary>One direction of everything that a node has to do with others, or of one link.</summary>
+    /// <summary>Cuts one direction of all links of a node, or of one link.</summary>
     public void CutOneWay()
     {
         var one = random.Pick(Nodes);
@@ -31,7 +29,7 @@ internal sealed class LinkFaults(World world, FaultModel model, Prng random)
             Cut(Fault.OneWay, others, [one], isOneWay: true);
     }
 
-    /// <summary>One link, all but a chain, all but those of one node, or some at random.</summary>
+    /// <summary>Cuts one link, all links except a chain, all except those of one node, or a random set.</summary>
     public void CutPartially()
     {
         var centre = random.Pick(Nodes).Number;
@@ -70,7 +68,8 @@ internal sealed class LinkFaults(World world, FaultModel model, Prng random)
     }
 
     /// <summary>
-    /// One link, or all of one node, in one direction or both: what is sent meanwhile comes all at once, and is counted then.
+    /// Clogs one link or all links of a node, in one or both directions. Messages sent meanwhile arrive in a burst, and each counts as a
+    /// fault.
     /// </summary>
     public void Clog()
     {

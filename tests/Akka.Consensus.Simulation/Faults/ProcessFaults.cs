@@ -3,13 +3,13 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Faults;
 
-/// <summary>What happens to processes: they crash, alone or all at once, lose a single role, or stand still.</summary>
+/// <summary>Process faults: a process crashes, alone or with all others, loses a single role, or is paused.</summary>
 internal sealed class ProcessFaults(World world, FaultModel model, Prng random)
 {
     private const long Ms = Schedule.Millisecond;
     private const long LongestPause = 6 * Schedule.Second;
 
-    /// <summary>Half of the crashes wait for a moment when something is being written: there is more to lose then.</summary>
+    /// <summary>Half of the crashes are timed to hit a write in progress, when there is more to lose.</summary>
     public void CrashNode()
     {
         var node = random.Pick(world.Nodes);
@@ -74,7 +74,7 @@ internal sealed class ProcessFaults(World world, FaultModel model, Prng random)
         world.Schedule.After(random.Between(10 * Ms, LongestPause), () => GoOn(node));
     }
 
-    /// <summary>A node is asked to stop, mostly the leader; and mostly it does.</summary>
+    /// <summary>Asks a node to stop, usually the leader. In most cases the node then stops.</summary>
     public void LeaveNode()
     {
         var node = model.Leader is { } leader && random.Percent(70) ? leader : random.Pick(world.Nodes);

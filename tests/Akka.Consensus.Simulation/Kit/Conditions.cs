@@ -1,8 +1,8 @@
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// What is broken now: links and disks. An endpoint is a number: nodes count from 0, clients are all one more endpoint each, from
-/// <see cref="FirstClient"/> on, or behind as many nodes as are asked for.
+/// The current faults of links and disks. Endpoints are numbered. Nodes start at 0. Clients have one endpoint each, starting at
+/// <see cref="FirstClient"/>, or after the given number of nodes.
 /// </summary>
 internal sealed class Conditions(Schedule schedule, int nodes = Conditions.FirstClient)
 {
@@ -19,14 +19,14 @@ internal sealed class Conditions(Schedule schedule, int nodes = Conditions.First
     private bool _isHealed;
     private bool _isAnyLeftBroken;
 
-    /// <summary>Whether nothing strikes this process any more.</summary>
+    /// <summary>Whether faults have ended for this process.</summary>
     public bool IsHealthy(int endpoint) =>
         _isHealed && (endpoint >= nodes || _isHealthy[endpoint] || _onlyLink[endpoint] != None);
 
-    /// <summary>Whether nothing strikes what goes from one to the other any more.</summary>
+    /// <summary>Whether faults have ended for messages from one endpoint to the other.</summary>
     public bool IsSound(int from, int to) => _isHealed && IsHealthy(from) && IsHealthy(to);
 
-    /// <summary>From now on these nodes, and all clients, have fast disks and sound links to one another.</summary>
+    /// <summary>From now on these nodes, and all clients, have fast disks and reliable links to one another.</summary>
     public void Heal(IEnumerable<int> healthy)
     {
         _isHealed = true;
@@ -34,24 +34,24 @@ internal sealed class Conditions(Schedule schedule, int nodes = Conditions.First
             _isHealthy[node] = true;
     }
 
-    /// <summary>This node stays cut off from all others for good.</summary>
+    /// <summary>Isolates a node permanently.</summary>
     public void CutOff(int node)
     {
         _isAnyLeftBroken = true;
         _isCutOff[node] = true;
     }
 
-    /// <summary>A partial partition: this node is sound, and reaches all clients, but of the other nodes only one.</summary>
+    /// <summary>A partial partition: this node is healthy and reaches all clients, but only one other node.</summary>
     public void LeaveOneLink(int node, int other)
     {
         _isAnyLeftBroken = true;
         _onlyLink[node] = other;
     }
 
-    /// <summary>Whether some node is left that reaches one other only.</summary>
+    /// <summary>Whether some node was left with a link to only one other node.</summary>
     public bool IsPartitioned => _onlyLink.Any(l => l != None);
 
-    /// <summary>Nothing passes in this direction for a while.</summary>
+    /// <summary>Blocks this direction for a while.</summary>
     public void Cut(int from, int to, long duration)
     {
         ref var until = ref _cutUntil[from, to];
@@ -61,14 +61,14 @@ internal sealed class Conditions(Schedule schedule, int nodes = Conditions.First
     public bool IsBlocked(int from, int to) =>
         (_isAnyLeftBroken && IsSevered(from, to)) || (_cutUntil[from, to] > schedule.Now && !IsSound(from, to));
 
-    /// <summary>What goes in this direction is held for a while.</summary>
+    /// <summary>Holds back the messages in this direction for a while.</summary>
     public void Clog(int from, int to, long duration)
     {
         ref var until = ref _cloggedUntil[from, to];
         until = Math.Max(until, schedule.Now + duration);
     }
 
-    /// <summary>When what is sent now in this direction is let go; the past, if nothing holds it.</summary>
+    /// <summary>When a message sent now in this direction is released; a past time if the link is not clogged.</summary>
     public long CloggedUntil(int from, int to) => _cloggedUntil[from, to];
 
     /// <summary>Every write of this node fails for a while.</summary>

@@ -9,8 +9,8 @@ using Akka.Consensus.Core.Sessions;
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// A running 64-bit hash of all that happens, the same in every process on every machine. What is said often is hashed by its fields; all
-/// else by its text, so that a new kind of message is never left out.
+/// A running 64-bit hash of all events, the same in every process on every machine. Frequent messages are hashed by their fields. All
+/// others are hashed by their text, so that a new kind of message is never omitted.
 /// </summary>
 internal sealed class Digest
 {

@@ -3,13 +3,13 @@ using Akka.Consensus.Core;
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// The journal of one role. Writes finish in order; while one is under way, what comes next is gathered and written together. A crash keeps
-/// a random prefix of what was not yet durable: the process may die between the disk's work and the word of it.
+/// The journal of one role. Writes finish in order. Events that arrive during a write are batched into the next one. A crash keeps a random
+/// prefix of the pending events, because the process may die after the disk has written but before it has acknowledged.
 /// </summary>
 /// <remarks>
-/// A write that fails ends the life of the role, as in the actor shell, and nobody knows what became of it. It may even be stored later,
-/// while the role's next life goes on without it: then the next write of that life finds its place in the journal taken, and fails in turn,
-/// as the unique index of the real journal makes it.
+/// A failed write ends the role's incarnation, as in the actor shell, and its outcome is unknown. It may even be stored later, while the
+/// next incarnation runs without it. The next write of that incarnation then finds its position taken and fails too, as it does with the
+/// unique index of the real journal.
 /// </remarks>
 internal sealed class Disk(RoleHost role)
 {
@@ -17,7 +17,7 @@ internal sealed class Disk(RoleHost role)
     private const long LongestHang = 4 * Schedule.Second;
     private const long LatestLateWrite = 3 * Schedule.Second;
 
-    // What the shell's circuit breaker allows a write.
+    // The write timeout of the shell's circuit breaker.
     private const long GivenUpAfter = 10 * Schedule.Second;
 
     private readonly Node _node = role.Node;
@@ -33,40 +33,40 @@ internal sealed class Disk(RoleHost role)
 
     private readonly record struct Pending(IEvent? Event, RoleAddress To = default, IMessage? Message = null, IOutcome? Outcome = null);
 
-    /// <summary>Called once, with the time it will take, when the next write begins.</summary>
+    /// <summary>Called once when the next write begins, with its duration.</summary>
     public Action<long>? OnNextWrite { get; set; }
 
-    /// <summary>Everything that was stored and not undone, with what has been deleted since.</summary>
+    /// <summary>All events that were stored and not rolled back, including those deleted since.</summary>
     public IReadOnlyList<IEvent> Durable => _rows.All;
 
-    /// <summary>What waits to be written, and the messages that wait for it.</summary>
+    /// <summary>The pending events, and the messages that wait for them.</summary>
     public IEnumerable<(IEvent? Event, RoleAddress To, IMessage? Message)> Waiting => _pending.Select(p => (p.Event, p.To, p.Message));
 
-    /// <summary>How many of the events that wait are on the disk after a crash; null if luck decides.</summary>
+    /// <summary>How many pending events survive a crash; null for a random number.</summary>
     public int? Survivors { get; set; }
 
     /// <summary>Whether nothing waits to be written.</summary>
     public bool IsIdle => _pending.Count == 0;
 
     /// <summary>
-    /// Whether a write that had failed was stored all the same: the next will find its place taken, and the role will stop.
+    /// Whether a failed write was stored nevertheless. The next write will find its position taken, and the role will stop.
     /// </summary>
     public bool HasStrayWrite => _known != _rows.All.Count;
 
-    /// <summary>Whether the write that is under way hangs.</summary>
+    /// <summary>Whether the write in progress hangs.</summary>
     public bool IsHung { get; private set; }
 
-    /// <summary>Whether the journal holds less than the mark beside it says that it held.</summary>
+    /// <summary>Whether the journal is shorter than its high-water mark.</summary>
     public bool IsSetBack => _rows.All.Count < _mark;
 
-    /// <summary>What the disk holds when the run begins.</summary>
+    /// <summary>Sets the content of the disk at the start of the run.</summary>
     public void Begin(params IEvent[] events)
     {
         foreach (var change in events)
             _rows.Add(change);
     }
 
-    /// <summary>What a life of the role begins with.</summary>
+    /// <summary>Reads the events that a new incarnation of the role recovers.</summary>
     public IReadOnlyList<IEvent> Recover()
     {
         _known = _rows.All.Count;
@@ -95,10 +95,12 @@ internal sealed class Disk(RoleHost role)
             _pending.Enqueue(new Pending(null, to, message));
     }
 
-    /// <summary>No failed write can land from now on, as after a row that has taken its place.</summary>
+    /// <summary>Prevents failed writes from being stored later, as if another row had taken their position.</summary>
     public void Fence() => _fences++;
 
-    /// <summary>Tells the application when every event before it is durable. Only if one is not.</summary>
+    /// <summary>
+    /// Reports an outcome to the application when all preceding events are durable. Call it only while an event is pending.
+    /// </summary>
     public void TellWhenDurable(IOutcome outcome) => _pending.Enqueue(new Pending(null, Outcome: outcome));
 
     /// <summary>The role died, alone or with its process.</summary>
@@ -116,14 +118,14 @@ internal sealed class Disk(RoleHost role)
     /// <summary>The journal is replaced by an empty one. Only between a crash and the next start.</summary>
     public void Wipe() => GoBack(long.MinValue, withMark: true);
 
-    /// <summary>The journal is as it was at a moment of the past. Only between a crash and the next start.</summary>
+    /// <summary>Reverts the journal to an earlier moment. Only between a crash and the next start.</summary>
     /// <param name="moment">The moment.</param>
-    /// <param name="withMark">Whether the mark beside it is, too: then nobody can tell from this disk.</param>
-    /// <returns>How many events are gone.</returns>
+    /// <param name="withMark">Whether the high-water mark is reverted too. The loss is then undetectable from this disk.</param>
+    /// <returns>The number of events lost.</returns>
     public int GoBack(long moment, bool withMark = false)
     {
-        // A copy that lacks only a stray write has lost nothing that any node knew of. That is the run in which the write never lands.
-        // But the oracles have counted the write as a vote, so it stays.
+        // A copy that lacks only a stray write has lost nothing that any node knew of. It is equivalent to a run in which the write is
+        // never stored. But the oracles have counted the write as a vote, so it is kept.
         if (!withMark && _rows.CountAt(moment) >= _mark)
             return 0;
         var gone = _rows.GoBack(moment);
@@ -134,7 +136,7 @@ internal sealed class Disk(RoleHost role)
         return gone;
     }
 
-    /// <summary>The disk is sound again: what hangs is written at once.</summary>
+    /// <summary>Heals the disk: a hanging write is performed at once.</summary>
     public void Unhang()
     {
         if (_isWriting)
@@ -150,7 +152,8 @@ internal sealed class Disk(RoleHost role)
             count += pending.Event is null ? 0 : 1;
         if (count == 0)
         {
-            // Only in a mutant. Five times in a row, and Akka.Persistence takes the disk for broken: all roles of the node start again.
+            // Only a mutant gets here. After five such calls in a row, Akka.Persistence considers the disk broken, and all roles of the
+            // node restart.
             throw new ViolationException("restart",
                 $"the journal plugin of {_node.Name} is called with nothing to write: it fails, though its disk has not");
         }
@@ -238,7 +241,7 @@ internal sealed class Disk(RoleHost role)
             Write();
     }
 
-    /// <summary>What had to wait for the disk happens.</summary>
+    /// <summary>Sends a message, or reports an outcome, that was waiting for the disk.</summary>
     private void Let(Pending waiting)
     {
         if (waiting.Outcome is not null)
@@ -248,8 +251,8 @@ internal sealed class Disk(RoleHost role)
     }
 
     /// <summary>
-    /// The write has failed, as far as the role is told. Nothing of it is stored, or a part, or all; or all of it lands later, unless
-    /// another has taken its place by then.
+    /// Reports a failed write to the role. Nothing, a part or all of the write is stored. Or all of it is stored later, unless another
+    /// write has taken its position by then.
     /// </summary>
     private void Fail(int count, bool mayBeStored)
     {
@@ -288,7 +291,7 @@ internal sealed class Disk(RoleHost role)
             Store(change);
     }
 
-    /// <summary>Forgets what is not durable.</summary>
+    /// <summary>Discards everything that is pending.</summary>
     private List<IEvent> Abandon()
     {
         var unwritten = _pending.Where(p => p.Event is not null).Select(p => p.Event!).ToList();

@@ -1,6 +1,6 @@
 namespace Akka.Consensus.Simulation.Kit;
 
-/// <summary>A disk is done with what it was asked for, and its process hears of it.</summary>
+/// <summary>The completion of a disk operation, delivered to its process.</summary>
 internal sealed class DiskWrite(Node node, Action done) : ScheduledEvent
 {
     public Node Node => node;

@@ -4,25 +4,25 @@ using Akka.Consensus.Core.Configuration;
 
 namespace Akka.Consensus.Simulation.Kit;
 
-/// <summary>Whom a message can be for: a role of a node, or a client.</summary>
+/// <summary>The receiver of a message: a role of a node, or a client.</summary>
 internal interface IRecipient
 {
-    /// <summary>The process that it lives in now.</summary>
+    /// <summary>The process that currently hosts it.</summary>
     Process Process { get; }
 
-    /// <summary>Which life of its process this is.</summary>
+    /// <summary>The current incarnation of its process.</summary>
     int ProcessIncarnation { get; }
 
-    /// <summary>Takes what has arrived, if it still can.</summary>
+    /// <summary>Receives a message, if it still can.</summary>
     void Take(Envelope envelope);
 }
 
-/// <summary>One message on its way from one process to another.</summary>
-/// <param name="network">What it travels by.</param>
-/// <param name="from">The endpoint that it comes from, and its name.</param>
-/// <param name="to">Whom it is for.</param>
-/// <param name="sender">Who it says it is from.</param>
-/// <param name="origin">What the receiver's shell can tell of where it comes from.</param>
+/// <summary>A message in flight between two processes.</summary>
+/// <param name="network">The network that carries it.</param>
+/// <param name="from">The number and name of the sending endpoint.</param>
+/// <param name="to">The receiver.</param>
+/// <param name="sender">The claimed sender.</param>
+/// <param name="origin">What the receiver's shell can verify about its origin.</param>
 /// <param name="message">The message.</param>
 internal sealed class Envelope(Network network, (int Number, string Name) from, IRecipient to, RoleAddress sender, Origin origin,
     IMessage message)
@@ -46,7 +46,7 @@ internal sealed class Envelope(Network network, (int Number, string Name) from, 
 
     public IMessage Message => message;
 
-    /// <summary>Where it comes from and where it goes, for people.</summary>
+    /// <summary>The names of the sending and receiving processes, for display.</summary>
     public (string From, string To) Names => (from.Name, to.Process.Name);
 
     /// <summary>Whether the process that it was sent to has ended since.</summary>
@@ -63,9 +63,7 @@ internal sealed class Envelope(Network network, (int Number, string Name) from, 
     }
 }
 
-/// <summary>
-/// A message between two roles of one process: nothing happens to it, unless the process ends, or the role that it is for.
-/// </summary>
+/// <summary>A message between two roles of one process. It is lost only if the process or the receiving role stops.</summary>
 internal sealed class LocalEnvelope(RoleHost to, RoleAddress sender, IMessage message) : ScheduledEvent
 {
     private readonly int _incarnation = to.Incarnation;

@@ -1,23 +1,21 @@
 namespace Akka.Consensus.Simulation.Kit;
 
-/// <summary>Takes note of every fault that strikes: in the trace, and, while the faulty time lasts, in the counts.</summary>
+/// <summary>Records every injected fault in the trace and, during the fault phase, in the counts.</summary>
 internal sealed class FaultLog(Trace trace)
 {
     public FaultCounts Counts { get; } = new();
 
-    /// <summary>
-    /// Whether the faulty time is over. Between nodes that are left broken messages go on being lost: that is not counted.
-    /// </summary>
+    /// <summary>Whether the fault phase is over. Messages of nodes that are left broken are still lost, but no longer counted.</summary>
     public bool IsOver { get; set; }
 
-    /// <summary>A message was struck.</summary>
+    /// <summary>Records a fault that affects a message.</summary>
     public void Note(Fault fault, Envelope envelope)
     {
         Count(fault);
         trace.Injected(fault, envelope);
     }
 
-    /// <summary>Anything else was struck.</summary>
+    /// <summary>Records any other fault.</summary>
     public void Note(Fault fault, string who, string what)
     {
         Count(fault);

@@ -1,55 +1,55 @@
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// How hard one run is. Each seed turns each class of faults on or off and draws how hard it strikes: a run with everything at medium never
-/// gets deep into any one corner (Groce and others, "Swarm Testing", ISSTA 2012). Times are in microseconds. Immutable: a test that needs
-/// another world takes <see cref="None"/> and changes it.
+/// The faults of one run. Each seed enables or disables each class of faults and draws its intensity, because a run with everything at
+/// medium intensity rarely reaches deep corner cases (Groce and others, "Swarm Testing", ISSTA 2012). Times are in microseconds. Immutable:
+/// a test that needs other conditions modifies a copy of <see cref="None"/>.
 /// </summary>
 internal sealed record FaultPlan
 {
-    /// <summary>How long a message waits at most within a process that has nothing else to do.</summary>
+    /// <summary>The maximum mailbox delay in an idle process.</summary>
     public const long ShortMailboxDelay = 30;
 
     private const long Ms = Schedule.Millisecond;
     private const long Second = Schedule.Second;
 
-    /// <summary>Nothing ever goes wrong; messages and writes take about a millisecond.</summary>
+    /// <summary>No faults. Messages and writes take about a millisecond.</summary>
     public static FaultPlan None { get; } = new();
 
-    /// <summary>How hard each fault strikes.</summary>
+    /// <summary>The intensity of each fault.</summary>
     public FaultRates Rates { get; init; } = FaultRates.None;
 
-    /// <summary>What clients are told: each clock's rate lies within so many parts per million of real time.</summary>
+    /// <summary>The drift bound that clients assume: each clock's rate is within this many parts per million of real time.</summary>
     public long Drift { get; init; }
 
-    /// <summary>What is so: beyond <see cref="Drift"/> only what relies on clocks may break.</summary>
+    /// <summary>The actual drift bound. If it exceeds <see cref="Drift"/>, only guarantees that rely on clocks may be violated.</summary>
     public long WidestDrift => Math.Max(Drift, Rates[Fault.ExcessiveDrift]);
 
-    /// <summary>Whether clocks keep what clients are told of them.</summary>
+    /// <summary>Whether all clocks stay within the bound that clients assume.</summary>
     public bool IsDriftWithinBound => WidestDrift == Drift;
 
-    /// <summary>The shortest time of a message between two processes.</summary>
+    /// <summary>The minimum delay of a message between two processes.</summary>
     public long DelayMin { get; init; } = Ms;
 
-    /// <summary>The longest usual time of a message between two processes.</summary>
+    /// <summary>The normal maximum delay of a message between two processes.</summary>
     public long DelayMax { get; init; } = 2 * Ms;
 
-    /// <summary>The longest time a message waits within a process.</summary>
+    /// <summary>The maximum delay of a message within a process.</summary>
     public long LocalDelayMax { get; init; } = ShortMailboxDelay;
 
-    /// <summary>The longest usual time of a write.</summary>
+    /// <summary>The normal maximum duration of a write.</summary>
     public long DiskMax { get; init; } = Ms;
 
-    /// <summary>How long a node that has crashed stays down at most.</summary>
+    /// <summary>The maximum downtime of a crashed node.</summary>
     public long DownMax { get; init; } = Second;
 
-    /// <summary>How long links stay cut at most.</summary>
+    /// <summary>The maximum time for which links stay cut.</summary>
     public long PartitionMax { get; init; } = Second;
 
-    /// <summary>How long the faults go on.</summary>
+    /// <summary>The duration of the fault phase.</summary>
     public long FaultyTime { get; init; } = 3 * Second;
 
-    /// <summary>Draws one for protocols that decide something in a few messages.</summary>
+    /// <summary>Draws a plan for protocols that decide within a few messages.</summary>
     public static FaultPlan Draw(Prng random) => new()
     {
         Rates = DrawRates(random),
@@ -69,7 +69,7 @@ internal sealed record FaultPlan
         return random.Percent(30) ? rates.With(Fault.FlippedBit, random.Between(1, 8) * Second) : rates;
     }
 
-    /// <summary>In a few lines, for people.</summary>
+    /// <summary>Describes the plan in a few lines.</summary>
     public IEnumerable<string> Describe() =>
     [
         $"faults for {FaultyTime / Ms} ms: {Rates}",

@@ -5,16 +5,16 @@ using Akka.Consensus.Serialization;
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// What a flipped bit does to the rows of a journal: they are written and read back as the product does it, by its own chain of checksums.
+/// Tests the effect of a flipped bit on the rows of a journal. The rows are written and read back with the product's checksum chain.
 /// </summary>
-/// <param name="random">Which row, and which bit.</param>
+/// <param name="random">Selects the row and the bit.</param>
 internal sealed class FlippedBits(Prng random)
 {
     /// <summary>Flips a bit of a row, and reads the journal.</summary>
-    /// <param name="owner">Whose journal it is.</param>
-    /// <param name="events">What it holds; one event at least.</param>
-    /// <param name="shell">Who reads it.</param>
-    /// <returns>The row that was hit, and whether the journal was refused.</returns>
+    /// <param name="owner">The owner of the journal.</param>
+    /// <param name="events">The events in the journal; at least one.</param>
+    /// <param name="shell">The shell that reads the journal.</param>
+    /// <returns>The corrupted row, and whether the journal was refused.</returns>
     public (int Row, bool IsRefused) Flip(string owner, IReadOnlyList<IEvent> events, Shell shell)
     {
         var written = new RowChain("the journal", owner, Shell.Serializer);

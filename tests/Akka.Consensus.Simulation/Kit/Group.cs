@@ -6,11 +6,11 @@ using Akka.Consensus.Core.MultiPaxos;
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// Roles and clients that find one another by their addresses, as those of one group of voters do. A node may have roles of several groups:
-/// these have the same addresses, and nothing to do with one another but that they share the node.
+/// Roles and clients that share an address space, like those of one group of voters. A node may host roles of several groups. Such roles
+/// may have the same addresses, and share nothing but the node.
 /// </summary>
-/// <param name="world">Where it lives.</param>
-/// <param name="name">For people, where there are several; else empty.</param>
+/// <param name="world">The world that contains the group.</param>
+/// <param name="name">The display name if there are several groups; otherwise empty.</param>
 internal sealed class Group(World world, string name = "")
 {
     private readonly Dictionary<RoleAddress, IRecipient> _recipients = [];
@@ -21,23 +21,23 @@ internal sealed class Group(World world, string name = "")
 
     public string Name => name;
 
-    /// <summary>Those who watch it.</summary>
+    /// <summary>The observers of the group.</summary>
     public Observers Observers { get; } = new();
 
-    /// <summary>How often a role that is calm is woken up, as its shell does it.</summary>
+    /// <summary>The tick interval of a role with a slow pace, as in the actor shell.</summary>
     public TimeSpan SlowTickInterval { get; set; } = new GroupSettings().ElectionTimeout / 4;
 
-    /// <summary>How many bytes of items a message may have that has more than one.</summary>
+    /// <summary>The byte limits for messages with more than one item.</summary>
     public ItemLimits ItemLimits { get; init; } = ItemLimits.Frame;
 
-    /// <summary>Whether roles may come to know of somebody who has no address here: what is for him is dropped.</summary>
+    /// <summary>Whether roles may learn of addresses that do not exist in the group. Messages to them are dropped.</summary>
     public bool HasStrangers { get; init; }
 
-    /// <summary>Gives a node a role. Only before it starts.</summary>
+    /// <summary>Adds a role to a node. Only before the node starts.</summary>
     /// <param name="node">The node.</param>
-    /// <param name="address">Where others find it. It may bear another name than the node.</param>
-    /// <param name="create">Makes the core for each of its lives.</param>
-    /// <param name="tell">The application: called for each outcome that the core tells. It may call the core in turn.</param>
+    /// <param name="address">The role's address. Its name may differ from the node's.</param>
+    /// <param name="create">Creates the core for each incarnation.</param>
+    /// <param name="tell">The application: called for each outcome that the core reports. It may call the core in turn.</param>
     /// <param name="hasJournal">Whether it ever writes anything.</param>
     public RoleHost Add(Node node, RoleAddress address, Func<IRole> create, Action<IOutcome>? tell = null, bool hasJournal = true)
     {
@@ -48,8 +48,8 @@ internal sealed class Group(World world, string name = "")
     }
 
     /// <summary>
-    /// From now on the roles of both find one another as well, where they have none of their own at an address: what is one group of voters
-    /// may have parts with observers of their own.
+    /// Lets the roles of two groups reach each other. Each group resolves its own addresses first. This allows one group of voters to
+    /// consist of parts with separate observers.
     /// </summary>
     public void Join(Group other)
     {
@@ -57,12 +57,12 @@ internal sealed class Group(World world, string name = "")
         other._joined.Add(this);
     }
 
-    /// <summary>A client is found at its address from now on, in the place of one that had it before.</summary>
+    /// <summary>Registers a client at its address, replacing any previous one.</summary>
     public void Add(RoleAddress address, IRecipient client) => _recipients[address] = client;
 
     public RoleHost Role(RoleAddress address) => (RoleHost)_recipients[address];
 
-    /// <summary>Who has an address; null if nobody does.</summary>
+    /// <summary>The recipient at an address; null if there is none.</summary>
     public IRecipient? Find(RoleAddress address)
     {
         if (_recipients.TryGetValue(address, out var own))
@@ -76,7 +76,7 @@ internal sealed class Group(World world, string name = "")
         return null;
     }
 
-    /// <summary>A role sends. A shell that knows no way to a client drops what is for it.</summary>
+    /// <summary>Sends a role's message. A message for a client is dropped if the shell has no route to that client.</summary>
     public void Send(RoleHost from, RoleAddress to, IMessage message)
     {
         world.Trace.Sent(from.Address, to, message, name);
@@ -96,7 +96,7 @@ internal sealed class Group(World world, string name = "")
             return;
         }
 
-        // What a node passes on for a client still comes from the client: the answer goes straight to it.
+        // A forwarded client message keeps the client as its sender, so the answer goes directly to the client.
         var sender = message is ClientMessage passed ? RoleAddress.Client(passed.Client) : from.Address;
         Transmit(from.Node, target, sender, from.Address.Role switch
         {
@@ -106,7 +106,7 @@ internal sealed class Group(World world, string name = "")
         }, message, from.Hops);
     }
 
-    /// <summary>Sends a message from one process to another. Between two that are one in truth it goes through no serializer.</summary>
+    /// <summary>Sends a message between two processes. It is not serialized if both represent the same real process.</summary>
     public void Transmit(Process from, IRecipient to, RoleAddress sender, Origin origin, IMessage message, int hops = 0)
     {
         if ((world.AreOne(from, to.Process) ? message : Pass(from, sender, message)) is { } read)

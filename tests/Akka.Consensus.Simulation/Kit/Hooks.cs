@@ -3,13 +3,13 @@ using System.Collections.Concurrent;
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// Which observers look at what: there are dozens of them, each looks at one or two kinds of things, and most of what happens is messages.
+/// Finds the observers that override a hook. There are dozens of observers, each uses only one or two hooks, and most events are messages.
 /// </summary>
 internal static class Hooks
 {
     private static readonly ConcurrentDictionary<(Type Observer, Type Base, string Name, Type Parameter), bool> Known = [];
 
-    /// <summary>Those that override the method of their base with this name and this first parameter.</summary>
+    /// <summary>The observers that override the base method with this name and first parameter type.</summary>
     public static TBase[] Overriding<TBase>(this IEnumerable<TBase> observers, string name, Type parameter)
         where TBase : class =>
         [.. observers.Where(o => Known.GetOrAdd((o.GetType(), typeof(TBase), name, parameter), DoesOverride))];

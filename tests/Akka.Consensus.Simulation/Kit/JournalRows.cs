@@ -3,13 +3,13 @@ using Akka.Consensus.Core;
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// The rows of one role's journal, as a database keeps them. What a later row replaces is deleted as the shell does it, by the product's
-/// own <see cref="JournalSweeper"/>: some rows at a time, each step a while after it was asked for, and perhaps failing. A crash may come
-/// between two steps, and a step that was asked for before it may still be done after it, even while the next life reads.
+/// The rows of one role's journal, as a database stores them. Superseded rows are deleted as in the shell, by the product's
+/// <see cref="JournalSweeper"/>: a few rows per step, with each step delayed and possibly failing. A crash may occur between two steps. A
+/// step requested before a crash may complete after it, even while the next incarnation reads.
 /// </summary>
-/// <param name="process">Whose they are.</param>
-/// <param name="schedule">The time.</param>
-/// <param name="random">The luck of disks.</param>
+/// <param name="process">The process that owns the rows.</param>
+/// <param name="schedule">The virtual time.</param>
+/// <param name="random">The random numbers for disks.</param>
 /// <param name="shell">How the shell reads and deletes.</param>
 internal sealed class JournalRows(Process process, Schedule schedule, Prng random, Shell shell)
 {
@@ -25,12 +25,10 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
     /// <summary>All rows, with those that were deleted. The first has the number 1.</summary>
     public IReadOnlyList<IEvent> All => _rows;
 
-    /// <summary>
-    /// Whether a life of the role has read a journal whose beginning was deleted up to the middle of what is to be deleted.
-    /// </summary>
+    /// <summary>Whether an incarnation of the role has read a journal whose deletion was only partly done.</summary>
     public bool WasReadBetweenTwoSteps { get; private set; }
 
-    /// <summary>Whether rows were deleted while a life of the role read them.</summary>
+    /// <summary>Whether rows were deleted while an incarnation of the role read them.</summary>
     public bool WasReadDuringAStep { get; private set; }
 
     /// <summary>Adds a row.</summary>
@@ -40,7 +38,7 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
         _storedAt.Add(schedule.Now);
     }
 
-    /// <summary>The role hears that a row is stored.</summary>
+    /// <summary>Called when the role learns that a row is stored.</summary>
     /// <param name="number">Its number.</param>
     public void Told(int number)
     {
@@ -48,7 +46,7 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
             _sweeper?.SweepUpTo(number - 1);
     }
 
-    /// <summary>The role has died: what it has asked for may be done or not.</summary>
+    /// <summary>Called when the role has crashed. A deletion that it requested may or may not complete.</summary>
     public void Crash()
     {
         _incarnation++;
@@ -59,8 +57,8 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
             _asked = _deleted;
     }
 
-    /// <summary>What a life of the role takes back, in order.</summary>
-    /// <exception cref="ViolationException">The shell refuses the journal, though it is whole.</exception>
+    /// <summary>Reads the rows that a new incarnation of the role recovers, in order.</summary>
+    /// <exception cref="ViolationException">The shell refuses the journal, although it is intact.</exception>
     public IReadOnlyList<IEvent> Read()
     {
         WasReadBetweenTwoSteps = WasReadDuringAStep = false;
@@ -91,11 +89,11 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
         return taken;
     }
 
-    /// <summary>How many rows there were at a moment of the past.</summary>
+    /// <summary>The number of rows at an earlier moment.</summary>
     public int CountAt(long moment) => _storedAt.FindLastIndex(at => at <= moment) + 1;
 
-    /// <summary>The rows are as they were at a moment of the past.</summary>
-    /// <returns>How many are gone.</returns>
+    /// <summary>Reverts the rows to an earlier moment.</summary>
+    /// <returns>The number of rows lost.</returns>
     public int GoBack(long moment)
     {
         var kept = CountAt(moment);
@@ -105,7 +103,7 @@ internal sealed class JournalRows(Process process, Schedule schedule, Prng rando
         _rows.RemoveRange(kept, gone);
         _storedAt.RemoveRange(kept, gone);
 
-        // Fewer had been deleted then.
+        // Fewer rows had been deleted at that moment.
         _deleted = _asked = Math.Min(_deleted, Math.Max(0, _rows.FindLastIndex(r => r is ICheckpoint)));
         return gone;
     }

@@ -1,8 +1,8 @@
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// What must come about, and how soon. A demand is looked at every few milliseconds; the time is part of what is demanded, and virtual, so
-/// that no machine is too slow for it.
+/// Liveness conditions with deadlines. Each condition is polled every few milliseconds. The deadline is part of the requirement, and is in
+/// virtual time, so the speed of the machine does not matter.
 /// </summary>
 internal sealed class Liveness(World world)
 {
@@ -10,25 +10,25 @@ internal sealed class Liveness(World world)
 
     private int _unmet;
 
-    /// <summary>Whether everything demanded has come about.</summary>
+    /// <summary>Whether all required conditions have been met.</summary>
     public bool IsMet => _unmet == 0;
 
-    /// <summary>The rule that is broken when a demand is not met in time.</summary>
+    /// <summary>The name of the rule that is violated when a condition is not met in time.</summary>
     public static string Rule(string demand) => $"after faults: {demand}";
 
-    /// <summary>From now on something must come about within a time, in microseconds.</summary>
-    /// <param name="what">What, and within what time: the name of the violation if it does not.</param>
+    /// <summary>Requires a condition to become true within a given time from now.</summary>
+    /// <param name="what">The condition and its time limit, used as the name of the violation.</param>
     /// <param name="within">The time, in microseconds.</param>
-    /// <param name="condition">Whether it has come about.</param>
-    /// <param name="then">Called when it has: may demand more.</param>
-    /// <param name="missing">Says what is missing if it has not.</param>
+    /// <param name="condition">The condition.</param>
+    /// <param name="then">Called when the condition is met. It may require further conditions.</param>
+    /// <param name="missing">Describes what is missing if the condition is not met.</param>
     public void Demand(string what, long within, Func<bool> condition, Action? then = null, Func<string>? missing = null)
     {
         _unmet++;
         Look(what, world.Schedule.Now + within, condition, then, missing);
     }
 
-    /// <summary>Does something after a time, which demands more: until then not all is met.</summary>
+    /// <summary>Runs an action that requires further conditions after a delay. Until then, liveness does not count as met.</summary>
     public void DemandLater(long delay, Action demand)
     {
         _unmet++;

@@ -1,8 +1,8 @@
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// Carries messages between processes: at most once and in order between two endpoints where nothing is wrong, as Akka.Remote does; with
-/// faults they are lost, doubled, late, held up and overtaken.
+/// Carries messages between processes. Without faults, delivery is at most once and in order between two endpoints, as in Akka.Remote. With
+/// faults, messages are lost, duplicated, delayed, held back and reordered.
 /// </summary>
 internal sealed class Network(World world, Prng random)
 {
@@ -33,7 +33,7 @@ internal sealed class Network(World world, Prng random)
     }
 
     /// <summary>
-    /// Whether the link is whole: asked when the message leaves, and again when it arrives. What was under way when it broke is lost.
+    /// Whether the link is up. Checked when a message leaves and again when it arrives, so messages in flight on a cut link are lost.
     /// </summary>
     public bool LetsThrough(Envelope envelope)
     {
@@ -43,10 +43,10 @@ internal sealed class Network(World world, Prng random)
         return false;
     }
 
-    /// <summary>New connections: what is on its way on the old ones, perhaps for seconds yet, holds up nothing any more.</summary>
+    /// <summary>Opens new connections. Messages in flight on the old ones, possibly for seconds, no longer delay new messages.</summary>
     public void Reconnect() => _lastArrival.Clear();
 
-    /// <summary>Within a process: nothing is lost or overtaken.</summary>
+    /// <summary>Delivers a message within a process, without loss or reordering.</summary>
     public void TransmitLocally(LocalEnvelope envelope)
     {
         var node = envelope.Node.Number;

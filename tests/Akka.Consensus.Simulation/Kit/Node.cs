@@ -3,9 +3,7 @@ using Akka.Consensus.Core.Configuration;
 
 namespace Akka.Consensus.Simulation.Kit;
 
-/// <summary>
-/// A process with roles, each with a journal on the node's one disk: they start together, crash together and stand still together.
-/// </summary>
+/// <summary>A process that hosts roles, each with a journal on the node's single disk. The roles start, crash and pause together.</summary>
 internal sealed class Node : Process
 {
     private const long TickInterval = 100 * Schedule.Millisecond;
@@ -27,34 +25,34 @@ internal sealed class Node : Process
 
     public override bool IsUp => _isUp;
 
-    /// <summary>Rises with every crash.</summary>
+    /// <summary>Incremented by every crash.</summary>
     public int Incarnation { get; private set; }
 
-    /// <summary>The clients that have talked to this process: it knows a way to answer them.</summary>
+    /// <summary>The clients that have contacted this process, and that it can therefore answer.</summary>
     public HashSet<string> KnownClients { get; } = [];
 
-    /// <summary>Clients that live in this process, at endpoints of their own: they end with it.</summary>
+    /// <summary>Clients hosted in this process, with their own endpoints. They stop when it does.</summary>
     public List<Process> EmbeddedClients { get; } = [];
 
-    /// <summary>Whether its disk ever lost something of what it had held.</summary>
+    /// <summary>Whether its disk has ever lost data.</summary>
     public bool HasForgotten { get; internal set; }
 
-    /// <summary>Whether a journal was set back: then the node does not start.</summary>
+    /// <summary>Whether a journal is shorter than its high-water mark. The node then does not start.</summary>
     public bool IsSetBack => _roles.Exists(r => r.Disk.IsSetBack);
 
-    /// <summary>Whether a bit of a journal has changed, and its shell has noticed: then the node does not start.</summary>
+    /// <summary>Whether the shell has detected a flipped bit in a journal. The node then does not start.</summary>
     public bool IsDamaged { get; set; }
 
-    /// <summary>Whether its disk takes no snapshot, until it is healed.</summary>
+    /// <summary>Whether its disk refuses snapshots until it is healed.</summary>
     public bool RefusesSnapshots { get; set; }
 
-    /// <summary>Whether it was lost with all that it had.</summary>
+    /// <summary>Whether the node was permanently lost, with all its data.</summary>
     public bool IsLost { get; private set; }
 
     /// <summary>Whether it never starts again.</summary>
     public bool IsGone => IsLost || IsDamaged || IsSetBack;
 
-    /// <summary>Starts all roles with what their journals hold; nothing if it is up, or gone.</summary>
+    /// <summary>Starts all roles from their journals. Does nothing if the node is up or gone.</summary>
     public void Start()
     {
         if (_isUp || IsLost)
@@ -114,17 +112,17 @@ internal sealed class Node : Process
             role.Wipe();
     }
 
-    /// <summary>The journals are as they were at a moment of the past. Only while the node is down.</summary>
+    /// <summary>Reverts the journals to an earlier moment. Only while the node is down.</summary>
     /// <param name="moment">The moment.</param>
-    /// <param name="withMarks">Whether the marks beside them are, too: then nobody can tell from this disk.</param>
-    /// <returns>How many events are gone.</returns>
+    /// <param name="withMarks">Whether the high-water marks are reverted too. The loss is then undetectable from this disk.</param>
+    /// <returns>The number of events lost.</returns>
     public int GoBack(long moment, bool withMarks = false)
     {
         RequireDown();
         return _roles.Sum(r => r.Disk.GoBack(moment, withMarks));
     }
 
-    /// <summary>Whatever is broken in it is mended: it runs, and all its roles do.</summary>
+    /// <summary>Heals the node, so that it and all its roles run.</summary>
     public void Repair()
     {
         Resume();

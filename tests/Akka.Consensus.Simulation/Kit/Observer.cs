@@ -3,18 +3,17 @@ using Akka.Consensus.Core;
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// Sees everything that happens to the roles of a <see cref="Group"/>: what a checker of one rule derives from, or what counts the branches
-/// that were visited. A rule that is broken is told by a <see cref="ViolationException"/>. What is seen is messages, disks and outcomes,
-/// not what cores say of themselves.
+/// Observes all events of the roles of a <see cref="Group"/>. The base class of rule checkers and of probe counters. A violated rule is
+/// reported by a <see cref="ViolationException"/>. The hooks show messages, disks and outcomes, not what cores report about themselves.
 /// </summary>
 internal abstract class Observer
 {
-    /// <summary>A message leaves a role: what it had to wait for is durable.</summary>
+    /// <summary>A message leaves a role. The writes that it had to wait for are durable.</summary>
     public virtual void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
     }
 
-    /// <summary>A message is about to be taken.</summary>
+    /// <summary>A role is about to receive a message.</summary>
     public virtual void Received(RoleHost to, RoleAddress from, IMessage message)
     {
     }
@@ -34,7 +33,7 @@ internal abstract class Observer
     {
     }
 
-    /// <summary>A role has carried out all that one call asked for.</summary>
+    /// <summary>A role has executed all effects of one call.</summary>
     public virtual void Stepped(RoleHost role)
     {
     }
@@ -44,17 +43,17 @@ internal abstract class Observer
     {
     }
 
-    /// <summary>An application is about to be told.</summary>
+    /// <summary>An outcome is about to be reported to an application.</summary>
     public virtual void OnOutcome(RoleHost role, IOutcome outcome)
     {
     }
 
-    /// <summary>A role is about to die, alone or with its process: what waits for it waits in vain.</summary>
+    /// <summary>A role is about to crash, alone or with its process. Its pending work will not complete.</summary>
     public virtual void Dying(RoleHost role)
     {
     }
 
-    /// <summary>The journal of a role that is down has lost something of what it held, or all of it.</summary>
+    /// <summary>The journal of a role that is down has lost some or all of its events.</summary>
     public virtual void Reverted(RoleHost role)
     {
     }

@@ -3,8 +3,8 @@ using Akka.Consensus.Core;
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// Those who watch a <see cref="Group"/>, in the order in which they were added, and behind them those who keep the facts that others judge
-/// by. Each is told only what it looks at.
+/// The observers of a <see cref="Group"/>. They are called in the order in which they were added, followed by the observers that record the
+/// facts for the checkers. Each is called only for the hooks that it overrides.
 /// </summary>
 internal sealed class Observers
 {

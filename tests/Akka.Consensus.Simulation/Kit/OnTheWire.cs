@@ -8,28 +8,26 @@ using Akka.Consensus.Serialization;
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// What goes from one process to another, and what a restart reads, goes through the bytes of the product's serializer; what stays within a
-/// process does not. So whatever would differ between the two does differ here.
+/// Passes messages between processes, and events read at a restart, through the product's serializer. Messages within a process are not
+/// serialized. So any difference between the two paths also shows in the simulation.
 /// </summary>
 internal static class OnTheWire
 {
-    /// <summary>
-    /// A frame of Akka.Remote, less what it puts around a message. What is larger never arrives, however often it is sent.
-    /// </summary>
+    /// <summary>The size of an Akka.Remote frame, less the envelope. A larger message never arrives, however often it is sent.</summary>
     public const int Frame = 128_000 - 1024;
 
-    // What stands in a message beside its items.
+    // The size of a message apart from its items.
     private const int BesideItems = 128;
 
     private static readonly Assembly Cores = typeof(IMessage).Assembly;
 
-    /// <summary>A message as the other process reads it; null if it refuses it.</summary>
-    /// <param name="origin">Who sends it.</param>
+    /// <summary>Returns a message as the receiving process deserializes it; null if that process refuses it.</summary>
+    /// <param name="origin">The sender.</param>
     /// <param name="message">The message.</param>
-    /// <param name="limits">What messages of several items may have, such as batches.</param>
+    /// <param name="limits">The limits for messages with several items, such as batches.</param>
     public static IMessage? Pass(RoleAddress origin, IMessage message, ItemLimits limits)
     {
-        // Messages that only a spec knows have no form as bytes.
+        // Messages that are defined only in tests have no serialized form.
         if (message.GetType().Assembly != Cores)
             return message;
         var bytes = MessageCodec.Write(new Packet(origin, message));
@@ -51,7 +49,7 @@ internal static class OnTheWire
     public static IEvent Restore(IEvent stored) =>
         stored.GetType().Assembly == Cores ? MessageCodec.ReadEvent(MessageCodec.Write(stored)) : stored;
 
-    /// <summary>How many bytes of items it may have, if they are more than one.</summary>
+    /// <summary>The byte limit for the items of a message that has more than one.</summary>
     private static int MostItemBytes(IMessage message, ItemLimits limits) => message switch
     {
         Accept { Entries.Count: > 1 } or Fetched { Entries.Count: > 1 } or Chosen { Entries.Count: > 1 } => limits.Batch,
@@ -60,11 +58,11 @@ internal static class OnTheWire
     };
 }
 
-/// <summary>How many bytes of items a message may have, if they are more than one.</summary>
-/// <param name="Batch">Of entries of the log.</param>
-/// <param name="Answers">Of answers to requests.</param>
+/// <summary>The byte limits for the items of a message that has more than one.</summary>
+/// <param name="Batch">The limit for log entries.</param>
+/// <param name="Answers">The limit for answers to requests.</param>
 internal readonly record struct ItemLimits(int Batch, int Answers)
 {
-    /// <summary>No other limit than that of a frame.</summary>
+    /// <summary>No limit other than the frame size.</summary>
     public static ItemLimits Frame { get; } = new(OnTheWire.Frame, OnTheWire.Frame);
 }

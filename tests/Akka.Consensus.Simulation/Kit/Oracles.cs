@@ -1,6 +1,6 @@
 namespace Akka.Consensus.Simulation.Kit;
 
-/// <summary>Which rules are judged in a run, by their names.</summary>
+/// <summary>The rules that are checked in a run, by name.</summary>
 internal sealed class Oracles
 {
     private readonly IReadOnlyCollection<string> _named;

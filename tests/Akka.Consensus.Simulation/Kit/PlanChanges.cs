@@ -3,15 +3,17 @@ using System.Text;
 
 namespace Akka.Consensus.Simulation.Kit;
 
-/// <summary>How a run differs from the one that its seed draws: what a person types after a seed, and what a shrinker tries.</summary>
+/// <summary>
+/// How a run differs from the plan of its seed: the command-line options after a seed, and the changes that a shrinker tries.
+/// </summary>
 internal sealed record PlanChanges
 {
     public static PlanChanges None { get; } = new();
 
-    /// <summary>Faults that take no part.</summary>
+    /// <summary>The faults to disable.</summary>
     public IReadOnlyList<Fault> Without { get; init; } = [];
 
-    /// <summary>Faults that take part in every seed, at their hardest where it has not drawn them.</summary>
+    /// <summary>The faults to enable in every seed, at maximum intensity if the seed has not drawn them.</summary>
     public IReadOnlyList<Fault> With { get; init; } = [];
 
     public int? Nodes { get; init; }
@@ -20,19 +22,19 @@ internal sealed record PlanChanges
 
     public int? Locks { get; init; }
 
-    /// <summary>How long the faults go on, in microseconds.</summary>
+    /// <summary>The duration of the fault phase, in microseconds.</summary>
     public long? Until { get; init; }
 
-    /// <summary>How often the faults strike, in percent of what was drawn.</summary>
+    /// <summary>The fault frequency, in percent of the drawn one.</summary>
     public int Rates { get; init; } = 100;
 
     /// <summary>Whether the limits of the group and of the clients are the usual ones, instead of small ones.</summary>
     public bool HasUsualLimits { get; init; }
 
-    /// <summary>Other luck for the same plan; 0 is the seed's own.</summary>
+    /// <summary>Selects other random numbers for the same plan; 0 is the seed's own.</summary>
     public int Variation { get; init; }
 
-    /// <summary>What a seed draws, with the changes to its faults.</summary>
+    /// <summary>Applies the fault changes to a drawn plan.</summary>
     public FaultPlan Apply(FaultPlan drawn)
     {
         var rates = drawn.Rates.Scaled(Rates);
@@ -43,7 +45,7 @@ internal sealed record PlanChanges
         return drawn with { Rates = rates, FaultyTime = Until ?? drawn.FaultyTime };
     }
 
-    /// <summary>As a person would type it, with a space before each option.</summary>
+    /// <summary>The changes as command-line options, with a space before each.</summary>
     public override string ToString()
     {
         var text = new StringBuilder();

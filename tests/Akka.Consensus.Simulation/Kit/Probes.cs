@@ -1,8 +1,8 @@
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// Branches that are worth visiting, of the nodes themselves. Each subject has others besides, in an enumeration of its own. A campaign
-/// that never hits one of them is too tame, and fails.
+/// Branches of the nodes themselves that runs should reach. Each subject has further probes in its own enumeration. A campaign fails if it
+/// never hits one of its probes, because its faults are too mild.
 /// </summary>
 internal enum Probe
 {

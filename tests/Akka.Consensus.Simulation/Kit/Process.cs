@@ -1,10 +1,10 @@
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// A process with a clock of its own, at an endpoint of the network. It can be stopped for a while (SIGSTOP): what comes meanwhile waits,
-/// and happens in order when it goes on.
+/// A process with its own clock, at an endpoint of the network. It can be paused (SIGSTOP). Inputs that arrive meanwhile are queued, and
+/// processed in order when it resumes.
 /// </summary>
-/// <param name="world">Where it lives.</param>
+/// <param name="world">The world that contains the process.</param>
 /// <param name="number">Its endpoint: nodes count from 0, clients from <see cref="World.FirstClient"/>.</param>
 /// <param name="name">Its name.</param>
 /// <param name="clock">Its clock.</param>
@@ -45,11 +45,11 @@ internal abstract class Process(World world, int number, string name, Clock cloc
             action();
     }
 
-    /// <summary>Time has passed: the process does what is due.</summary>
+    /// <summary>A timer tick: the process does the work that is due.</summary>
     public abstract void TakeTurn();
 
     /// <summary>The process ends.</summary>
-    /// <returns>How many events it had not written yet, and lost.</returns>
+    /// <returns>The number of unwritten events that were lost.</returns>
     public abstract int Crash();
 
     protected void Forget()

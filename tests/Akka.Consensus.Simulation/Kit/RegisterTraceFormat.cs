@@ -4,10 +4,10 @@ using Akka.Consensus.Core.SinglePaxos;
 
 namespace Akka.Consensus.Simulation.Kit;
 
-/// <summary>Says what was said or stored about registers, in one line.</summary>
+/// <summary>Formats register messages and events as one line each.</summary>
 internal static class RegisterTraceFormat
 {
-    /// <summary>What a message says after its name; null if it is not one of registers.</summary>
+    /// <summary>The text that follows a message's name; null if it is not a register message.</summary>
     public static string? Of(IMessage message) => message switch
     {
         Prepare m => $"{m.Ballot} {Names(m.Instances)}",
@@ -25,7 +25,7 @@ internal static class RegisterTraceFormat
         _ => null,
     };
 
-    /// <summary>What a node stores; null if it is not of registers.</summary>
+    /// <summary>The text of a stored event; null if it is not a register event.</summary>
     public static string? Of(IEvent stored) => stored switch
     {
         Promised e => $"promised {e.Ballot} {Names(e.Instances)}",
@@ -38,7 +38,7 @@ internal static class RegisterTraceFormat
         _ => null,
     };
 
-    /// <summary>A vote; nothing, if there is none.</summary>
+    /// <summary>The text of a vote; "nothing" if there is none.</summary>
     public static string Of(Vote? accepted) => accepted is { } vote ? $"{vote.Ballot} {vote.Value}" : "nothing";
 
     private static string Of(IReadOnlyList<AcceptedState> standpoints) =>

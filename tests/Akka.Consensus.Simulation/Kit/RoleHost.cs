@@ -3,7 +3,7 @@ using Akka.Consensus.Core.Authorization;
 
 namespace Akka.Consensus.Simulation.Kit;
 
-/// <summary>Drives one role of one node as the actor shell does: carries out its effects, in order, on a journal of its own.</summary>
+/// <summary>Drives one role of one node as the actor shell does: executes its effects in order, on the role's own journal.</summary>
 internal sealed class RoleHost : IRecipient
 {
     private readonly Effects _effects = new();
@@ -25,14 +25,14 @@ internal sealed class RoleHost : IRecipient
         Supervisor = new Supervisor(this);
     }
 
-    /// <summary>Those whom it finds by their addresses.</summary>
+    /// <summary>The group in which it resolves addresses.</summary>
     public Group Group { get; }
 
     public Node Node { get; }
 
     public RoleAddress Address { get; }
 
-    /// <summary>For people.</summary>
+    /// <summary>The display name.</summary>
     public string Name { get; }
 
     public Disk Disk { get; }
@@ -48,12 +48,13 @@ internal sealed class RoleHost : IRecipient
     public IRole? Core { get; private set; }
 
     /// <summary>
-    /// Rises with every end: what was on its way to an earlier life within the process is lost, and nobody waits for its answers any more.
+    /// Incremented whenever the role stops. Local messages to an earlier incarnation are lost, and its answers are no longer awaited.
     /// </summary>
     public int Incarnation { get; private set; }
 
     /// <summary>
-    /// While it answers a message: how many messages in a row have each caused the next at once, without a timer or a write. Otherwise 0.
+    /// While the role handles a message: the length of the chain of messages that each directly caused the next, without a timer or a
+    /// write. Otherwise 0.
     /// </summary>
     public int Hops { get; private set; }
 
@@ -88,7 +89,7 @@ internal sealed class RoleHost : IRecipient
         return Disk.Crash();
     }
 
-    /// <summary>Its journal and its snapshot are gone. Only between a crash and the next start.</summary>
+    /// <summary>Deletes its journal and its snapshot. Only between a crash and the next start.</summary>
     public void Wipe()
     {
         Disk.Wipe();
@@ -128,7 +129,7 @@ internal sealed class RoleHost : IRecipient
 
     public void Tick()
     {
-        // As the shell does: a role is not woken up more often than it wants to be.
+        // As in the shell, a role gets no more ticks than its pace requires.
         if (Core is null || Core.Pace == Pace.Idle || (Core.Pace == Pace.Slow && Node.Now - _tickedAt < Group.SlowTickInterval))
             return;
         _tickedAt = Node.Now;
@@ -136,7 +137,7 @@ internal sealed class RoleHost : IRecipient
         Execute();
     }
 
-    /// <summary>An application on the same node calls the core. Nothing happens while it is down or stands still.</summary>
+    /// <summary>Calls the core for an application on the same node. Does nothing while the role is down or paused.</summary>
     /// <returns>Whether it was called.</returns>
     public bool Call<TCore>(Action<TCore, TimeSpan, Effects> call)
         where TCore : class, IRole
@@ -154,7 +155,7 @@ internal sealed class RoleHost : IRecipient
         _tell(outcome);
     }
 
-    /// <summary>Applications are told when all else is done: they may call the core at once.</summary>
+    /// <summary>Outcomes are reported after all other effects, because applications may call the core at once.</summary>
     private void Execute()
     {
         var effects = _effects.Items;

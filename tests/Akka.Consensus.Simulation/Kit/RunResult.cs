@@ -2,17 +2,17 @@ using Akka.Consensus.Core;
 
 namespace Akka.Consensus.Simulation.Kit;
 
-/// <summary>Which run is meant.</summary>
-/// <param name="Seed">Everything follows from it.</param>
+/// <summary>Specifies a run.</summary>
+/// <param name="Seed">The seed, which determines the whole run.</param>
 internal sealed record RunRequest(ulong Seed)
 {
-    /// <summary>How it differs from what the seed draws.</summary>
+    /// <summary>How the run differs from the plan of its seed.</summary>
     public PlanChanges Changes { get; init; } = PlanChanges.None;
 
-    /// <summary>Which rules are judged.</summary>
+    /// <summary>The rules to check.</summary>
     public Oracles Oracles { get; init; } = Oracles.All;
 
-    /// <summary>What drives the roles.</summary>
+    /// <summary>The shell that drives the roles.</summary>
     public Shell Shell { get; init; } = Shell.Sound;
 
     /// <summary>Where the trace is written; null for nowhere.</summary>
@@ -21,32 +21,32 @@ internal sealed record RunRequest(ulong Seed)
     /// <summary>Whether the trace is hashed, so that runs can be compared. It takes time, and no oracle needs it.</summary>
     public bool IsHashed { get; init; } = true;
 
-    /// <summary>What all luck of the run but its plan comes from.</summary>
+    /// <summary>The seed of all random numbers of the run, except those of its plan.</summary>
     public ulong RandomSeed => Prng.Reseeded(Seed, Changes.Variation);
 }
 
-/// <summary>How large a run was, as far as that was drawn.</summary>
+/// <summary>The size of a run, where it is drawn.</summary>
 internal readonly record struct RunSize(int Nodes, int Clients, int Locks);
 
-/// <summary>What became of one run.</summary>
-/// <param name="Seed">Whose run.</param>
-/// <param name="Plan">How hard it was, with the changes asked for.</param>
-/// <param name="Steps">How many things happened.</param>
+/// <summary>The result of one run.</summary>
+/// <param name="Seed">The seed of the run.</param>
+/// <param name="Plan">The fault plan, with the requested changes.</param>
+/// <param name="Steps">The number of steps.</param>
 /// <param name="Time">How much virtual time passed, in microseconds.</param>
 /// <param name="Done">How much work was done.</param>
-/// <param name="Hash">The hash of all that happened; null if it was not asked for.</param>
-/// <param name="Probes">What was visited.</param>
-/// <param name="Faults">What struck.</param>
-/// <param name="Failure">What did not hold; null if everything did.</param>
+/// <param name="Hash">The hash of the trace; null if it was not requested.</param>
+/// <param name="Probes">The probe hits.</param>
+/// <param name="Faults">The injected faults.</param>
+/// <param name="Failure">The violation; null if there was none.</param>
 internal sealed record RunResult(ulong Seed, FaultPlan Plan, long Steps, long Time, long Done, ulong? Hash, Probes Probes,
     FaultCounts Faults, ViolationException? Failure)
 {
-    /// <summary>How large it was.</summary>
+    /// <summary>The size of the run.</summary>
     public RunSize Size { get; init; }
 
-    /// <summary>Plays, and says what became of it.</summary>
-    /// <param name="seed">Whose run it is.</param>
-    /// <param name="world">Where it takes place.</param>
+    /// <summary>Executes a run and returns its result.</summary>
+    /// <param name="seed">The seed of the run.</param>
+    /// <param name="world">The world of the run.</param>
     /// <param name="plan">The plan, in a few lines.</param>
     /// <param name="play">The run itself.</param>
     /// <param name="done">How much work was done.</param>
@@ -75,12 +75,13 @@ internal sealed record RunResult(ulong Seed, FaultPlan Plan, long Steps, long Ti
         }
         catch (InvariantException impossible)
         {
-            // A core that stops itself has found what a checker would have found.
+            // A core that detects a broken invariant has found what a checker would have found.
             return new ViolationException("invariant", impossible.Message);
         }
         catch (Exception exception)
         {
-            // No core may end like this; a mutant may die of its own wrongness in any way. Paths of files differ between machines.
+            // No correct core may throw this, but a mutant may fail in any way. File paths are removed, because they differ between
+            // machines.
             var where = exception.StackTrace?.Split('\n')[0].Split(" in ")[0].Trim();
             return new ViolationException("exception", $"{exception.GetType().Name}: {exception.Message} {where}");
         }

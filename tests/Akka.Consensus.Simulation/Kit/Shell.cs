@@ -6,31 +6,32 @@ using Akka.Consensus.Serialization;
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// How the actor shell treats its roles, their journals and what comes from outside: as the product does, or in a mutant in a way that is
-/// known to be wrong.
+/// How the actor shell treats its roles, their journals and external input: as in the product, or with a known bug in a mutant.
 /// </summary>
 internal class Shell
 {
-    /// <summary>The product's own.</summary>
+    /// <summary>The product's behaviour.</summary>
     public static Shell Sound { get; } = new();
 
     /// <summary>Whether a role ends when a write has failed.</summary>
     public virtual bool StopsWhenAWriteFails => true;
 
-    /// <summary>Whether the plugin is called only with something to write. If not it throws, and a circuit breaker counts that.</summary>
+    /// <summary>
+    /// Whether the journal plugin is only called with events to write. An empty write throws, and a circuit breaker counts that.
+    /// </summary>
     public virtual bool WritesOnlyEvents => true;
 
-    /// <summary>Whether it lets in from outside the group what says that it is from within.</summary>
+    /// <summary>Whether it accepts a message from outside the group that claims to come from inside.</summary>
     public virtual bool TrustsClaimedSender => false;
 
     /// <summary>Whether the messages of another group are refused.</summary>
     public virtual bool ChecksStamps => true;
 
-    // There is no actor system here, and to write and read events it needs none: so no constructor is called.
+    // The simulator has no actor system, and serializing events needs none, so no constructor is called.
     internal static ConsensusSerializer Serializer { get; } =
         (ConsensusSerializer)RuntimeHelpers.GetUninitializedObject(typeof(ConsensusSerializer));
 
-    /// <summary>Whether a journal is refused when it is read back: its rows are not what was written.</summary>
+    /// <summary>Whether a journal is refused on reading, because its rows differ from what was written.</summary>
     internal virtual bool Refuses(string owner, IReadOnlyList<StoredRow> rows)
     {
         var read = new RowChain("the journal", owner, Serializer);

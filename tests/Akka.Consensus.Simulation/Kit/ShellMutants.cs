@@ -6,9 +6,7 @@ using Google.Protobuf;
 
 namespace Akka.Consensus.Simulation.Kit;
 
-/// <summary>
-/// Refuses a journal that was stopped between two steps of a deletion: no row may be missing but directly before one that replaces all.
-/// </summary>
+/// <summary>Refuses a journal whose deletion stopped between two steps: it allows missing rows only directly before a checkpoint.</summary>
 internal sealed class HalfDeletedRowsRefused : Shell
 {
     public override JournalReplay NewReplay() => new Wrong();
@@ -22,7 +20,7 @@ internal sealed class HalfDeletedRowsRefused : Shell
     }
 }
 
-/// <summary>Gives a role the rows of a journal whose beginning is deleted, as if nothing had been before them.</summary>
+/// <summary>Replays the remaining rows of a partly deleted journal, as if no rows had preceded them.</summary>
 internal sealed class HalfDeletedRowsTakenBack : Shell
 {
     public override JournalReplay NewReplay() => new Wrong();
@@ -37,7 +35,7 @@ internal sealed class HalfDeletedRowsTakenBack : Shell
     }
 }
 
-/// <summary>Deletes one row too many: the one that replaces those before it.</summary>
+/// <summary>Deletes one row too many: the checkpoint that replaces the earlier rows.</summary>
 internal sealed class ReplacingRowDeleted : Shell
 {
     public override JournalSweeper NewSweeper(Action<long> deleteUpTo, int step) => new Wrong(deleteUpTo, step);
@@ -49,7 +47,7 @@ internal sealed class ReplacingRowDeleted : Shell
 }
 
 /// <summary>
-/// Sends what waits for a write by way of the journal: what is left when the write is done makes a batch without an event.
+/// Defers messages that wait for a write through the journal. Messages that remain after the write form a batch without an event.
 /// </summary>
 internal sealed class DeferredByTheJournal : Shell
 {
@@ -57,14 +55,14 @@ internal sealed class DeferredByTheJournal : Shell
 }
 
 /// <summary>
-/// Lets a role go on after a write has failed, as if it had not: what Akka.Persistence does by itself with an event that is rejected.
+/// Lets a role continue after a failed write as if it had succeeded. Akka.Persistence does this by default for a rejected event.
 /// </summary>
 internal sealed class GoesOnAfterAFailedWrite : Shell
 {
     public override bool StopsWhenAWriteFails => false;
 }
 
-/// <summary>Gives a role the rows of its journal without a look at their checksums.</summary>
+/// <summary>Replays journal rows without verifying their checksums.</summary>
 internal sealed class RowsNotChecked : Shell
 {
     internal override bool Refuses(string owner, IReadOnlyList<StoredRow> rows)
@@ -82,7 +80,7 @@ internal sealed class RowsNotChecked : Shell
     }
 }
 
-/// <summary>A message is from whomever it says that it is from, wherever it comes from.</summary>
+/// <summary>Trusts the claimed sender of a message, regardless of its origin.</summary>
 internal sealed class ClaimedSenderTrusted : Shell
 {
     public override bool TrustsClaimedSender => true;

@@ -2,9 +2,7 @@ using Akka.Consensus.Core;
 
 namespace Akka.Consensus.Simulation.Kit;
 
-/// <summary>
-/// Where a learner keeps its one snapshot. A crash in the middle of a write leaves the old one, or the new one, and never a part.
-/// </summary>
+/// <summary>Stores a learner's single snapshot. A crash during a write leaves the old snapshot or the new one, never a part.</summary>
 internal sealed class SnapshotStore(RoleHost role)
 {
     private const long Slowest = 20 * Schedule.Millisecond;
@@ -13,10 +11,10 @@ internal sealed class SnapshotStore(RoleHost role)
     private readonly Queue<Snapshot> _writing = new();
     private int _incarnation;
 
-    /// <summary>What a restart finds; null for nothing.</summary>
+    /// <summary>The snapshot that a restart finds; null for none.</summary>
     public Snapshot? Durable { get; set; }
 
-    /// <summary>Stores a snapshot, and tells the role when it is durable.</summary>
+    /// <summary>Stores a snapshot, and notifies the role when it is durable.</summary>
     public void Save(Snapshot snapshot)
     {
         _writing.Enqueue(snapshot);
@@ -33,7 +31,7 @@ internal sealed class SnapshotStore(RoleHost role)
         _incarnation++;
     }
 
-    /// <summary>The snapshot is gone. Only between a crash and the next start.</summary>
+    /// <summary>Deletes the snapshot. Only between a crash and the next start.</summary>
     public void Wipe() => Durable = null;
 
     /// <summary>One bit of the snapshot changes. Only between a crash and the next start.</summary>

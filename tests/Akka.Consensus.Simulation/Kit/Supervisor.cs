@@ -1,8 +1,7 @@
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// Starts a role again that has stopped by itself, after a wait that doubles while it goes on failing: what the shell's BackoffSupervisor
-/// does.
+/// Restarts a role that has stopped itself, like the shell's BackoffSupervisor. The delay doubles while the role keeps failing.
 /// </summary>
 internal sealed class Supervisor(RoleHost role)
 {
@@ -13,7 +12,7 @@ internal sealed class Supervisor(RoleHost role)
     private long _backoff = MinBackoff;
     private long _startedAt;
 
-    /// <summary>The role found a write failed: this life of it is over.</summary>
+    /// <summary>Ends the role's incarnation after a failed write.</summary>
     public void Failed()
     {
         var hasLived = _world.Schedule.Now - _startedAt >= MinBackoff;

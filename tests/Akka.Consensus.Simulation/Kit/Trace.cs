@@ -4,8 +4,8 @@ using Akka.Consensus.Core;
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// Everything that happens, as a hash: two runs with the same hash were the same. Written out only when a run is replayed: a line for each
-/// event, with the time in milliseconds, the one that it happens to, and what; faults are marked with <c>!!</c>.
+/// Hashes all events of a run: two runs with the same hash were identical. The trace is written only when a run is replayed. It has one
+/// line per event, with the time in milliseconds, the affected role or process, and the event. Faults are marked with <c>!!</c>.
 /// </summary>
 /// <param name="output">Where it is written; null for nowhere.</param>
 /// <param name="isHashed">See <see cref="RunRequest.IsHashed"/>.</param>
@@ -19,7 +19,7 @@ internal sealed class Trace(TextWriter? output = null, bool isHashed = true)
 
     public ulong? Hash => _digest?.Value;
 
-    /// <summary>Something that only a person needs to know.</summary>
+    /// <summary>Records an informational note.</summary>
     public void Note(string who, string what)
     {
         Add(2);
@@ -34,7 +34,7 @@ internal sealed class Trace(TextWriter? output = null, bool isHashed = true)
             Note(who, $"{what} {TraceFormat.Of(content)}");
     }
 
-    /// <summary>A message was struck.</summary>
+    /// <summary>Records a fault that affects a message.</summary>
     public void Injected(Fault fault, Envelope envelope)
     {
         Add(17 + (long)fault, envelope.From, envelope.To);
@@ -43,7 +43,7 @@ internal sealed class Trace(TextWriter? output = null, bool isHashed = true)
                 $"-> {envelope.Names.To}: {FaultTable.Name(fault)} strikes {TraceFormat.Of(envelope.Message)}");
     }
 
-    /// <summary>Anything else was struck.</summary>
+    /// <summary>Records any other fault.</summary>
     public void Injected(Fault fault, string who, string what)
     {
         Add(17 + (long)fault);
@@ -53,8 +53,8 @@ internal sealed class Trace(TextWriter? output = null, bool isHashed = true)
     }
 
     /// <summary>A message leaves a role.</summary>
-    /// <param name="from">Whose.</param>
-    /// <param name="to">For whom.</param>
+    /// <param name="from">The sender.</param>
+    /// <param name="to">The receiver.</param>
     /// <param name="message">The message.</param>
     /// <param name="group">The name of their group, where there are several.</param>
     public void Sent(RoleAddress from, RoleAddress to, IMessage message, string group = "")
@@ -99,7 +99,7 @@ internal sealed class Trace(TextWriter? output = null, bool isHashed = true)
             Write("", client.Value, $"is told {TraceFormat.Of(outcome)}");
     }
 
-    /// <summary>A number that two runs have in common if they were the same.</summary>
+    /// <summary>Adds a number to the hash. It must be equal in identical runs.</summary>
     public void Mix(ulong number) => _digest?.Add(number);
 
     private static string Name(RoleAddress address, string group) => $"{group} {Name(address)}".TrimStart();

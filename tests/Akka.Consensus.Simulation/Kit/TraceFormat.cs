@@ -11,7 +11,7 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Simulation.Kit;
 
-/// <summary>Says what was said, stored or told, in one line.</summary>
+/// <summary>Formats messages, events and outcomes as one line each.</summary>
 internal static class TraceFormat
 {
     public static string Of(object said) => said switch

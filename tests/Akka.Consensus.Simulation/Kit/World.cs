@@ -3,24 +3,25 @@ using System.Globalization;
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// Where everything takes place: nodes that crash, clients, virtual time, a network and disks as bad as the plan has it. All of it follows
-/// from the seed. Not thread-safe.
+/// The simulated environment: nodes, clients, virtual time, a network and disks, with the faults of the plan. The seed determines
+/// everything. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// <code>
-/// var world = new World(seed, FaultPlan.Draw(new Prng(seed, Dice.Plan)), new Trace(output));
+/// var world = new World(seed, FaultPlan.Draw(new Prng(seed, RandomStream.Plan)), new Trace(output));
 /// var group = new Group(world);
-/// group.Observers.Add(new SomeChecker());                                       // what must always hold
-/// group.Add(world.AddNode("n1"), address, () => new Core(), told);              // who takes part
+/// group.Observers.Add(new SomeChecker());                                       // the invariants
+/// group.Add(world.AddNode("n1"), address, () => new Core(), told);              // the roles
 /// var faults = new FaultInjector(world, new FaultModel(world));
-/// faults.Begin();                                                               // nodes start, faults begin
-/// world.PassUntil(world.Plan.FaultyTime);                                       // the faulty time passes
-/// faults.Heal();                                                                // some may stay broken
-/// world.Liveness.Demand("all is answered within 1 s", Schedule.Second, IsDone); // what must come about
-/// world.Settle();
+/// faults.Start();                                                               // nodes start
+/// faults.Begin();                                                               // faults begin
+/// world.PassUntil(world.Plan.FaultyTime);                                       // the fault phase
+/// faults.Heal();                                                                // some nodes may stay broken
+/// world.Liveness.Demand("all is answered within 1 s", Schedule.Second, IsDone); // the liveness conditions
+/// world.EndFaults();
 /// </code>
-/// A scripted test takes <see cref="FaultPlan.None"/>, starts, crashes and pauses nodes and cuts links by <see cref="Conditions"/> itself,
-/// and lets time pass with <see cref="Pass"/>.
+/// A scripted test uses <see cref="FaultPlan.None"/>. It starts, crashes and pauses nodes itself, cuts links through
+/// <see cref="Conditions"/>, and advances time with <see cref="Pass"/>.
 /// </remarks>
 internal sealed class World
 {
@@ -28,11 +29,11 @@ internal sealed class World
     private readonly List<Process> _clients = [];
     private readonly Prng _clocks;
 
-    /// <param name="seed">What all luck follows from.</param>
-    /// <param name="plan">How hard it is.</param>
-    /// <param name="trace">Where it is told.</param>
-    /// <param name="maxNodes">How many nodes there may be: the endpoints of clients begin behind them.</param>
-    /// <param name="schedule">What happens when; null for all when it is due.</param>
+    /// <param name="seed">The seed of all random numbers.</param>
+    /// <param name="plan">The fault plan.</param>
+    /// <param name="trace">Records the events.</param>
+    /// <param name="maxNodes">The maximum number of nodes. The endpoints of clients follow theirs.</param>
+    /// <param name="schedule">Orders the events; null to run each event when it is due.</param>
     public World(ulong seed, FaultPlan plan, Trace trace, int maxNodes = 16, Schedule? schedule = null)
     {
         RandomSeed = seed;
@@ -50,7 +51,7 @@ internal sealed class World
         _clocks = new Prng(seed, RandomStream.Clocks);
     }
 
-    /// <summary>One of the run that was asked for.</summary>
+    /// <summary>Creates the world for a requested run.</summary>
     public World(RunRequest request, FaultPlan plan, int maxNodes = 16)
         : this(request.RandomSeed, plan, new Trace(request.Output, request.IsHashed), maxNodes) =>
         (Shell, Oracles) = (request.Shell, request.Oracles);
@@ -63,44 +64,44 @@ internal sealed class World
 
     public Schedule Schedule { get; }
 
-    /// <summary>What is broken now.</summary>
+    /// <summary>The current faults of links and disks.</summary>
     public Conditions Conditions { get; }
 
-    /// <summary>What has struck.</summary>
+    /// <summary>The injected faults.</summary>
     public FaultLog Faults { get; }
 
-    /// <summary>The luck of processes.</summary>
+    /// <summary>The random numbers for processes.</summary>
     public Prng Random { get; }
 
-    /// <summary>The luck of disks.</summary>
+    /// <summary>The random numbers for disks.</summary>
     public Prng Disks { get; }
 
     public Network Network { get; }
 
-    /// <summary>What must come about.</summary>
+    /// <summary>The liveness conditions.</summary>
     public Liveness Liveness { get; }
 
-    /// <summary>What was visited.</summary>
+    /// <summary>The probe hits.</summary>
     public Probes Probes { get; } = new();
 
-    /// <summary>Which rules are judged.</summary>
+    /// <summary>The rules to check.</summary>
     public Oracles Oracles { get; init; } = Oracles.All;
 
-    /// <summary>What drives the roles.</summary>
+    /// <summary>The shell that drives the roles.</summary>
     public Shell Shell { get; init; } = Shell.Sound;
 
     public IReadOnlyList<Node> Nodes => _nodes;
 
-    /// <summary>All clients that ever lived, in the order of their birth.</summary>
+    /// <summary>All clients that ever existed, in order of creation.</summary>
     public IReadOnlyList<Process> Clients => _clients;
 
     /// <summary>All nodes, and all clients whose core is a role.</summary>
     public IEnumerable<Node> All => _nodes.Concat(_clients.OfType<Node>());
 
-    /// <summary>The endpoint of the first client: below it are those of nodes.</summary>
+    /// <summary>The endpoint of the first client. Lower endpoints belong to nodes.</summary>
     public int FirstClient { get; }
 
-    /// <summary>How many endpoints before those of clients belong to processes that mean ill.</summary>
+    /// <summary>The number of endpoints, before those of clients, that belong to attackers.</summary>
     public int Strangers { get; init; }
 
     /// <summary>The endpoint of the next client.</summary>
@@ -130,7 +131,7 @@ internal sealed class World
     /// <summary>Adds a client of another kind, at the endpoint <see cref="NextClient"/>.</summary>
     public void AddClient(Process client) => _clients.Add(client);
 
-    /// <summary>A clock with a rate within the bound, often at its edge; in some runs beyond it.</summary>
+    /// <summary>Creates a clock whose drift is within the bound, often exactly at it, and in some runs beyond it.</summary>
     public Clock NewClock(string whose)
     {
         var origin = _clocks.Between(0, 1000) * Schedule.Second;
@@ -145,8 +146,8 @@ internal sealed class World
     }
 
     /// <summary>
-    /// Whether two processes are one in truth: every other client lives in a voter's process. What it tells the roles there, and they tell
-    /// it, goes through no serializer.
+    /// Whether two simulated processes represent the same real process. Every second client is hosted in a voter's process, and its
+    /// messages to and from the roles there are not serialized.
     /// </summary>
     public bool AreOne(Process one, Process other)
     {
@@ -155,7 +156,7 @@ internal sealed class World
         return node < FirstClient && number % 2 == 1 && number / 2 % _nodes.Count == node;
     }
 
-    /// <summary>Breaks a rule: nothing happens if it is not judged.</summary>
+    /// <summary>Reports a violation. Does nothing if the rule is not checked.</summary>
     public void Violate(string rule, string what)
     {
         if (Oracles.Include(rule))
@@ -170,20 +171,20 @@ internal sealed class World
     {
         while (Schedule.Step(end))
         {
-            // every step is watched
+            // the observers check every step
         }
     }
 
-    /// <summary>Goes on until everything in <see cref="Liveness"/> has come about.</summary>
+    /// <summary>Runs until all conditions in <see cref="Liveness"/> are met.</summary>
     public void EndFaults()
     {
         while (!Liveness.IsMet && Schedule.Step(long.MaxValue))
         {
-            // every step is watched
+            // the observers check every step
         }
     }
 
-    /// <summary>The run is over: its hash says, too, where every stream of luck has got to, and what the disks hold.</summary>
+    /// <summary>Ends the run. Adds the positions of the random streams and the journal lengths to the hash.</summary>
     public void Finish()
     {
         foreach (var stream in new[] { Random, Disks, _clocks })

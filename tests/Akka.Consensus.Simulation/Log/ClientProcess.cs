@@ -8,29 +8,27 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log;
 
-/// <summary>What an application believes to hold.</summary>
+/// <summary>An acquire whose locks an application believes it holds.</summary>
 /// <param name="Operation">The application's number for it.</param>
 /// <param name="Session">The session.</param>
 /// <param name="Sequence">The number of the acquire in the session.</param>
-/// <param name="OwnerId">In whose name; 0 for an owner of its own.</param>
-/// <param name="Parts">What it has.</param>
+/// <param name="OwnerId">The owner; 0 if the acquire is its own owner.</param>
+/// <param name="Parts">The locks.</param>
 internal sealed record Hold(long Operation, SessionId Session, long Sequence, long OwnerId, IReadOnlyList<HeldPart> Parts)
 {
-    /// <summary>Whether an operator has taken it away, and the application may not know yet.</summary>
+    /// <summary>Whether an operator has revoked it. The application may not know yet.</summary>
     public bool IsRevoked { get; set; }
 }
 
-/// <summary>One lock of those that an application believes to hold.</summary>
+/// <summary>One of the locks that an application believes it holds.</summary>
 internal readonly record struct HeldPart(string Name, LockMode Mode, int Permits, FencingToken Token);
 
-/// <summary>
-/// An application with its client core: a process of its own, with its own clock. What it does is up to those who use it.
-/// </summary>
+/// <summary>An application with its client core: a separate process with its own clock. The caller decides what it does.</summary>
 internal sealed class ClientProcess : Process, IRecipient
 {
     private const long TickInterval = 50 * Schedule.Millisecond;
 
-    // Numbers that the core does not reach, within the window of a session that has just begun.
+    // Sequence numbers that the core does not reach, but that are within the window of a new session.
     private const int FirstForged = 1000;
     private const int MaxForged = 20;
     private const long AttemptsPerIncarnation = 1_000_000;
@@ -48,12 +46,12 @@ internal sealed class ClientProcess : Process, IRecipient
     private bool _isExecuting;
     private bool _isUp = true;
 
-    /// <param name="cluster">Whose client it is.</param>
+    /// <param name="cluster">The cluster that it belongs to.</param>
     /// <param name="id">Its name.</param>
     /// <param name="secret">Its secret.</param>
-    /// <param name="incarnation">How many lives under this name came before.</param>
+    /// <param name="incarnation">The number of earlier incarnations with this name.</param>
     /// <param name="clock">Its clock.</param>
-    /// <param name="settings">Its times and limits; null for those of the plan.</param>
+    /// <param name="settings">Its timeouts and limits; null for those of the plan.</param>
     public ClientProcess(LogCluster cluster, ClientId id, ClientSecret secret, int incarnation, Clock clock,
         ClientSettings? settings = null)
         : base(cluster.World, cluster.World.NextClient, id.Value, clock)
@@ -76,7 +74,7 @@ internal sealed class ClientProcess : Process, IRecipient
 
     public ClientSecret Secret { get; }
 
-    /// <summary>How many lives under this name came before.</summary>
+    /// <summary>The number of earlier incarnations with this name.</summary>
     public int Incarnation { get; }
 
     public override bool IsUp => _isUp;
@@ -87,33 +85,33 @@ internal sealed class ClientProcess : Process, IRecipient
     /// <inheritdoc/>
     public int ProcessIncarnation => Incarnation;
 
-    /// <summary>When, by its own clock, it takes its locks for lost unless it hears from the group.</summary>
+    /// <summary>The time, by its own clock, at which it considers its locks lost unless it hears from the group.</summary>
     public TimeSpan? Deadline => _core.Deadline;
 
     public bool IsClosing { get; private set; }
 
     public SessionId? Session => _core.Session;
 
-    /// <summary>Every acquire that has not ended, by number, with what was asked for.</summary>
+    /// <summary>Every acquire that has not ended, by number, with its request.</summary>
     public IReadOnlyDictionary<long, Acquire> Open => _open;
 
-    /// <summary>The acquire that the application is asking for now; null while it asks for none.</summary>
+    /// <summary>The acquire whose call is in progress; null if there is none.</summary>
     public long? Asking { get; private set; }
 
-    /// <summary>All that the application was told it has and has neither given back nor been told it lost.</summary>
+    /// <summary>All grants reported to the application that it has not released and that were not reported lost.</summary>
     public IReadOnlyCollection<Hold> Holds => _holds.Values;
 
-    /// <summary>The application's own doings, when something is told.</summary>
+    /// <summary>The application's handler for outcomes.</summary>
     public Action<IOutcome>? OnTold { get; set; }
 
-    /// <summary>What comes from the group, before the core has it: for those who do not go by it.</summary>
+    /// <summary>Receives each message from the group before the core does. For clients that bypass the core.</summary>
     public Action<IMessage>? OnHeard { get; set; }
 
-    /// <summary>Whether the application, should it look at its clock now, believes to hold.</summary>
+    /// <summary>Whether the application believes it holds the locks, given its clock now.</summary>
     public bool Believes(Hold hold) =>
         IsUp && _holds.ContainsKey(hold.Operation) && _core.Session == hold.Session && Now < _core.Deadline;
 
-    /// <summary>How much its core has on its hands.</summary>
+    /// <summary>The amount of work outstanding in its core.</summary>
     public (int Operations, int Queries, int Requests) Load => (_core.Operations, _core.UnansweredQueries, _core.UnansweredRequests);
 
     /// <summary>Whether its last session had reached its deadline when the core was last called.</summary>
@@ -121,12 +119,12 @@ internal sealed class ClientProcess : Process, IRecipient
 
     public bool IsPastDeadline => _core.Deadline is { } deadline && Now >= deadline;
 
-    /// <summary>What was sent to the group in this session and has no answer.</summary>
+    /// <summary>The requests of this session that were sent and have no answer.</summary>
     public IEnumerable<RequestId> Unanswered => _unanswered.Where(o => o.Session == _core.Session);
 
     public bool IsLinearizable(long query) => _linearizable.Contains(query);
 
-    /// <summary>What the application believes to hold once it is told so.</summary>
+    /// <summary>The hold that the application has once this grant is reported.</summary>
     public Hold HoldOf(Acquired acquired)
     {
         var hold = new Hold(acquired.Operation, acquired.Session, acquired.Sequence, _open[acquired.Operation].OwnerId, PartsOf(acquired));
@@ -138,7 +136,7 @@ internal sealed class ClientProcess : Process, IRecipient
         [.. _open[acquired.Operation].Demands.Zip(acquired.Others.Prepend(acquired.Token), (d, token) =>
             new HeldPart(d.Name, d.Mode, d.Permits, token))];
 
-    /// <summary>An operator has taken locks away: from now on nothing is wrong with not knowing it.</summary>
+    /// <summary>Records that an operator has revoked locks. From now on a false belief about them is not a violation.</summary>
     public void RecordRevoked(IEnumerable<RequestId> owners)
     {
         foreach (var owner in owners)
@@ -165,17 +163,17 @@ internal sealed class ClientProcess : Process, IRecipient
         Asking = null;
     }
 
-    /// <summary>For how long an acquire asked to hold its locks at most; null for as long as it likes.</summary>
+    /// <summary>The maximum hold time that an acquire requested; null for no limit.</summary>
     public TimeSpan? LongestHold(long operation) => _longest.TryGetValue(operation, out var longest) ? longest : null;
 
-    /// <summary>Takes a lock away from its holder, or ends a session.</summary>
+    /// <summary>Revokes a lock, or ends a session.</summary>
     public void Revoke(long operation, Request request)
     {
         _core.Revoke(Now, operation, request, TimeSpan.FromSeconds(3), _effects);
         Flush();
     }
 
-    /// <summary>Gives a command to a state machine of the application.</summary>
+    /// <summary>Submits a command to a state machine of the application.</summary>
     public void Apply(long operation, ApplyCommand command)
     {
         Cluster.Watch.Asked(this, operation, Consistency.Linearizable);
@@ -199,7 +197,7 @@ internal sealed class ClientProcess : Process, IRecipient
     }
 
     /// <summary>
-    /// Sends, past the core, a release with a token that was never this session's, as a broken or hostile client might (L7).
+    /// Bypasses the core and sends a release with a token that this session never had, as a faulty or malicious client might (L7).
     /// </summary>
     public void Forge(string name, RequestId victim, FencingToken token)
     {
@@ -213,9 +211,9 @@ internal sealed class ClientProcess : Process, IRecipient
 
     public void Ask(Query query) => Ask(query, query.IsLinearizable ? Consistency.Linearizable : Consistency.Eventual);
 
-    /// <summary>Asks at a level of consistency.</summary>
-    /// <param name="query">What.</param>
-    /// <param name="consistency">The level, whatever the query says of it.</param>
+    /// <summary>Sends a query at a consistency level.</summary>
+    /// <param name="query">The query.</param>
+    /// <param name="consistency">The level. It overrides the level in the query.</param>
     /// <param name="only">The only node to ask; null for any.</param>
     public void Ask(Query query, Consistency consistency, NodeId? only = null)
     {
@@ -228,7 +226,7 @@ internal sealed class ClientProcess : Process, IRecipient
         Flush();
     }
 
-    /// <summary>What the application has seen: in this life, and before.</summary>
+    /// <summary>A token for everything that the application has seen, in this incarnation and earlier ones.</summary>
     public CausalToken TakeToken(CausalToken former)
     {
         var token = CausalToken.Max(former, new CausalToken(_core.Seen));
@@ -261,7 +259,7 @@ internal sealed class ClientProcess : Process, IRecipient
         return 0;
     }
 
-    /// <summary>What was for it is for the one that has come back under its name, should it have died.</summary>
+    /// <summary>Delivers a message to the latest incarnation with this name.</summary>
     public void Take(Envelope envelope) => Cluster.Client(Id).Receive(envelope.Sender, envelope.Message);
 
     public void Receive(RoleAddress from, IMessage message)
@@ -302,7 +300,7 @@ internal sealed class ClientProcess : Process, IRecipient
 
     private void Execute()
     {
-        // What the application does when it is told something is carried out in turn, by the call that told it.
+        // Calls that the application makes while it handles an outcome are executed in order by the outer call.
         if (_isExecuting)
             return;
         _isExecuting = true;

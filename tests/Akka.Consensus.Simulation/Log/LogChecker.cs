@@ -6,12 +6,12 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Log;
 
 /// <summary>
-/// Judges one thing that must always hold of a log, its locks and its clients. What <see cref="Watch"/> knows of disks does not include yet
-/// what a checker is just told.
+/// Checks one invariant of a log, its locks and its clients. When a checker is notified of a change, the disk state in <see cref="Watch"/>
+/// does not include that change yet.
 /// </summary>
 internal abstract class LogChecker(Watch watch) : Observer
 {
-    /// <summary>The name of what it judges.</summary>
+    /// <summary>The name of the invariant.</summary>
     public abstract string Id { get; }
 
     protected Watch Watch => watch;
@@ -20,42 +20,42 @@ internal abstract class LogChecker(Watch watch) : Observer
 
     protected World World => watch.Cluster.World;
 
-    /// <summary>A client sends.</summary>
+    /// <summary>A client sends a message.</summary>
     public virtual void Sent(ClientProcess from, IMessage message)
     {
     }
 
-    /// <summary>A client that means ill sends.</summary>
+    /// <summary>An attacker sends a message.</summary>
     public virtual void SentByAttacker(IMessage message)
     {
     }
 
-    /// <summary>A client is about to take a message.</summary>
+    /// <summary>A client is about to receive a message.</summary>
     public virtual void Received(ClientProcess to, RoleAddress from, IMessage message)
     {
     }
 
-    /// <summary>A role's disk has lost some of what it held, or all of it.</summary>
+    /// <summary>A role's disk has lost some or all of its data.</summary>
     public virtual void Forgot(RoleHost role, DurableAcceptor former)
     {
     }
 
-    /// <summary>A command is chosen, and was carried out on the reference.</summary>
+    /// <summary>A command was chosen and applied to the reference.</summary>
     public virtual void Chosen(LockStep step)
     {
     }
 
-    /// <summary>An application is about to be told.</summary>
+    /// <summary>An outcome is about to be reported to an application.</summary>
     public virtual void OnOutcome(ClientProcess client, IOutcome outcome)
     {
     }
 
-    /// <summary>An application asks something.</summary>
+    /// <summary>An application issues a query or a command.</summary>
     public virtual void Asked(ClientProcess client, long query, Consistency consistency)
     {
     }
 
-    /// <summary>An application takes a token, to give it to another or to itself after a restart.</summary>
+    /// <summary>An application takes a causal token, for another application or for itself after a restart.</summary>
     public virtual void Took(ClientProcess client, CausalToken token)
     {
     }

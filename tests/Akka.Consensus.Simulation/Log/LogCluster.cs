@@ -9,17 +9,17 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log;
 
-/// <summary>The voters of a replicated log, its clients, and those who watch them.</summary>
+/// <summary>The voters of a replicated log, its clients, and their observers.</summary>
 internal sealed class LogCluster
 {
     private readonly Dictionary<string, ClientProcess> _clientById = [];
     private bool _isFounded;
 
-    /// <param name="world">Where it lives.</param>
-    /// <param name="plan">What there is.</param>
-    /// <param name="cores">Which cores take part.</param>
-    /// <param name="nodes">Where the voters live: the first nodes of the world.</param>
-    /// <param name="name">For people, where there are several on the same nodes; else empty.</param>
+    /// <param name="world">The simulated world.</param>
+    /// <param name="plan">The plan of the run.</param>
+    /// <param name="cores">The cores to use.</param>
+    /// <param name="nodes">The nodes of the voters: the first nodes of the world.</param>
+    /// <param name="name">A display name if several logs share the nodes; otherwise empty.</param>
     public LogCluster(World world, LogPlan plan, LogCores cores, IReadOnlyList<Node> nodes, string name = "")
     {
         World = world;
@@ -54,16 +54,16 @@ internal sealed class LogCluster
 
     public IReadOnlyList<Voter> Voters { get; }
 
-    /// <summary>Where a client turns to when any node will do.</summary>
+    /// <summary>Picks the node that a client contacts when any node will do.</summary>
     public Func<ClientProcess, NodeId> AnyNode { get; set; }
 
-    /// <summary>All clients that ever lived, in the order of their birth.</summary>
+    /// <summary>All clients that ever existed, in order of creation.</summary>
     public List<ClientProcess> Clients { get; } = [];
 
-    /// <summary>Whether every voter was let in once.</summary>
+    /// <summary>Whether every voter has been admitted once.</summary>
     public bool IsFounded => _isFounded |= Voters.All(v => v.Acceptor.Disk.Durable.Any(e => e is Admitted));
 
-    /// <summary>A cluster in a world of its own, as a seed draws it.</summary>
+    /// <summary>Creates a cluster in its own world, drawn from a seed.</summary>
     public static LogCluster New(RunRequest request, LogCores cores, Func<LogPlan, LogPlan>? change = null)
     {
         var random = new Prng(request.Seed, RandomStream.Plan);
@@ -77,7 +77,7 @@ internal sealed class LogCluster
 
     public ClientProcess Client(ClientId id) => _clientById[id.Value];
 
-    /// <param name="former">One that has died, and comes back under its name; null for a new one.</param>
+    /// <param name="former">A crashed client that restarts under the same name; null for a new client.</param>
     public ClientProcess AddClient(ClientProcess? former = null)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"c{World.Clients.Count}");
@@ -88,17 +88,17 @@ internal sealed class LogCluster
         return Add(new ClientProcess(this, id, secret, former?.Incarnation + 1 ?? 0, World.NewClock(name)));
     }
 
-    /// <summary>Adds a client with a name and settings of its own, in whose name anybody may speak.</summary>
+    /// <summary>Adds a client with its own name and settings. The name is not tied to a secret, so anybody can use it.</summary>
     public ClientProcess AddClient(string name, ClientSettings settings) =>
         Add(new ClientProcess(this, new ClientId(name), NewSecret(), 0, World.NewClock(name), settings));
 
-    /// <summary>Whether a client is none of the honest ones.</summary>
+    /// <summary>Whether a client is not one of the honest clients.</summary>
     public bool IsAttacker(ClientId client) => !_clientById.ContainsKey(client.Value);
 
-    /// <summary>Whether a session is none of an honest client.</summary>
+    /// <summary>Whether a session belongs to an attacker.</summary>
     public bool IsAttacker(SessionId session) => Watch.Locks.Table.Find(session) is { } view && IsAttacker(view.Client);
 
-    /// <summary>A client sends.</summary>
+    /// <summary>Sends a client's message.</summary>
     public void Send(ClientProcess from, RoleAddress to, IMessage message)
     {
         Watch.Sent(from, to, message);
@@ -106,7 +106,7 @@ internal sealed class LogCluster
         Group.Transmit(from, target, RoleAddress.Client(from.Id), Origin.AMember, message);
     }
 
-    /// <summary>A process outside the group says that it is whom it likes.</summary>
+    /// <summary>Sends a message from a process outside the group, with any claimed sender.</summary>
     public void SendAs((int Number, string Name) from, RoleAddress claimed, RoleHost to, IMessage message) =>
         World.Network.Transmit(new Envelope(World.Network, from, to, claimed, Origin.Elsewhere, message));
 
@@ -121,7 +121,7 @@ internal sealed class LogCluster
         return client;
     }
 
-    /// <summary>The group is there already: every voter knows every journal.</summary>
+    /// <summary>Starts with an existing group: every voter knows every journal.</summary>
     private void Found()
     {
         var journals = Voters.Select(v => new KnownJournal(v.Id, new JournalMark(v.Number, 2))).ToList();

@@ -11,7 +11,7 @@ using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Simulation.Log;
 
-/// <summary>Which cores a run is made of: the product's own, or in a mutant one that is known to be wrong.</summary>
+/// <summary>Creates the cores of a run: the product's own, or, in a mutant, one that is known to be wrong.</summary>
 internal class LogCores
 {
     public static LogCores Sound { get; } = new();
@@ -24,14 +24,14 @@ internal class LogCores
     public virtual Proposer NewProposer(NodeId self, Quorum quorum, GroupSettings settings) =>
         new(self, quorum, settings, NewPhaseOne(self, quorum, settings), NewProposerMemory());
 
-    /// <summary>The proposer with all that goes with leading.</summary>
+    /// <summary>The proposer with the other parts of the leader role.</summary>
     public virtual LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
         IReadOnlyList<RegisteredStateMachine> registered) =>
         new(self, quorum, settings,
         NewElection(self, quorum, settings), proposer, NewRequests(proposer),
         [NewMonitor(), NewDelays(), new StateMachineInstaller(registered)], NewHandOver(settings), NewQuestions(settings));
 
-    /// <summary>Whether the API lets an application ask this; else the call throws.</summary>
+    /// <summary>Whether the API accepts this request from an application; otherwise the call throws.</summary>
     public virtual bool MayAsk(Request request) => request.IsBounded;
 
     public virtual PhaseOne NewPhaseOne(NodeId self, Quorum quorum, GroupSettings settings) => new(self, quorum, settings);
@@ -53,7 +53,7 @@ internal class LogCores
 
     public virtual LockTable NewLocks(TableLimits limits) => new(limits);
 
-    /// <summary>What sessions ask things of: locks, and a state machine of an application's.</summary>
+    /// <summary>The state machines that handle session requests: the locks, and an application's state machine.</summary>
     public IRequestStateMachine NewRequests(TableLimits limits) => Chain.Beside(NewLocks(limits));
 
     public virtual SessionTable NewTable(TableLimits limits) => new(NewRequests(limits));
@@ -63,10 +63,10 @@ internal class LogCores
 
     public virtual Backoff NewBackoff(ClientSettings settings, ulong seed) => new(settings, seed);
 
-    /// <summary>What a client keeps to when it acquires a lock.</summary>
+    /// <summary>The terms that a client actually uses when it acquires a lock.</summary>
     public virtual AcquireTerms Kept(AcquireTerms terms) => terms;
 
-    /// <summary>At which level a client reads when it is asked for one.</summary>
+    /// <summary>The level at which a client actually reads when this level is requested.</summary>
     public virtual Consistency Kept(Consistency consistency) => consistency;
 
     public virtual LockClient NewClient(ClientId self, ClientSecret secret, ClientSettings settings, Backoff backoff, long firstAttempt) =>

@@ -6,13 +6,13 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log;
 
-/// <summary>How one run of a log is drawn. Times are in microseconds.</summary>
+/// <summary>The randomly drawn parameters of one run of a log. Times are in microseconds.</summary>
 internal sealed record LogPlan
 {
     private const long Ms = Schedule.Millisecond;
     private const long Second = Schedule.Second;
 
-    /// <summary>How hard it is.</summary>
+    /// <summary>The faults to inject.</summary>
     public required FaultPlan Faults { get; init; }
 
     public required int Nodes { get; init; }
@@ -23,55 +23,57 @@ internal sealed record LogPlan
 
     public required GroupSettings Group { get; init; }
 
-    /// <summary>Whether the voters start for the first time: all of them must be there once before any votes.</summary>
+    /// <summary>
+    /// Whether the voters start for the first time. Then all of them must have been present once before any of them votes.
+    /// </summary>
     public required bool IsNewGroup { get; init; }
 
     public required ClientSettings Client { get; init; }
 
     public required TableLimits Limits { get; init; }
 
-    /// <summary>How eager clients are: the longest pause between two things that one of them does.</summary>
+    /// <summary>The longest pause between two actions of a client.</summary>
     public required long ThinkMax { get; init; }
 
     public required long HoldMax { get; init; }
 
-    /// <summary>How much an application asks for at once, when it does: more than the limits may bear.</summary>
+    /// <summary>The largest number of acquires in one burst of an application. It may exceed the limits.</summary>
     public required int BurstMax { get; init; }
 
-    /// <summary>Whether applications ask for more than whole locks, one at a time.</summary>
+    /// <summary>Whether applications request more than single exclusive locks.</summary>
     public bool HasAllModes { get; init; }
 
-    /// <summary>The longest time for which a lost lock is kept back; 0 for never.</summary>
+    /// <summary>The longest lock delay after a loss; 0 for none.</summary>
     public long DelayOfLost { get; init; }
 
-    /// <summary>Whether some locks are kept back when they are lost.</summary>
+    /// <summary>Whether some locks have a delay after they are lost.</summary>
     public bool HasDelays => DelayOfLost > 0;
 
-    /// <summary>Whether one of the clients says what no sound client would.</summary>
+    /// <summary>Whether one client sends what no correct client would.</summary>
     public bool HasExtremeClient { get; init; }
 
-    /// <summary>Whether an application has a state machine of its own in the log.</summary>
+    /// <summary>Whether an application has its own state machine in the log.</summary>
     public bool HasStateMachine { get; init; }
 
-    /// <summary>How many processes mean ill: see <see cref="Hostile.Attacker"/>.</summary>
+    /// <summary>The number of malicious processes: see <see cref="Hostile.Attacker"/>.</summary>
     public int Strangers { get; init; }
 
-    /// <summary>How long the values and words are at most that applications give along; 0 for none.</summary>
+    /// <summary>The maximum length of the values and notes that applications attach; 0 for none.</summary>
     public int LongestText { get; init; }
 
-    /// <summary>The longest time for which an acquire asks to hold at most; 0 if none does.</summary>
+    /// <summary>The largest maximum hold time that an acquire requests; 0 if none requests one.</summary>
     public long LongestHold { get; init; }
 
     /// <summary>
-    /// The time that bounds are counted in: an election timeout; but who has lost touch asks again after a retry interval, and nothing is
-    /// done sooner.
+    /// The unit of the liveness bounds: an election timeout, but at least 2.5 retry intervals, because a client that has lost contact
+    /// retries only after a retry interval.
     /// </summary>
     public TimeSpan Patience => Group.ElectionTimeout > 2.5 * Client.RetryInterval ? Group.ElectionTimeout : 2.5 * Client.RetryInterval;
 
-    /// <summary>Whether limits are so small that a message carries an entry or a few.</summary>
+    /// <summary>Whether the limits are so small that a message carries only one entry or a few.</summary>
     public bool IsInPieces => AreInPieces(Group);
 
-    /// <summary>The same, with the limits that the product has by default.</summary>
+    /// <summary>The same plan with the product's default limits.</summary>
     public LogPlan WithUsualLimits() => this with
     {
         Group = new GroupSettings(),
@@ -80,9 +82,9 @@ internal sealed record LogPlan
     };
 
     /// <summary>
-    /// The same, beside clients that mean ill: with limits in bytes so small that they reach them, and large enough for all that they may
-    /// take and for the honest; and room at the leader for what they ask, for a queue that others fill up keeps nobody from his locks, but
-    /// from his answers for a while.
+    /// The same plan with attackers. The byte limits are small enough for the attackers to reach, and large enough for all that they may
+    /// take plus the honest clients. The leader has room for their requests: a queue that others fill keeps no client from its locks, but
+    /// delays its answers.
     /// </summary>
     public LogPlan BesideAttackers(Prng random)
     {
@@ -91,8 +93,8 @@ internal sealed record LogPlan
         const long OfOneSession = 5 * KiB / 4;
         var (strangers, sessions, ofSession) = ((int)random.Between(1, 3), (int)random.Between(4, 8), random.Between(3, 12) * KiB);
 
-        // A burst of an honest client, of which the first still waits, has room for its answers, as it has in a megabyte; otherwise they
-        // would come one by one.
+        // An honest client's burst whose first request still waits has room for its answers, as it has with a megabyte. Otherwise the
+        // answers would arrive one by one.
         var answers = random.Between(48, 96) * KiB;
         var ofClient = sessions * OfOneSession + 3 * ofSession / 4;
         var usual = WithUsualLimits();
@@ -127,15 +129,14 @@ internal sealed record LogPlan
         };
     }
 
-    /// <summary>The same, in some runs, with a few clients more that have a state machine of their own, and room for
-    /// them.</summary>
+    /// <summary>In some runs, adds a few clients that have their own state machine, and room for their sessions.</summary>
     public LogPlan WithStateMachine(Prng random) => !random.Percent(10) ? this : this with
     {
         HasStateMachine = true,
         Limits = Limits with { Sessions = Limits.Sessions + 4 },
     };
 
-    /// <summary>The same with what a person asked for, or a shrinker tries.</summary>
+    /// <summary>The same plan with the changes that a user requested or a shrinker tries.</summary>
     public LogPlan With(PlanChanges changes)
     {
         var changed = this with
@@ -148,7 +149,7 @@ internal sealed record LogPlan
         return changes.HasUsualLimits ? changed.WithUsualLimits() : changed;
     }
 
-    /// <summary>In a few lines, for people.</summary>
+    /// <summary>A description in a few lines.</summary>
     public IEnumerable<string> Describe() =>
     [
         $"{Nodes} nodes, {Clients} clients, {Locks} locks; faults for {Faults.FaultyTime / Ms} ms: {Faults.Rates}",
@@ -191,7 +192,7 @@ internal sealed record LogPlan
                 PartitionMax = random.Pick([Second, 3 * Second, 8 * Second]),
             },
 
-            // A long log that is fetched entry by entry would take longer than any bound allows.
+            // Fetching a long log entry by entry would take longer than any bound allows.
             ThinkMax = AreInPieces(group)
                 ? random.Pick([200 * Ms, 400 * Ms, 2 * Second])
                 : random.Pick([20 * Ms, 100 * Ms, 400 * Ms, 2 * Second]),
@@ -210,7 +211,7 @@ internal sealed record LogPlan
             .WithRefusedSnapshots(random);
     }
 
-    /// <summary>The same with other times than the usual, in some runs: an election timeout, and how clients wait and give way.</summary>
+    /// <summary>In some runs, changes the election timeout and the clients' retry, backoff and keep-alive intervals.</summary>
     private LogPlan WithTimes(Prng random) => this with
     {
         Group = Group with { ElectionTimeout = random.Percent(40) ? Between(random, 500, 3000) : Group.ElectionTimeout },
@@ -223,14 +224,14 @@ internal sealed record LogPlan
         },
     };
 
-    /// <summary>The same with what applications request besides: values, notes to the next holder, a longest time to hold.</summary>
+    /// <summary>Adds the optional parts of requests: values, notes for the next holder, and a maximum hold time.</summary>
     private LogPlan WithTexts(Prng random) => this with
     {
         LongestText = random.Percent(50) ? (int)random.Pick([8L, 8L, 100L, 1000L]) : 0,
         LongestHold = random.Percent(40) ? random.Pick([20 * Ms, 500 * Ms, 3 * Second]) : 0,
     };
 
-    /// <summary>The same with small windows and pages, in some runs: what lies beyond them is not reached otherwise.</summary>
+    /// <summary>In some runs, uses small windows and pages. Their limits are not reached otherwise.</summary>
     private LogPlan WithWindows(Prng random)
     {
         var window = random.Percent(25) ? (int)random.Between(1, 8) : Limits.Window;
@@ -247,15 +248,13 @@ internal sealed record LogPlan
         };
     }
 
-    /// <summary>
-    /// The same with flipped bits on disks, in some runs.
-    /// </summary>
+    /// <summary>In some runs, adds flipped bits on disks.</summary>
     private LogPlan WithFlippedBits(Prng random) => !random.Percent(30) ? this : this with
     {
         Faults = Faults with { Rates = Faults.Rates.With(Fault.FlippedBit, random.Between(1, 8) * Second) },
     };
 
-    /// <summary>The same with disks that take no snapshot, in some runs, and logs that soon are too long to wait for one.</summary>
+    /// <summary>In some runs, disks refuse snapshots, and logs soon grow too long to wait for one.</summary>
     private LogPlan WithRefusedSnapshots(Prng random) => !random.Percent(25) ? this : this with
     {
         Faults = Faults with { Rates = Faults.Rates.With(Fault.RefusedSnapshot, random.Between(1, 8) * Second / 2) },
@@ -265,8 +264,8 @@ internal sealed record LogPlan
     private static TimeSpan Between(Prng random, long least, long most) => TimeSpan.FromMilliseconds(random.Between(least, most));
 
     /// <summary>
-    /// The same, made for the deadlines of sessions: locks are held for longer than sessions live, by clients that are often cut off for as
-    /// long. Otherwise a client has mostly given back what it holds before its deadline comes, and clocks hardly matter.
+    /// Tunes the plan for session deadlines: locks are held longer than a session's time to live, and clients are often cut off for as
+    /// long. Otherwise a client usually releases its locks before its deadline, and clocks hardly matter.
     /// </summary>
     private LogPlan AtDeadlines() => this with
     {
@@ -275,8 +274,8 @@ internal sealed record LogPlan
     };
 
     /// <summary>
-    /// The same, with a place for the session of a client that means harm, and few requests for it: it is to come to its limit, and nobody
-    /// else because of it.
+    /// Adds room for the extreme client's session, and lowers the request limit per session. That client must reach its limit without
+    /// making another client reach one.
     /// </summary>
     private LogPlan WithRoomFor(Prng random) => this with
     {
@@ -291,7 +290,9 @@ internal sealed record LogPlan
 
     private static bool AreInPieces(GroupSettings group) => group.MaxBatchBytes < 1000 || group.MaxBatchEntries < 10;
 
-    /// <summary>Small limits in half of the runs: logs in pieces, staging, catching up and full windows do not happen otherwise.</summary>
+    /// <summary>
+    /// Uses small limits in half of the runs. Logs in pieces, staging, catching up and full windows do not occur otherwise.
+    /// </summary>
     private static GroupSettings DrawGroup(Prng random)
     {
         var usual = new GroupSettings();
@@ -310,7 +311,7 @@ internal sealed record LogPlan
             TrimInterval = (int)random.Between(1, 40),
         };
 
-        // Where few entries are kept, or few lie between two snapshots, it is by their bytes in some of the runs.
+        // In some runs, the byte limits rather than the entry counts keep the log and the snapshot interval short.
         return drawn with
         {
             KeptBytes = drawn.KeptEntries % 3 == 0 ? 30 * drawn.KeptEntries : usual.KeptBytes,
@@ -337,7 +338,7 @@ internal sealed record LogPlan
         };
     }
 
-    /// <summary>There is always room for all that live, and for some of the dead whose sessions have not expired yet.</summary>
+    /// <summary>There is always room for the sessions of all live clients, and for some unexpired sessions of crashed ones.</summary>
     private static TableLimits DrawLimits(Prng random, int clients)
     {
         var usual = TableLimits.Standard;

@@ -1,6 +1,6 @@
 namespace Akka.Consensus.Simulation.Log;
 
-/// <summary>Branches of a log that are worth visiting.</summary>
+/// <summary>Branches of a log that runs should cover.</summary>
 internal enum LogProbe
 {
     PhaseOneAdoptedAnothersNewerLog,

@@ -210,7 +210,7 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
             _probes.Hit(LogProbe.PartBecameAll);
     }
 
-    /// <summary>A ballot is led for the first time: what had become of the leader before?</summary>
+    /// <summary>A ballot gets its leader: records the state of the previous leader.</summary>
     private void RecordLeader(Node leader)
     {
         if (_leader is not null && _leader != leader)

@@ -5,7 +5,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log;
 
-/// <summary>A checker of clients whose violations are to be expected in this run: they are taken note of, and the run goes on.</summary>
+/// <summary>Wraps a checker of clients whose violations are expected in this run. They are recorded, and the run continues.</summary>
 internal sealed class Tolerated(Watch watch, LogChecker inner) : LogChecker(watch)
 {
     public override string Id => inner.Id;

@@ -5,7 +5,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log;
 
-/// <summary>What a node has of a replicated log: its three roles.</summary>
+/// <summary>The three roles of a replicated log on one node.</summary>
 internal sealed class Voter
 {
     public Voter(LogCluster cluster, Node node)
@@ -44,6 +44,6 @@ internal sealed class Voter
 
     public Acceptor? AcceptorCore => (Acceptor?)Acceptor.Core;
 
-    /// <summary>The node is asked to stop, and passes its leadership on before.</summary>
+    /// <summary>Asks the node to stop. It hands over its leadership first.</summary>
     public void Leave() => Node.Run(() => Proposer.Call<LeaderRole>((core, now, effects) => core.Leave(now, effects)));
 }

@@ -8,8 +8,8 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Log;
 
 /// <summary>
-/// The facts that the checkers of a log share: what disks hold, what is chosen, and what that makes of the locks. Tells them of what
-/// happens to clients, and of each entry that is chosen.
+/// The facts that the checkers of a log share: the contents of the disks, the chosen entries, and the resulting lock state. Notifies the
+/// checkers of client events and of each chosen entry.
 /// </summary>
 internal sealed class Watch : Observer
 {
@@ -43,23 +43,23 @@ internal sealed class Watch : Observer
 
     public LogCluster Cluster { get; }
 
-    /// <summary>More than half of the voters: what any two of which have one in common. Nobody asks the product.</summary>
+    /// <summary>More than half of the voters, so any two such sets intersect. Computed independently of the product.</summary>
     public int Majority { get; }
 
     public ChosenLog Chosen { get; }
 
     public LockHistory Locks { get; }
 
-    /// <summary>The newest log index of which some client has been told: whatever is asked from now on must reflect it.</summary>
+    /// <summary>The highest log index reported to any client. Every later request must reflect it.</summary>
     public LogIndex Acknowledged { get; private set; }
 
-    /// <summary>How many nodes have lost memory.</summary>
+    /// <summary>The number of nodes that have lost durable state.</summary>
     public int Forgetful => _forgetful.Count;
 
-    /// <summary>Some client has been told of an entry.</summary>
+    /// <summary>Records that an entry was reported to a client.</summary>
     public void Acknowledge(LogIndex index) => Acknowledged = LogIndex.Max(Acknowledged, index);
 
-    /// <summary>Some more look at the run, from its beginning: of the checkers those whose rules are judged.</summary>
+    /// <summary>Adds checkers before the run starts. Only those whose rules are enabled are used.</summary>
     public void Add(params IEnumerable<LogChecker> checkers)
     {
         var judging = checkers.Where(c => Cluster.World.Oracles.Include(c.Id)).Select(Tolerate).ToList();
@@ -80,10 +80,10 @@ internal sealed class Watch : Observer
 
     public long ReservedRound(Node node) => _reserved[node.Number];
 
-    /// <summary>Up to where a node has a durable snapshot.</summary>
+    /// <summary>The index of a node's durable snapshot.</summary>
     public LogIndex SnapshotOf(Node node) => _snapshots[node.Number];
 
-    /// <summary>Up to where a node has had a durable snapshot, before it lost its disk or since.</summary>
+    /// <summary>The highest index of any durable snapshot that a node has had, before or after it lost its disk.</summary>
     public LogIndex EverSnapshotted(Node node) => _everSnapshotted[node.Number];
 
     public void Sent(ClientProcess from, RoleAddress to, IMessage message)
@@ -178,7 +178,7 @@ internal sealed class Watch : Observer
             checker.Forgot(role, former);
     }
 
-    /// <summary>A client is about to be answered. Whether the answer is true, M4 has judged when it was sent.</summary>
+    /// <summary>A client is about to receive an answer. M4 checked the answer when it was sent.</summary>
     private void Acknowledge(IMessage message)
     {
         if (message is SessionOpened opened)
@@ -189,7 +189,7 @@ internal sealed class Watch : Observer
             Acknowledge(Locks.AnsweredAt(answer) ?? LogIndex.Zero);
     }
 
-    /// <summary>Where clocks are wilder than clients are told, what relies on clocks may break, and nothing else.</summary>
+    /// <summary>If the drift exceeds what clients are configured for, only the properties that rely on clocks may be violated.</summary>
     private LogChecker Tolerate(LogChecker checker) =>
         Cluster.Plan.Faults.IsDriftWithinBound || checker.Id is not ("L3" or "L10") ? checker : new Tolerated(this, checker);
 

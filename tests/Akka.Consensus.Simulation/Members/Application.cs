@@ -4,7 +4,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Members;
 
-/// <summary>A client process that acts on each tick. What it sends to any node goes to one that the cluster picks.</summary>
+/// <summary>A client process that acts on each tick. The cluster picks the receiver of messages that are addressed to any node.</summary>
 internal abstract class Application(MembersCluster cluster, Node node) : IRole
 {
     private readonly Effects _own = new();
@@ -21,7 +21,7 @@ internal abstract class Application(MembersCluster cluster, Node node) : IRole
 
     protected ClientId Id => new(node.Name);
 
-    /// <summary>The last number that was used. Each life of the process has its own, so late answers do not match.</summary>
+    /// <summary>The last number that was used. Each incarnation has its own range, so late answers do not match.</summary>
     protected long Number { get; set; } = node.Incarnation * 1_000_000L;
 
     public void Recover(IEvent stored) => throw new InvariantException("a client stores nothing");

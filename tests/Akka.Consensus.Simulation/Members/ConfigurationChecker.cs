@@ -6,7 +6,7 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Members;
 
 /// <summary>
-/// Counts the votes of the log itself, so that it knows what is chosen and by whom. Judges R1 to R7 as far as the nodes show them.
+/// Counts the log's votes independently, so it knows what is chosen and by whom. Checks R1 to R7 as far as the nodes show them.
 /// </summary>
 internal sealed class ConfigurationChecker(World world, Membership founded) : Observer
 {
@@ -22,7 +22,7 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
     private readonly HashSet<(long Configuration, NodeId Node)> _merged = [];
     private Accept? _handled;
 
-    /// <summary>Raised when a membership is chosen, with the one before.</summary>
+    /// <summary>Raised when a membership is chosen. The argument is the previous membership.</summary>
     public event Action<Membership>? Changed;
 
     /// <summary>The membership at the end of the chosen log.</summary>
@@ -37,10 +37,10 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
     /// <summary>The last index that any replica has applied.</summary>
     public long Applied { get; private set; }
 
-    /// <summary>A new group continues a part of the log. The nodes of the old one may go on, and are no longer judged.</summary>
+    /// <summary>A new group continues a part of the log. The nodes of the old group may keep running, and are no longer checked.</summary>
     public void Restart(AcceptorCheckpoint log, IReadOnlyList<Node> old)
     {
-        // A node that was removed before its log named it follows the old group, too. But its messages do not say so.
+        // A node that was removed before its log named it also follows the old group, but its messages do not show that.
         _ofOldGroup.UnionWith(old.Select(n => n.Id));
         _toRefuse.UnionWith(old.Where(n => n.Stamp?.Group is not null).Select(n => n.Id));
         _chosen.RemoveRange((int)log.Start.Value, _chosen.Count - (int)log.Start.Value);

@@ -9,7 +9,7 @@ using SinglePaxos = Akka.Consensus.Core.SinglePaxos;
 namespace Akka.Consensus.Simulation.Members;
 
 /// <summary>
-/// Replaces the group by a new one. The old group goes on for a while after the state was taken, and its nodes are never stopped.
+/// Replaces the group with a new one. The old group runs for a while after the state was taken, and its nodes are never stopped.
 /// </summary>
 internal sealed class Disaster(MembersCluster cluster, Observations seen)
 {

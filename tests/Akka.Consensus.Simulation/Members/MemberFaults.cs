@@ -7,16 +7,16 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Members;
 
-/// <summary>The faults that depend on who the members are: lost disks, stopped nodes, and trouble at each step of a change.</summary>
+/// <summary>The faults that depend on the membership: lost disks, stopped nodes, and faults at each step of a change.</summary>
 internal sealed class MemberFaults(MembersCluster cluster) : FaultModel(cluster.World)
 {
     private const long Ms = Schedule.Millisecond;
 
-    /// <summary>The member that has lost its disk last; null if none has.</summary>
+    /// <summary>The member that lost its disk most recently; null if none has.</summary>
     public Node? Wiped { get; private set; }
 
     /// <summary>
-    /// Whether the group may lack a majority for good. Requests that cross can leave it with so few voters that it needs the wiped one.
+    /// Whether the group may lack a majority permanently. Concurrent requests can leave it with so few voters that it needs the wiped one.
     /// </summary>
     public bool MayHaveLostMajority => Wiped is { } node && (cluster.Membership.Voters, cluster.Membership.Former) is var (voters, former)
         && ((voters.Length < 3 && voters.Contains(node.Id)) || (former.Length < 3 && former.Contains(node.Id)));
@@ -46,7 +46,7 @@ internal sealed class MemberFaults(MembersCluster cluster) : FaultModel(cluster.
         else if (Random.Percent(20))
             Later(4 * World.Plan.DelayMax, Split);
 
-        // A removed member "may be stopped". Others go on, or come back with an empty disk under the old id.
+        // A removed member "may be stopped". Others keep running, or restart with an empty disk under the old id.
         foreach (var removed in cluster.Membership.Retired.Except(before.Retired).Select(cluster.NodeOf))
         {
             if (Random.Percent(60))

@@ -37,7 +37,7 @@ internal sealed class MembersCluster : Observer
     /// <summary>The nodes that are, were, or may become members of the present group.</summary>
     public List<Node> Nodes { get; }
 
-    /// <summary>What is chosen.</summary>
+    /// <summary>The chosen log.</summary>
     public ConfigurationChecker Log { get; }
 
     public Membership Membership => Log.Membership;

@@ -29,7 +29,7 @@ internal sealed class VotesBeforeTheStopSignIsChosen : MembersCores
     }
 }
 
-/// <summary>An acceptor goes on voting in a sealed configuration.</summary>
+/// <summary>An acceptor keeps voting in a sealed configuration.</summary>
 internal sealed class VotesAfterTheStopSign : MembersCores
 {
     public override Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>
@@ -76,7 +76,7 @@ internal sealed class LearnerCounted : MembersCores
     }
 }
 
-/// <summary>A leader answers reads after its stop-sign, and those who leave are slow to learn that it is chosen.</summary>
+/// <summary>A leader answers reads after its stop-sign, and the removed voters are slow to learn that the stop-sign is chosen.</summary>
 internal sealed class RemovedLeaderAnswers : MembersCores
 {
     public override Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>
@@ -121,7 +121,7 @@ internal sealed class SealNotStored : MembersCores
     }
 }
 
-/// <summary>A node takes any journal that the log names for its own.</summary>
+/// <summary>A node treats any journal that the log names as its own.</summary>
 internal sealed class WipedNodeAdmitted : MembersCores
 {
     public override AcceptorState NewAcceptorMemory(NodeId self, Quorum quorum, long incarnation) =>
@@ -133,7 +133,7 @@ internal sealed class WipedNodeAdmitted : MembersCores
     }
 }
 
-/// <summary>A leader goes on proposing after its stop-sign.</summary>
+/// <summary>A leader keeps proposing after its stop-sign.</summary>
 internal sealed class ProposesBehindTheStopSign : MembersCores
 {
     public override Proposer NewProposer(NodeId self, Quorum quorum, GroupSettings settings) =>
@@ -166,7 +166,7 @@ internal sealed class QuorumsMixed : MembersCores
     }
 }
 
-/// <summary>An acceptor of registers votes without the votes of the former ones.</summary>
+/// <summary>A register acceptor votes without the votes of the former acceptors.</summary>
 internal sealed class RegistersNotMerged : MembersCores
 {
     public override RegisterAcceptor NewRegisterAcceptor(NodeId self, int pageSize) =>
@@ -178,7 +178,7 @@ internal sealed class RegistersNotMerged : MembersCores
     }
 }
 
-/// <summary>An acceptor of registers goes on voting in a sealed configuration.</summary>
+/// <summary>A register acceptor keeps voting in a sealed configuration.</summary>
 internal sealed class RegistersNotFrozen : MembersCores
 {
     public override RegisterAcceptor NewRegisterAcceptor(NodeId self, int pageSize) =>
@@ -215,7 +215,7 @@ internal sealed class IdUsedAgain : MembersCores
     }
 }
 
-/// <summary>The former voters are let go before the new ones have the registers.</summary>
+/// <summary>The former voters are released before the new ones have the registers.</summary>
 internal sealed class FormerVotersLeaveEarly : MembersCores
 {
     public override Reconfigurer NewReconfigurer(NodeId self, LeaderRole leader, GroupSettings settings) =>
@@ -227,7 +227,7 @@ internal sealed class FormerVotersLeaveEarly : MembersCores
     }
 }
 
-/// <summary>The former voters are never let go.</summary>
+/// <summary>The former voters are never released.</summary>
 internal sealed class FormerVotersNeverLeave : MembersCores
 {
     public override Reconfigurer NewReconfigurer(NodeId self, LeaderRole leader, GroupSettings settings) =>
@@ -251,13 +251,13 @@ internal sealed class TwoChangesAtOnce : MembersCores
     }
 }
 
-/// <summary>A restored group goes on with the tokens of the old epoch.</summary>
+/// <summary>A restored group continues with the tokens of the old epoch.</summary>
 internal sealed class OldEpochKept : MembersCores
 {
     public override Command Restored(Command entry) => entry is BeginEpoch ? new BeginEpoch(0) : entry;
 }
 
-/// <summary>A recovered node takes the messages of the old group.</summary>
+/// <summary>A recovered node accepts the messages of the old group.</summary>
 internal sealed class OldVoterTakenBack : Shell
 {
     public override bool ChecksStamps => false;

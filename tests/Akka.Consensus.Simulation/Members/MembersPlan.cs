@@ -6,7 +6,7 @@ namespace Akka.Consensus.Simulation.Members;
 /// <summary>How a run ends, after its changes of members.</summary>
 internal enum Ending
 {
-    /// <summary>The group goes on.</summary>
+    /// <summary>The group keeps running.</summary>
     None,
 
     /// <summary>A backup is restored on another node.</summary>
@@ -16,19 +16,19 @@ internal enum Ending
     Recover,
 }
 
-/// <summary>What a seed decides about a run with changes of members.</summary>
+/// <summary>The randomly drawn parameters of a run with membership changes.</summary>
 /// <param name="Faults">The faults of the network, the disks and the processes.</param>
-/// <param name="Founders">The number of first voters.</param>
+/// <param name="Founders">The number of initial voters.</param>
 /// <param name="LosesDisks">Whether disks are wiped, one at a time. Then the group keeps three voters or more.</param>
 /// <param name="Group">The settings.</param>
 /// <param name="PageSize">The votes in one page of a merge.</param>
 /// <param name="Ending">How the run ends.</param>
 internal sealed record MembersPlan(FaultPlan Faults, int Founders, bool LosesDisks, GroupSettings Group, int PageSize, Ending Ending)
 {
-    /// <summary>The nodes that may become members while faults strike.</summary>
+    /// <summary>The number of nodes that may become members while faults are injected.</summary>
     public const int Nodes = 8;
 
-    // Which loss of a disk a group bears depends on its voters, so the operators decide that. Leases need tame clocks.
+    // Which disk losses a group tolerates depends on its voters, so MemberFaults injects them. Leases need bounded clock drift.
     private static readonly Fault[] Excluded =
         [Fault.WipedDisk, Fault.RevertedDisk, Fault.FlippedBit, Fault.RefusedSnapshot, Fault.LeftBroken, Fault.ExcessiveDrift];
 

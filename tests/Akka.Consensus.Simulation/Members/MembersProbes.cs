@@ -6,7 +6,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Members;
 
-/// <summary>What some run of a campaign must reach.</summary>
+/// <summary>The branches that some run of a campaign must reach.</summary>
 internal enum MembersProbe
 {
     VoterWasAdded,

@@ -11,7 +11,7 @@ internal sealed class MembersSubject : Subject
 
     public override IReadOnlyList<Enum> Probes { get; } = [.. Kit.Probes.Of<MembersProbe>()];
 
-    // L1, L2 and AC1 are judged here too. Their mutants are with the log and with transactions.
+    // L1, L2 and AC1 are checked here too. Their mutants are in the log and transaction subjects.
     public override IReadOnlyList<string> Oracles { get; } =
         ["R1", "R2", "R3", "R4", "R5", "R6", "R7", "M5", "amnesia", Liveness.Rule(MembersRun.Changes)];
 

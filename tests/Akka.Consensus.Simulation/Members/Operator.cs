@@ -7,7 +7,8 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Members;
 
 /// <summary>
-/// While faults strike, asks for random changes of members, and gives some of them up. Afterwards asks for what the run wants.
+/// While faults are injected, requests random membership changes and abandons some of them. Afterwards requests the change that the run
+/// needs.
 /// </summary>
 internal sealed class Operator(MembersCluster cluster, Node node, Func<MembershipChange?> wanted) : Requester(cluster, node)
 {

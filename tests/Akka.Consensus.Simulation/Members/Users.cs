@@ -7,7 +7,7 @@ using SinglePaxos = Akka.Consensus.Core.SinglePaxos;
 
 namespace Akka.Consensus.Simulation.Members;
 
-/// <summary>What the applications of a run have been told.</summary>
+/// <summary>The outcomes reported to the applications of a run.</summary>
 internal sealed class Observations
 {
     public Dictionary<string, Value> Registers { get; } = [];
@@ -27,7 +27,7 @@ internal sealed class Observations
     }
 }
 
-/// <summary>Takes one lock again and again, and reads. Judges that there is one holder, that tokens rise, and M5.</summary>
+/// <summary>Acquires one lock repeatedly, and reads. Checks that there is one holder, that tokens increase, and M5.</summary>
 internal sealed class LockUser(MembersCluster cluster, Node node, Observations seen) : Application(cluster, node)
 {
     private static readonly ClientSettings Settings = new() { SessionTimeToLive = TimeSpan.FromSeconds(3), ClockDrift = 0.07 };
@@ -92,7 +92,7 @@ internal sealed class LockUser(MembersCluster cluster, Node node, Observations s
     }
 }
 
-/// <summary>Decides and reads registers, new ones and old ones. Judges R6.</summary>
+/// <summary>Decides and reads registers, new ones and old ones. Checks R6.</summary>
 internal sealed class RegisterUser(MembersCluster cluster, Node node, Observations seen) : Requester(cluster, node)
 {
     private (string Name, bool WasDecided) _asked;

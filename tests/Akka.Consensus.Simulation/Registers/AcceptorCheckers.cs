@@ -4,7 +4,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Registers;
 
-/// <summary>P1: a promise never goes down, neither the durable one nor the one that was told, across restarts too.</summary>
+/// <summary>P1: a promise never decreases, neither on disk nor in messages, even across restarts.</summary>
 internal sealed class PromisesNeverGoDown(RegisterFacts facts) : RegisterChecker(facts)
 {
     private readonly Dictionary<string, SortedDictionary<InstanceId, Ballot>> _told = [];
@@ -61,7 +61,7 @@ internal sealed class PromisesNeverGoDown(RegisterFacts facts) : RegisterChecker
 }
 
 /// <summary>
-/// P1 where it cannot be kept: a node that has lost its journals neither votes, nor says what it has not accepted, nor uses ballots.
+/// Replaces P1 where it cannot hold: a node that has lost its journals does not vote, report that it accepted nothing, or use ballots.
 /// </summary>
 internal sealed class TheForgetfulDoNotVote(RegisterFacts facts) : RegisterChecker(facts)
 {
@@ -111,7 +111,7 @@ internal sealed class NoVoteBelowThePromise(RegisterFacts facts) : RegisterCheck
     }
 }
 
-/// <summary>P8: whatever left a node would still be true if it crashed now and recovered.</summary>
+/// <summary>P8: every message that a node sends would still be true if it crashed now and recovered.</summary>
 internal sealed class WhatLeftWouldSurvive(RegisterFacts facts) : RegisterChecker(facts)
 {
     public override string Id => "P8";

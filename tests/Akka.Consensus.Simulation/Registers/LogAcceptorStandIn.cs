@@ -4,9 +4,9 @@ using Akka.Consensus.Core.Configuration;
 namespace Akka.Consensus.Simulation.Registers;
 
 /// <summary>
-/// Stands for the acceptor of the node's log, of which a register's acceptor only asks whether the node's journals may vote.
+/// A stub for the acceptor of the node's log. A register's acceptor only asks it whether the node may vote with its journals.
 /// </summary>
-/// <param name="mayVote">Whether they may: not where they were lost.</param>
+/// <param name="mayVote">Whether the node may vote: false if its journals were lost.</param>
 internal sealed class LogAcceptorStandIn(Func<bool> mayVote) : IRole
 {
     /// <inheritdoc/>

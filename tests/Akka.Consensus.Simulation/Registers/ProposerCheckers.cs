@@ -4,7 +4,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Registers;
 
-/// <summary>P3: one value for a ballot in an instance, and one life of one proposer for a ballot.</summary>
+/// <summary>P3: a ballot has one value per instance, and belongs to one incarnation of one proposer.</summary>
 internal sealed class OneValueForABallot(RegisterFacts facts) : RegisterChecker(facts)
 {
     private readonly Dictionary<Ballot, (string Name, int Incarnation)> _owners = [];
@@ -50,8 +50,8 @@ internal sealed class OneValueForABallot(RegisterFacts facts) : RegisterChecker(
 }
 
 /// <summary>
-/// P4: every accept is justified by a phase-1 quorum: among the promises that had come, some quorum had accepted nothing in the instance,
-/// or the value is that of the highest ballot in which any of some quorum had accepted.
+/// P4: every accept is justified by a phase-1 quorum. Among the promises received, either some quorum had accepted nothing in the instance,
+/// or the value is that of the highest ballot accepted in some quorum.
 /// </summary>
 internal sealed class AcceptsAreJustified(RegisterFacts facts) : RegisterChecker(facts)
 {
@@ -95,7 +95,8 @@ internal sealed class AcceptsAreJustified(RegisterFacts facts) : RegisterChecker
 }
 
 /// <summary>
-/// P9: those who promised a ballot meet every phase-2 quorum, and those who voted for what is called chosen meet every phase-1 quorum.
+/// P9: the acceptors that promised a ballot intersect every phase-2 quorum. The acceptors that voted for a value reported as chosen
+/// intersect every phase-1 quorum.
 /// </summary>
 internal sealed class QuorumsMeet(RegisterFacts facts) : RegisterChecker(facts)
 {

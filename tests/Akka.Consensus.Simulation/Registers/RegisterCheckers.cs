@@ -4,10 +4,10 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Registers;
 
-/// <summary>Judges one rule of single-decree Paxos. P5 is judged where votes are counted, in <see cref="RegisterFacts"/>.</summary>
+/// <summary>Checks one rule of single-decree Paxos. P5 is checked where votes are counted, in <see cref="RegisterFacts"/>.</summary>
 internal abstract class RegisterChecker(RegisterFacts facts) : Observer
 {
-    /// <summary>The name of what it judges.</summary>
+    /// <summary>The name of the rule.</summary>
     public abstract string Id { get; }
 
     protected RegisterFacts Facts => facts;
@@ -32,7 +32,7 @@ internal abstract class RegisterChecker(RegisterFacts facts) : Observer
     protected ViolationException Broken(string what) => new(Id, what);
 }
 
-/// <summary>B1: nothing that a role keeps for those who wait grows without limit.</summary>
+/// <summary>B1: the state that a role keeps for waiting requests is bounded.</summary>
 internal sealed class MemoryIsBounded(RegisterLimits limits, RegisterFacts facts) : RegisterChecker(facts)
 {
     public override string Id => "B1";
@@ -51,8 +51,8 @@ internal sealed class MemoryIsBounded(RegisterLimits limits, RegisterFacts facts
 }
 
 /// <summary>
-/// B4: a voter that knows of as many registers, or of as many bytes, as there may be has nothing proposed in another one. What it knows
-/// follows from what it was told and has stored.
+/// B4: a voter that knows the maximum number of registers or bytes starts no proposal for another register. Its knowledge is derived from
+/// what it has received and stored.
 /// </summary>
 internal sealed class NoMoreThanThereMayBe(RegisterLimits limits, RegisterFacts facts) : RegisterChecker(facts)
 {
@@ -78,7 +78,7 @@ internal sealed class NoMoreThanThereMayBe(RegisterLimits limits, RegisterFacts 
 
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
-        // Said again it is no new one: others may have been let in elsewhere since.
+        // A repeated proposal is not a new one. Other registers may have been admitted elsewhere since.
         if (message is not Propose propose || !_passedOn.Add((from.Address.Name, from.Incarnation, propose.Instance)))
             return;
         var space = _known[from.Address.Name].Aggregate(RegisterSpace.Of(propose.Instance, propose.Value), (sum, k) => sum
@@ -95,7 +95,7 @@ internal sealed class NoMoreThanThereMayBe(RegisterLimits limits, RegisterFacts 
     }
 }
 
-/// <summary>P6: what is chosen was proposed, by a client.</summary>
+/// <summary>P6: every chosen value was proposed by a client.</summary>
 internal sealed class ChosenWasProposed : RegisterChecker
 {
     private readonly HashSet<(string Name, Value Value)> _requested = [];
@@ -120,8 +120,8 @@ internal sealed class ChosenWasProposed : RegisterChecker
 }
 
 /// <summary>
-/// P7: what is learned was chosen, and stays: whether a proposer says so, a learner stores it, a client is answered, or a learner starts
-/// again.
+/// P7: a learned value was chosen, and is not lost. Checked when a proposer reports it, a learner stores it, a client is answered, and a
+/// learner restarts.
 /// </summary>
 internal sealed class LearnedWasChosen(RegisterFacts facts) : RegisterChecker(facts)
 {
@@ -188,8 +188,8 @@ internal sealed class LearnedWasChosen(RegisterFacts facts) : RegisterChecker(fa
 }
 
 /// <summary>
-/// Nobody is told that nothing is chosen where something was before he asked: neither who reads, nor who is refused because there are as
-/// many registers as there may be.
+/// No client is answered that nothing is chosen if a value was chosen before its request. This covers reads, and proposals that are refused
+/// because the register limit is reached.
 /// </summary>
 internal sealed class ReadsAreCurrent(RegisterFacts facts) : RegisterChecker(facts)
 {

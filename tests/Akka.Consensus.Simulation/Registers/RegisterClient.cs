@@ -3,15 +3,13 @@ using Akka.Consensus.Core.SinglePaxos;
 
 namespace Akka.Consensus.Simulation.Registers;
 
-/// <summary>What became of a request.</summary>
+/// <summary>The outcome of a request.</summary>
 /// <param name="Request">The request.</param>
 /// <param name="Value">The value that is chosen; null if nothing was.</param>
-/// <param name="IsRefused">Whether there are as many registers as there may be.</param>
+/// <param name="IsRefused">Whether it was refused because the register limit is reached.</param>
 internal sealed record RegisterAnswer(RegisterRequest Request, Value? Value, bool IsRefused = false) : IOutcome;
 
-/// <summary>
-/// A client in its simplest form: it asks one node after another until it is answered. It forgets everything when it crashes.
-/// </summary>
+/// <summary>A minimal client: it tries one node after another until it gets an answer. It loses all state when it crashes.</summary>
 internal sealed class RegisterClient(IReadOnlyList<NodeId> nodes, int first) : IRole
 {
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(500);
@@ -20,7 +18,7 @@ internal sealed class RegisterClient(IReadOnlyList<NodeId> nodes, int first) : I
 
     private readonly record struct Asked(RegisterRequest Request, TimeSpan SentAt, int Times);
 
-    /// <summary>What has not been answered, in the order in which it was asked.</summary>
+    /// <summary>The unanswered requests, in request order.</summary>
     public IEnumerable<RegisterRequest> Pending => _pending.Values.Select(a => a.Request);
 
     public void Ask(TimeSpan now, RegisterRequest request, Effects effects)

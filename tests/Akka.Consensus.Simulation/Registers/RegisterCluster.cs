@@ -6,18 +6,18 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Registers;
 
 /// <summary>
-/// Registers on some nodes, each of which has an acceptor, a proposer and a learner; the clients that propose values in a few registers at
-/// a time, or read them, by several nodes at once, and turn to the next ones; and those who watch them.
+/// A cluster of registers, with its clients and observers. Each node has an acceptor, a proposer and a learner. The clients propose or read
+/// values in a few registers at a time, through several nodes at once, and then move on to the next registers.
 /// </summary>
 internal sealed class RegisterCluster
 {
-    /// <summary>The bound of every answer once the faults are over, in microseconds.</summary>
+    /// <summary>The time limit for every answer after the faults end, in microseconds.</summary>
     public const long AnswerWithin = 4 * Schedule.Second;
 
-    /// <summary>What is demanded first.</summary>
+    /// <summary>The first liveness condition.</summary>
     public const string AllAnswered = "every request is answered within 4 s";
 
-    /// <summary>What is demanded then.</summary>
+    /// <summary>The second liveness condition.</summary>
     public const string ChosenIsRead = "what is chosen is read within 4 s";
 
     private const int MaxPending = 3;
@@ -30,10 +30,10 @@ internal sealed class RegisterCluster
     private long _requests;
     private long _turn;
 
-    /// <param name="world">Where they live.</param>
-    /// <param name="plan">What there is.</param>
+    /// <param name="world">The world of the run.</param>
+    /// <param name="plan">The plan of the run.</param>
     /// <param name="cores">Which cores take part.</param>
-    /// <param name="nodes">Where the voters live.</param>
+    /// <param name="nodes">The nodes that host the voters.</param>
     /// <param name="log">The log whose acceptors know which of the nodes may vote; null for stand-ins.</param>
     public RegisterCluster(World world, RegistersPlan plan, RegisterCores cores, IReadOnlyList<Node> nodes, Group? log = null)
     {
@@ -62,10 +62,10 @@ internal sealed class RegisterCluster
         _clients = [.. Enumerable.Range(0, plan.Clients).Select(_ => AddClient(group))];
     }
 
-    /// <summary>What is so.</summary>
+    /// <summary>The ground truth of the run.</summary>
     public RegisterFacts Facts { get; }
 
-    /// <summary>The clients begin.</summary>
+    /// <summary>Starts the clients.</summary>
     public void Begin()
     {
         Turn();
@@ -73,7 +73,10 @@ internal sealed class RegisterCluster
             Think(client);
     }
 
-    /// <summary>What was asked is answered; and one more register, that all clients want at once, is decided, and read.</summary>
+    /// <summary>
+    /// Requires that all requests are answered, including proposals of all clients for one more register. Then requires that all clients
+    /// can read a random decided register.
+    /// </summary>
     public void Demand()
     {
         foreach (var client in _clients)
@@ -95,7 +98,7 @@ internal sealed class RegisterCluster
             () => $"{Open().Count()} are not; the first: {TraceFormat.Of(Open().First())}");
     }
 
-    /// <summary>Now and then everybody turns to other registers, and never all at once: some keep to the old ones.</summary>
+    /// <summary>Moves the workload to the next register at random intervals. Some requests still go to older registers.</summary>
     private void Turn() => _world.Schedule.After(_applications.Between(1, _plan.TurnMax), () =>
     {
         _turn++;

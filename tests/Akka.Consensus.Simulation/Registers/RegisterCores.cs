@@ -4,7 +4,7 @@ using Akka.Consensus.Core.SinglePaxos;
 
 namespace Akka.Consensus.Simulation.Registers;
 
-/// <summary>Which cores a run is made of: the product's own, or in a mutant one that is known to be wrong.</summary>
+/// <summary>Creates the cores of a run: the product's own, or in a mutant one with a known bug.</summary>
 internal class RegisterCores
 {
     public static RegisterCores Sound { get; } = new();

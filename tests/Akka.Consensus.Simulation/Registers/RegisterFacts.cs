@@ -6,12 +6,12 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Registers;
 
 /// <summary>
-/// What is so, by definition, from what disks hold: promises, votes, and what is chosen, which is what a phase-2 quorum has durably
-/// accepted in one ballot. Replays events by code of its own. Judges P5 by itself.
+/// The ground truth, derived from the disks: promises, votes and chosen values. By definition, a value is chosen when a phase-2 quorum has
+/// durably accepted it in one ballot. Replays events independently of the product's code. Checks P5.
 /// </summary>
-/// <param name="world">Where they are.</param>
+/// <param name="world">The world of the run.</param>
 /// <param name="quorum">What makes a quorum.</param>
-/// <param name="acceptor">The role whose votes count: others keep votes of the same kind.</param>
+/// <param name="acceptor">The role whose votes count. Other roles store votes of the same type.</param>
 internal sealed class RegisterFacts(World world, Quorum quorum, Role acceptor = Role.RegisterAcceptor) : Observer
 {
     private readonly Dictionary<string, DurableVotes> _acceptors = [];
@@ -32,9 +32,9 @@ internal sealed class RegisterFacts(World world, Quorum quorum, Role acceptor = 
         public HashSet<NodeId> Voters { get; } = [];
     }
 
-    /// <summary>A value is chosen.</summary>
-    /// <param name="Value">Which.</param>
-    /// <param name="Ballot">In which ballot first.</param>
+    /// <summary>A chosen value.</summary>
+    /// <param name="Value">The value.</param>
+    /// <param name="Ballot">The ballot in which it was first chosen.</param>
     /// <param name="At">When, in microseconds of the run.</param>
     public sealed record Choice(Value Value, Ballot Ballot, long At);
 
@@ -45,24 +45,26 @@ internal sealed class RegisterFacts(World world, Quorum quorum, Role acceptor = 
 
     public Quorum Quorum => quorum;
 
-    /// <summary>Which instances count: not those that somebody has made up, of which acceptors are to forget all.</summary>
+    /// <summary>
+    /// Selects the instances to track. Instances forged by an attacker are excluded, because acceptors must forget them entirely.
+    /// </summary>
     public Func<InstanceId, bool> Counts { get; init; } = _ => true;
 
     /// <summary>How many values are chosen.</summary>
     public int Count => _chosen.Count;
 
-    /// <summary>The registers whose value is chosen, in the order in which they were.</summary>
+    /// <summary>The registers with a chosen value, in the order in which they were decided.</summary>
     public List<InstanceId> Registers { get; } = [];
 
-    /// <summary>What the acceptor of a node would have promised if it crashed now.</summary>
+    /// <summary>The durable promise of a node's acceptor: the one that would survive a crash now.</summary>
     public Ballot Promised(string node, InstanceId instance) =>
         StateOf(node).Promised.TryGetValue(instance, out var ballot) ? ballot : Ballot.Zero;
 
-    /// <summary>What the acceptor of a node would have accepted last if it crashed now.</summary>
+    /// <summary>The last durable vote of a node's acceptor: the one that would survive a crash now.</summary>
     public Vote? Accepted(string node, InstanceId instance) =>
         StateOf(node).Accepted.TryGetValue(instance, out var vote) ? vote : null;
 
-    /// <summary>Up to which round a proposer may go without reserving more.</summary>
+    /// <summary>The highest round that a proposer may use without reserving more.</summary>
     public long Reserved(string node) => _reserved.GetValueOrDefault(node);
 
     public Choice? Chosen(InstanceId instance) => _chosen.GetValueOrDefault(instance);
@@ -71,7 +73,7 @@ internal sealed class RegisterFacts(World world, Quorum quorum, Role acceptor = 
     public bool HasVoted(string node, InstanceId instance, Ballot ballot) =>
         _votes.TryGetValue((instance, ballot), out var candidates) && candidates.Exists(c => c.Voters.Contains(new NodeId(node)));
 
-    /// <summary>How many have voted for the same in the same ballot, at most.</summary>
+    /// <summary>The highest number of votes for one value in one ballot.</summary>
     public int MostVotes(InstanceId instance) => _mostVotes.GetValueOrDefault(instance);
 
     /// <inheritdoc/>
@@ -95,7 +97,7 @@ internal sealed class RegisterFacts(World world, Quorum quorum, Role acceptor = 
         }
     }
 
-    /// <summary>What was voted, was voted; what the node remembers of it is what its disk has left.</summary>
+    /// <summary>Votes that were cast still count. The node's own state is reset to what remains on its disk.</summary>
     public override void Reverted(RoleHost role)
     {
         if (role.Address.Role == acceptor)

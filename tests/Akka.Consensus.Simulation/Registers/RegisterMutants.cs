@@ -4,7 +4,7 @@ using Akka.Consensus.Core.SinglePaxos;
 
 namespace Akka.Consensus.Simulation.Registers;
 
-/// <summary>Tells of a promise that its disk does not hold.</summary>
+/// <summary>Sends a promise without persisting it.</summary>
 internal sealed class PromiseNotPersisted : RegisterCores
 {
     public override Acceptor NewAcceptor(NodeId self) => new Wrong(self);
@@ -38,7 +38,7 @@ internal sealed class AcceptsOneBallotTooLow : RegisterCores
     }
 }
 
-/// <summary>A proposer whose ballots are wrong ones.</summary>
+/// <summary>A proposer with a faulty implementation of attempts.</summary>
 internal abstract class WrongAttempts : RegisterCores
 {
     public sealed override Proposer NewProposer(NodeId self, Quorum quorum, RegisterLimits limits, ulong seed) =>
@@ -56,7 +56,7 @@ internal abstract class WrongAttempts : RegisterCores
     }
 }
 
-/// <summary>Goes on with any value of the quorum, not the newest.</summary>
+/// <summary>Adopts any value reported by the quorum, not the newest.</summary>
 internal sealed class NewestValueIgnored : WrongAttempts
 {
     protected override Attempt NewAttempt(Ballot ballot, Quorum quorum) => new Wrong(ballot, quorum);
@@ -67,7 +67,7 @@ internal sealed class NewestValueIgnored : WrongAttempts
     }
 }
 
-/// <summary>Counts promises, not those who promised.</summary>
+/// <summary>Counts promise messages, not distinct acceptors.</summary>
 internal sealed class PromiseCountedTwice : WrongAttempts
 {
     protected override Attempt NewAttempt(Ballot ballot, Quorum quorum) => new Wrong(ballot, quorum);
@@ -97,7 +97,7 @@ internal sealed class PhaseOneQuorumTooSmall : WrongAttempts
     }
 }
 
-/// <summary>Calls chosen what one acceptor less than a quorum accepted.</summary>
+/// <summary>Treats a value as chosen with one vote less than a quorum.</summary>
 internal sealed class PhaseTwoQuorumTooSmall : WrongAttempts
 {
     protected override Attempt NewAttempt(Ballot ballot, Quorum quorum) => new Wrong(ballot, quorum);
@@ -141,18 +141,18 @@ internal sealed class BallotReused : RegisterCores
     {
         protected override void Store(RoundsReserved reserved, Effects effects)
         {
-            // forgets to
+            // deliberately not stored
         }
     }
 }
 
-/// <summary>Lets nodes vote and propose that have lost their journals.</summary>
+/// <summary>Lets nodes vote and propose after they have lost their journals.</summary>
 internal sealed class VoteAfterAmnesia : RegisterCores
 {
     public override bool KeepsOutTheForgetful => false;
 }
 
-/// <summary>Takes up whatever it is asked for, though nothing comes to an end.</summary>
+/// <summary>Accepts any number of requests, even while none completes.</summary>
 internal sealed class ProposalsWithoutABound : RegisterCores
 {
     public override Proposer NewProposer(NodeId self, Quorum quorum, RegisterLimits limits, ulong seed) =>
@@ -178,7 +178,7 @@ internal sealed class ProposesAfterAmnesia : RegisterCores
     }
 }
 
-/// <summary>Says that it votes in whatever ballot it is asked to, though it has promised a higher one, and stores nothing.</summary>
+/// <summary>Also sends a vote in any requested ballot below its promise, without storing it.</summary>
 internal sealed class VotesBelowThePromise : RegisterCores
 {
     public override Acceptor NewAcceptor(NodeId self) => new Wrong(self);
@@ -194,12 +194,12 @@ internal sealed class VotesBelowThePromise : RegisterCores
     }
 }
 
-/// <summary>A learner that does something else with what it is asked.</summary>
+/// <summary>A learner that mishandles requests.</summary>
 internal abstract class WrongLearners : RegisterCores
 {
     public sealed override Learner NewLearner(NodeId self, RegisterLimits limits) => new Wrong(self, limits, this);
 
-    /// <summary>What it takes in the place of a message; null for nothing.</summary>
+    /// <summary>The message that the learner processes instead; null for none.</summary>
     protected virtual IMessage? Take(Learner learner, RegisterLimits limits, IMessage message, Effects effects) => message;
 
     /// <summary>Whether it has room for any number of registers.</summary>
@@ -219,14 +219,14 @@ internal abstract class WrongLearners : RegisterCores
     }
 }
 
-/// <summary>Has another value proposed than the client's.</summary>
+/// <summary>Proposes a value that differs from the client's.</summary>
 internal sealed class ProposalAltered : WrongLearners
 {
     protected override IMessage Take(Learner learner, RegisterLimits limits, IMessage message, Effects effects) =>
         message is Decide decide ? decide with { Value = Value.Of($"{decide.Value}!") } : message;
 }
 
-/// <summary>When there are as many registers as there may be, refuses a proposal without asking whether a value is chosen.</summary>
+/// <summary>At the register limit, refuses a proposal without checking whether a value is already chosen.</summary>
 internal sealed class RefusesWithoutAsking : WrongLearners
 {
     protected override IMessage? Take(Learner learner, RegisterLimits limits, IMessage message, Effects effects)
@@ -239,7 +239,7 @@ internal sealed class RefusesWithoutAsking : WrongLearners
     }
 }
 
-/// <summary>Has no answer to a read of what it learned some time ago.</summary>
+/// <summary>Does not answer reads of values that it learned some time ago.</summary>
 internal sealed class OldValuesNotRead : RegisterCores
 {
     private static readonly TimeSpan Old = TimeSpan.FromSeconds(2);
@@ -260,13 +260,13 @@ internal sealed class OldValuesNotRead : RegisterCores
     }
 }
 
-/// <summary>Lets everybody have another register.</summary>
+/// <summary>Does not limit the number of registers.</summary>
 internal sealed class RegistersWithoutABound : WrongLearners
 {
     protected override bool IsBoundless => true;
 }
 
-/// <summary>Takes up nothing that it is asked for.</summary>
+/// <summary>Accepts no requests.</summary>
 internal sealed class NoRoomForProposals : RegisterCores
 {
     public override Proposer NewProposer(NodeId self, Quorum quorum, RegisterLimits limits, ulong seed) =>

@@ -4,7 +4,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Registers;
 
-/// <summary>Branches that are worth visiting.</summary>
+/// <summary>Branches that runs should reach.</summary>
 internal enum RegisterProbe
 {
     TwoProposersMet,
@@ -31,7 +31,7 @@ internal enum RegisterProbe
     ClientFoundNoRoom,
 }
 
-/// <summary>Sees which of them a run visits.</summary>
+/// <summary>Records the probes that a run hits.</summary>
 internal sealed class RegisterProbes(RegisterFacts facts) : Observer
 {
     private const int Many = 3;

@@ -5,7 +5,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Registers;
 
-/// <summary>How one run of registers is drawn. Times are in microseconds.</summary>
+/// <summary>The randomly drawn parameters of one register run. Times are in microseconds.</summary>
 internal sealed record RegistersPlan
 {
     private const long Ms = Schedule.Millisecond;
@@ -19,18 +19,18 @@ internal sealed record RegistersPlan
 
     public required RegisterLimits Limits { get; init; }
 
-    /// <summary>How long clients keep to one register before they turn to the next.</summary>
+    /// <summary>The maximum time before clients move on to the next register.</summary>
     public required long TurnMax { get; init; }
 
     /// <summary>The longest pause between two requests of one client.</summary>
     public required long ThinkMax { get; init; }
 
-    /// <summary>How many requests in a hundred only read.</summary>
+    /// <summary>The percentage of requests that are reads.</summary>
     public required int Reads { get; init; }
 
     /// <summary>
-    /// Draws one. In some runs roles die far more often than elsewhere: a register is decided in a few messages, and what a role forgets
-    /// between two of them is what matters.
+    /// Draws a plan. In some runs roles crash far more often than usual: a register is decided within a few messages, so what matters is
+    /// the state that a role loses between two of them.
     /// </summary>
     public static RegistersPlan Draw(Prng random)
     {
@@ -61,7 +61,7 @@ internal sealed record RegistersPlan
             ? plan with { Limits = plan.Limits with { Patience = TimeSpan.FromMilliseconds(random.Between(500, 2000)) } } : plan;
     }
 
-    /// <summary>In a few lines, for people.</summary>
+    /// <summary>Describes the plan in a few lines.</summary>
     public IEnumerable<string> Describe() =>
     [
         .. Faults.Describe(),

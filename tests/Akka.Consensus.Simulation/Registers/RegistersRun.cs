@@ -4,14 +4,14 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Registers;
 
-/// <summary>One run of registers: safety while faults go on; then what is asked is answered.</summary>
+/// <summary>One register run: checks safety during the faults, and afterwards that all requests are answered.</summary>
 internal sealed class RegistersRun
 {
     private readonly World _world;
     private readonly RegistersPlan _plan;
     private readonly RegisterCluster _cluster;
 
-    /// <param name="request">Which run is meant.</param>
+    /// <param name="request">Specifies the run.</param>
     /// <param name="cores">Which cores take part.</param>
     public RegistersRun(RunRequest request, RegisterCores cores)
     {
@@ -36,7 +36,7 @@ internal sealed class RegistersRun
         _world.EndFaults();
     }
 
-    /// <summary>Registers bear the loss of all but a quorum, of either phase.</summary>
+    /// <summary>Registers tolerate the loss of nodes as long as a quorum of each phase remains.</summary>
     private sealed class Model(World world, Quorum quorum) : FaultModel(world)
     {
         public override IReadOnlyList<Node> Voters => World.Nodes;

@@ -7,7 +7,7 @@ using Google.Protobuf;
 
 namespace Akka.Consensus.Simulation.Tables;
 
-/// <summary>One link of a <see cref="Chain"/>: how many there are with it, and which it is.</summary>
+/// <summary>One link of a <see cref="Chain"/>: its position, counted from 1, and its number.</summary>
 internal readonly record struct Link(long Place, long Number)
 {
     /// <summary>As bytes.</summary>
@@ -19,29 +19,29 @@ internal readonly record struct Link(long Place, long Number)
 }
 
 /// <summary>
-/// A state machine of an application: each command adds its number to a chain, and is told which came before it. So answers alone show
-/// whether one was carried out twice, or not at all. The chain is kept in the state machine of the Paxos map: each link is a
-/// compare-and-set, and its place is the version.
+/// An application state machine: each command appends its number to a chain, and returns the previous link. So the answers alone show
+/// whether a command was applied twice or not at all. The chain is stored in the state machine of the Paxos map: each link is a
+/// compare-and-set, and its position is the version.
 /// </summary>
 internal sealed class Chain : IApplicationStateMachine
 {
-    /// <summary>What it is called: as all that samples of messages name.</summary>
+    /// <summary>The name of the state machine. The sample messages use the same name for everything.</summary>
     public const string Name = "n1";
 
     private static readonly byte[] Get = new MapQuery { Key = Name }.ToByteArray();
 
     private readonly MapStateMachine _map = new();
 
-    /// <summary>As a node registers it.</summary>
+    /// <summary>The registration of the state machine on a node.</summary>
     public static IReadOnlyList<RegisteredStateMachine> Registered { get; } = [new(Name, Name, () => new Chain())];
 
-    /// <summary>It beside another state machine, in one log.</summary>
+    /// <summary>Combines the chain with another state machine in one log.</summary>
     public static StateMachineTable Beside(IRequestStateMachine other) => new(other, Registered, (_, _) => { });
 
     /// <summary>The command that adds a number.</summary>
     public static ApplyCommand Add(long number) => new(Name, new Value(BitConverter.GetBytes(number)));
 
-    /// <summary>Some commands have it throw.</summary>
+    /// <summary>Whether the command for a number makes the state machine throw.</summary>
     public static bool IsRefused(long number) => number % 8 == 0;
 
     public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command)

@@ -2,7 +2,7 @@ using Akka.Consensus.Core;
 
 namespace Akka.Consensus.Simulation.Tables;
 
-/// <summary>A state machine that somebody watches: each command that it is to carry out is told before.</summary>
+/// <summary>A state machine wrapper that reports each command to an observer before applying it.</summary>
 internal sealed class ObservedStateMachine(IStateMachine inner, Action<LogIndex, Command> applying) : IStateMachine
 {
     public void Apply(TimeSpan now, LogIndex index, Command command, Effects effects)

@@ -3,7 +3,7 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Simulation.Tables;
 
-/// <summary>What tests look at in a replica whose state machine is made of sessions around locks.</summary>
+/// <summary>Test accessors for a replica whose state machine is a session table around a lock table.</summary>
 internal static class ReplicaViews
 {
     extension(ReplicaRole replica)

@@ -5,14 +5,14 @@ using Akka.Consensus.Core.StateMachines;
 
 namespace Akka.Consensus.Simulation.Tables;
 
-/// <summary>What tests look at in a state machine that is made of sessions around locks.</summary>
+/// <summary>Test accessors for a session table around a lock table.</summary>
 internal static class TableViews
 {
     extension(SessionTable table)
     {
         public LockTable Locks => (LockTable)(table.Inner is StateMachineTable { Inner: var inner } ? inner : table.Inner);
 
-        /// <summary>How many locks were taken away of which their clients have not shown that they know.</summary>
+        /// <summary>The number of revoked locks whose clients have not acknowledged the revocation.</summary>
         public int Revoked => table.Locks.Revoked;
 
         /// <summary>What happened since the last <see cref="ClearEvents"/>.</summary>
@@ -28,7 +28,7 @@ internal static class TableViews
 
         public void Read(StateReader reader) => table.Read(LogIndex.Zero, reader);
 
-        /// <summary>Carries out a command, at no time that anybody asks for.</summary>
+        /// <summary>Applies a command at time zero, for callers that do not need the time.</summary>
         /// <returns>The session that it ended; null for none.</returns>
         public SessionView? Apply(LogIndex index, Command command, Effects effects)
         {

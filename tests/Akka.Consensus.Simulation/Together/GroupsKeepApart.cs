@@ -5,8 +5,8 @@ using Akka.Consensus.Simulation.Log;
 
 namespace Akka.Consensus.Simulation.Together;
 
-/// <summary>Nothing that a client of one group asks is chosen in another, and no client hears of a session of another group.</summary>
-/// <param name="watch">Of the group.</param>
+/// <summary>No request of one group's client is chosen in another group, and no client is given a session of another group.</summary>
+/// <param name="watch">The watch of this group.</param>
 /// <param name="others">All other groups.</param>
 internal sealed class GroupsKeepApart(Watch watch, IReadOnlyList<LogCluster> others) : LogChecker(watch)
 {

@@ -9,11 +9,11 @@ using Akka.Consensus.Simulation.Log;
 namespace Akka.Consensus.Simulation.Together;
 
 /// <summary>
-/// A participant that holds locks of a log for its transactions, as the actor shell drives it: by a client that lives in its process.
+/// A participant that holds locks of a log for its transactions. It is driven as in the actor shell: by a client in its own process.
 /// </summary>
 /// <param name="log">The log.</param>
-/// <param name="create">Makes the core for each of its lives.</param>
-/// <param name="random">What is drawn follows from it.</param>
+/// <param name="create">Creates the core for each incarnation.</param>
+/// <param name="random">Its random numbers.</param>
 internal sealed class LockingParticipant(LogCluster log, Func<TransactionLocks> create, Prng random)
 {
     private const long LongestWay = 5 * Schedule.Millisecond;
@@ -35,19 +35,19 @@ internal sealed class LockingParticipant(LogCluster log, Func<TransactionLocks> 
 
     public LogCluster Log => log;
 
-    /// <summary>The transactions for which this life of it was granted locks, and to whom.</summary>
+    /// <summary>The transactions for which this incarnation was granted locks, each with the owning request.</summary>
     public IReadOnlyDictionary<TransactionId, RequestId> Owners => _owners;
 
     /// <summary>Whether it has locks for a transaction, as far as its client knows.</summary>
     public bool Holds(TransactionId id) => _operations.TryGetValue(id, out var operation) && IsHeld(operation);
 
-    /// <summary>Whether a session is that of a client of any of its lives.</summary>
+    /// <summary>Whether a session belongs to a client of any of its incarnations.</summary>
     public bool IsOwn(SessionId session) => _clients.Contains(log.Watch.Locks.Sessions.ClientOf(session));
 
     /// <summary>The operation that holds some locks.</summary>
     public static Operation Hold(IEnumerable<string> names) => new(1, "hold", Value.Of(string.Join(' ', names)));
 
-    /// <summary>The participant tells its application something.</summary>
+    /// <summary>Handles an outcome that the participant reports to its application.</summary>
     public void Told(IOutcome outcome)
     {
         if (outcome is PrepareBranch prepare)
@@ -56,7 +56,7 @@ internal sealed class LockingParticipant(LogCluster log, Func<TransactionLocks> 
             Execute(effects => _core.Finish(finish.Transaction.Id, effects));
     }
 
-    /// <summary>This life of the participant ends. If its process goes on, what it has is released.</summary>
+    /// <summary>Ends this incarnation of the participant. If its process keeps running, its locks are released.</summary>
     public void End()
     {
         if (Role.Node.IsUp)
@@ -153,7 +153,7 @@ internal sealed class LockingParticipant(LogCluster log, Func<TransactionLocks> 
         client.Run(() => call(client));
     }
 
-    /// <summary>The client tells something: the participant hears of it in a turn of its own, if it lives that long.</summary>
+    /// <summary>Handles an outcome of the client. The participant receives it in a separate turn, unless it has stopped by then.</summary>
     private void OnTold(IOutcome outcome)
     {
         if (outcome is Acquired acquired && _transactions.TryGetValue(acquired.Operation, out var id))

@@ -7,11 +7,11 @@ using Akka.Consensus.Simulation.Transactions;
 namespace Akka.Consensus.Simulation.Together;
 
 /// <summary>
-/// The participants of a bank's transactions that hold locks for them: each lives and dies with the participant that it belongs to.
+/// The participants that hold locks for a bank's transactions. Each starts and stops with the participant role that it belongs to.
 /// </summary>
 internal sealed class LockingParticipants : Observer
 {
-    /// <summary>What is demanded after the faults.</summary>
+    /// <summary>The liveness requirement after the faults.</summary>
     public const string Released = "no lock of an ended transaction is held within 20 s";
 
     private const long ReleasedWithin = 20 * Schedule.Second;
@@ -27,12 +27,12 @@ internal sealed class LockingParticipants : Observer
 
     public IReadOnlyList<LockingParticipant> All => _all;
 
-    /// <summary>Adds one.</summary>
+    /// <summary>Adds a participant.</summary>
     /// <param name="name">Its name.</param>
-    /// <param name="node">Where it lives.</param>
-    /// <param name="log">Whose locks it holds.</param>
-    /// <param name="create">Makes its core for each of its lives.</param>
-    /// <param name="random">What is drawn follows from it.</param>
+    /// <param name="node">The node that it runs on.</param>
+    /// <param name="log">The log whose locks it holds.</param>
+    /// <param name="create">Creates its core for each incarnation.</param>
+    /// <param name="random">Its random numbers.</param>
     public void Add(string name, Node node, LogCluster log, Func<TransactionLocks> create, Prng random)
     {
         LockingParticipant? participant = null;
@@ -45,7 +45,7 @@ internal sealed class LockingParticipants : Observer
     /// <inheritdoc/>
     public override void Dying(RoleHost role) => _all.Find(p => p.Role == role)?.End();
 
-    /// <summary>From now on those on healthy nodes decide, and release what they hold.</summary>
+    /// <summary>Requires the participants on healthy nodes to finish their transactions and release their locks.</summary>
     public void Demand(IReadOnlyList<Node> healthy)
     {
         var all = _all.Where(p => healthy.Contains(p.Role.Node)).ToList();

@@ -9,7 +9,7 @@ namespace Akka.Consensus.Simulation.Together;
 
 /// <summary>
 /// A participant that holds locks votes yes only when it has them, and releases none of them before it knows the decision. It may lose them
-/// to the end of its session, or to an operator.
+/// if its session ends or an operator revokes them.
 /// </summary>
 internal sealed class LocksAreHeld(Watch watch, LockingParticipants participants) : LogChecker(watch)
 {
@@ -38,7 +38,7 @@ internal sealed class LocksAreHeld(Watch watch, LockingParticipants participants
 
     private LockingParticipant? Of(RoleHost role) => participants.All.FirstOrDefault(p => p.Role == role && p.Log == Cluster);
 
-    /// <summary>Whether this life of it has voted yes, and knows no decision.</summary>
+    /// <summary>Whether this incarnation has voted yes and knows no decision.</summary>
     private static bool IsInDoubt(LockingParticipant participant, TransactionId id) =>
         participant.Role.Core is ParticipantRole core && core.Find(id) is { IsInDoubt: true, HasRecovered: false };
 }

@@ -8,9 +8,9 @@ using Akka.Consensus.Simulation.Transactions;
 
 namespace Akka.Consensus.Simulation.Together;
 
-/// <summary>What all parts bear together: no more than the one that bears least.</summary>
+/// <summary>The faults that all parts tolerate together: no more than the least tolerant part does.</summary>
 /// <param name="logs">The logs, with their applications.</param>
-/// <param name="transactions">How transactions are drawn.</param>
+/// <param name="transactions">The plan for transactions.</param>
 internal sealed class TogetherFaultModel(IReadOnlyList<Workloads> logs, TransactionsPlan transactions) : FaultModel(logs[0].Cluster.World)
 {
     private readonly List<LogFaultModel> _logs = [.. logs.Select(l => new LogFaultModel(l.Cluster, l.Add))];
@@ -46,7 +46,7 @@ internal sealed class TogetherFaultModel(IReadOnlyList<Workloads> logs, Transact
 
     public override void Resuming(Process client) => _logs[0].Resuming(client);
 
-    /// <summary>A client that lives in the process of a node ends with it.</summary>
+    /// <summary>A client that runs in a node's process crashes together with the node.</summary>
     private void CrashHost(Node host, Prng random)
     {
         host.Crash();

@@ -6,7 +6,7 @@ using Akka.Consensus.Simulation.Log;
 
 namespace Akka.Consensus.Simulation.Together;
 
-/// <summary>An acceptor of the log that does not vote after amnesia, and lets those on its node vote who ask it.</summary>
+/// <summary>A log acceptor that does not vote after amnesia, but still permits the other acceptors on its node to vote.</summary>
 internal sealed class OthersVoteAfterAmnesia : LogCores
 {
     public override Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>
@@ -29,7 +29,7 @@ internal sealed class ReleasedWithTheVote : TransactionLocks
     }
 }
 
-/// <summary>Keeps locks that come when the transaction has been aborted.</summary>
+/// <summary>Keeps locks that are granted after the transaction has been aborted.</summary>
 internal sealed class KeptAfterTheAbort : TransactionLocks
 {
     protected override bool IsWanted(TransactionId id) => true;

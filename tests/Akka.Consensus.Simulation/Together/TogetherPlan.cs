@@ -11,7 +11,7 @@ using Akka.Consensus.Simulation.Transactions;
 
 namespace Akka.Consensus.Simulation.Together;
 
-/// <summary>How one run of everything together is drawn: a plan for each part, with the same faults. Times are in microseconds.</summary>
+/// <summary>The parameters of one run of all parts: a plan for each part, with the same faults. Times are in microseconds.</summary>
 internal sealed record TogetherPlan
 {
     private const long Ms = Schedule.Millisecond;
@@ -31,8 +31,8 @@ internal sealed record TogetherPlan
     public FaultPlan Faults => Log.Faults;
 
     /// <summary>
-    /// Draws one. Each part has its usual limits: what small ones do is seen where a part is alone. In some runs journals are lost: then
-    /// transactions are decided by Paxos Commit, which bears it, and their participants live elsewhere.
+    /// Draws a plan. Each part has its default limits; small limits are tested where a part runs alone. In some runs journals are lost.
+    /// Then transactions use Paxos Commit, which tolerates that, and their participants run on other nodes.
     /// </summary>
     public static TogetherPlan Draw(Prng random, PlanChanges changes)
     {
@@ -41,7 +41,7 @@ internal sealed record TogetherPlan
         var reuses = losesJournals ? 0 : random.Pick([0, 0, 0, 20]);
         var rates = drawn.Faults.Rates;
 
-        // While a node is dead, what it has not acknowledged keeps its id, and nobody is to reuse one.
+        // While a node is dead, the transactions that it has not acknowledged keep their ids, which must not be reused.
         if (reuses > 0)
             rates = rates.Without(Fault.LeftBroken);
         if (losesJournals)
@@ -72,7 +72,7 @@ internal sealed record TogetherPlan
         };
     }
 
-    /// <summary>In a few lines, for people.</summary>
+    /// <summary>A description in a few lines.</summary>
     public IEnumerable<string> Describe() =>
     [
         .. Log.Describe(),

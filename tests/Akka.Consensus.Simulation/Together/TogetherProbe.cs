@@ -5,7 +5,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Together;
 
-/// <summary>Branches that are worth visiting.</summary>
+/// <summary>Branches that runs should cover.</summary>
 internal enum TogetherProbe
 {
     NodeThatForgotWasKeptFromVoting,

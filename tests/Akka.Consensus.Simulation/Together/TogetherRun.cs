@@ -12,8 +12,8 @@ using Akka.Consensus.Simulation.Transactions;
 namespace Akka.Consensus.Simulation.Together;
 
 /// <summary>
-/// One run of everything on the same nodes, as an application has it: a node has the roles of one log or two, of registers and of
-/// transactions, and one crash takes them all. Each part is judged as where it is alone.
+/// One run of all parts on the same nodes, as in an application. A node has the roles of one or two logs, of registers and of transactions,
+/// and one crash stops them all. Each part is checked as when it runs alone.
 /// </summary>
 internal sealed class TogetherRun
 {
@@ -26,8 +26,8 @@ internal sealed class TogetherRun
     private readonly LockingParticipants _locking;
     private readonly Prng _random;
 
-    /// <param name="request">Which run is meant.</param>
-    /// <param name="cores">Which cores take part.</param>
+    /// <param name="request">The run to execute.</param>
+    /// <param name="cores">The cores to use.</param>
     public TogetherRun(RunRequest request, TogetherCores cores)
     {
         _plan = TogetherPlan.Draw(new Prng(request.Seed, RandomStream.Plan), request.Changes);
@@ -53,7 +53,7 @@ internal sealed class TogetherRun
             confused.Group.Add(RoleAddress.Proposer(nodes[0].Id), first.Voters[0].Proposer);
     }
 
-    /// <summary>Runs it.</summary>
+    /// <summary>Runs the simulation.</summary>
     public RunResult Run(ulong seed) => RunResult.Of(seed, _world, _plan.Describe(), Play,
         () => _logs.Sum(l => l.Cluster.Watch.Chosen.Last.Value) + _registers.Facts.Count + _bank.Facts.Committed) with
     {
@@ -85,7 +85,7 @@ internal sealed class TogetherRun
         _locking.Demand(healthy);
         _world.EndFaults();
 
-        // A transaction that is never decided on a broken node would hold its locks for ever.
+        // A transaction that is never decided on a broken node would hold its locks forever.
         foreach (var broken in _world.Nodes.Except(healthy))
             broken.Crash();
         foreach (var log in _logs.Select(l => l.Cluster))
@@ -94,7 +94,7 @@ internal sealed class TogetherRun
         _logs.ForEach(l => l.Cluster.Watch.Finish());
     }
 
-    /// <summary>In most transfers somebody holds locks, for which clients ask as well.</summary>
+    /// <summary>In most transfers some participant holds locks that the log's clients request too.</summary>
     private List<(string, Operation)> DrawHolds() =>
         [.. _locking.All.Where(_ => _random.Percent(60)).Select(p => (p.Role.Address.Name, LockingParticipant.Hold(DrawLocks())))];
 

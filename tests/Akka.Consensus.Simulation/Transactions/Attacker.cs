@@ -5,20 +5,20 @@ using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 namespace Akka.Consensus.Simulation.Transactions;
 
 /// <summary>
-/// Somebody who may speak as a participant, and as a client, and means ill: it makes up transactions of which it is the only participant,
-/// with numbers that their coordinators have never given out, and tells voters of them. Whatever it is told to do it says that it has done.
+/// A malicious process that may act as a participant and as a client. It forges transactions in which it is the only participant, with
+/// serial numbers that their coordinators never issued, and sends them to voters. It acknowledges every decision.
 /// </summary>
 internal sealed class Attacker(RoleAddress self, TransactionsPlan plan, Func<bool> isAtIt, Prng random) : IRole
 {
-    /// <summary>The name of its node, and of all that it says to be.</summary>
+    /// <summary>The name of its node and of all its identities.</summary>
     public const string Name = "stranger";
 
     private static readonly long[] Serials = [1L << 60, (1L << 60) - 1, 1L << 40, 1_000_000_000];
 
-    /// <summary>All that it says to be.</summary>
+    /// <summary>The addresses of all its identities.</summary>
     public static IReadOnlyList<RoleAddress> Addresses { get; } = [new(Role.Participant, Name), RoleAddress.Client(new ClientId(Name))];
 
-    /// <summary>Whether a transaction is one of those that it has made up.</summary>
+    /// <summary>Whether the attacker has forged a transaction.</summary>
     public static bool HasInvented(Transaction transaction) => transaction.Participants is [Name];
 
     /// <inheritdoc/>

@@ -5,7 +5,7 @@ using Paxos = Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 
 namespace Akka.Consensus.Simulation.Transactions;
 
-/// <summary>A client that waits for the coordinator, and asks nobody else.</summary>
+/// <summary>A client that waits for the coordinator, and asks no other node.</summary>
 internal sealed class OnlyTheCoordinatorAsked : TransactionCores
 {
     public override RequestClient NewRequests(ClientSettings settings) => new Wrong(settings);
@@ -17,7 +17,7 @@ internal sealed class OnlyTheCoordinatorAsked : TransactionCores
 }
 
 /// <summary>
-/// A node that finds out for a client what became of a transaction asks the participants, though the coordinator is at it.
+/// A node that resolves a transaction's outcome for a client asks the participants while the coordinator is still working on it.
 /// </summary>
 internal sealed class ParticipantsAskedAtOnce : TransactionCores
 {
@@ -39,7 +39,7 @@ internal sealed class ParticipantsAskedAtOnce : TransactionCores
     }
 }
 
-/// <summary>Every role remembers one outcome, however many it is to remember.</summary>
+/// <summary>Coordinators and participants run with a limit of one remembered outcome, whatever the configured limit.</summary>
 internal sealed class ForgetsTooSoon : TransactionCores
 {
     public override CoordinatorState NewState(NodeId self, CommitSettings settings) => new(self, settings with { MaxOutcomes = 1 });
@@ -48,7 +48,7 @@ internal sealed class ForgetsTooSoon : TransactionCores
         new(name, settings with { MaxOutcomes = 1 }, isOneJournal);
 }
 
-/// <summary>A coordinator relies on replay to find out again what it has forgotten.</summary>
+/// <summary>A coordinator relies on replay to determine which transactions it has forgotten.</summary>
 internal sealed class ForgottenNotStored : TransactionCores
 {
     public override CoordinatorState NewState(NodeId self, CommitSettings settings) => new Wrong(self, settings);
@@ -61,7 +61,7 @@ internal sealed class ForgottenNotStored : TransactionCores
     }
 }
 
-/// <summary>A coordinator that takes a transaction for its own whose number it has never given out.</summary>
+/// <summary>A coordinator that accepts a transaction as its own although it never issued the serial number.</summary>
 internal sealed class InventedTransactionsAccepted : TransactionCores
 {
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
@@ -74,7 +74,7 @@ internal sealed class InventedTransactionsAccepted : TransactionCores
     }
 }
 
-/// <summary>Whoever finishes a transaction has its votes forgotten, and its number marked.</summary>
+/// <summary>Any node that finishes a transaction makes the acceptors forget its votes and mark its serial number.</summary>
 internal sealed class VotesClearedByAnybody : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
@@ -107,7 +107,7 @@ internal sealed class AcknowledgementAnswered : WrongCoordinators
     }
 }
 
-/// <summary>Forgets in a crash that it has nothing to commit.</summary>
+/// <summary>Loses its read-only status in a crash.</summary>
 internal sealed class ForgottenReading : TransactionCores
 {
     public override ParticipantRole NewParticipant(string name, CommitSettings settings, bool isOneJournal) =>

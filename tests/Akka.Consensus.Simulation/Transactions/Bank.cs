@@ -10,17 +10,17 @@ using Akka.Consensus.Simulation.Registers;
 namespace Akka.Consensus.Simulation.Transactions;
 
 /// <summary>
-/// What transactions are about: nodes with coordinators and acceptors, participants with a ledger each, clients, and all checkers.
+/// The system under test for transactions: nodes with coordinators and acceptors, participants with a ledger each, clients and checkers.
 /// </summary>
 internal sealed class Bank
 {
-    /// <summary>B1, after the faults: the name of the demand that nothing is left of transactions that have ended.</summary>
+    /// <summary>B1, after the faults: the name of the condition that no state of ended transactions remains.</summary>
     public const string Leftovers = "B1: nothing is left of what has ended within 60 s";
 
-    /// <summary>AC5, after the faults: what is demanded first.</summary>
+    /// <summary>AC5, after the faults: the first liveness condition.</summary>
     public const string Decided = "AC5: everybody decides within 20 s";
 
-    /// <summary>AC5, after the faults, of further transactions, and of questions about all that there were.</summary>
+    /// <summary>AC5, after the faults: the condition for new transactions, and for queries about earlier ones.</summary>
     public const string Answered = "AC5: all is answered within 20 s";
 
     private readonly List<Ledger> _ledgers = [];
@@ -28,10 +28,12 @@ internal sealed class Bank
     private readonly Prng _applications;
     private long _requests;
 
-    /// <param name="world">Where it is.</param>
-    /// <param name="plan">What there is.</param>
+    /// <param name="world">The world of the run.</param>
+    /// <param name="plan">The plan of the run.</param>
     /// <param name="cores">Which cores take part.</param>
-    /// <param name="log">The log on the same nodes, whose acceptors know which may vote; null for nodes of its own, with stand-ins.</param>
+    /// <param name="log">
+    /// The log on the same nodes, whose acceptors know which nodes may vote; null for separate nodes with stand-ins.
+    /// </param>
     public Bank(World world, TransactionsPlan plan, TransactionCores cores, Group? log = null)
     {
         World = world;
@@ -66,23 +68,23 @@ internal sealed class Bank
 
     public TransactionFacts Facts { get; }
 
-    /// <summary>What acceptors of Paxos Commit have accepted and chosen. Judges P5.</summary>
+    /// <summary>The accepted and chosen values of the Paxos Commit acceptors. Checks P5.</summary>
     public RegisterFacts Votes { get; }
 
     public IReadOnlyList<Ledger> Ledgers => _ledgers;
 
     public IReadOnlyList<RoleHost> Clients => _clients;
 
-    /// <summary>Every answer of a client's request, in order.</summary>
+    /// <summary>All answers to client requests, in order.</summary>
     public List<TransactionAnswer> Answers { get; } = [];
 
-    /// <summary>What is in all accounts.</summary>
+    /// <summary>The total balance of all accounts.</summary>
     public long Money => _ledgers.Sum(l => l.Balance);
 
     /// <summary>The coordinators of a node.</summary>
     public RoleHost Coordinators(NodeId node) => Group.Role(new RoleAddress(Role.Coordinator, node.Value));
 
-    /// <summary>The acceptor of votes of a node.</summary>
+    /// <summary>The Paxos Commit acceptor of a node.</summary>
     public RoleHost Acceptor(NodeId node) => Group.Role(new RoleAddress(Role.CommitAcceptor, node.Value));
 
     /// <summary>The participant of a ledger.</summary>
@@ -93,27 +95,25 @@ internal sealed class Bank
         new TransactionId(id), nonce, Plan.Protocol, coordinator, [.. participants],
         Plan.Protocol == CommitProtocol.PaxosCommit ? [.. Plan.Acceptors] : ImmutableArray<NodeId>.Empty, Serial: 0);
 
-    /// <summary>
-    /// A client asks for a transaction to be run, when it has a serial number for it. Nothing happens while the client is down.
-    /// </summary>
+    /// <summary>Makes a client obtain a serial number and then submit a transaction. Does nothing while the client is down.</summary>
     /// <param name="client">The client.</param>
     /// <param name="transaction">The transaction, without a serial number.</param>
-    /// <param name="operations">What is to be done.</param>
+    /// <param name="operations">The operations of the participants.</param>
     /// <param name="timeout">How long the votes may take.</param>
-    /// <param name="begun">Told the transaction when it has its number.</param>
-    /// <returns>The number of the request; null if nothing was asked.</returns>
+    /// <param name="begun">Called with the transaction when it has its serial number.</param>
+    /// <returns>The number of the request; null if no request was made.</returns>
     public long? Run(RoleHost client, Transaction transaction, IReadOnlyList<Operation> operations, TimeSpan timeout,
         Action<Transaction>? begun = null) =>
         Begin(client, transaction, begun, (id, number, whole) => new Run(id, number, whole, operations, timeout));
 
-    /// <summary>A client asks what became of a transaction that it has a number for, and has not begun.</summary>
+    /// <summary>Makes a client obtain a serial number and query the outcome of that transaction, without starting it.</summary>
     /// <param name="client">The client.</param>
     /// <param name="transaction">The transaction, without a serial number.</param>
-    /// <param name="onlyThere">Whether its coordinator is to answer all by itself.</param>
+    /// <param name="onlyThere">Whether only its coordinator is asked.</param>
     public void AskBeforeBegin(RoleHost client, Transaction transaction, bool onlyThere = false) =>
         Begin(client, transaction, begun: null, (id, number, whole) => new Ask(id, number, whole), onlyThere);
 
-    /// <summary>A client asks a node what became of a transaction. Nothing happens while it is down.</summary>
+    /// <summary>Makes a client ask a node for the outcome of a transaction. Does nothing while the client is down.</summary>
     public void Ask(RoleHost client, NodeId node, Transaction transaction)
     {
         var ask = new Ask(new ClientId(client.Address.Name), ++_requests, transaction);
@@ -121,7 +121,7 @@ internal sealed class Bank
             World.Trace.Note(client.Address.Name, $"has asked {node} to", ask);
     }
 
-    /// <summary>As the API asks: one node, and while it is silent the others what became of the transaction.</summary>
+    /// <summary>As in the API: the request goes to one node, and while that node is silent the others are asked for the outcome.</summary>
     private IReadOnlyList<RequestTarget> Questions(NodeId node, TransactionRequest request) =>
         [new RequestTarget(To(node), request), .. Plan.NodeIds.Where(n => n != node)
             .Select(n => new RequestTarget(To(n), new Ask(request.Client, request.Number, request.Transaction)))];

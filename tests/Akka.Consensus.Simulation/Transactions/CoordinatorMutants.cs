@@ -6,13 +6,13 @@ using Two = Akka.Consensus.Core.AtomicCommit.TwoPhase;
 
 namespace Akka.Consensus.Simulation.Transactions;
 
-/// <summary>Coordinators of which one kind is wrong.</summary>
+/// <summary>Coordinators with a bug in one protocol.</summary>
 internal abstract class WrongCoordinators : TransactionCores
 {
     public sealed override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
         new Wrong(this, self, plan, NewState(self, plan.Settings), seed);
 
-    /// <summary>The coordinator of a transaction; null for the right one.</summary>
+    /// <summary>The faulty coordinator for a transaction; null to use the correct one.</summary>
     protected abstract Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings, CoordinatorState memory);
 
     private sealed class Wrong(WrongCoordinators cores, NodeId self, TransactionsPlan plan, CoordinatorState memory, ulong seed)
@@ -27,7 +27,7 @@ internal abstract class WrongCoordinators : TransactionCores
     }
 }
 
-/// <summary>Tells a decision before it is logged.</summary>
+/// <summary>Sends a decision before it is logged.</summary>
 internal sealed class ToldBeforeLogged : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
@@ -61,7 +61,7 @@ internal sealed class OneVoteTooFew : WrongCoordinators
     }
 }
 
-/// <summary>Presumes that a transaction was aborted that is not decided yet.</summary>
+/// <summary>Presumes an abort for a transaction that is not decided yet.</summary>
 internal sealed class PresumesWhileUndecided : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
@@ -106,7 +106,7 @@ internal sealed class MissingAcceptorCounted : WrongCoordinators
     }
 }
 
-/// <summary>Takes a participant whose vote is missing for prepared.</summary>
+/// <summary>Treats a participant whose vote is missing as prepared.</summary>
 internal sealed class MissingVoteCounted : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
@@ -120,7 +120,7 @@ internal sealed class MissingVoteCounted : WrongCoordinators
     }
 }
 
-/// <summary>Does not store an abort: a request that comes again begins the transaction once more.</summary>
+/// <summary>Does not store an abort, so a repeated request starts the transaction again.</summary>
 internal sealed class AbortNotStored : TransactionCores
 {
     public override CoordinatorState NewState(NodeId self, CommitSettings settings) => new Wrong(self, settings);
@@ -129,12 +129,12 @@ internal sealed class AbortNotStored : TransactionCores
     {
         public override void Close(TransactionResult outcome, Effects effects)
         {
-            // presumes that it was aborted, and nothing else
+            // relies on presumed abort alone
         }
     }
 }
 
-/// <summary>Takes a commit back: what a commit needs to survive is not stored.</summary>
+/// <summary>Does not store a commit, so a crash undoes it.</summary>
 internal sealed class CommitNotStored : TransactionCores
 {
     public override CoordinatorState NewState(NodeId self, CommitSettings settings) => new Wrong(self, settings);

@@ -5,7 +5,7 @@ using Three = Akka.Consensus.Core.AtomicCommit.ThreePhase;
 
 namespace Akka.Consensus.Simulation.Transactions;
 
-/// <summary>A coordinator that takes what it has forgotten for what it never decided.</summary>
+/// <summary>A coordinator that treats a forgotten transaction as never decided.</summary>
 internal sealed class CoordinatorGuesses : TransactionCores
 {
     public override CoordinatorState NewState(NodeId self, CommitSettings settings) => new Wrong(self, settings);
@@ -16,7 +16,7 @@ internal sealed class CoordinatorGuesses : TransactionCores
     }
 }
 
-/// <summary>A participant that takes what it has forgotten for what it never knew.</summary>
+/// <summary>A participant that treats a forgotten transaction as never seen.</summary>
 internal sealed class ParticipantGuesses : TransactionCores
 {
     public override ParticipantRole NewParticipant(string name, CommitSettings settings, bool isOneJournal) =>
@@ -28,7 +28,7 @@ internal sealed class ParticipantGuesses : TransactionCores
     }
 }
 
-/// <summary>An acceptor that takes what it has forgotten for what it never voted in.</summary>
+/// <summary>An acceptor that treats a forgotten transaction as one in which it never voted.</summary>
 internal sealed class AcceptorGuesses : TransactionCores
 {
     public override Paxos.VoteState NewVotes(CommitSettings settings) => new Wrong(settings);
@@ -61,7 +61,7 @@ internal sealed class AbortsForOneAcceptor : TransactionCores
     }
 }
 
-/// <summary>Asks one participant only, and takes its word that nobody knows.</summary>
+/// <summary>Presumes an abort as soon as one node answers that it does not know the outcome.</summary>
 internal sealed class OneForgetfulParticipantIsEnough : TransactionCores
 {
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
@@ -76,7 +76,7 @@ internal sealed class OneForgetfulParticipantIsEnough : TransactionCores
         protected override Resolver NewResolver(Transaction transaction) => new Wrong(_self, transaction, _settings);
     }
 
-    /// <summary>As if a read-only participant that has left, or one that has forgotten, had said that nothing was decided.</summary>
+    /// <summary>Treats a read-only participant that has left, or one that has forgotten, as proof that nothing was decided.</summary>
     private sealed class Wrong(NodeId self, Transaction transaction, CommitSettings settings) : Resolver(self, transaction, settings)
     {
         protected override void OnUnknown(TimeSpan now, RoleAddress from, Effects effects) =>
@@ -84,7 +84,7 @@ internal sealed class OneForgetfulParticipantIsEnough : TransactionCores
     }
 }
 
-/// <summary>Lets participants forget a commit before it is stored that it was made.</summary>
+/// <summary>Lets participants forget a commit before the commit is stored.</summary>
 internal sealed class ForgetToldBeforeStored : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
@@ -104,7 +104,7 @@ internal sealed class ForgetToldBeforeStored : WrongCoordinators
     }
 }
 
-/// <summary>An acceptor that keeps votes for ever, if nobody tells it that they may be forgotten.</summary>
+/// <summary>An acceptor that keeps votes forever unless it is asked to forget them.</summary>
 internal sealed class VotesLeftOver : TransactionCores
 {
     public override Paxos.AcceptorRole NewAcceptor(NodeId self, CommitSettings settings) => new Wrong(self, settings, NewVotes(settings));
@@ -113,12 +113,12 @@ internal sealed class VotesLeftOver : TransactionCores
     {
         protected override void FinishLeftovers(TimeSpan now, Effects effects)
         {
-            // leaves them
+            // keeps the leftover votes
         }
     }
 }
 
-/// <summary>A role that sets itself no bound.</summary>
+/// <summary>A coordinator that does not limit the number of waiting requests.</summary>
 internal sealed class Boundless : TransactionCores
 {
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed)
@@ -128,7 +128,7 @@ internal sealed class Boundless : TransactionCores
     }
 }
 
-/// <summary>Coordinators that have no room for what is new while commits wait for one that does not come back.</summary>
+/// <summary>Coordinators that have no capacity for new transactions while commits wait for a participant that never returns.</summary>
 internal sealed class CountsWhatIsDecided : TransactionCores
 {
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
@@ -141,7 +141,7 @@ internal sealed class CountsWhatIsDecided : TransactionCores
     }
 }
 
-/// <summary>A coordinator whose only place is for what is new: what is left over waits for ever.</summary>
+/// <summary>A coordinator that reserves its only slot for new transactions, so leftover transactions wait forever.</summary>
 internal sealed class HalfOfOnePlace : TransactionCores
 {
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
@@ -156,13 +156,15 @@ internal sealed class HalfOfOnePlace : TransactionCores
     }
 }
 
-/// <summary>Nodes coordinate, and vote, from journals that were lost.</summary>
+/// <summary>Nodes coordinate and vote after they have lost their journals.</summary>
 internal sealed class TakesPartAfterAmnesia : TransactionCores
 {
     public override bool KeepsOutTheForgetful => false;
 }
 
-/// <summary>A participant that has no room for what is new while what it has done waits for one that does not come back.</summary>
+/// <summary>
+/// A participant that has no capacity for new transactions while finished ones wait for a participant that never returns.
+/// </summary>
 internal sealed class CountsWhatIsDone : TransactionCores
 {
     public override ParticipantRole NewParticipant(string name, CommitSettings settings, bool isOneJournal) =>
@@ -174,7 +176,7 @@ internal sealed class CountsWhatIsDone : TransactionCores
     }
 }
 
-/// <summary>Keeps an abort in mind until everybody has acknowledged it.</summary>
+/// <summary>Keeps an aborted transaction active instead of ending it.</summary>
 internal sealed class AbortWaitsForAll : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,

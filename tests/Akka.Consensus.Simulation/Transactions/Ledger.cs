@@ -6,18 +6,18 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Transactions;
 
 /// <summary>
-/// The application at one participant: an account. A transfer takes from it or adds to it, once; what it may have to pay is set aside when
-/// it prepares. What it knows is kept in its participant's journal, or by itself, durably at once.
+/// The application at one participant: an account. A transfer debits or credits it once. The amount of a debit is reserved at prepare. The
+/// state is stored in the participant's journal, or else separately, where it is durable at once.
 /// </summary>
 internal sealed class Ledger(World world, TransactionsPlan plan, Prng random, TransactionCores cores)
 {
-    /// <summary>What is in each account when the run begins.</summary>
+    /// <summary>The initial balance of each account.</summary>
     public const long Initial = 100;
 
-    /// <summary>Why it refuses where another transaction holds the account.</summary>
+    /// <summary>The refusal reason when another transaction holds the account.</summary>
     public const string IsHeld = "the account is held";
 
-    /// <summary>Why it refuses to pay more than it has.</summary>
+    /// <summary>The refusal reason when the balance is too low.</summary>
     public const string IsTooLow = "there is not enough in the account";
 
     private static readonly string[] Account = ["account"];
@@ -30,20 +30,17 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng random, Tr
     /// <summary>The participant.</summary>
     public required RoleHost Role { get; set; }
 
-    /// <summary>What is in the account.</summary>
+    /// <summary>The balance of the account.</summary>
     public long Balance { get; private set; } = Initial;
 
-    /// <summary>The transactions for which it may have to pay.</summary>
+    /// <summary>The prepared transactions, for which it may have to pay.</summary>
     public IEnumerable<TransactionKey> Reserved => _prepared.Select(p => new TransactionKey(p.Key, p.Value.Nonce));
 
-    /// <summary>The operation that moves an amount; the participant refuses in so many of a hundred tries.</summary>
+    /// <summary>The operation that moves an amount. The participant refuses it in the given percentage of tries.</summary>
     public static Operation Move(long amount, int refusals) =>
         new(1, "move", Value.Of(string.Create(CultureInfo.InvariantCulture, $"{amount}/{refusals}")));
 
-    /// <summary>Whether a participant asked to do this may say no.</summary>
-    public static bool MayRefuse(Operation operation) => Read(operation).Refusals > 0;
-
-    /// <summary>The participant tells its application something.</summary>
+    /// <summary>Handles an outcome that the participant reports to its application.</summary>
     public void Told(IOutcome outcome)
     {
         switch (outcome)
@@ -66,7 +63,7 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng random, Tr
         }
     }
 
-    /// <summary>The participant has recovered: what it does not know was never voted for.</summary>
+    /// <summary>Called when the participant has recovered. It never voted for a transaction that it does not know now.</summary>
     public void Recovered()
     {
         var known = (ParticipantRole)Role.Core!;
@@ -79,7 +76,7 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng random, Tr
 
         foreach (var id in _prepared.Keys.Where(id => known.Find(id) is null).ToList())
         {
-            // The actor stores ParticipantStarted before it rolls anything back, so that no vote of an earlier life can land later.
+            // The actor stores ParticipantStarted before it rolls anything back, so that no vote of an earlier incarnation is stored later.
             Role.Disk.Fence();
             _prepared.Remove(id);
         }
@@ -107,7 +104,9 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng random, Tr
         return (core, now, effects) => core.Answer(now, id, Vote.Yes, reason: null, effects);
     }
 
-    /// <summary>As an actor does whose state is held by key: what it has seen stays as it is until the decision.</summary>
+    /// <summary>
+    /// Prepares like an actor that locks its state by key: the state that it has read stays unchanged until the decision.
+    /// </summary>
     private void PrepareAlone(PrepareBranch prepare, ParticipantRole core, TimeSpan now, Effects effects)
     {
         var id = prepare.Transaction.Id;
@@ -127,7 +126,7 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng random, Tr
         _seen[id] = Balance;
     }
 
-    /// <summary>In the order of ids, as a snapshot has them.</summary>
+    /// <summary>Locks the keys again, in the order of transaction ids, as a snapshot has them.</summary>
     private void HoldAgain(ParticipantRole known)
     {
         _keys = cores.NewKeys();
@@ -159,7 +158,7 @@ internal sealed class Ledger(World world, TransactionsPlan plan, Prng random, Tr
             world.Violate("money", $"{Role.Name} has {Balance} in its account");
     }
 
-    /// <summary>The account as its participant's journal has it.</summary>
+    /// <summary>Rebuilds the account from its participant's journal.</summary>
     private void Replay(IEnumerable<IEvent> events)
     {
         Balance = Initial;

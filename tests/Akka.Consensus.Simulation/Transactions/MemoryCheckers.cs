@@ -6,7 +6,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Transactions;
 
-/// <summary>AC6: nobody is told that a transaction is forgotten while no window was overrun.</summary>
+/// <summary>AC6: no client is answered that a transaction is forgotten unless an outcome window was exceeded.</summary>
 internal sealed class ForgottenNotTooSoon(Bank bank) : TransactionChecker(bank)
 {
     public override string Id => "AC6";
@@ -31,7 +31,7 @@ internal sealed class TheForgetfulSayNothing(Bank bank) : TransactionChecker(ban
     }
 }
 
-/// <summary>B1: nothing that a role keeps grows without limit. That votes are forgotten in the end is demanded after the faults.</summary>
+/// <summary>B1: the state that a role keeps is bounded. That votes are eventually forgotten is checked after the faults.</summary>
 internal sealed class MemoryIsBounded(Bank bank) : TransactionChecker(bank)
 {
     public override string Id => "B1";

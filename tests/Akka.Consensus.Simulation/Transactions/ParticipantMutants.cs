@@ -16,7 +16,7 @@ internal sealed class OutcomeForgottenWithTheVotes : TransactionCores
     }
 }
 
-/// <summary>An acceptor that says that votes are stored before they are.</summary>
+/// <summary>An acceptor that reports votes as stored before they are.</summary>
 internal sealed class VotesToldBeforeStored : TransactionCores
 {
     public override Paxos.AcceptorRole NewAcceptor(NodeId self, CommitSettings settings) => new Wrong(self, settings);
@@ -33,13 +33,13 @@ internal sealed class VotesToldBeforeStored : TransactionCores
     }
 }
 
-/// <summary>A participant that forgets something in a crash.</summary>
+/// <summary>A participant that loses some state in a crash.</summary>
 internal abstract class Forgetful : TransactionCores
 {
     public sealed override ParticipantRole NewParticipant(string name, CommitSettings settings, bool isOneJournal) =>
         new Wrong(this, name, settings, isOneJournal);
 
-    /// <summary>Whether something is not stored.</summary>
+    /// <summary>Whether an event is not stored.</summary>
     protected abstract bool Forgets(IEvent change);
 
     private sealed class Wrong(Forgetful cores, string name, CommitSettings settings, bool isOneJournal)
@@ -53,19 +53,19 @@ internal abstract class Forgetful : TransactionCores
     }
 }
 
-/// <summary>A yes is not stored.</summary>
+/// <summary>A yes vote is not stored.</summary>
 internal sealed class ForgottenYes : Forgetful
 {
     protected override bool Forgets(IEvent change) => change is Prepared;
 }
 
-/// <summary>A no is not stored.</summary>
+/// <summary>A no vote is not stored.</summary>
 internal sealed class ForgottenNo : Forgetful
 {
     protected override bool Forgets(IEvent change) => change is Refused;
 }
 
-/// <summary>That it has left, with nothing to commit, is not stored.</summary>
+/// <summary>A participant does not store that it has left as read-only.</summary>
 internal sealed class ForgottenReadOnly : Forgetful
 {
     protected override bool Forgets(IEvent change) => change is LeftReadOnly;
@@ -77,7 +77,9 @@ internal sealed class ForgottenDecision : Forgetful
     protected override bool Forgets(IEvent change) => change is BranchDecided;
 }
 
-/// <summary>A decision is stored, and not read back: in its next life a participant is in doubt about what it has carried out.</summary>
+/// <summary>
+/// A decision is stored but not recovered: the participant's next incarnation is in doubt about a transaction that it has finished.
+/// </summary>
 internal sealed class DecisionNotTakenBack : TransactionCores
 {
     public override ParticipantRole NewParticipant(string name, CommitSettings settings, bool isOneJournal) =>
@@ -94,7 +96,7 @@ internal sealed class DecisionNotTakenBack : TransactionCores
     }
 }
 
-/// <summary>One participant has its ledger undo what is committed.</summary>
+/// <summary>One participant makes its ledger roll back committed transactions.</summary>
 internal sealed class CommitsNotTold : TransactionCores
 {
     public override ParticipantRole NewParticipant(string name, CommitSettings settings, bool isOneJournal) =>
@@ -116,7 +118,7 @@ internal sealed class CommitsNotTold : TransactionCores
     }
 }
 
-/// <summary>Who only reads holds nothing, though it waits for the decision.</summary>
+/// <summary>A read-only participant locks no keys, although it waits for the decision.</summary>
 internal sealed class ReadersHoldNothing : TransactionCores
 {
     public override HeldKeys NewKeys() => new Wrong();
@@ -131,7 +133,7 @@ internal sealed class ReadersHoldNothing : TransactionCores
     }
 }
 
-/// <summary>Of several who hold a key only the last is remembered.</summary>
+/// <summary>Records only the last of several holders of a key.</summary>
 internal sealed class OneHolderOfAKey : TransactionCores
 {
     public override HeldKeys NewKeys() => new Wrong();
@@ -150,7 +152,7 @@ internal sealed class OneHolderOfAKey : TransactionCores
     }
 }
 
-/// <summary>A participant whose branches are wrong in three-phase commit.</summary>
+/// <summary>A participant with faulty branches in three-phase commit.</summary>
 internal abstract class WrongTermination : TransactionCores
 {
     public sealed override ParticipantRole NewParticipant(string name, CommitSettings settings, bool isOneJournal) =>

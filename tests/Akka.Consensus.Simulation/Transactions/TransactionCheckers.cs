@@ -8,12 +8,12 @@ using InstanceId = Akka.Consensus.Core.SinglePaxos.InstanceId;
 namespace Akka.Consensus.Simulation.Transactions;
 
 /// <summary>
-/// Judges one rule of atomic commit. AC1, AC2 and AC4 are judged where decisions are noted, in <see cref="TransactionFacts"/>; AC5 after
-/// the faults.
+/// Checks one rule of atomic commit. AC1, AC2 and AC4 are checked where decisions are recorded, in <see cref="TransactionFacts"/>. AC5 is
+/// checked after the faults.
 /// </summary>
 internal abstract class TransactionChecker(Bank bank) : Observer
 {
-    /// <summary>The name of what it judges.</summary>
+    /// <summary>The name of the rule.</summary>
     public abstract string Id { get; }
 
     protected Bank Bank => bank;
@@ -30,7 +30,7 @@ internal abstract class TransactionChecker(Bank bank) : Observer
     protected ViolationException Broken(string what) => new(Id, what);
 }
 
-/// <summary>AC3: abort only after a no or a fault.</summary>
+/// <summary>AC3: a transaction aborts only after a no vote or a fault.</summary>
 internal sealed class AbortsHaveACause(Bank bank) : TransactionChecker(bank)
 {
     private readonly HashSet<TransactionKey> _refusable = [];
@@ -67,7 +67,7 @@ internal sealed class ExchangesEnd(Bank bank) : TransactionChecker(bank)
     }
 }
 
-/// <summary>P8: whatever left a process would still be true if it crashed now and recovered.</summary>
+/// <summary>P8: every message that a process sends would still be true if it crashed now and recovered.</summary>
 internal sealed class WhatLeftWouldSurvive(Bank bank) : TransactionChecker(bank)
 {
     public override string Id => "P8";
@@ -75,7 +75,7 @@ internal sealed class WhatLeftWouldSurvive(Bank bank) : TransactionChecker(bank)
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
         if (message is ITransactionMessage { Transaction: var transaction } && Attacker.HasInvented(transaction))
-            return; // he has no disk, and what is said to him follows from what he says
+            return; // the attacker has no disk, and the answers to it follow from its own claims
         var isKept = message switch
         {
             Voted voted => KeepsVote(from, voted.Transaction, voted.Vote),
@@ -103,12 +103,14 @@ internal sealed class WhatLeftWouldSurvive(Bank bank) : TransactionChecker(bank)
     }
 
     /// <summary>
-    /// Before a participant may forget a decision, the coordinator has stored it; of Paxos Commit it is the acceptors that have.
+    /// A decision must be stored before a participant may forget it: by the coordinator, or in Paxos Commit by the acceptors.
     /// </summary>
     private bool KeepsEnd(RoleHost from, TransactionId id) => Bank.Plan.Protocol == CommitProtocol.PaxosCommit
         || Facts.All.Exists(f => f.Transaction.Id == id && f.Coordinated.ContainsKey(from.Address.Name));
 
-    /// <summary>A participant aborts what its coordinator calls unknown, so the coordinator must never begin it again.</summary>
+    /// <summary>
+    /// A participant aborts a transaction that its coordinator reports as unknown, so the coordinator must never start it again.
+    /// </summary>
     private bool KeepsForgotten(RoleHost from, Transaction transaction)
     {
         var recovered = new CoordinatorState(transaction.Coordinator, Bank.Plan.Settings);
@@ -150,14 +152,12 @@ internal sealed class WhatLeftWouldSurvive(Bank bank) : TransactionChecker(bank)
             : chosen.Exists(v => v is not null && !VoteValue.IsPrepared(v));
     }
 
-    /// <summary>Whether another transaction has its id: it is refused because of that, and that need not be remembered.</summary>
+    /// <summary>Whether another transaction has the same id. A refusal for that reason need not be stored.</summary>
     private bool IsTaken(Transaction transaction) =>
         Facts.All.Exists(f => f.Transaction.Id == transaction.Id && f.Transaction.Nonce != transaction.Nonce);
 }
 
-/// <summary>
-/// P3 at ballot 0, where each participant proposes its own vote, once: an acceptor accepts what it has proposed, and nothing else.
-/// </summary>
+/// <summary>P3 at ballot 0: each participant proposes its own vote once, and an acceptor accepts only that vote.</summary>
 internal sealed class VotesAreTheirs(Bank bank) : TransactionChecker(bank)
 {
     private readonly Dictionary<InstanceId, Value> _proposed = [];

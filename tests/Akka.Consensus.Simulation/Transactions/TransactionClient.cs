@@ -4,17 +4,17 @@ using Akka.Consensus.Core.Client;
 
 namespace Akka.Consensus.Simulation.Transactions;
 
-/// <summary>What became of a request.</summary>
+/// <summary>The outcome of a request.</summary>
 /// <param name="Request">The request.</param>
-/// <param name="Decision">The decision; null if another transaction has the id, or nobody remembers.</param>
+/// <param name="Decision">The decision; null if another transaction has the id, or the outcome is forgotten.</param>
 /// <param name="Reason">Why it was aborted.</param>
-/// <param name="IsForgotten">Whether nobody remembers what became of it.</param>
+/// <param name="IsForgotten">Whether the outcome is forgotten.</param>
 internal sealed record TransactionAnswer(TransactionRequest Request, Decision? Decision, string? Reason, bool IsForgotten = false)
     : IOutcome;
 
 /// <summary>
-/// The product's own client, whose patience has no end, and that asks for something at once with each number it takes. It forgets
-/// everything when it crashes.
+/// The product's client, without a timeout. It sends a request as soon as it has obtained a serial number. It loses all state when it
+/// crashes.
 /// </summary>
 internal sealed class TransactionClient(RequestClient requests) : IRole
 {
@@ -23,14 +23,14 @@ internal sealed class TransactionClient(RequestClient requests) : IRole
 
     private readonly record struct Asked(NumberedRequest Request, Func<SerialTaken, IReadOnlyList<RequestTarget>>? Then);
 
-    /// <summary>What has not been answered, in the order in which it was asked.</summary>
+    /// <summary>The unanswered requests, in request order.</summary>
     public IEnumerable<NumberedRequest> Pending => _pending.Values.Select(a => a.Request);
 
-    /// <summary>Asks for something.</summary>
+    /// <summary>Sends a request.</summary>
     /// <param name="now">The time.</param>
-    /// <param name="questions">Whom, and what: see <see cref="RequestClient.Ask"/>.</param>
-    /// <param name="effects">What to do.</param>
-    /// <param name="then">If it is a serial number that is asked for: what is asked with it.</param>
+    /// <param name="questions">The targets and their requests: see <see cref="RequestClient.Ask"/>.</param>
+    /// <param name="effects">Collects the effects.</param>
+    /// <param name="then">For a serial number request: creates the follow-up request that uses the number.</param>
     public void Ask(TimeSpan now, IReadOnlyList<RequestTarget> questions, Effects effects,
         Func<SerialTaken, IReadOnlyList<RequestTarget>>? then = null)
     {

@@ -5,7 +5,7 @@ using Akka.Consensus.Core.Client;
 
 namespace Akka.Consensus.Simulation.Transactions;
 
-/// <summary>Which cores a run is made of: the product's own, or in a mutant one that is known to be wrong.</summary>
+/// <summary>Creates the cores of a run: the product's own, or in a mutant one with a known bug.</summary>
 internal class TransactionCores
 {
     public static TransactionCores Sound { get; } = new();

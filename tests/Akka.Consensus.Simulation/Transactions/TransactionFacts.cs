@@ -4,7 +4,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Transactions;
 
-/// <summary>A transaction: another one may have been given its id.</summary>
+/// <summary>Identifies a transaction. The id alone is not enough, because another transaction may reuse it.</summary>
 internal readonly record struct TransactionKey(TransactionId Id, long Nonce)
 {
     public static TransactionKey Of(Transaction transaction) => new(transaction.Id, transaction.Nonce);
@@ -14,8 +14,8 @@ internal readonly record struct TransactionKey(TransactionId Id, long Nonce)
 }
 
 /// <summary>
-/// What is so, by definition, from what disks hold and clients are told: votes and decisions. Judges by itself AC1, all who decide agree;
-/// AC2, commit only if all voted yes; AC4, a decision stays; and that a transaction is carried out at most once.
+/// The ground truth about votes and decisions, derived from the disks and the answers to clients. Checks AC1 (all decisions agree), AC2
+/// (commit only if all voted yes), AC4 (a decision is final), and that a transaction is executed at most once.
 /// </summary>
 internal sealed class TransactionFacts(World world) : Observer
 {
@@ -27,16 +27,16 @@ internal sealed class TransactionFacts(World world) : Observer
     {
         public Transaction Transaction => transaction;
 
-        /// <summary>The participants whose yes is durable.</summary>
+        /// <summary>The participants whose yes vote is durable.</summary>
         public SortedSet<string> Prepared { get; } = new(StringComparer.Ordinal);
 
-        /// <summary>Those who durably know that all have voted yes.</summary>
+        /// <summary>The participants that have durably recorded that all voted yes.</summary>
         public SortedSet<string> PreCommitted { get; } = new(StringComparer.Ordinal);
 
-        /// <summary>Those who have left because they have nothing to commit.</summary>
+        /// <summary>The participants that have left because they have nothing to commit.</summary>
         public SortedSet<string> Left { get; } = new(StringComparer.Ordinal);
 
-        /// <summary>Those who will never vote yes.</summary>
+        /// <summary>The participants that will never vote yes.</summary>
         public SortedSet<string> Refused { get; } = new(StringComparer.Ordinal);
 
         /// <summary>What each participant has durably decided.</summary>
@@ -49,7 +49,7 @@ internal sealed class TransactionFacts(World world) : Observer
         public (Decision Decision, string By)? First { get; set; }
     }
 
-    /// <summary>All that is known, in the order in which it came to be known.</summary>
+    /// <summary>The facts of all transactions, in the order in which they were first seen.</summary>
     public List<Fact> All { get; } = [];
 
     /// <summary>How many were committed.</summary>

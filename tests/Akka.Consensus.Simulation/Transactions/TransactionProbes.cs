@@ -7,7 +7,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Transactions;
 
-/// <summary>Branches that are worth visiting.</summary>
+/// <summary>Branches that runs should reach.</summary>
 internal enum TransactionProbe
 {
     CommittedInTwoPhases,
@@ -74,7 +74,7 @@ internal sealed class TransactionProbes(World world) : Observer
         [TransactionProbe.PeerHadNotVoted] = [CommitProtocol.TwoPhase, CommitProtocol.ThreePhase],
     };
 
-    /// <summary>Those of a protocol, in order; of all if none is given.</summary>
+    /// <summary>The probes of a protocol, in order; those of all protocols if none is given.</summary>
     public static IReadOnlyList<Enum> Of(CommitProtocol? protocol) =>
         [Probe.JournalWasReadBetweenTwoStepsOfADeletion, .. Enum.GetValues<TransactionProbe>()
         .Where(p => protocol is not { } one || !Limited.TryGetValue(p, out var able) || able.Contains(one))

@@ -5,13 +5,14 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Transactions;
 
 /// <summary>
-/// How one run of transactions is drawn. Times are in microseconds. Immutable: a scripted test takes <see cref="None"/> and changes it.
+/// The randomly drawn parameters of one transaction run. Times are in microseconds. Immutable: a scripted test modifies a copy of
+/// <see cref="None"/>.
 /// </summary>
 internal sealed record TransactionsPlan
 {
     private const long Ms = Schedule.Millisecond;
 
-    /// <summary>Nothing goes wrong, and every participant lives on a node of its own.</summary>
+    /// <summary>No faults, and every participant has its own node.</summary>
     public static TransactionsPlan None { get; } = new();
 
     public FaultPlan Faults { get; init; } = FaultPlan.None;
@@ -21,25 +22,25 @@ internal sealed record TransactionsPlan
     /// <summary>How many nodes have coordinators and acceptors.</summary>
     public int Nodes { get; init; } = 3;
 
-    /// <summary>Of Paxos Commit: how many acceptors may be down. There are twice as many and one.</summary>
+    /// <summary>For Paxos Commit: the number F of acceptors that may be down. There are 2F + 1 acceptors.</summary>
     public int Failures { get; init; } = 1;
 
     public int Participants { get; init; } = 3;
 
-    /// <summary>Whether participants live on the nodes of the coordinators.</summary>
+    /// <summary>Whether participants are hosted on the nodes of the coordinators.</summary>
     public bool AreShared { get; init; }
 
-    /// <summary>Whether what the ledgers do is kept in the journals of their participants.</summary>
+    /// <summary>Whether the ledgers store their state in the journals of their participants.</summary>
     public bool IsOneJournal { get; init; }
 
-    /// <summary>Whether an account is held from the vote until the decision, by one who changes it or by all who only read it.</summary>
+    /// <summary>Whether an account is locked from the vote until the decision, by one writer or by any number of readers.</summary>
     public bool IsExclusive { get; init; }
 
     public int Clients { get; init; } = 1;
 
     public CommitSettings Settings { get; init; } = new();
 
-    /// <summary>How long a client lets the votes take.</summary>
+    /// <summary>The timeout that a client sets for the votes.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>How long a client waits before it sends its request again.</summary>
@@ -51,48 +52,50 @@ internal sealed record TransactionsPlan
     /// <summary>The longest pause between two requests of one client.</summary>
     public long ThinkMax { get; init; } = 100 * Ms;
 
-    /// <summary>In how many of a hundred transactions a participant says no.</summary>
+    /// <summary>The percentage of transactions in which one participant is likely to vote no.</summary>
     public int Refusals { get; init; }
 
-    /// <summary>How many of a hundred participants have nothing to commit.</summary>
+    /// <summary>The percentage of participants that have nothing to commit.</summary>
     public int ReadOnlyParticipants { get; init; }
 
-    /// <summary>How many requests in a hundred ask what became of a transaction, perhaps before it is begun.</summary>
+    /// <summary>The percentage of requests that query the outcome of a transaction, possibly before it has started.</summary>
     public int Questions { get; init; }
 
-    /// <summary>How many of a hundred transactions get an id that another one has.</summary>
+    /// <summary>The percentage of transactions that reuse the id of another one.</summary>
     public int Reuses { get; init; }
 
-    // Longer than any answer takes where messages are timely.
+    // These timeouts are longer than any answer takes when messages are timely.
     private static CommitSettings Prompt { get; } = new()
     {
         RetryInterval = TimeSpan.FromMilliseconds(200),
         SuspicionTimeout = TimeSpan.FromSeconds(1),
     };
 
-    /// <summary>Whether somebody tells voters of transactions that he has made up.</summary>
+    /// <summary>Whether an attacker sends forged transactions to voters.</summary>
     public bool HasAttacker { get; init; }
 
-    /// <summary>Whether nothing can go wrong: then what all agree to is committed, whoever asks what becomes of it.</summary>
+    /// <summary>
+    /// Whether nothing can go wrong. A transaction that all participants agree to then commits, regardless of queries about it.
+    /// </summary>
     public bool IsFaultFree =>
         !Faults.Rates.Active.Any() && Timeout >= TimeSpan.FromSeconds(5) && !IsForgetful && !HasSmallLimits && !HasAttacker && Reuses == 0;
 
-    /// <summary>Whether transactions are forgotten so soon that some are while others of their time go on.</summary>
+    /// <summary>Whether outcomes are forgotten so soon that concurrent transactions may still be running.</summary>
     public bool IsForgetful => Settings.MaxOutcomes < new CommitSettings().MaxOutcomes;
 
-    /// <summary>Whether a coordinator, or a participant, has room for few at a time.</summary>
+    /// <summary>Whether coordinators or participants have small limits on concurrent work.</summary>
     public bool HasSmallLimits { get; init; }
 
     /// <summary>
-    /// Whether a node may lose its journals, or a part of them: then it takes part no more, and the others finish what it had begun.
+    /// Whether a node may lose all or part of its journals. It then stops participating, and the others finish its transactions.
     /// </summary>
-    /// <remarks>Not where whoever has forgotten a transaction takes no part in it either: there may be no majority left for it.</remarks>
+    /// <remarks>False if nodes that have forgotten a transaction also stop participating in it, because no majority might remain.</remarks>
     public bool MayForget =>
         Protocol == CommitProtocol.PaxosCommit && !AreShared && !IsForgetful && !HasSmallLimits && Reuses == 0 && LossAt is null;
 
     /// <summary>
-    /// From when on the last participant is lost for ever, when it has voted yes; null for never. The others go on: there is room for few
-    /// transactions at a time, and those it has a part in must not fill it.
+    /// The time after which the last participant is permanently lost once it has voted yes; null for never. The others must continue: the
+    /// limit on concurrent transactions is small, and the transactions of the lost participant must not exhaust it.
     /// </summary>
     public long? LossAt { get; init; }
 
@@ -108,7 +111,7 @@ internal sealed record TransactionsPlan
     /// <summary>The names of the participants.</summary>
     public IReadOnlyList<string> ParticipantNames => [.. Enumerable.Range(1, Participants).Select(i => $"p{i}")];
 
-    /// <param name="random">The luck.</param>
+    /// <param name="random">The random numbers.</param>
     /// <param name="protocol">The protocol; null draws that, too.</param>
     public static TransactionsPlan Draw(Prng random, CommitProtocol? protocol)
     {
@@ -144,8 +147,8 @@ internal sealed record TransactionsPlan
         if (random.Percent(4))
             return plan with { Faults = FaultPlan.None, Timeout = TimeSpan.FromSeconds(30), Reuses = 0 };
 
-        // An application is told the ids of transactions, and no more: it can bear that one is used again only as long as participants
-        // remember the first.
+        // An application sees only the ids of transactions. It tolerates a reused id only while the participants remember the first
+        // transaction.
         if (random.Percent(50))
             plan = plan with { Settings = plan.Settings with { MaxOutcomes = (int)random.Between(2, 5) }, Reuses = 0 };
 
@@ -154,12 +157,13 @@ internal sealed record TransactionsPlan
         if (random.Percent(20))
             plan = plan with { Settings = plan.Settings with { MaxActive = (int)random.Between(2, 6) }, HasSmallLimits = true };
 
-        // While a participant is dead, what it has not acknowledged keeps its id, and nobody is to reuse one. And an acceptor that has
-        // forgotten the time of a transaction takes no part in it: with another one dead there may be no majority left for it.
+        // While a participant is down, the transactions that it has not acknowledged keep their ids, which must not be reused. Also, an
+        // acceptor that has forgotten transactions of the same age takes no part in a transaction, so with another one down no majority may
+        // remain.
         if (plan.Reuses > 0 || plan.IsForgetful || plan.HasSmallLimits)
             faults = faults with { Rates = faults.Rates.Without(Fault.LeftBroken) };
 
-        // In three phases those may be in doubt for ever who have crashed as well: that is total failure.
+        // In three-phase commit, the other participants may stay in doubt forever if they have crashed too (total failure).
         if (plan is { AreShared: false, Participants: > 2, Protocol: not CommitProtocol.ThreePhase } && random.Percent(20))
         {
             faults = faults with { Rates = faults.Rates.Without(Fault.LeftBroken) };
@@ -190,7 +194,7 @@ internal sealed record TransactionsPlan
         };
     }
 
-    /// <summary>In a few lines, for people.</summary>
+    /// <summary>Describes the plan in a few lines.</summary>
     public IEnumerable<string> Describe() =>
     [
         .. Faults.Describe(),
@@ -207,7 +211,7 @@ internal sealed record TransactionsPlan
     ];
 
     /// <summary>
-    /// What three-phase commit takes for granted: processes crash, and whatever is sent between those that are up arrives, and soon.
+    /// Restricts the faults to the model of three-phase commit: processes crash, but messages between running processes arrive promptly.
     /// </summary>
     private static FaultPlan Timely(FaultPlan plan, Prng random)
     {

@@ -5,20 +5,20 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Transactions;
 
-/// <summary>One run of transactions: safety while faults go on; then nobody stays in doubt.</summary>
+/// <summary>One transaction run: checks safety during the faults, and afterwards that no participant stays in doubt.</summary>
 internal sealed class TransactionsRun
 {
-    // Messages take as long, mostly.
+    // Most messages arrive within this time.
     private const long LongestLossDelay = 100 * Schedule.Millisecond;
 
     private readonly TransactionsPlan _plan;
     private readonly Bank _bank;
     private readonly Transfers _transfers;
 
-    /// <param name="request">Which run is meant.</param>
+    /// <param name="request">Specifies the run.</param>
     /// <param name="protocol">The protocol; null for one that is drawn.</param>
     /// <param name="cores">Which cores take part.</param>
-    /// <param name="suits">Plans are drawn until one suits; null for any. Some mutants do harm only in rare plans.</param>
+    /// <param name="suits">Plans are drawn until one satisfies it; null for any. Some mutants fail only in rare plans.</param>
     public TransactionsRun(RunRequest request, CommitProtocol? protocol, TransactionCores cores, Predicate<TransactionsPlan>? suits = null)
     {
         var random = new Prng(request.Seed, RandomStream.Plan);
@@ -51,8 +51,8 @@ internal sealed class TransactionsRun
     }
 
     /// <summary>
-    /// Paxos Commit bears the loss of some acceptors, though not of their memory where whoever has forgotten a transaction takes no part in
-    /// it either. The other protocols bear none.
+    /// Paxos Commit tolerates the loss of some acceptors. It does not tolerate the loss of their state if acceptors that have forgotten a
+    /// transaction also stop participating in it. The other protocols tolerate no loss.
     /// </summary>
     private sealed class Model(Bank bank) : FaultModel(bank.World)
     {
@@ -65,7 +65,9 @@ internal sealed class TransactionsRun
         public override bool MayForget => _plan.MayForget;
     }
 
-    /// <summary>From some time on, a participant is lost for ever soon after it has voted yes: a commit may wait for it.</summary>
+    /// <summary>
+    /// After a given time, permanently removes a participant soon after it has voted yes, so that a commit may wait for it.
+    /// </summary>
     private sealed class Loss(RoleHost participant, long since, Prng random) : Observer
     {
         private bool _isDue;

@@ -4,7 +4,7 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Transactions;
 
 /// <summary>Atomic commit.</summary>
-/// <param name="protocol">By which protocol; null draws one for each seed.</param>
+/// <param name="protocol">The protocol; null draws one for each seed.</param>
 internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Subject
 {
     /// <inheritdoc/>

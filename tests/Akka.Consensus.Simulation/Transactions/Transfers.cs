@@ -7,23 +7,24 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Transactions;
 
 /// <summary>
-/// What the clients of a bank do: they move money between accounts, through several coordinators, and ask what became of it. After the
-/// faults nobody stays in doubt, all money is there, and whatever all agree to is committed again.
+/// The workload of a bank: clients move money between accounts through several coordinators, and query the outcomes. After the faults, no
+/// participant stays in doubt, the total balance is unchanged, and transactions that all participants agree to commit again.
 /// </summary>
 internal sealed class Transfers(Bank bank)
 {
-    /// <summary>How soon after the faults everybody who is healthy must have decided, in microseconds.</summary>
+    /// <summary>The time after the faults within which every healthy participant must decide, in microseconds.</summary>
     public const long DecidedWithin = 20 * Schedule.Second;
 
     /// <summary>
-    /// How soon after that nothing of any transaction is left, in microseconds: an acceptor waits before it has one finished once more.
+    /// The further time within which all transaction state must be gone, in microseconds. An acceptor waits before it asks for a
+    /// transaction to be finished again.
     /// </summary>
     public const long ForgottenWithin = 60 * Schedule.Second;
 
-    // Of a client, where a coordinator takes part in few transactions at a time: those that find no room wait.
+    // The limit per client when coordinators accept few transactions at a time. Transactions beyond their capacity wait.
     private const int MaxPending = 3;
 
-    // A question about a transaction must not overtake the request to carry it out: then it was never begun.
+    // A query must not overtake the request to run its transaction, or the transaction would count as never started.
     private const long LongestWay = 10 * Schedule.Millisecond;
 
     private readonly TransactionsPlan _plan = bank.Plan;
@@ -32,15 +33,15 @@ internal sealed class Transfers(Bank bank)
     private long _drawn;
     private IReadOnlyList<Node> _healthy = [];
 
-    /// <summary>What is drawn follows from it.</summary>
+    /// <summary>The random numbers for the workload.</summary>
     public Prng Random { get; } = new(~bank.World.RandomSeed, RandomStream.Applications);
 
-    /// <summary>Who else takes part in the next transfer, and is asked to do what.</summary>
+    /// <summary>Returns additional participants for the next transfer, with their operations.</summary>
     public Func<IReadOnlyList<(string Participant, Operation Operation)>> Others { get; init; } = () => [];
 
     private World World => bank.World;
 
-    /// <summary>The clients begin.</summary>
+    /// <summary>Starts the clients.</summary>
     public void Begin()
     {
         foreach (var client in bank.Clients)
@@ -95,7 +96,7 @@ internal sealed class Transfers(Bank bank)
             names.Take((int)Random.Between(Math.Min(2, names.Count), names.Count)));
     }
 
-    /// <summary>Money moves between them, and none is made: the last one gets what the others pay.</summary>
+    /// <summary>Draws amounts that sum to zero: the last participant receives what the others pay.</summary>
     private List<long> Amounts(Transaction transaction)
     {
         var amounts = transaction.Participants.Select(_ => Random.Percent(_plan.ReadOnlyParticipants) ? 0 : Random.Between(-20, 20))
@@ -104,7 +105,7 @@ internal sealed class Transfers(Bank bank)
         return amounts;
     }
 
-    /// <summary>From now on everybody who is healthy decides, answers, and forgets.</summary>
+    /// <summary>Requires every healthy node to decide, answer requests, and forget ended transactions.</summary>
     public void Demand(IReadOnlyList<Node> healthy)
     {
         _healthy = healthy;
@@ -112,7 +113,7 @@ internal sealed class Transfers(Bank bank)
     }
 
     /// <summary>
-    /// One more transaction of each client, in which everybody takes part who is healthy; and questions about all that there were.
+    /// Runs one more transaction per client, with all healthy participants, and queries a sample of the earlier transactions.
     /// </summary>
     private void Closing()
     {
@@ -126,7 +127,7 @@ internal sealed class Transfers(Bank bank)
             bank.Ask(Random.Pick(bank.Clients), Random.Pick(nodes), about);
         foreach (var node in nodes.Where(_ => _plan.Lost is not null))
         {
-            // Every one of them has room.
+            // Every coordinator must have free capacity.
             bank.AskBeforeBegin(Random.Pick(bank.Clients), NewTransaction() with { Coordinator = node }, onlyThere: true);
         }
 
@@ -139,7 +140,8 @@ internal sealed class Transfers(Bank bank)
     }
 
     /// <summary>
-    /// One more through each node, by itself: whatever has been forgotten, and whoever made up what, there is room for it, and it is new.
+    /// Runs one more transaction through each node, one at a time. Each must find capacity and count as new, regardless of forgotten or
+    /// forged transactions.
     /// </summary>
     private void CommitAlone(IReadOnlyList<string> names, Queue<NodeId> nodes)
     {
@@ -169,7 +171,7 @@ internal sealed class Transfers(Bank bank)
             World.Violate("AC3", $"{answer.Request.Transaction.Id} was aborted after all faults: {answer.Reason}");
     }
 
-    // Not by the reason in the answer: a node that has learned the decision from another one does not know it.
+    // The reason in the answer is not used, because a node that has learned the decision from another one does not know the reason.
     private bool WasRefusedByALedger(Transaction transaction) =>
         transaction.Participants.SelectMany(p => bank.Participant(p).Disk.Durable).OfType<Refused>()
             .Any(r => r.Id == transaction.Id && r.Reason is Ledger.IsTooLow or Ledger.IsHeld);
@@ -181,22 +183,22 @@ internal sealed class Transfers(Bank bank)
                 $"there are {bank.Money} in all accounts, and were {bank.Ledgers.Count * Ledger.Initial}");
     }
 
-    /// <summary>What there is to say of a role; or that it is down, as one may be for a while that has found a write failed.</summary>
+    /// <summary>Describes a role, or reports that it is down, as it may be for a while after a failed write.</summary>
     private static IEnumerable<string> Of<TCore>(RoleHost role, Func<TCore, IEnumerable<string>> tell) =>
         role.Core is TCore core ? tell(core) : [$"{role.Name} is down"];
 
-    /// <summary>Who is healthy, and has not decided.</summary>
+    /// <summary>Describes the unfinished transactions of healthy participants.</summary>
     private IEnumerable<string> Doubts() => bank.Ledgers.Where(l => _healthy.Contains(l.Role.Node)).SelectMany(l =>
         Of<ParticipantRole>(l.Role, core => core.Branches.Where(b => b.State != BranchState.Done)
             .Select(b => $"{l.Role.Name} is {b.State} in {b.Transaction.Id}, waiting for {b.Awaited}")));
 
-    /// <summary>What is not answered: where its coordinator is lost, others know.</summary>
+    /// <summary>Describes the unanswered requests. If a coordinator is lost, other nodes must answer.</summary>
     private IEnumerable<string> Open() =>
         bank.Clients.SelectMany(c => ((TransactionClient)c.Core!).Pending).Select(p => $"nobody has answered {TraceFormat.Of(p)}");
 
     /// <summary>
-    /// What is left over though everybody is healthy, or lost for ever: then no more than the commits that the lost one has not
-    /// acknowledged.
+    /// Describes the leftover state, if every node is healthy or permanently lost. Only commits that the lost participant has not
+    /// acknowledged may remain.
     /// </summary>
     private IEnumerable<string> Remains()
     {
@@ -215,7 +217,7 @@ internal sealed class Transfers(Bank bank)
         return branches.Concat(coordinators).Concat(ledgers).Concat(acceptors);
     }
 
-    /// <summary>Whether a commit is kept for one that is lost.</summary>
+    /// <summary>Whether a commit is retained for a lost participant.</summary>
     private bool IsKept(Transaction transaction) =>
         transaction.Participants.Any(p => p == _plan.Lost) && bank.Facts.Of(transaction).First?.Decision == Decision.Commit;
 }

@@ -6,13 +6,13 @@ using Google.Protobuf.Reflection;
 namespace Akka.Consensus.Simulation.Wire;
 
 /// <summary>A message with one field, or all fields of a kind, at an extreme.</summary>
-/// <param name="What">Which field, and what it has; for people.</param>
+/// <param name="What">A description of the field and its value.</param>
 /// <param name="Message">The message.</param>
 internal sealed record Extreme(string What, IMessage Message);
 
 /// <summary>
-/// Messages with extreme values, made from the descriptors: each field in turn, and all at once, has the least and the greatest that its
-/// type can say, and what lies at its limit and just beyond.
+/// Generates messages with extreme values from the descriptors. Each field in turn, and then all at once, gets the minimum and maximum of
+/// its type, and the values at and just beyond its limit.
 /// </summary>
 internal static class Extremes
 {
@@ -35,7 +35,7 @@ internal static class Extremes
         }
     }
 
-    /// <summary>All fields at once at their n-th extreme: what one field alone does not do, two may.</summary>
+    /// <summary>Sets all fields to their n-th extreme at once, because some failures need two extreme fields.</summary>
     private static IEnumerable<Extreme> AllFields(IMessage sample)
     {
         var fields = FieldsOf(sample, [])

@@ -10,18 +10,18 @@ using Proto = Akka.Consensus.Serialization.Proto;
 
 namespace Akka.Consensus.Simulation.Wire;
 
-/// <summary>Something that reads bytes of other processes.</summary>
-/// <param name="Name">What the bytes are.</param>
-/// <param name="Read">Reads them, as the product does.</param>
-/// <param name="Refusal">What it throws where they are not that.</param>
-/// <param name="Inputs">Bytes that it reads, or that are nearly so.</param>
+/// <summary>Code that reads bytes from other processes.</summary>
+/// <param name="Name">The kind of input.</param>
+/// <param name="Read">Reads an input, as the product does.</param>
+/// <param name="Refusal">The exception type for invalid input.</param>
+/// <param name="Inputs">Valid or nearly valid inputs.</param>
 internal sealed record FuzzTarget(string Name, Action<byte[]> Read, Type Refusal, IReadOnlyList<byte[]> Inputs)
 {
-    // Longer ones are mostly one long text.
+    // Longer inputs mostly consist of one long string.
     private const int Longest = 2048;
 
     /// <summary>
-    /// All that the serializer has a manifest for, what was sealed when it is opened, and what is in a snapshot that is fetched. Packets
+    /// All types that the serializer has a manifest for, the content of sealed packets, and the state in a fetched snapshot. Packets are
     /// first.
     /// </summary>
     public static IReadOnlyList<FuzzTarget> All()
@@ -45,7 +45,7 @@ internal sealed record FuzzTarget(string Name, Action<byte[]> Read, Type Refusal
         return new(kind.Name, bytes => map(MessageCodec.Read(parser, bytes)), typeof(SerializationException), SamplesOf(kind));
     }
 
-    /// <summary>What was read can be written, and is read again as the same.</summary>
+    /// <summary>Checks that a packet that was read survives a round trip unchanged.</summary>
     private static void ReadPacket(byte[] bytes)
     {
         var written = MessageCodec.Write(MessageCodec.ReadPacket(bytes));
@@ -53,7 +53,7 @@ internal sealed record FuzzTarget(string Name, Action<byte[]> Read, Type Refusal
             throw new InvalidDataException("what was written was read as something else");
     }
 
-    /// <summary>A state machine of the application may be none that is registered, or refuse what it shall have saved.</summary>
+    /// <summary>An application state machine in the snapshot may not be registered, or may refuse the saved state.</summary>
     private static void ReadState(byte[] bytes)
     {
         try
@@ -78,7 +78,7 @@ internal sealed record FuzzTarget(string Name, Action<byte[]> Read, Type Refusal
         return samples;
     }
 
-    /// <summary>Tables after more and more of everything that a command can be, as snapshots have them.</summary>
+    /// <summary>Snapshots of a table after a growing sequence of all kinds of commands.</summary>
     private static List<byte[]> States()
     {
         var (table, effects, index) = (NewTable(), new Effects(), 0L);

@@ -1,17 +1,17 @@
 namespace Akka.Consensus.Simulation.Wire;
 
-/// <summary>What came of many inputs.</summary>
+/// <summary>The result of fuzzing.</summary>
 /// <param name="Inputs">How many were tried.</param>
 /// <param name="Read">How many were read as a message.</param>
-/// <param name="Refused">How many were refused as what cannot be read.</param>
-/// <param name="Broken">What was neither, with the input in hexadecimal digits.</param>
+/// <param name="Refused">How many were refused as unreadable.</param>
+/// <param name="Broken">The failures, each with its input in hexadecimal.</param>
 internal sealed record FuzzResult(long Inputs, long Read, long Refused, IReadOnlyList<string> Broken);
 
 /// <summary>
-/// Gives mutated messages to all that reads bytes from other processes: fields with extreme values, bytes flipped, cut, doubled, moved, put
-/// together. Each is read, or refused by the exception for what cannot be read. Nothing else may come of it.
+/// Feeds mutated messages to all code that reads bytes from other processes: fields with extreme values, and bytes that are flipped,
+/// truncated, duplicated, moved or spliced. Each input must be either read, or refused with the exception for unreadable input.
 /// </summary>
-/// <remarks>Everything follows from the seed.</remarks>
+/// <remarks>The seed determines all inputs.</remarks>
 internal sealed class Fuzzer
 {
     private const int MaxBroken = 10;
@@ -27,7 +27,7 @@ internal sealed class Fuzzer
         var broken = new List<string>();
         for (; done < inputs && broken.Count < MaxBroken && !cancellation.IsCancellationRequested; done++)
         {
-            // What is told most, and to most, is tried most.
+            // Packets are sent most often and to the most receivers, so they are tried most often.
             var target = _random.Percent(60) ? _targets[0] : _random.Pick(_targets);
             var bytes = Mutated(target);
             try
@@ -84,7 +84,7 @@ internal sealed class Fuzzer
         }
     }
 
-    /// <summary>A number as protobuf writes it, small ones and large ones alike often.</summary>
+    /// <summary>A random protobuf varint. Short and long encodings are about equally likely.</summary>
     private byte[] Varint()
     {
         var rest = _random.Next() >> (int)_random.Below(64);

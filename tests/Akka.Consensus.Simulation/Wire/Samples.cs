@@ -6,15 +6,15 @@ using Proto = Akka.Consensus.Serialization.Proto;
 namespace Akka.Consensus.Simulation.Wire;
 
 /// <summary>
-/// One ordinary message of each kind there is, made from the descriptors: whatever a <c>.proto</c> gets is in here by itself. Where a part
-/// may be one of several things there is a message for each of them.
+/// Generates one ordinary message of each kind from the descriptors, so additions to a <c>.proto</c> file are included automatically. There
+/// is one message for each case of a oneof.
 /// </summary>
 internal static class Samples
 {
-    /// <summary>What everything is called: a voter, a client, a lock, a participant.</summary>
+    /// <summary>The name used for everything: voters, clients, locks and participants.</summary>
     public const string Name = "n1";
 
-    /// <summary>All kinds of a message.</summary>
+    /// <summary>All variants of a message type.</summary>
     public static IEnumerable<IMessage> Of(MessageDescriptor kind)
     {
         var choices = kind.Oneofs.Where(o => !o.IsSynthetic).SelectMany(o => o.Fields).ToList();
@@ -32,7 +32,7 @@ internal static class Samples
         }
     }
 
-    /// <summary>Only Paxos Commit has acceptors: a transaction by another protocol that has some is refused by whoever gets it.</summary>
+    /// <summary>Only Paxos Commit has acceptors. Receivers refuse a transaction of another protocol that lists any.</summary>
     private static IEnumerable<IMessage> OtherProtocols(IMessage message)
     {
         if (message is not Proto.Transaction usual)
@@ -63,10 +63,10 @@ internal static class Samples
         return copy;
     }
 
-    /// <summary>A message of its own with the same content.</summary>
+    /// <summary>A deep copy of a message.</summary>
     public static IMessage Copy(IMessage message) => message.Descriptor.Parser.ParseFrom(message.ToByteArray());
 
-    /// <summary>Sets a field; of a list, its only item.</summary>
+    /// <summary>Sets a field. A repeated field gets the value as its only item.</summary>
     public static void Set(IMessage message, FieldDescriptor field, object value)
     {
         if (!field.IsRepeated)

@@ -14,7 +14,6 @@ public sealed class BoundedPoolSpec(TestCluster cluster) : IClassFixture<TestClu
 {
     private const int Threads = 10;
     private const int Tasks = 2 * Threads;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
     [Theory(DisplayName = "Blocking acquires that take all threads of a pool that can have no more should all end, with the lock or at "
         + "their timeouts")]

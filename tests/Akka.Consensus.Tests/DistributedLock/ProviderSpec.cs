@@ -7,8 +7,6 @@ namespace Akka.Consensus.Tests.DistributedLock;
 [Collection(nameof(SharedCluster))]
 public abstract class ProviderSpec(TestCluster cluster)
 {
-    protected static TimeSpan Patience => TestCluster.Patience;
-
     protected TestCluster Cluster => cluster;
 
     protected IReplicatedLocks Locks => ReplicatedLocks.Get(cluster.Node(0));
@@ -18,12 +16,7 @@ public abstract class ProviderSpec(TestCluster cluster)
     protected ConsensusDistributedSynchronizationProvider Second { get; } = new(cluster.Node(1));
 
     /// <summary>Until so many wait for a lock.</summary>
-    protected async Task WaitingAsync(string name, int count)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while ((await Locks.DescribeAsync(name, cancellationToken: patience.Token)).Waiting != count)
-            await Task.Delay(10, patience.Token);
-    }
+    protected Task WaitingAsync(string name, int count) => Locks.UntilWaitingAsync(name, count);
 }
 
 /// <summary>One cluster for all specs of the provider.</summary>

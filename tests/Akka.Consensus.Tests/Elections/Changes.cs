@@ -10,7 +10,7 @@ internal sealed class Changes(IAsyncEnumerable<LeaderChange> observed) : IAsyncD
 
     public async Task<LeaderChange> NextAsync()
     {
-        Assert.True(await _changes.MoveNextAsync().AsTask().WaitAsync(OwnersCluster.Patience));
+        Assert.True(await _changes.MoveNextAsync().AsTask().WaitAsync(Patience));
         return _changes.Current;
     }
 

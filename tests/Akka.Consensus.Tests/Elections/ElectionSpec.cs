@@ -19,11 +19,11 @@ public sealed class ElectionSpec(OwnersCluster owners)
     {
         var (here, there) = (owners.First.GetElection("one"), owners.Second.GetElection("one"));
         Assert.Null(await here.GetLeaderAsync());
-        await using var first = await here.CampaignAsync("a", OwnersCluster.Patience);
+        await using var first = await here.CampaignAsync("a", Patience);
         Assert.Equal(("one", "a", LockState.Held, null), (first.Election, first.Value, first.State, first.Inherited));
-        var second = there.CampaignAsync("b", OwnersCluster.Patience);
+        var second = there.CampaignAsync("b", Patience);
         await owners.WaitingAsync(ElectionName.ToLock("one"), 1);
-        var third = here.CampaignAsync("c", OwnersCluster.Patience);
+        var third = here.CampaignAsync("c", Patience);
         await owners.WaitingAsync(ElectionName.ToLock("one"), 2);
         Assert.Equal(LeaderOf(first), await there.GetLeaderAsync());
         await Assert.ThrowsAnyAsync<TimeoutException>(() => there.CampaignAsync("d", TimeSpan.FromMilliseconds(100)));
@@ -54,11 +54,11 @@ public sealed class ElectionSpec(OwnersCluster owners)
         var terms = new List<(LeaderChangeKind, ElectedLeader?)>();
         for (var i = 0; i < 10; i++)
         {
-            await using var leadership = await election.CampaignAsync($"leader {i}", OwnersCluster.Patience);
+            await using var leadership = await election.CampaignAsync($"leader {i}", Patience);
             terms.AddRange([(Elected, LeaderOf(leadership)), (Resigned, null)]);
         }
 
-        var last = await election.CampaignAsync("last", OwnersCluster.Patience);
+        var last = await election.CampaignAsync("last", Patience);
         await using var late = new Changes(owners.Second.GetElection("seen").ObserveAsync());
         await late.ExpectAsync((Present, LeaderOf(last)));
         Assert.True(await owners.First.ForceReleaseAsync(ElectionName.ToLock("seen"), last.Term, "ops"));
@@ -66,7 +66,7 @@ public sealed class ElectionSpec(OwnersCluster owners)
         await outside.ExpectAsync([.. terms, (Elected, LeaderOf(last)), (Removed, null)]);
         await inside.ExpectAsync([.. terms, (Elected, LeaderOf(last)), (Removed, null)]);
         await late.ExpectAsync((Removed, null));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.Delay(OwnersCluster.Patience, last.Lost));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.Delay(Patience, last.Lost));
         Assert.Equal(new Loss(LossReason.Revoked, "ops"), last.Loss);
     }
 
@@ -76,14 +76,14 @@ public sealed class ElectionSpec(OwnersCluster owners)
         await using var changes = new Changes(owners.Second.GetElection("moved").ObserveAsync());
         await changes.ExpectAsync((Present, null));
         var election = owners.First.GetElection("moved");
-        var first = await election.CampaignAsync("first", OwnersCluster.Patience);
+        var first = await election.CampaignAsync("first", Patience);
         await changes.ExpectAsync((Elected, LeaderOf(first)));
         var before = (await owners.Cluster.AgreedBallotAsync()).Node.Value;
-        var next = election.CampaignAsync("next", OwnersCluster.Patience);
+        var next = election.CampaignAsync("next", Patience);
         await owners.WaitingAsync(ElectionName.ToLock("moved"), 1);
 
         var leading = owners.Cluster.Node(int.Parse(before["node-".Length..], System.Globalization.CultureInfo.InvariantCulture) - 1);
-        await leading.ActorSelection("/system/consensus").Ask<LeadershipHandedOver>(HandOverLeadership.Instance, OwnersCluster.Patience);
+        await leading.ActorSelection("/system/consensus").Ask<LeadershipHandedOver>(HandOverLeadership.Instance, Patience);
         await first.ResignAsync();
 
         await changes.ExpectAsync((Resigned, null), (Elected, LeaderOf(await next)));
@@ -96,10 +96,10 @@ public sealed class ElectionSpec(OwnersCluster owners)
     public async Task A_leader_that_is_cut_off_should_know_first()
     {
         var process = owners.Cluster.Outsider("akka.consensus.client.session-ttl = 10s");
-        var leadership = await ReplicatedLocks.Get(process).GetElection("cut").CampaignAsync("far", OwnersCluster.Patience);
+        var leadership = await ReplicatedLocks.Get(process).GetElection("cut").CampaignAsync("far", Patience);
         await using var changes = new Changes(owners.Second.GetElection("cut").ObserveAsync());
         await changes.ExpectAsync((Present, LeaderOf(leadership)));
-        var next = owners.First.GetElection("cut").CampaignAsync("near", OwnersCluster.Patience);
+        var next = owners.First.GetElection("cut").CampaignAsync("near", Patience);
         await owners.WaitingAsync(ElectionName.ToLock("cut"), 1);
         var told = new TaskCompletionSource();
         leadership.Lost.Register(told.SetResult);
@@ -108,7 +108,7 @@ public sealed class ElectionSpec(OwnersCluster owners)
 
         await using var elected = await next;
         Assert.Equal(new Loss(LossReason.SessionEnded, null), leadership.Loss);
-        await told.Task.WaitAsync(OwnersCluster.Patience);
+        await told.Task.WaitAsync(Patience);
         Assert.Null(elected.Inherited);
         await changes.ExpectAsync((LeaderChangeKind.Lost, null), (Elected, LeaderOf(elected)));
     }

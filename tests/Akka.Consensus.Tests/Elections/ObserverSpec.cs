@@ -93,7 +93,7 @@ public sealed class ObserverSpec
             if (++questions == 50)
                 asked.SetResult();
         };
-        await asked.Task.WaitAsync(Owners.OwnersCluster.Patience);
+        await asked.Task.WaitAsync(Patience);
         Assert.False(next.IsCompleted);
         replicas.OnAsked = () => { };
         var known = replicas.Changes.Count;

@@ -9,8 +9,6 @@ namespace Akka.Consensus.Tests.Fencing;
 [Collection(nameof(SharedCluster))]
 public sealed class FencingLockSpec(TestCluster cluster)
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     [Fact(DisplayName = "A holder that expired should be refused by every guard once the next one has written")]
     public async Task A_holder_that_expired_should_be_refused()
     {

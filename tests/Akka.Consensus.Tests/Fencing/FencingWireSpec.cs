@@ -36,14 +36,14 @@ public sealed class FencingWireSpec : TestKit.Xunit2.TestKit
         using var other = ActorSystem.Create("guarding", Remote);
         other.ActorOf(FencedReceiver.Props(Props.Create(() => new Introducer())), "receiver");
         var address = ((ExtendedActorSystem)other).Provider.DefaultAddress;
-        var receiver = await Sys.ActorSelection($"{address}/user/receiver").ResolveOne(TestCluster.Patience);
+        var receiver = await Sys.ActorSelection($"{address}/user/receiver").ResolveOne(Patience);
 
         receiver.Tell(new Fenced(New, new ActorIdentity("a reference in it", TestActor)), ActorRefs.NoSender);
-        ExpectMsg("found", TestCluster.Patience);
+        ExpectMsg("found", Patience);
         receiver.Tell(new Fenced(Old, "old"), TestActor);
-        ExpectMsg(new StaleToken(Old, New), TestCluster.Patience);
+        ExpectMsg(new StaleToken(Old, New), Patience);
         receiver.Tell("bare", TestActor);
-        ExpectMsg(new TokenRequired("System.String"), TestCluster.Patience);
+        ExpectMsg(new TokenRequired("System.String"), Patience);
     }
 
     [Fact(DisplayName = "A receiver alone should make the format known to its ActorSystem")]
@@ -51,7 +51,7 @@ public sealed class FencingWireSpec : TestKit.Xunit2.TestKit
     {
         using var other = ActorSystem.Create("guarding");
         other.ActorOf(FencedReceiver.Props(Guarded.Props(TestActor))).Tell(new Fenced(New, "started"));
-        ExpectMsg("started", TestCluster.Patience);
+        ExpectMsg("started", Patience);
 
         Assert.IsType<ConsensusSerializer>(other.Serialization.FindSerializerFor(new StaleToken(Old, New)));
     }

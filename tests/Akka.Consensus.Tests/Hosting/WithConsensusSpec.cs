@@ -14,8 +14,6 @@ namespace Akka.Consensus.Tests.Hosting;
 /// <summary>A voter in a host.</summary>
 public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedVoter>
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     [Fact(DisplayName = "A host should hand the locks of its ActorSystem to constructors, and vote")]
     public async Task A_host_should_hand_out_locks()
     {

@@ -30,7 +30,7 @@ public sealed class BackoffSpec : IDisposable
         var failed = new List<DateTime>();
         while (failed.Count < Failures)
         {
-            if (await errors.ReceiveAsync(TestCluster.Patience) is Error { LogClass: var source } error && source == typeof(RoleActor))
+            if (await errors.ReceiveAsync(Patience) is Error { LogClass: var source } error && source == typeof(RoleActor))
                 failed.Add(error.Timestamp);
         }
 

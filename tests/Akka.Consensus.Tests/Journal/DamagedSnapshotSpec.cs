@@ -50,7 +50,7 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
         await voter.LockOnceAsync();
 
         // A snapshot that is stored just then may hide the damage: it stands in the write-ahead log, and is written over it.
-        using var patience = new CancellationTokenSource(TestCluster.Patience);
+        using var patience = new CancellationTokenSource(Patience);
         while (PutAside().Length == 0)
         {
             await DamageAsync();
@@ -77,7 +77,7 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
         var store = Persistence.Persistence.Instance.Apply(voter.System).SnapshotStoreFor("akka.consensus.snapshot-store");
 
         var failed = new SnapshotMetadata("default-learner", sequenceNr: 0, DateTime.MaxValue);
-        await store.Ask<DeleteSnapshotSuccess>(new DeleteSnapshot(failed), TestCluster.Patience);
+        await store.Ask<DeleteSnapshotSuccess>(new DeleteSnapshot(failed), Patience);
 
         Assert.Equal(1L, Execute("SELECT count(*) FROM snapshot"));
     }
@@ -89,7 +89,7 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
     }
 
     /// <summary>A client is answered before the snapshot is stored, and a voter that ends does not wait for that.</summary>
-    private Task UntilStoredAsync() => Transactions.TransactionNode.WaitUntilAsync(() =>
+    private Task UntilStoredAsync() => UntilAsync(() =>
         Execute("SELECT count(*) FROM sqlite_master WHERE name = 'snapshot'") is > 0L && Execute("SELECT count(*) FROM snapshot") is > 0L);
 
     private string[] PutAside() => Directory.GetFiles(_folder, "snapshots.db.damaged-*");

@@ -18,8 +18,6 @@ namespace Akka.Consensus.Tests.Journal;
 /// </summary>
 public sealed class DeferredMessagesSpec : IDisposable
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
     [Fact(DisplayName = "Batches with deferred messages only should not open the circuit breaker of the journal")]

@@ -12,8 +12,6 @@ namespace Akka.Consensus.Tests.Journal;
 /// </summary>
 public sealed class DeletedRowsSpec : IDisposable
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
     [Fact(DisplayName = "Rows that were deleted should not be missed, and the numbers go on")]

@@ -6,8 +6,6 @@ namespace Akka.Consensus.Tests.Journal;
 /// <summary>The lock on a data directory belongs to a file, and the file may go while the process lives.</summary>
 public sealed class DirectoryHoldSpec : IDisposable
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
     private string Lock => Path.Combine(_folder, "lock");

@@ -21,7 +21,7 @@ public sealed class FailedWriteSpec : IDisposable
         new JournalWriter(JournalExtension.Get(voter.System).Journal)
             .Add(new WriteMessages([new AtomicWrite(refused)], role.Receiver, actorInstanceId: 1), ActorRefs.Nobody);
 
-        Assert.IsType<WriteMessageFailure>(await role.ReceiveAsync(TestCluster.Patience));
+        Assert.IsType<WriteMessageFailure>(await role.ReceiveAsync(Patience));
     }
 
     public void Dispose() => _folder.Dispose();

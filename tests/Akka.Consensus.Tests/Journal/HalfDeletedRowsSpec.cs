@@ -30,9 +30,7 @@ public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : IClassFixture<St
         await voter.LockOnceAsync();
 
         Assert.False(voter.Consensus.Failed.IsCompleted);
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while (FirstRow() < replacing)
-            await Task.Delay(50, patience.Token);
+        await UntilAsync(() => FirstRow() >= replacing);
     }
 
     [Fact(DisplayName = "Rows that no later one replaces should be missed, and the node stop for good")]

@@ -25,7 +25,7 @@ internal sealed class RestartWatch
     public async Task<string> ExpectAsync()
     {
         AreExpected = true;
-        await Transactions.TransactionNode.WaitUntilAsync(() => !_failures.IsEmpty);
+        await UntilAsync(() => !_failures.IsEmpty);
         return _failures.First();
     }
 

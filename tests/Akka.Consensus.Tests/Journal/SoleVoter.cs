@@ -6,8 +6,6 @@ namespace Akka.Consensus.Tests.Journal;
 /// <summary>A cluster of one voter, in this process, perhaps with further settings below <c>akka.consensus</c>.</summary>
 internal sealed class SoleVoter : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     public SoleVoter(string folder, string settings = "")
     {
         System = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""

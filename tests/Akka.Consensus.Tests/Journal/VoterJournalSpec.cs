@@ -114,15 +114,15 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
         var locks = ReplicatedLocks.Get(voter.System);
         var errors = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         voter.System.EventStream.Subscribe(voter.System.ActorOf(Props.Create(() => new Listener(errors))), typeof(Error));
-        Assert.True((await locks.GetStatusAsync(TestCluster.Patience)).Members[0].Reachable);
+        Assert.True((await locks.GetStatusAsync(Patience)).Members[0].Reachable);
         using var other = Open();
         using var writing = other.BeginTransaction();
         var waiting = voter.LockOnceAsync();
-        await errors.Task.WaitAsync(TestCluster.Patience);
+        await errors.Task.WaitAsync(Patience);
         writing.Rollback();
         await waiting;
 
-        Assert.False((await locks.GetStatusAsync(TestCluster.Patience)).Members[0].Reachable);
+        Assert.False((await locks.GetStatusAsync(Patience)).Members[0].Reachable);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

@@ -54,7 +54,7 @@ public sealed class VoterLogSpec : IDisposable
             {
                 waiting = voter.LockOnceAsync();
                 for (var failures = 0; failures < 2;)
-                    failures += ((Error)await errors.ReceiveAsync(TestCluster.Patience)).LogClass == typeof(RoleActor) ? 1 : 0;
+                    failures += ((Error)await errors.ReceiveAsync(Patience)).LogClass == typeof(RoleActor) ? 1 : 0;
                 Assert.False(waiting.IsCompleted);
             }
 
@@ -82,7 +82,7 @@ public sealed class VoterLogSpec : IDisposable
                 var token = 0L;
                 for (var i = 0; i < 120; i++)
                 {
-                    await using var held = await locks.Get($"{client}", options).AcquireAsync(TestCluster.Patience);
+                    await using var held = await locks.Get($"{client}", options).AcquireAsync(Patience);
                     token = held.Token.Value;
                 }
 
@@ -93,7 +93,7 @@ public sealed class VoterLogSpec : IDisposable
         Assert.InRange(new FileInfo(Log).Length, 0, 4 << 20); // the values alone have 6 MB
         await using var next = new SoleVoter(_folder.Path, Settings);
         await next.LockOnceAsync();
-        await using var later = await ReplicatedLocks.Get(next.System).Get("0").AcquireAsync(TestCluster.Patience);
+        await using var later = await ReplicatedLocks.Get(next.System).Get("0").AcquireAsync(Patience);
         Assert.True(later.Token.Value > last);
     }
 

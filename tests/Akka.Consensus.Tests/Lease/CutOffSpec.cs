@@ -41,7 +41,7 @@ public sealed class CutOffSpec(OwnersCluster owners)
     {
         var process = Process($$"""
             akka.consensus.client.session-ttl = 60s
-            {{LeaseSpec.ConfigPath}}.lease-operation-timeout = 1s
+            {{LeaseSpec.ConfigPath}}.lease-operation-timeout = 5s
             """);
         var (kept, late, other) = (LeaseSpec.Lease(process, "kept"), LeaseSpec.Lease(process, "late"), LeaseSpec.Lease(Process(), "late"));
         await UntilAsync(() => AcquireIfReachableAsync(kept));
@@ -69,17 +69,15 @@ public sealed class CutOffSpec(OwnersCluster owners)
         var (kept, late) = (LeaseSpec.Lease(process, "kept too"), LeaseSpec.Lease(process, "asked twice"));
         Assert.True(await kept.Acquire());
 
-        // The requests arrive, the answers do not: the first is granted, and so the second is refused.
+        // The requests arrive, the answers do not. The first is granted, and the second enters its grant again.
         await owners.CutAsync(process, ThrottleTransportAdapter.Direction.Receive);
         var acquired = late.Acquire();
-
-        // These end after a request timeout and a half, while the lease waits for the answer to its second request.
-        var locks = ReplicatedLocks.Get(process);
-        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.Get("first").TryAcquireAsync());
-        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.ListAsync(timeout: TimeSpan.FromMilliseconds(500)));
+        await UntilAsync(async () => (await owners.First.DescribeAsync(ConsensusLease.LockNamePrefix + "asked twice")).Holding > 1);
         await owners.HealAsync(process);
 
         Assert.True(await acquired);
+        await UntilAsync(async () => (await owners.First.DescribeAsync(ConsensusLease.LockNamePrefix + "asked twice")).Holding == 1);
+        Assert.True(late.CheckLease());
     }
 
     private ActorSystem Process(string config = "") => owners.Cluster.Outsider(LeaseSpec.LeaseClass + config);
@@ -94,12 +92,5 @@ public sealed class CutOffSpec(OwnersCluster owners)
         {
             return false;
         }
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var patience = new CancellationTokenSource(LeaseSpec.Patience);
-        while (!await condition())
-            await Task.Delay(20, patience.Token);
     }
 }

@@ -18,8 +18,6 @@ public abstract class LeaseSpec(TestCluster cluster)
     private const string OneThread = "akka.actor.default-dispatcher { type = ForkJoinDispatcher, dedicated-thread-pool.thread-count = 1 "
         + "}\n";
 
-    internal static readonly TimeSpan Patience = TestCluster.Patience;
-
     protected TestCluster Cluster => cluster;
 
     /// <summary>A process that lives at least as long as the test.</summary>

@@ -14,5 +14,5 @@ internal sealed class Losses
         _first.TrySetResult(reason);
     }
 
-    public Task<Exception> FirstAsync() => _first.Task.WaitAsync(TestCluster.Patience);
+    public Task<Exception> FirstAsync() => _first.Task.WaitAsync(Patience);
 }

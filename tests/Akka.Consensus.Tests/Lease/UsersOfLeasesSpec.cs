@@ -64,15 +64,15 @@ public sealed class UsersOfLeasesSpec(NoDowningCluster trustful) : IClassFixture
         var (startOfOne, startOfTwo) = (new TaskCompletionSource<bool>(), new TaskCompletionSource<bool>());
 
         StartSingleton(one, "one", startOfOne, leaseOfOne);
-        Assert.True(await startOfOne.Task.WaitAsync(LeaseSpec.Patience));
+        Assert.True(await startOfOne.Task.WaitAsync(Patience));
         StartSingleton(two, "two", startOfTwo, leaseOfOne);
         for (var i = 0; i < 2; i++)
-            Assert.True(await refusals.WaitAsync(LeaseSpec.Patience));
+            Assert.True(await refusals.WaitAsync(Patience));
         Assert.False(startOfTwo.Task.IsCompleted);
 
         await CoordinatedShutdown.Get(one).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
 
-        Assert.False(await startOfTwo.Task.WaitAsync(LeaseSpec.Patience));
+        Assert.False(await startOfTwo.Task.WaitAsync(Patience));
     }
 
     [Fact(DisplayName = "With lease-majority a member that crashed should be downed by whoever has the lease")]
@@ -100,7 +100,7 @@ public sealed class UsersOfLeasesSpec(NoDowningCluster trustful) : IClassFixture
         decider.ActorOf(Props.Create(() => new Removal(address, removed)));
 
         await crashing.Terminate();
-        await removed.Task.WaitAsync(LeaseSpec.Patience * 2);
+        await removed.Task.WaitAsync(Patience * 2);
 
         Assert.Single(await ReplicatedLocks.Get(_cluster.Node(0)).ListAsync(ConsensusLease.LockNamePrefix + "consensus-akka-sbr"));
     }
@@ -129,7 +129,7 @@ public sealed class UsersOfLeasesSpec(NoDowningCluster trustful) : IClassFixture
     {
         var up = new TaskCompletionSource();
         Cluster.Cluster.Get(member).RegisterOnMemberUp(up.SetResult);
-        return up.Task.WaitAsync(LeaseSpec.Patience);
+        return up.Task.WaitAsync(Patience);
     }
 
     /// <summary>A free port below those of the voters.</summary>

@@ -179,7 +179,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
 
         Assert.Equal(new LockBroker.Lost("actor/lost", granted.Token, new Loss(LossReason.Revoked, "ops")),
             await _one.ToldAsync<LockBroker.Lost>());
-        await Task.Delay(Timeout.Infinite, granted.LostToken).WaitAsync(OwnersCluster.Patience)
+        await Task.Delay(Timeout.Infinite, granted.LostToken).WaitAsync(Patience)
             .ContinueWith(t => Assert.True(t.IsCanceled), TaskScheduler.Default);
         Assert.True((await _one.AcquireAsync("actor/lost")).Token > granted.Token);
     }
@@ -205,7 +205,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
     {
         var remote = await owners.Cluster.Node(0)
             .ActorSelection(new RootActorPath(Akka.Cluster.Cluster.Get(owners.Cluster.Node(1)).SelfAddress) / "user" / _two.Ref.Path.Name)
-            .ResolveOne(OwnersCluster.Patience);
+            .ResolveOne(Patience);
 
         owners.First.Broker.Tell(new LockBroker.Acquire("actor/remote"), remote);
 
@@ -216,7 +216,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
     [Fact(DisplayName = "An Ask should be refused, and a name that cannot be used: with the reason")]
     public async Task What_cannot_be_done_should_fail_with_the_reason()
     {
-        var asked = await owners.First.Broker.Ask<LockBroker.Failed>(new LockBroker.Acquire("actor/ask"), OwnersCluster.Patience);
+        var asked = await owners.First.Broker.Ask<LockBroker.Failed>(new LockBroker.Acquire("actor/ask"), Patience);
         Assert.Contains("Ask", asked.Reason, StringComparison.Ordinal);
         Assert.Empty(await owners.EventsOfAsync("actor/ask"));
 

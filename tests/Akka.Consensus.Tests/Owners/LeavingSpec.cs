@@ -24,7 +24,7 @@ public sealed class LeavingSpec(OwnersCluster owners)
         var member = owners.Cluster.Member(LongSession);
         var up = new TaskCompletionSource();
         Cluster.Cluster.Get(member).RegisterOnMemberUp(up.SetResult);
-        await up.Task.WaitAsync(OwnersCluster.Patience);
+        await up.Task.WaitAsync(Patience);
 
         await LeaveAsync(member, "leaving/member");
     }
@@ -33,7 +33,7 @@ public sealed class LeavingSpec(OwnersCluster owners)
     public async Task What_has_to_be_handed_over_should_have_its_lock()
     {
         var process = owners.Cluster.Outsider(LongSession);
-        var held = await ReplicatedLocks.Get(process).Get("leaving/hand-over").AcquireAsync(OwnersCluster.Patience);
+        var held = await ReplicatedLocks.Get(process).Get("leaving/hand-over").AcquireAsync(Patience);
         var states = new List<LockState>();
         foreach (var phase in new[] { CoordinatedShutdown.PhaseClusterShardingShutdownRegion, CoordinatedShutdown.PhaseClusterExiting,
             CoordinatedShutdown.PhaseClusterShutdown })
@@ -57,10 +57,10 @@ public sealed class LeavingSpec(OwnersCluster owners)
             akka.consensus.client.leave-timeout = 100ms
             akka.coordinated-shutdown.phases.cluster-exiting-done.timeout = 1h
             """);
-        var held = await ReplicatedLocks.Get(process).Get("leaving/cut").AcquireAsync(OwnersCluster.Patience);
+        var held = await ReplicatedLocks.Get(process).Get("leaving/cut").AcquireAsync(Patience);
         await owners.CutAsync(process);
 
-        await CoordinatedShutdown.Get(process).Run(CoordinatedShutdown.ClusterLeavingReason.Instance).WaitAsync(OwnersCluster.Patience);
+        await CoordinatedShutdown.Get(process).Run(CoordinatedShutdown.ClusterLeavingReason.Instance).WaitAsync(Patience);
 
         Assert.Equal(LockState.Lost, held.State);
     }
@@ -72,11 +72,11 @@ public sealed class LeavingSpec(OwnersCluster owners)
             akka.consensus.client.session-ttl = 1s
             akka.coordinated-shutdown.run-by-actor-system-terminate = off
             """);
-        await ReplicatedLocks.Get(process).Get("leaving/dead").AcquireAsync(OwnersCluster.Patience);
+        await ReplicatedLocks.Get(process).Get("leaving/dead").AcquireAsync(Patience);
 
         await process.Terminate();
 
-        await using var next = await owners.First.Get("leaving/dead").AcquireAsync(OwnersCluster.Patience);
+        await using var next = await owners.First.Get("leaving/dead").AcquireAsync(Patience);
         Assert.Contains(LockEventKind.Lost, await owners.EventsOfAsync("leaving/dead"));
     }
 
@@ -86,8 +86,8 @@ public sealed class LeavingSpec(OwnersCluster owners)
     {
         var process = owners.Cluster.Outsider(LongSession + "akka.consensus.client.request-timeout = 1s");
         var locks = ReplicatedLocks.Get(process);
-        var held = await locks.Get("leaving/closed").AcquireAsync(OwnersCluster.Patience);
-        var waiting = owners.First.Get("leaving/closed").AcquireAsync(OwnersCluster.Patience);
+        var held = await locks.Get("leaving/closed").AcquireAsync(Patience);
+        var waiting = owners.First.Get("leaving/closed").AcquireAsync(Patience);
         await owners.WaitingAsync("leaving/closed", 1);
         await owners.CutAsync(process, ThrottleTransportAdapter.Direction.Receive);
 
@@ -101,12 +101,12 @@ public sealed class LeavingSpec(OwnersCluster owners)
 
     private async Task LeaveAsync(ActorSystem process, string name)
     {
-        var held = await ReplicatedLocks.Get(process).Get(name).AcquireAsync(OwnersCluster.Patience);
+        var held = await ReplicatedLocks.Get(process).Get(name).AcquireAsync(Patience);
         Assert.Null(await owners.First.Get(name).TryAcquireAsync());
 
         await CoordinatedShutdown.Get(process).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
 
-        await using var next = await owners.First.Get(name).AcquireAsync(OwnersCluster.Patience);
+        await using var next = await owners.First.Get(name).AcquireAsync(Patience);
         Assert.True(next.Token > held.Token);
         Assert.DoesNotContain(LockEventKind.Lost, await owners.EventsOfAsync(name));
     }

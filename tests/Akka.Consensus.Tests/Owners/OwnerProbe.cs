@@ -25,7 +25,7 @@ internal sealed class OwnerProbe
     /// <summary>The next thing that it is told, which must be of this kind.</summary>
     public async Task<T> ToldAsync<T>()
     {
-        using var patience = new CancellationTokenSource(OwnersCluster.Patience);
+        using var patience = new CancellationTokenSource(Patience);
         return Assert.IsType<T>(await _told.Reader.ReadAsync(patience.Token));
     }
 
@@ -40,12 +40,12 @@ internal sealed class OwnerProbe
     public async Task AcquireUntilGrantedAsync(string name)
     {
         Ask(new LockBroker.Acquire(name));
-        using var patience = new CancellationTokenSource(OwnersCluster.Patience);
+        using var patience = new CancellationTokenSource(Patience);
         var told = await _told.Reader.ReadAsync(patience.Token);
         Assert.IsType<LockBroker.Granted>(told is LockBroker.Queued ? await _told.Reader.ReadAsync(patience.Token) : told);
     }
 
-    public async Task StopAsync() => await Ref.GracefulStop(OwnersCluster.Patience);
+    public async Task StopAsync() => await Ref.GracefulStop(Patience);
 
     private sealed class Keeper(ChannelWriter<object> told) : UntypedActor
     {

@@ -10,8 +10,6 @@ public sealed class OwnersCluster : IAsyncLifetime
 {
     public const string Name = "owners";
 
-    public static readonly TimeSpan Patience = TestCluster.Patience;
-
     public TestCluster Cluster { get; } = TestCluster.ThatCanBeCut();
 
     /// <summary>The locks of the first voter.</summary>
@@ -29,12 +27,7 @@ public sealed class OwnersCluster : IAsyncLifetime
         [.. (await First.ListEventsAsync(name: name)).Events.Select(e => e.Kind)];
 
     /// <summary>Waits until so many wait for a lock.</summary>
-    public async Task WaitingAsync(string name, int count)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while ((await First.DescribeAsync(name, cancellationToken: patience.Token)).Waiting != count)
-            await Task.Delay(10, patience.Token);
-    }
+    public Task WaitingAsync(string name, int count) => First.UntilWaitingAsync(name, count);
 
     /// <summary>Nothing reaches the process, or nothing leaves it, or neither.</summary>
     public Task CutAsync(ActorSystem process, ThrottleTransportAdapter.Direction direction = ThrottleTransportAdapter.Direction.Both) =>

@@ -61,9 +61,8 @@ public sealed class PostgresFencingSpec : IAsyncLifetime
         await using var transaction = await connection.BeginTransactionAsync();
         Assert.True(await _guard.TryAcceptAsync(transaction, Resource, New));
         var older = WriteAsync(Old);
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        while (_server.Execute(_database, "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'") is 0L)
-            await Task.Delay(20, patience.Token);
+        await UntilAsync(() =>
+            _server.Execute(_database, "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'") is not 0L);
 
         if (newerCommits)
             await transaction.CommitAsync();

@@ -14,8 +14,6 @@ namespace Akka.Consensus.Tests.Postgres;
 [Collection(PostgresVoters.Name)]
 public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly string _database = server.CreateDatabase();
 
@@ -163,12 +161,5 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
         var saved = await plugins.SnapshotStoreFor("akka.consensus.snapshot-store").Ask<object>(
             new SaveSnapshot(new SnapshotMetadata("role", 0, DateTime.MinValue), content), Patience);
         return (written is WriteMessagesSuccessful, saved is SaveSnapshotSuccess);
-    }
-
-    private static async Task UntilAsync(Func<bool> condition)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while (!condition())
-            await Task.Delay(50, patience.Token);
     }
 }

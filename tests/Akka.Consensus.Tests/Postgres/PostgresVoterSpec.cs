@@ -10,8 +10,6 @@ namespace Akka.Consensus.Tests.Postgres;
 [Collection(PostgresVoters.Name)]
 public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly string _database = server.CreateDatabase();
 
@@ -176,12 +174,8 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
         }
     }
 
-    private async Task WaitForAsync(string count)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while (server.Execute(_database, count) is 0L)
-            await Task.Delay(50, patience.Token);
-    }
+    private Task WaitForAsync(string count) =>
+        UntilAsync(() => server.Execute(_database, count) is not 0L);
 
     private const string Holders = "FROM pg_locks WHERE locktype = 'advisory' AND granted "
         + "AND database = (SELECT oid FROM pg_database WHERE datname = current_database())";

@@ -13,7 +13,6 @@ public sealed class TcpTransportSpec : IAsyncLifetime
 {
     private const string Ours = "akka.remote.dot-netty.tcp.transport-class = \"Akka.Consensus.Remoting.TcpTransport, Akka.Consensus\"\n";
     private const string Akkas = "";
-    private static readonly TimeSpan Patience = TestCluster.Patience;
 
     private readonly List<ActorSystem> _systems = [];
 

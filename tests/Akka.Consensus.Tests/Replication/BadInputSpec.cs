@@ -50,8 +50,8 @@ public sealed class BadInputSpec
             StringComparison.Ordinal);
 
         var longest = string.Concat(Enumerable.Repeat('\u20ac', 512));
-        await map.PutAsync(longest, new byte[16 * 1024], timeout: TestCluster.Patience);
-        Assert.Equal(16 * 1024, (await cluster[1].GetAsync(longest, timeout: TestCluster.Patience)).Value.Length);
+        await map.PutAsync(longest, new byte[16 * 1024], timeout: Patience);
+        Assert.Equal(16 * 1024, (await cluster[1].GetAsync(longest, timeout: Patience)).Value.Length);
     }
 
     [Fact(DisplayName = "What a strategy does not offer should be refused with the reason")]
@@ -77,7 +77,7 @@ public sealed class BadInputSpec
         cluster.Copy(0).Tell(new CopyPlaces(system, Consensus.Get(system), MapCluster.CopyName).For("node-2", write));
         cluster.Copy(0).Tell(new CopyPlaces(system, Consensus.Get(system), "consensus-map-stock").For("node-1", write));
 
-        Assert.True((await cluster[0].CompareAndSetAsync("ada", default, version, TestCluster.Patience)).IsWritten);
+        Assert.True((await cluster[0].CompareAndSetAsync("ada", default, version, Patience)).IsWritten);
     }
 
     [Fact(DisplayName = "A node with another strategy should say so, and stop nobody else")]
@@ -89,7 +89,7 @@ public sealed class BadInputSpec
         cluster.StartAgain(2, "strategy = two-phase");
 
         ConsensusConfigurationException? refused = null;
-        await MapCluster.UntilAsync(async () =>
+        await UntilAsync(async () =>
         {
             var thrown = await Record.ExceptionAsync(() => cluster[2].GetAsync("ada", timeout: TimeSpan.FromSeconds(1)));
             refused = thrown as ConsensusConfigurationException;

@@ -18,7 +18,7 @@ public sealed class EveryStrategySpec
     {
         await using var cluster = await MapCluster.StartAsync($"strategy = {strategy}");
         var map = cluster.Member($"strategy = {strategy}, read-from = node-3");
-        var patience = TestCluster.Patience;
+        var patience = Patience;
 
         var ada = await map.PutAsync("ada", "100");
         Assert.True(ada > 0);
@@ -60,8 +60,8 @@ public sealed class EveryStrategySpec
         {
             await writer.PutAsync("news", $"{i}");
 
-            Assert.Equal($"{i}", (await cluster[2].GetAsync("news", Consistency.Causal(writer.Seen), TestCluster.Patience)).Text());
-            Assert.Equal($"{i}", (await writer.GetAsync("news", Consistency.Sequential, TestCluster.Patience)).Text());
+            Assert.Equal($"{i}", (await cluster[2].GetAsync("news", Consistency.Causal(writer.Seen), Patience)).Text());
+            Assert.Equal($"{i}", (await writer.GetAsync("news", Consistency.Sequential, Patience)).Text());
         }
     }
 }

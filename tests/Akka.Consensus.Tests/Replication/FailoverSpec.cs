@@ -27,7 +27,7 @@ public sealed class FailoverSpec
             await cluster.StopAsync(lost);
             var other = cluster[(lost + 1) % 3];
 
-            Assert.Equal($"{lost}", (await other.GetAsync("ada", timeout: TestCluster.Patience)).Text());
+            Assert.Equal($"{lost}", (await other.GetAsync("ada", timeout: Patience)).Text());
             await other.PutAsync("ada", "after");
             cluster.StartAgain(lost);
         }
@@ -48,7 +48,7 @@ public sealed class FailoverSpec
         await Assert.ThrowsAsync<ConsensusUnavailableException>(() => cluster[1].GetAsync("ada", timeout: Short));
         await Assert.ThrowsAnyAsync<Exception>(() => cluster[1].PutAsync("ada", default, timeout: Short));
 
-        await cluster[1].PromoteAsync("node-2", TestCluster.Patience);
+        await cluster[1].PromoteAsync("node-2", Patience);
         var after = await cluster[2].PutAsync("ada", "after");
         await cluster.HealAsync(0);
 
@@ -56,9 +56,9 @@ public sealed class FailoverSpec
         await MapCluster.UntilReadAsync(cluster[0], "ada", "after");
         await MapCluster.UntilReadAsync(cluster[0], "bob", "");
         Assert.Equal([("ada", "not shipped", "node-1"), ("bob", "not shipped", "node-1")],
-            from write in await cluster[2].ListDiscardedAsync(TestCluster.Patience) select (write.Key, TextOf(write), write.Node));
+            from write in await cluster[2].ListDiscardedAsync(Patience) select (write.Key, TextOf(write), write.Node));
         await cluster[0].PutAsync("ada", "by the old master's clients");
-        Assert.Equal("node-2", Assert.Single(await cluster[0].ListCopiesAsync(TestCluster.Patience), c => c.Serves).Node);
+        Assert.Equal("node-2", Assert.Single(await cluster[0].ListCopiesAsync(Patience), c => c.Serves).Node);
     }
 
     [Fact(DisplayName = "A master that has lost its disk should not serve an empty map, but get its copy from the one that is promoted")]
@@ -72,12 +72,12 @@ public sealed class FailoverSpec
         await Assert.ThrowsAnyAsync<TimeoutException>(() => cluster[0].GetAsync("ada", timeout: Short));
 
         // A promotion is sent once, and the node that has started again may not reach the others yet.
-        await MapCluster.UntilAsync(async () => (await cluster[0].ListCopiesAsync()).All(c => c.Node == "node-1" || !c.IsSilent));
-        await Assert.ThrowsAsync<InvalidOperationException>(() => cluster[0].PromoteAsync("node-1", TestCluster.Patience));
-        await cluster[0].PromoteAsync("node-3", TestCluster.Patience);
+        await UntilAsync(async () => (await cluster[0].ListCopiesAsync()).All(c => c.Node == "node-1" || !c.IsSilent));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => cluster[0].PromoteAsync("node-1", Patience));
+        await cluster[0].PromoteAsync("node-3", Patience);
 
         await MapCluster.UntilReadAsync(cluster[0], "ada", "100");
-        Assert.Empty(await cluster[0].ListDiscardedAsync(TestCluster.Patience));
+        Assert.Empty(await cluster[0].ListDiscardedAsync(Patience));
     }
 
     [Fact(DisplayName = "After the loss of the serving node's disk, an operator should restore the last backup")]
@@ -86,18 +86,18 @@ public sealed class FailoverSpec
         await using var cluster = await MapCluster.StartAsync("strategy = backups, backup-interval = 200ms");
         var large = new byte[10_000];
         for (var i = 0; i < 30; i++)
-            await cluster[1].PutAsync($"account-{i}", large, timeout: TestCluster.Patience);
+            await cluster[1].PutAsync($"account-{i}", large, timeout: Patience);
         var last = await cluster[1].PutAsync("ada", "100");
-        await MapCluster.UntilAsync(async () => (await cluster[1].ListCopiesAsync()).All(c => c.Position == last));
+        await UntilAsync(async () => (await cluster[1].ListCopiesAsync()).All(c => c.Position == last));
 
         await cluster.StopAsync(0, losesMaps: true);
         await Assert.ThrowsAsync<ConsensusUnavailableException>(() => cluster[1].GetAsync("ada", Consistency.Eventual, timeout: Short));
-        await cluster[1].PromoteAsync("node-2", TestCluster.Patience);
+        await cluster[1].PromoteAsync("node-2", Patience);
 
-        Assert.Equal("100", (await cluster[2].GetAsync("ada", timeout: TestCluster.Patience)).Text());
-        Assert.Equal(large.Length, (await cluster[2].GetAsync("account-29", timeout: TestCluster.Patience)).Value.Length);
+        Assert.Equal("100", (await cluster[2].GetAsync("ada", timeout: Patience)).Text());
+        Assert.Equal(large.Length, (await cluster[2].GetAsync("account-29", timeout: Patience)).Value.Length);
         cluster.StartAgain(0);
-        await MapCluster.UntilAsync(async () =>
+        await UntilAsync(async () =>
             (await cluster[1].ListCopiesAsync()).Select(c => (c.IsSilent, c.Position)).Distinct().Count() == 1);
     }
 
@@ -130,7 +130,7 @@ public sealed class FailoverSpec
                 await MapCluster.UntilReadAsync(cluster[node], $"large-{i}", new string('x', 10_000));
         }
 
-        var lost = Assert.Single(await cluster[2].ListDiscardedAsync(TestCluster.Patience));
+        var lost = Assert.Single(await cluster[2].ListDiscardedAsync(Patience));
         Assert.Equal(("ada", "alone", "node-1"), (lost.Key, TextOf(lost), lost.Node));
     }
 
@@ -141,21 +141,21 @@ public sealed class FailoverSpec
         await using var cluster = await MapCluster.StartAsync("strategy = multi-master", voters: 2,
             further: "restart { min-backoff = 2s, max-backoff = 2s }");
         var system = (ExtendedActorSystem)cluster.System(1);
-        await MapCluster.UntilAsync(() => Task.FromResult(
+        await UntilAsync(() => Task.FromResult(
             Cluster.Cluster.Get(cluster.System(0)).State.Members.Count(m => m.Status == Cluster.MemberStatus.Up) == 2));
         await cluster[0].PutAsync("ada", "100");
         await MapCluster.UntilReadAsync(cluster[1], "ada", "100");
-        var copy = await system.ActorSelection($"/system/{MapCluster.CopyName}/copy").ResolveOne(TestCluster.Patience);
+        var copy = await system.ActorSelection($"/system/{MapCluster.CopyName}/copy").ResolveOne(Patience);
 
-        await copy.GracefulStop(TestCluster.Patience);
+        await copy.GracefulStop(Patience);
         await Task.WhenAll(Enumerable.Range(0, keys).Select(i =>
-            cluster[0].PutAsync($"large-{i}", RandomNumberGenerator.GetBytes(16 * 1024), TestCluster.Patience)));
+            cluster[0].PutAsync($"large-{i}", RandomNumberGenerator.GetBytes(16 * 1024), Patience)));
 
         var client = new CopyClient(new CopyPlaces(system, Consensus.Get(system), MapCluster.CopyName), Short);
         for (var i = 0; i < keys; i++)
         {
             var question = new MapMessage { Get = new GetRequest { Key = $"large-{i}" } };
-            await MapCluster.UntilAsync(async () => await client.AskAsync("node-2", question, Short, default) is { Answer.Version: > 0 });
+            await UntilAsync(async () => await client.AskAsync("node-2", question, Short, default) is { Answer.Version: > 0 });
         }
     }
 
@@ -169,7 +169,7 @@ public sealed class FailoverSpec
             .WithFallback(system.Settings.Config));
         var places = new CopyPlaces(system, Consensus.Get(system), MapCluster.CopyName);
         var map = new MultiMasterMap(new MapSettings("accounts", Strategies.MultiMaster, "", Short), joined, places);
-        await MapCluster.UntilAsync(() => Task.FromResult(places.Find("node-1") is not null));
+        await UntilAsync(() => Task.FromResult(places.Find("node-1") is not null));
         await cluster.StopAsync(0);
 
         await Assert.ThrowsAsync<OutcomeUnknownException>(() => map.PutAsync("ada", default, Short / 10));
@@ -209,11 +209,11 @@ public sealed class FailoverSpec
         await cluster.StopAsync(2);
 
         await Assert.ThrowsAsync<ConsensusUnavailableException>(() => cluster[0].PutAsync("ada", Texts.Bytes("0"), timeout: Short));
-        Assert.Equal("100", (await cluster[1].GetAsync("ada", timeout: TestCluster.Patience)).Text());
+        Assert.Equal("100", (await cluster[1].GetAsync("ada", timeout: Patience)).Text());
 
         cluster.StartAgain(2);
         await cluster[1].PutAsync("ada", "60");
-        Assert.Equal("60", (await cluster[2].GetAsync("ada", timeout: TestCluster.Patience)).Text());
+        Assert.Equal("60", (await cluster[2].GetAsync("ada", timeout: Patience)).Text());
     }
 
     [Fact(DisplayName = "With atomic commit, a copy that has lost its disk should not answer from an empty map")]
@@ -227,7 +227,7 @@ public sealed class FailoverSpec
         var answer = await cluster.AskCopyAsync(2, "ada");
 
         Assert.Equal(Refusal.Types.Reason.Empty, answer.Refusal?.Reason);
-        Assert.Equal("100", (await cluster[2].GetAsync("ada", timeout: TestCluster.Patience)).Text());
+        Assert.Equal("100", (await cluster[2].GetAsync("ada", timeout: Patience)).Text());
     }
 
     [Fact(DisplayName = "With atomic commit, a write that leaves out a copy should be refused")]
@@ -235,11 +235,11 @@ public sealed class FailoverSpec
     {
         await using var cluster = await MapCluster.StartAsync("strategy = two-phase");
         await cluster[0].PutAsync("ada", "100");
-        var copy = await cluster.Copy(0).ResolveOne(TestCluster.Patience);
+        var copy = await cluster.Copy(0).ResolveOne(Patience);
         var transaction = AtomicCommit.Get(cluster.System(0)).Begin();
         transaction.Enlist(copy, new MapCommand { Writes = { new MapWrite { Key = "bob" } }, Version = 1, Copies = 1 });
 
-        Assert.Matches("knows 1 of the 3 copies", Assert.IsType<Aborted>(await transaction.CommitAsync(TestCluster.Patience)).Reason);
+        Assert.Matches("knows 1 of the 3 copies", Assert.IsType<Aborted>(await transaction.CommitAsync(Patience)).Reason);
     }
 
     [Fact(DisplayName = "A copy that was promoted while it was behind should not claim the writes that it lacks")]
@@ -262,7 +262,7 @@ public sealed class FailoverSpec
         cluster.Execute(0, "UPDATE journal SET sequence_number = 3, ordering = 3 WHERE sequence_number = 1");
         cluster.StartAgain(0);
 
-        Assert.Equal("new", (await cluster[0].GetAsync("ada", Consistency.Eventual, TestCluster.Patience)).Text());
+        Assert.Equal("new", (await cluster[0].GetAsync("ada", Consistency.Eventual, Patience)).Text());
     }
 
     [Theory(DisplayName = "The journal should not grow with the number of writes")]
@@ -281,7 +281,7 @@ public sealed class FailoverSpec
 
         await Task.WhenAll(Enumerable.Range(0, writers).Select(WriteAsync));
 
-        await MapCluster.UntilAsync(() => Task.FromResult(cluster.CountEvents(0) < 5000));
+        await UntilAsync(() => Task.FromResult(cluster.CountEvents(0) < 5000));
         await cluster.StopAsync(0);
         cluster.StartAgain(0);
         for (var i = 0; i < writers; i++)
@@ -294,16 +294,16 @@ public sealed class FailoverSpec
         await using var cluster = await MapCluster.StartAsync("strategy = backups, backup-interval = 10ms", voters: 2);
         var last = 0L;
         foreach (var keys in Enumerable.Range(0, 11_000).Chunk(1000))
-            last = (await cluster[0].TransactAsync([], [.. keys.Select(k => new KeyValue($"{k}", default))], TestCluster.Patience)).Version;
+            last = (await cluster[0].TransactAsync([], [.. keys.Select(k => new KeyValue($"{k}", default))], Patience)).Version;
         await MapCluster.UntilShippedAsync(cluster[0], last);
 
-        await MapCluster.UntilAsync(() => Task.FromResult(cluster.IsTrimmed(1)));
+        await UntilAsync(() => Task.FromResult(cluster.IsTrimmed(1)));
 
         await cluster.StopAsync(0);
         await cluster.StopAsync(1);
         cluster.StartAgain(1);
-        await cluster[1].PromoteAsync("node-2", TestCluster.Patience);
-        Assert.Equal(last, (await cluster[1].GetAsync("10999", timeout: TestCluster.Patience)).Version);
+        await cluster[1].PromoteAsync("node-2", Patience);
+        Assert.Equal(last, (await cluster[1].GetAsync("10999", timeout: Patience)).Version);
     }
 
     private static string TextOf(DiscardedWrite write) => System.Text.Encoding.UTF8.GetString(write.Value.Span);

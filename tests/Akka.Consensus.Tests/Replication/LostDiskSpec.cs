@@ -34,8 +34,8 @@ public sealed class LostDiskSpec : IDisposable
 
         // An answer to either would have been stored before this refusal, which is the only event.
         var write = AtomicCommit.Get(cluster.System(1)).Begin(new TransactionOptions { Protocol = CommitProtocol.TwoPhase });
-        write.Enlist(await cluster.Copy(1).ResolveOne(TestCluster.Patience), WriteOf("ada"));
-        Assert.Matches("may have lost its disk", Assert.IsType<Aborted>(await write.CommitAsync(TestCluster.Patience)).Reason);
+        write.Enlist(await cluster.Copy(1).ResolveOne(Patience), WriteOf("ada"));
+        Assert.Matches("may have lost its disk", Assert.IsType<Aborted>(await write.CommitAsync(Patience)).Reason);
         Assert.Equal(1, cluster.CountEvents(1));
     }
 
@@ -44,10 +44,10 @@ public sealed class LostDiskSpec : IDisposable
     {
         await using var cluster = await MapCluster.StartAsync("strategy = two-phase", voters: 1);
         var system = (ExtendedActorSystem)cluster.System(0);
-        var copy = await cluster.Copy(0).ResolveOne(TestCluster.Patience);
+        var copy = await cluster.Copy(0).ResolveOne(Patience);
         using var inbox = Inbox.Create(system);
         var status = new MapMessage { Status = new StatusRequest() };
-        Assert.NotNull((await copy.Ask<MapMessage>(status, TestCluster.Patience)).Copy);
+        Assert.NotNull((await copy.Ask<MapMessage>(status, Patience)).Copy);
 
         // Its coordinator does not exist, so it stays undecided.
         var first = new Transaction(new TransactionId("first"), 1, CommitProtocol.TwoPhase, new NodeId("node-9"),
@@ -57,7 +57,7 @@ public sealed class LostDiskSpec : IDisposable
         inbox.Send(copy, status);
         inbox.Send(copy, new MapMessage { Get = new GetRequest { Key = "ada", IsLatest = true } });
 
-        Assert.Equal(Refusal.Types.Reason.Held, Assert.IsType<MapMessage>(await inbox.ReceiveAsync(TestCluster.Patience)).Refusal?.Reason);
+        Assert.Equal(Refusal.Types.Reason.Held, Assert.IsType<MapMessage>(await inbox.ReceiveAsync(Patience)).Refusal?.Reason);
     }
 
     [Fact(DisplayName = "A copy should answer from a snapshot only if it still has its journal")]
@@ -72,14 +72,14 @@ public sealed class LostDiskSpec : IDisposable
         await using var cluster = await MapCluster.StartAsync("strategy = two-phase", voters: 1,
             further: "transactions.snapshot-interval = 2", config: store);
         var last = 0L;
-        await MapCluster.UntilAsync(async () =>
+        await UntilAsync(async () =>
         {
             last = await cluster[0].PutAsync("ada", "100");
             return cluster.IsTrimmed(0);
         });
         await cluster.StopAsync(0);
         cluster.StartAgain(0);
-        await MapCluster.UntilAsync(async () => (await cluster.AskCopyAsync(0, "ada")).Answer.Version == last);
+        await UntilAsync(async () => (await cluster.AskCopyAsync(0, "ada")).Answer.Version == last);
 
         await cluster.StopAsync(0, losesMaps: true);
         cluster.StartAgain(0);

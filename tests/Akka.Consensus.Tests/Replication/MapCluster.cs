@@ -77,7 +77,7 @@ public sealed class MapCluster : IAsyncDisposable
         MapMessage answer = new();
         await UntilAsync(async () =>
         {
-            answer = await Copy(node).Ask<MapMessage>(new MapMessage { Get = new GetRequest { Key = key } }, TestCluster.Patience);
+            answer = await Copy(node).Ask<MapMessage>(new MapMessage { Get = new GetRequest { Key = key } }, Patience);
             return answer.Refusal?.Reason != Refusal.Types.Reason.NotServing;
         });
         return answer;
@@ -118,14 +118,6 @@ public sealed class MapCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
-    /// <summary>Waits until something is so; fails if it takes too long.</summary>
-    public static async Task UntilAsync(Func<Task<bool>> isSo)
-    {
-        using var patience = new CancellationTokenSource(TestCluster.Patience);
-        while (!await isSo())
-            await Task.Delay(20, patience.Token);
-    }
-
     /// <summary>By Paxos: waits until the copy of a node has what somebody has seen.</summary>
     public Task UntilAppliedAsync(int node, CausalToken seen) => _cluster.UntilAppliedAsync(node, seen);
 
@@ -135,7 +127,7 @@ public sealed class MapCluster : IAsyncDisposable
 
     /// <summary>Waits until a node reads a value: from another copy, if its own is slow or not ready.</summary>
     public static Task UntilReadAsync(IReplicatedMap map, string key, string value) => UntilAsync(async () =>
-        (await map.GetAsync(key, Consistency.Eventual, timeout: TestCluster.Patience)).Text() == value);
+        (await map.GetAsync(key, Consistency.Eventual, timeout: Patience)).Text() == value);
 
     private static string SettingsOf(string map) => $"maps {{ accounts {{ {map} }} }}";
 }
@@ -146,7 +138,7 @@ internal static class Texts
     public static string Text(this MapValue value) => System.Text.Encoding.UTF8.GetString(value.Value.Span);
 
     public static Task<long> PutAsync(this IReplicatedMap map, string key, string value) =>
-        map.PutAsync(key, Bytes(value), timeout: TestCluster.Patience);
+        map.PutAsync(key, Bytes(value), timeout: Patience);
 
     public static ReadOnlyMemory<byte> Bytes(string value) => System.Text.Encoding.UTF8.GetBytes(value);
 }

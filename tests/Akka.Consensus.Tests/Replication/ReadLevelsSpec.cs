@@ -22,14 +22,14 @@ public sealed class ReadLevelsSpec
         var told = cluster[0].Seen;
         Task<MapValue> ReadAsync(Consistency consistency, TimeSpan timeout) => cluster[2].GetAsync("ada", consistency, timeout);
 
-        Assert.Equal("old", (await ReadAsync(Consistency.Eventual, TestCluster.Patience)).Text());
-        Assert.Equal("old", (await ReadAsync(Consistency.Sequential, TestCluster.Patience)).Text());
-        Assert.Equal("old", (await ReadAsync(Consistency.Causal(default), TestCluster.Patience)).Text());
+        Assert.Equal("old", (await ReadAsync(Consistency.Eventual, Patience)).Text());
+        Assert.Equal("old", (await ReadAsync(Consistency.Sequential, Patience)).Text());
+        Assert.Equal("old", (await ReadAsync(Consistency.Causal(default), Patience)).Text());
         await Assert.ThrowsAsync<ConsensusUnavailableException>(() => ReadAsync(Consistency.Causal(told), Short));
         await Assert.ThrowsAsync<ConsensusUnavailableException>(() => ReadAsync(Consistency.Linearizable, Short));
 
         await cluster.HealAsync(2);
-        Assert.Equal("new", (await ReadAsync(Consistency.Causal(told), TestCluster.Patience)).Text());
-        Assert.Equal("new", (await ReadAsync(Consistency.Linearizable, TestCluster.Patience)).Text());
+        Assert.Equal("new", (await ReadAsync(Consistency.Causal(told), Patience)).Text());
+        Assert.Equal("new", (await ReadAsync(Consistency.Linearizable, Patience)).Text());
     }
 }

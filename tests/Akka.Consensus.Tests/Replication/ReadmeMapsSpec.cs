@@ -18,7 +18,7 @@ public abstract class ReadmeMapsSpec(int voters)
         Assert.True(await ReadmeMaps.TransferAsync(cluster.System(0), default));
         Assert.True(await ReadmeMaps.TransferAsync(cluster.System(1), default));
         Assert.Equal("rain", await ReadmeMaps.TellAsync(cluster.System(0), cluster.System(2), default));
-        Assert.Equal(80, BitConverter.ToInt32((await cluster[2].GetAsync("bob", timeout: TestCluster.Patience)).Value.Span));
+        Assert.Equal(80, BitConverter.ToInt32((await cluster[2].GetAsync("bob", timeout: Patience)).Value.Span));
     }
 
     [Theory(DisplayName = "The README's failover should let another copy serve")]
@@ -30,12 +30,12 @@ public abstract class ReadmeMapsSpec(int voters)
         // The list of what was discarded waits this long for the node that is lost.
         await using var cluster = await MapCluster.StartAsync(map, voters: voters, further: "client.request-timeout = 5s");
         var last = await cluster[0].PutAsync("ada", "100");
-        await MapCluster.UntilAsync(async () => (await cluster[1].ListCopiesAsync()).All(c => c.Position == last));
+        await UntilAsync(async () => (await cluster[1].ListCopiesAsync()).All(c => c.Position == last));
         await cluster.StopAsync(0);
 
         Assert.Empty(await ReadmeMaps.FailOverAsync(cluster.System(1), default));
 
-        Assert.Equal("100", (await cluster[2].GetAsync("ada", timeout: TestCluster.Patience)).Text());
+        Assert.Equal("100", (await cluster[2].GetAsync("ada", timeout: Patience)).Text());
     }
 
     [Fact(DisplayName = "The README's cart should be filled")]

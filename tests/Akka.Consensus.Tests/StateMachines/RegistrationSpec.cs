@@ -43,9 +43,9 @@ public sealed class RegistrationSpec : IDisposable
         await voter.LockOnceAsync();
         var machines = ReplicatedStateMachines.Get(voter.System);
 
-        var unknown = await Assert.ThrowsAsync<StateMachineException>(() => machines.ApplyAsync("Counter", default, TestCluster.Patience));
+        var unknown = await Assert.ThrowsAsync<StateMachineException>(() => machines.ApplyAsync("Counter", default, Patience));
         var nonsense = await Assert.ThrowsAsync<StateMachineException>(
-            () => machines.ApplyAsync("counter", "no number"u8.ToArray(), TestCluster.Patience));
+            () => machines.ApplyAsync("counter", "no number"u8.ToArray(), Patience));
 
         Assert.Contains("akka.consensus.state-machines", unknown.Message, StringComparison.Ordinal);
         Assert.Contains("threw", nonsense.Message, StringComparison.Ordinal);

@@ -33,7 +33,7 @@ public sealed class ReplicatedCounterSpec : IAsyncLifetime
         {
             for (var i = 0; i < increments; i++)
             {
-                answers.Enqueue(Counter.Read(await counters.ApplyAsync(Name, Counter.Write(1), TestCluster.Patience)));
+                answers.Enqueue(Counter.Read(await counters.ApplyAsync(Name, Counter.Write(1), Patience)));
                 if (answers.Count * (crashes + 1) / (workers * increments) is var passed and > 0 && passed <= crashes)
                     milestones[passed - 1].TrySetResult();
             }
@@ -52,7 +52,7 @@ public sealed class ReplicatedCounterSpec : IAsyncLifetime
         foreach (var consistency in new[] { Consistency.Linearizable, Consistency.Eventual })
         {
             await UntilAsync(async () =>
-                Counter.Read(await counters.QueryAsync(Name, default, consistency, TestCluster.Patience)) == answers.Count);
+                Counter.Read(await counters.QueryAsync(Name, default, consistency, Patience)) == answers.Count);
         }
     }
 
@@ -60,7 +60,7 @@ public sealed class ReplicatedCounterSpec : IAsyncLifetime
     public async Task A_voter_without_the_state_machine_should_vote()
     {
         var counters = ReplicatedStateMachines.Get(_cluster.Outsider("akka.consensus.client.session-ttl = 5m"));
-        async Task<long> CountAsync() => Counter.Read(await counters.ApplyAsync(Name, Counter.Write(1), TestCluster.Patience));
+        async Task<long> CountAsync() => Counter.Read(await counters.ApplyAsync(Name, Counter.Write(1), Patience));
         Assert.Equal(1, await CountAsync());
         var lacking = await LeaderAsync();
 
@@ -77,14 +77,7 @@ public sealed class ReplicatedCounterSpec : IAsyncLifetime
     {
         var leader = "";
         await UntilAsync(async () =>
-            (leader = (await ReplicatedLocks.Get(_cluster.Node(0)).GetStatusAsync(TestCluster.Patience)).Leader ?? "").Length > 0);
+            (leader = (await ReplicatedLocks.Get(_cluster.Node(0)).GetStatusAsync(Patience)).Leader ?? "").Length > 0);
         return leader[^1] - '1';
-    }
-
-    private static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var patience = new CancellationTokenSource(TestCluster.Patience);
-        while (!await condition())
-            await Task.Delay(20, patience.Token);
     }
 }

@@ -5,7 +5,7 @@ namespace Akka.Consensus.Tests.Structure;
 /// <summary>The width of the sources.</summary>
 public sealed class LineLengthSpec
 {
-    private static readonly string Root = ReadmeSpec.Root;
+    private static readonly string Root = Repository.Root;
 
     [Fact(DisplayName = "No line of C# should be longer than .editorconfig allows; dotnet format does not check that")]
     public void No_line_should_be_too_long()

@@ -15,7 +15,6 @@ namespace Akka.Consensus.Tests.Telemetry;
 public sealed class TelemetrySpec
 {
     private const string Group = "watched";
-    private static readonly TimeSpan Patience = TestCluster.Patience;
 
     [Fact(DisplayName = "A cluster and its clients should tell what happens, by group, node and outcome")]
     public async Task A_cluster_and_its_clients_should_tell_what_happens()
@@ -44,8 +43,9 @@ public sealed class TelemetrySpec
         Assert.True(recording.Sum("akka.consensus.leader.changes") >= 1);
 
         Assert.Equal([2d], recording.Ask("akka.consensus.locks.held"));
+        var lost = Task.Delay(Patience, held.Lost); // unlike the state, the token changes after the loss is counted
         Assert.True(await locks.ForceReleaseAsync("telemetry", held.Token, "ops", Patience));
-        await LostAsync(held);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => lost);
         Assert.Equal(1, recording.Sum("akka.consensus.locks.lost", "reason", "revoked"));
         Assert.Equal([1d], recording.Ask("akka.consensus.locks.held"));
         await other.ReleaseAsync();
@@ -174,12 +174,8 @@ public sealed class TelemetrySpec
     }
 
     /// <summary>Waits until every voter has applied all that it knows to be chosen.</summary>
-    private static async Task CaughtUpAsync(Recording recording)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while (recording.Ask("akka.consensus.log.lag").Exists(lag => lag != 0))
-            await Task.Delay(20, patience.Token);
-    }
+    private static Task CaughtUpAsync(Recording recording) =>
+        UntilAsync(() => recording.Ask("akka.consensus.log.lag").TrueForAll(lag => lag == 0));
 
     private static async Task LostAsync(LockHandle held)
     {

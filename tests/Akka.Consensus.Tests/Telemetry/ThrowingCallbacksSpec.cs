@@ -28,7 +28,6 @@ public sealed class ThrowingGroup : IAsyncLifetime
 public sealed class ThrowingCallbacksSpec(ThrowingGroup throwing) : IClassFixture<ThrowingGroup>
 {
     private const string Group = ThrowingGroup.Name;
-    private static readonly TimeSpan Patience = TestCluster.Patience;
 
     private ActorSystem Process { get; } = throwing.Cluster.Outsider($"akka.consensus.group = {Group}");
 

@@ -11,7 +11,7 @@ public sealed class InlineScopeSpec : IInlineExecutor
     [Fact]
     public void Work_should_run_in_order_when_the_outermost_scope_ends()
     {
-        using (new InlineScope(TestCluster.Patience))
+        using (new InlineScope(Patience))
         {
             Add(() => Add(() => _done.Add("caused")));
             using (new InlineScope())

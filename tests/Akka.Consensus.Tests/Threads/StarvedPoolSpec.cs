@@ -23,7 +23,6 @@ public sealed class StarvedPoolSpec : IAsyncLifetime
     private const int Blockers = 2_000;
     private const int KeepAlives = 4;
     private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Patience = TestCluster.Patience;
 
     // A leader that only waits for a core is not to be replaced.
     private readonly TestCluster _cluster = TestCluster.With("election-timeout = 10s");

@@ -7,8 +7,6 @@ namespace Akka.Consensus.Tests.Threads;
 /// <summary>Threads that do not depend on the .NET thread pool.</summary>
 public sealed class ThreadsSpec
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     [Fact(DisplayName = "Worker threads should do all that they are given, on no more threads than said, and none of them of the pool")]
     public void Worker_threads_should_do_all_that_they_are_given()
     {

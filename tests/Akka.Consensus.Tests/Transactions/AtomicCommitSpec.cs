@@ -19,8 +19,6 @@ public sealed class PatientVoters : IAsyncLifetime
 /// <summary>Transactions over actors of two nodes, by each of the protocols.</summary>
 public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<PatientVoters>
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     private readonly TestCluster _cluster = voters.Cluster;
 
     public static TheoryData<CommitProtocol> Protocols => [.. Enum.GetValues<CommitProtocol>()];

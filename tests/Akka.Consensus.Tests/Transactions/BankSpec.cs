@@ -8,8 +8,6 @@ namespace Akka.Consensus.Tests.Transactions;
 /// <summary>An actor whose state transactions change.</summary>
 public sealed class BankSpec(TransactionNode node) : IClassFixture<TransactionNode>
 {
-    private static readonly TimeSpan Patience = TransactionNode.Patience;
-
     [Fact(DisplayName = "An operation that the application fails at should be refused, and nothing else be lost: neither the actor, nor "
         + "what others hold")]
     public async Task An_operation_that_the_application_fails_at_should_be_refused()
@@ -18,7 +16,7 @@ public sealed class BankSpec(TransactionNode node) : IClassFixture<TransactionNo
         await bank.Ask<string>(new PayIn("ada", 100), Patience);
         var incarnation = await bank.Ask<string>(new GetIncarnation(), Patience);
         var committing = node.CommitAsync((bank, new Move("ada", -40)), (gate, new Move("", 0)));
-        await TransactionNode.WaitUntilAsync(() => node.CountEvents("bank-unfit") == 2);
+        await UntilAsync(() => node.CountEvents("bank-unfit") == 2);
 
         var refused = Assert.IsType<Aborted>(await node.CommitAsync((bank, new GetBalance("ada"))));
 
@@ -43,7 +41,7 @@ public sealed class BankSpec(TransactionNode node) : IClassFixture<TransactionNo
         // A bank that applied it would fail, and take that up again in each life.
         Assert.Equal(new Committed(), await node.Begin(new() { Protocol = protocol }, (bank, new Move("ada", 0)), (gate, new Move("", 0)))
             .CommitAsync(Patience));
-        await TransactionNode.WaitUntilAsync(() => bank.Ask<string>(new PayIn("ada", 1), Patience).Result == "paid in");
+        await UntilAsync(() => bank.Ask<string>(new PayIn("ada", 1), Patience).Result == "paid in");
         await node.CrashAsync(bank);
 
         Assert.Equal(101L, await Start(name, withGate: false).Bank.Ask<long>(new GetBalance("ada"), Patience));
@@ -56,7 +54,7 @@ public sealed class BankSpec(TransactionNode node) : IClassFixture<TransactionNo
         var committing = node.Begin(new() { Protocol = CommitProtocol.TwoPhase }, (bank, new Move("ada", 0)), (gate, new Move("", 0)))
             .CommitAsync(Patience);
         await bank.Ask<long>(new GetBalance("ada"), Patience);
-        await TransactionNode.WaitUntilAsync(() => node.CountEvents("bank-skew") == 1);
+        await UntilAsync(() => node.CountEvents("bank-skew") == 1);
 
         Assert.Contains("is held by transaction", await bank.Ask<string>(new PayIn("ada", 1), Patience), StringComparison.Ordinal);
         gate.Tell(Vote.Yes);

@@ -12,8 +12,6 @@ namespace Akka.Consensus.Tests.Transactions;
 /// <summary>Who does not want to wait any more leaves nothing behind: it is not asked on, and makes room for others.</summary>
 public sealed class CancelledWaitSpec
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     public static TheoryData<string> Questions => ["register", "list", "take away"];
 
     [Theory(DisplayName = "A wait without an end that is cancelled should make room for the next: ")]
@@ -56,7 +54,7 @@ public sealed class CancelledWaitSpec
         Assert.Null(transaction.Begun);
         using var wait = new CancellationTokenSource();
         var committing = transaction.CommitAsync(Timeout.InfiniteTimeSpan, wait.Token);
-        await TransactionNode.WaitUntilAsync(() => ActiveTransactions.Get(node.System).List().Count > 0);
+        await UntilAsync(() => ActiveTransactions.Get(node.System).List().Count > 0);
 
         await wait.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => committing);

@@ -23,12 +23,12 @@ public sealed class DatabaseAwaySpec(TransactionNode node) : IClassFixture<Trans
         await AbortAsync(participant, Transactions);
 
         // Each is made once and read once; a participant that starts slowly reads them after the aborts.
-        await TransactionNode.WaitUntilAsync(() =>
+        await UntilAsync(() =>
         {
             lock (Made)
                 return Made.Count >= 2 * Transactions;
         });
-        await TransactionNode.WaitUntilAsync(() =>
+        await UntilAsync(() =>
         {
             GC.Collect();
             lock (Made)

@@ -17,8 +17,6 @@ namespace Akka.Consensus.Tests.Transactions;
 /// </summary>
 public sealed class EndedSystemSpec
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     [Fact(DisplayName = "Every question to an ActorSystem that has ended should be refused")]
     public async Task Every_question_to_an_ended_system_should_be_refused()
     {
@@ -50,9 +48,7 @@ public sealed class EndedSystemSpec
         await node.InitializeAsync();
         var gate = node.System.ActorOf(Props.Create(() => new Gate("never")));
         var outcome = node.Begin(new TransactionOptions(), (gate, new Move("ada", 1))).CommitAsync(Timeout.InfiniteTimeSpan);
-        using var patience = new CancellationTokenSource(Patience);
-        while (ActiveTransactions.Get(node.System).List().Count == 0)
-            await Task.Delay(10, patience.Token);
+        await UntilAsync(() => ActiveTransactions.Get(node.System).List().Count > 0);
 
         await node.DisposeAsync();
 

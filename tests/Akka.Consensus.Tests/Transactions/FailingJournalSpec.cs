@@ -10,8 +10,6 @@ namespace Akka.Consensus.Tests.Transactions;
 /// <summary>The application's journal fails for a while, and Akka stops the participant that was writing to it.</summary>
 public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<TransactionNode>
 {
-    private static readonly TimeSpan Patience = TransactionNode.Patience;
-
     [Theory(DisplayName = "A participant whose vote cannot be written should start again by itself, and vote")]
     [InlineData(CommitProtocol.TwoPhase)]
     [InlineData(CommitProtocol.ThreePhase)]
@@ -42,7 +40,7 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
         var gate = node.System.ActorOf(ParticipantActor.Supervised(Props.Create(() => new Gate(name))), $"gate-{name}");
         var committing = node.Begin(new() { Protocol = protocol }, (bank, new Move("ada", -40)), (gate, new Move("", 0)))
             .CommitAsync(Patience);
-        await TransactionNode.WaitUntilAsync(() => node.CountEvents($"bank-{name}") == 2);
+        await UntilAsync(() => node.CountEvents($"bank-{name}") == 2);
         var incarnation = await IncarnationAsync(bank);
         Break(name);
         gate.Tell(Vote.Yes);
@@ -61,7 +59,7 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
         var unable = node.System.ActorOf(ParticipantActor.Supervised(Props.Create(() => new FailsOnce(calls))), "fails-once");
 
         Assert.Equal(new Committed(), await node.CommitAsync((unable, new Move("", 0))));
-        await TransactionNode.WaitUntilAsync(() => calls.Count > 1);
+        await UntilAsync(() => calls.Count > 1);
 
         // An immediate restart would keep the actor's reference.
         Assert.NotEqual(calls.First(), calls.Last());
@@ -105,7 +103,7 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
     private void Heal() => node.Execute("DROP TRIGGER broken");
 
     /// <summary>Whoever commits hears of it before all participants do; and one that is not there yet answers nothing.</summary>
-    private static Task AssertBalanceAsync(IActorRef bank, long expected) => TransactionNode.WaitUntilAsync(() =>
+    private static Task AssertBalanceAsync(IActorRef bank, long expected) => UntilAsync(() =>
     {
         var asked = bank.Ask<long>(new GetBalance("ada"), TimeSpan.FromSeconds(1));
         return asked.ContinueWith(a => a.IsCompletedSuccessfully && a.Result == expected, TaskScheduler.Default).Result;

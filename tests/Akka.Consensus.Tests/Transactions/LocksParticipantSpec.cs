@@ -54,7 +54,7 @@ public sealed class LocksParticipantSpec(TransactionNode node) : IClassFixture<T
     [Fact(DisplayName = "A transaction that wants a lock of somebody else should be aborted, and keep none of the others")]
     public async Task A_transaction_that_wants_a_lock_of_another_should_be_aborted()
     {
-        await using var held = await Locks.Get($"{_name}/b").AcquireAsync(TransactionNode.Patience);
+        await using var held = await Locks.Get($"{_name}/b").AcquireAsync(Patience);
 
         var outcome = await node.CommitAsync((Start(), HoldLocks.Of($"{_name}/a", $"{_name}/b")));
 
@@ -125,13 +125,13 @@ public sealed class LocksParticipantSpec(TransactionNode node) : IClassFixture<T
     {
         var (participant, gate) = (Start(), node.System.ActorOf(Props.Create(() => new Gate(_name)), $"gate-{_name}"));
         var committing = node.CommitAsync((participant, operation), (gate, new Move("", 0)));
-        await TransactionNode.WaitUntilAsync(() => node.CountEvents(_name) == 2);
+        await UntilAsync(() => node.CountEvents(_name) == 2);
         return (committing, gate, participant);
     }
 
     private async Task AssertFreeAsync(string name)
     {
-        await using var held = await Locks.Get(name).AcquireAsync(TransactionNode.Patience);
+        await using var held = await Locks.Get(name).AcquireAsync(Patience);
         Assert.Equal(LockState.Held, held.State);
     }
 }

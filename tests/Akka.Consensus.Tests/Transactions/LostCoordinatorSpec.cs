@@ -12,8 +12,6 @@ namespace Akka.Consensus.Tests.Transactions;
 /// </summary>
 public sealed class LostCoordinatorSpec
 {
-    private static readonly TimeSpan Patience = TestCluster.Patience;
-
     [Fact(DisplayName = "A member should hear what became of its transaction when the coordinator ends, and begin the next through "
         + "another voter")]
     public async Task A_member_should_hear_what_became_of_its_transaction()
@@ -27,7 +25,7 @@ public sealed class LostCoordinatorSpec
             var commit = (AtomicCommit)AtomicCommit.Get(member);
             var transaction = await BeginAsync(commit, ParticipantWiring.NameOf((ExtendedActorSystem)member, gate));
             var committing = commit.RunAsync(transaction, [Operations.Write((ExtendedActorSystem)member, new Move("", 1))], null, default);
-            await TransactionNode.WaitUntilAsync(() => ActiveTransactions.Get(member).List().Count > 0);
+            await UntilAsync(() => ActiveTransactions.Get(member).List().Count > 0);
 
             await cluster.Node(int.Parse(transaction.Coordinator.Value["node-".Length..], null) - 1).Terminate();
             gate.Tell(Vote.Yes);

@@ -21,15 +21,15 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
         var bank = Start();
 
         // All at once: the state is ahead of the journal when a snapshot is taken.
-        await Task.WhenAll(Enumerable.Range(0, 500).Select(_ => bank.Ask<string>(new PayIn("ada", 1), TransactionNode.Patience)));
+        await Task.WhenAll(Enumerable.Range(0, 500).Select(_ => bank.Ask<string>(new PayIn("ada", 1), Patience)));
 
         // Those events go with the second snapshot after them, and a slow store takes fewer snapshots.
         var paid = 0;
-        await TransactionNode.WaitUntilAsync(() =>
+        await UntilAsync(() =>
         {
             if (CountSnapshots() is 1 or 2 && node.CountEvents(Id) <= 50)
                 return true;
-            paid += bank.Ask<string>(new PayIn("bob", 1), TransactionNode.Patience).Result == "paid in" ? 1 : 0;
+            paid += bank.Ask<string>(new PayIn("bob", 1), Patience).Result == "paid in" ? 1 : 0;
             return false;
         });
 
@@ -42,7 +42,7 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
         var bank = Start();
         var outcomes = await Task.WhenAll(Enumerable.Range(0, 100).Select(i => node.CommitAsync((bank, new Move($"account {i % 20}", 1)))));
         var done = outcomes.Count(o => o is Committed);
-        await TransactionNode.WaitUntilAsync(() => CountSnapshots() > 0);
+        await UntilAsync(() => CountSnapshots() > 0);
         await WaitForTotalAsync(bank, done);
 
         await WaitForTotalAsync(await RestartAsync(bank), done);
@@ -58,14 +58,14 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
         var bank = Start();
         var gate = node.System.ActorOf(Props.Create(() => new Gate(_name)), $"gate-{_name}");
         var committing = node.Begin(new() { Protocol = protocol }, (bank, new Move("ada", 7)), (gate, new Move("", 0)))
-            .CommitAsync(TransactionNode.Patience);
-        await TransactionNode.WaitUntilAsync(() => node.CountEvents(Id) == 1);
+            .CommitAsync(Patience);
+        await UntilAsync(() => node.CountEvents(Id) == 1);
         for (var i = 0; i < 40; i++)
-            await bank.Ask<string>(new PayIn("bob", 1), TransactionNode.Patience);
-        await TransactionNode.WaitUntilAsync(() => FirstEvent() > 1);
+            await bank.Ask<string>(new PayIn("bob", 1), Patience);
+        await UntilAsync(() => FirstEvent() > 1);
 
         bank = await RestartAsync(bank);
-        Assert.Contains("is held by transaction", await bank.Ask<string>(new PayIn("ada", 1), TransactionNode.Patience),
+        Assert.Contains("is held by transaction", await bank.Ask<string>(new PayIn("ada", 1), Patience),
             StringComparison.Ordinal);
         gate.Tell(other);
 
@@ -80,23 +80,23 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
         var bank = Start();
         var gate = node.System.ActorOf(Props.Create(() => new Gate(_name)), $"gate-{_name}");
         var reading = node.Begin(new() { Protocol = CommitProtocol.PaxosCommit }, (bank, new Move("ada", 0)), (gate, new Move("", 0)))
-            .CommitAsync(TransactionNode.Patience);
-        await TransactionNode.WaitUntilAsync(() => node.CountEvents(Id) == 1);
+            .CommitAsync(Patience);
+        await UntilAsync(() => node.CountEvents(Id) == 1);
 
-        Assert.Contains("is held by transaction", await bank.Ask<string>(new PayIn("ada", 1), TransactionNode.Patience),
+        Assert.Contains("is held by transaction", await bank.Ask<string>(new PayIn("ada", 1), Patience),
             StringComparison.Ordinal);
         Assert.Equal(new Committed(), await node.CommitAsync((bank, new Move("ada", 0))));
         for (var i = 0; i < 40; i++)
-            await bank.Ask<string>(new PayIn("bob", 1), TransactionNode.Patience);
-        await TransactionNode.WaitUntilAsync(() => FirstEvent() > 1);
+            await bank.Ask<string>(new PayIn("bob", 1), Patience);
+        await UntilAsync(() => FirstEvent() > 1);
         bank = await RestartAsync(bank);
-        Assert.Contains("is held by transaction", await bank.Ask<string>(new PayIn("ada", 1), TransactionNode.Patience),
+        Assert.Contains("is held by transaction", await bank.Ask<string>(new PayIn("ada", 1), Patience),
             StringComparison.Ordinal);
         gate.Tell(Vote.Yes);
 
         Assert.Equal(new Committed(), await reading);
         await WaitForTotalAsync(bank, 40);
-        await TransactionNode.WaitUntilAsync(() => bank.Ask<string>(new PayIn("ada", 1), TransactionNode.Patience).Result == "paid in");
+        await UntilAsync(() => bank.Ask<string>(new PayIn("ada", 1), Patience).Result == "paid in");
     }
 
     [Fact(DisplayName = "The snapshot before the newest should stay, with the events since, and be enough to recover from")]
@@ -104,8 +104,8 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
     {
         var bank = Start();
         for (var i = 0; i < 45; i++)
-            await bank.Ask<string>(new PayIn("ada", 1), TransactionNode.Patience);
-        await TransactionNode.WaitUntilAsync(() => CountSnapshots() == 2 && FirstEvent() > 1);
+            await bank.Ask<string>(new PayIn("ada", 1), Patience);
+        await UntilAsync(() => CountSnapshots() == 2 && FirstEvent() > 1);
         await node.CrashAsync(bank);
 
         node.Execute($"DELETE FROM snapshot WHERE persistence_id = '{Id}' AND sequence_number = (SELECT max(sequence_number) FROM "
@@ -119,12 +119,12 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
     {
         var sum = node.System.ActorOf(Props.Create(() => new Unreadable(Id)), Id);
         for (var i = 0; i < 30; i++)
-            await sum.Ask<string>(new PayIn("", 1), TransactionNode.Patience);
+            await sum.Ask<string>(new PayIn("", 1), Patience);
         await node.CrashAsync(sum);
 
         sum = node.System.ActorOf(Props.Create(() => new Unreadable(Id)), Id);
 
-        Assert.Equal(30L, await sum.Ask<long>(new GetBalance(""), TransactionNode.Patience));
+        Assert.Equal(30L, await sum.Ask<long>(new GetBalance(""), Patience));
         Assert.Equal((0, 30), (CountSnapshots(), node.CountEvents(Id)));
     }
 
@@ -183,20 +183,20 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
     private static async Task AssertBalancesAsync(IActorRef bank, params (string Account, long Balance)[] expected)
     {
         foreach (var (account, balance) in expected)
-            Assert.Equal(balance, await bank.Ask<long>(new GetBalance(account), TransactionNode.Patience));
+            Assert.Equal(balance, await bank.Ask<long>(new GetBalance(account), Patience));
     }
 
     /// <summary>Whoever commits hears of it before all participants do.</summary>
     private static async Task WaitForTotalAsync(IActorRef bank, long expected)
     {
         string[] accounts = ["ada", "bob", .. Enumerable.Range(0, 20).Select(i => $"account {i}")];
-        using var patience = new CancellationTokenSource(TransactionNode.Patience);
+        using var patience = new CancellationTokenSource(Patience);
         long total;
         while ((total = await TotalAsync()) != expected && !patience.IsCancellationRequested)
             await Task.Delay(20, CancellationToken.None);
         Assert.Equal(expected, total);
 
         async Task<long> TotalAsync() =>
-            (await Task.WhenAll(accounts.Select(a => bank.Ask<long>(new GetBalance(a), TransactionNode.Patience)))).Sum();
+            (await Task.WhenAll(accounts.Select(a => bank.Ask<long>(new GetBalance(a), Patience)))).Sum();
     }
 }

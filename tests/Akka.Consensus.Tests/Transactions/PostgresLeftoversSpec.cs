@@ -21,7 +21,7 @@ public sealed class PostgresLeftoversSpec(PostgresServer server, TransactionNode
         bank.Execute("ALTER ROLE clerk SUPERUSER");
 
         Assert.IsNotType<Committed>(outcome);
-        await TransactionNode.WaitUntilAsync(() => bank.CountPrepared == 0);
+        await UntilAsync(() => bank.CountPrepared == 0);
         Assert.Equal(new Committed(), await node.CommitAsync((participant, new Move("ada", 1))));
     }
 

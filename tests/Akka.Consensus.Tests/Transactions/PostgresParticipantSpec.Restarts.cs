@@ -15,7 +15,7 @@ public sealed partial class PostgresParticipantSpec
     {
         var bank = Bank();
         var participant = bank.Start();
-        await TransactionNode.WaitUntilAsync(() => node.CountEvents(bank.Name) == 1);
+        await UntilAsync(() => node.CountEvents(bank.Name) == 1);
         node.Execute($"CREATE TRIGGER broken BEFORE INSERT ON journal WHEN new.persistence_id = '{bank.Name}' BEGIN SELECT RAISE(ABORT, "
             + "'the disk is full'); END");
         var outcome = await node.Begin(new(), (participant, new Move("ada", 1))).CommitAsync(TimeSpan.FromSeconds(1));
@@ -38,7 +38,7 @@ public sealed partial class PostgresParticipantSpec
         var participant = bank.Start();
         var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
         var committing = node.CommitAsync((participant, new Move("ada", 1)), (gate, new Move("", 0)));
-        await TransactionNode.WaitUntilAsync(() => node.CountEvents(bank.Name) == 2);
+        await UntilAsync(() => node.CountEvents(bank.Name) == 2);
         await node.CrashAsync(participant);
 
         gate.Tell(other);
@@ -55,7 +55,7 @@ public sealed partial class PostgresParticipantSpec
         var bank = Bank();
         var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
         var committing = node.CommitAsync((bank.Start(), new Move("ada", 1)), (gate, new Move("", 0)));
-        await TransactionNode.WaitUntilAsync(() => node.CountEvents(bank.Name) == 2);
+        await UntilAsync(() => node.CountEvents(bank.Name) == 2);
 
         await node.RestartAsync();
         bank.Start();
@@ -63,7 +63,7 @@ public sealed partial class PostgresParticipantSpec
         await AssertAsync(bank, 100); // nobody remembers that it was begun: whoever is in doubt finishes it, by an abort
         var doubt = Assert.IsType<InDoubt>(await committing);
         var transactions = Akka.Consensus.Transactions.AtomicCommit.Get(node.System);
-        Assert.IsType<Aborted>(await transactions.ResolveAsync(doubt, TransactionNode.Patience));
+        Assert.IsType<Aborted>(await transactions.ResolveAsync(doubt, Patience));
     }
 
     [Fact(DisplayName = "What an earlier life has prepared for a transaction and not voted for should be rolled back, and not be taken "
@@ -73,7 +73,7 @@ public sealed partial class PostgresParticipantSpec
         var bank = Bank();
         bank.Execute($"BEGIN; INSERT INTO accounts VALUES ('bob', 1); PREPARE TRANSACTION '{bank.Prepared.NameOf(new("late"))}'");
 
-        var outcome = await node.Begin(new() { Id = "late" }, (bank.Start(), new Move("ada", 1))).CommitAsync(TransactionNode.Patience);
+        var outcome = await node.Begin(new() { Id = "late" }, (bank.Start(), new Move("ada", 1))).CommitAsync(Patience);
 
         Assert.Equal(new Committed(), outcome);
         await AssertAsync(bank, 101);
@@ -95,15 +95,15 @@ public sealed partial class PostgresParticipantSpec
             t => SqlBank.MoveAsync(t, new Move("ada", 1), default), default);
         Assert.Null(preparation.Refusal);
         var late = node.System.ActorOf(Akka.Actor.Props.Create(() => new JournalWriterActor("late")));
-        await late.Ask<string>(new Prepared(transaction, operation), TransactionNode.Patience);
+        await late.Ask<string>(new Prepared(transaction, operation), Patience);
 
         bank.Start();
-        await TransactionNode.WaitUntilAsync(() => bank.CountPrepared == 0);
+        await UntilAsync(() => bank.CountPrepared == 0);
 
         // The write of the former life is done now, in the place that it was given.
         Assert.Throws<SqliteException>(() =>
             node.Execute($"UPDATE journal SET persistence_id = '{bank.Name}' WHERE persistence_id = 'late'"));
-        Assert.Equal(new Committed(), await commit.RunAsync(transaction, [operation], TransactionNode.Patience, default));
+        Assert.Equal(new Committed(), await commit.RunAsync(transaction, [operation], Patience, default));
         await AssertAsync(bank, 101);
     }
 
@@ -114,7 +114,7 @@ public sealed partial class PostgresParticipantSpec
         var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
         var participant = bank.Start();
         var committing = node.CommitAsync((participant, new Move("ada", 1)), (gate, new Move("", 0)));
-        await TransactionNode.WaitUntilAsync(() => node.CountEvents(bank.Name) == 2);
+        await UntilAsync(() => node.CountEvents(bank.Name) == 2);
         await node.CrashAsync(participant);
         var name = (string)bank.Execute("SELECT gid FROM pg_prepared_xacts WHERE database = current_database()")!;
         bank.Execute($"ROLLBACK PREPARED '{name}'");
@@ -122,7 +122,7 @@ public sealed partial class PostgresParticipantSpec
 
         bank.Start();
 
-        Assert.Contains(bank.Name, await error.WaitAsync(TransactionNode.Patience), StringComparison.Ordinal);
+        Assert.Contains(bank.Name, await error.WaitAsync(Patience), StringComparison.Ordinal);
         gate.Tell(Vote.No);
         Assert.IsType<Aborted>(await committing);
     }

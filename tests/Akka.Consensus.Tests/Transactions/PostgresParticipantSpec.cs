@@ -26,7 +26,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
 
         var outcome = await node.Begin(new() { Protocol = protocol }, (here.Start(), new Move("ada", -40)),
             (there.Start(), new Move("ada", 40)))
-            .CommitAsync(TransactionNode.Patience);
+            .CommitAsync(Patience);
 
         Assert.Equal(new Committed(), outcome);
         await AssertAsync(here, 60);
@@ -41,7 +41,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
 
         var outcome = await node.Begin(new() { Protocol = protocol }, (here.Start(), new Move("ada", -400)),
             (there.Start(), new Move("ada", 400)))
-            .CommitAsync(TransactionNode.Patience);
+            .CommitAsync(Patience);
 
         Assert.Equal(new Aborted("ada has too little"), outcome);
         await AssertAsync(here, 100);
@@ -79,7 +79,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         var bank = Bank();
         var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
         var committing = node.CommitAsync((bank.Start(), new Move("ada", 1)), (gate, new Move("", 0)));
-        await TransactionNode.WaitUntilAsync(() => node.CountEvents(bank.Name) == 2);
+        await UntilAsync(() => node.CountEvents(bank.Name) == 2);
 
         server.Stop();
         try
@@ -128,7 +128,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
         var participant = bank.Start();
         var first = node.CommitAsync((participant, new Move("ada", 1)), (gate, new Move("", 0)));
-        await TransactionNode.WaitUntilAsync(() => node.CountEvents(bank.Name) == 2);
+        await UntilAsync(() => node.CountEvents(bank.Name) == 2);
         await node.CrashAsync(participant);
         Task<TransactionOutcome> second;
         server.Stop();
@@ -138,7 +138,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
             gate.Tell(Vote.Yes);
             Assert.Equal(new Committed(), await first);
             second = node.CommitAsync((participant, new Move("bob", 1)));
-            await TransactionNode.WaitUntilAsync(() => node.CountEvents(bank.Name) == 4); // its second life has heard of the first
+            await UntilAsync(() => node.CountEvents(bank.Name) == 4); // its second life has heard of the first
         }
         finally
         {
@@ -197,7 +197,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         var (here, there) = (Bank(), Bank());
 
         var outcome = await node.Begin(new() { Id = id }, (here.Start(), new Move("ada", -1)), (there.Start(), new Move("ada", 1)))
-            .CommitAsync(TransactionNode.Patience);
+            .CommitAsync(Patience);
 
         Assert.Equal(new Committed(), outcome);
         await AssertAsync(here, 99);
@@ -219,7 +219,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
                 outcome = await node.CommitAsync((a, new Move("ada", -1)), (b, new Move("ada", 1)));
             while (outcome is Aborted);
             Assert.Equal(new Committed(), outcome);
-        })).WaitAsync(TransactionNode.Patience);
+        })).WaitAsync(Patience);
 
         await AssertAsync(here, 100 - Clerks);
         await AssertAsync(there, 100 + Clerks);
@@ -325,7 +325,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
     /// <summary>Whoever commits hears of it before all participants do.</summary>
     private static async Task AssertAsync(SqlBank bank, long balance)
     {
-        await TransactionNode.WaitUntilAsync(() => bank.CountPrepared == 0);
+        await UntilAsync(() => bank.CountPrepared == 0);
         Assert.Equal(balance, bank.Balance);
     }
 }

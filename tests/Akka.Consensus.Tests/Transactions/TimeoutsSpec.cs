@@ -68,7 +68,7 @@ public sealed class TimeoutsSpec(TransactionNode node) : IClassFixture<Transacti
     [Fact(DisplayName = "A negative timeout should be refused, and nothing be asked for")]
     public async Task A_negative_timeout_should_be_refused()
     {
-        await using var held = await Locks.Get("negative").AcquireAsync(TransactionNode.Patience);
+        await using var held = await Locks.Get("negative").AcquireAsync(Patience);
         foreach (var negative in new[] { Negative, TimeSpan.MinValue, TimeSpan.FromTicks(-1) })
         {
             foreach (var (name, call) in Calls())
@@ -133,7 +133,7 @@ public sealed class TimeoutsSpec(TransactionNode node) : IClassFixture<Transacti
 
     private static async Task SucceedAsync(string name, Task call)
     {
-        await call.WaitAsync(TransactionNode.Patience);
+        await call.WaitAsync(Patience);
         Assert.True(call.IsCompletedSuccessfully, name);
     }
 }

@@ -16,8 +16,6 @@ public sealed class TransactionNode : IAsyncLifetime
     /// <summary>A state machine on this node.</summary>
     public const string Counter = "counter";
 
-    public static readonly TimeSpan Patience = TestCluster.Patience;
-
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
     // The same in each life: a participant is found again by its address.
@@ -74,7 +72,7 @@ public sealed class TransactionNode : IAsyncLifetime
     {
         System.Stop(actor);
         var guardian = ((ExtendedActorSystem)System).Guardian;
-        await WaitUntilAsync(() => guardian.GetChild([actor.Path.Name]).IsNobody());
+        await UntilAsync(() => guardian.GetChild([actor.Path.Name]).IsNobody());
     }
 
     /// <summary>Begins a transaction of these participants.</summary>
@@ -132,14 +130,6 @@ public sealed class TransactionNode : IAsyncLifetime
     /// </summary>
     public long CountEvents(string persistenceId) =>
         (long)Execute($"SELECT count(*) FROM journal WHERE persistence_id = '{persistenceId}' AND deleted = 0")!;
-
-    /// <summary>Waits until something is so; fails if it takes too long.</summary>
-    public static async Task WaitUntilAsync(Func<bool> isSo)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while (!isSo())
-            await Task.Delay(20, patience.Token);
-    }
 
     public async Task DisposeAsync()
     {

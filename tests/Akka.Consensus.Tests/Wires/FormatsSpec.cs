@@ -48,7 +48,7 @@ public sealed class FormatsSpec
         {
             // A token is an index of the log, which goes on from where it ended.
             await voter.LockOnceAsync();
-            await using var next = await ReplicatedLocks.Get(voter.System).Get("next").AcquireAsync(TestCluster.Patience);
+            await using var next = await ReplicatedLocks.Get(voter.System).Get("next").AcquireAsync(Patience);
             Assert.InRange(next.Token.Value, 2 * Locks, long.MaxValue);
             Assert.Equal("first", await ConsensusRegister.Get(voter.System).DecideAsync("decided", "second"));
         }

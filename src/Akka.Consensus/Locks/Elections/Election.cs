@@ -17,7 +17,7 @@ internal sealed class Election(string name, ReplicatedLocks locks) : IElection
     public async Task<Leadership> CampaignAsync(string value, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(value);
-        var all = new ReplicatedLock(new Acquire(_lock, Waits: true), new LockOptions { Value = value }.Checked(), locks);
+        var all = new ReplicatedLock(new Acquire(_lock, Waits: true), new LockOptions { Value = value }.Checked(), locks.Client);
         return new Leadership(name, value, await all.AcquireAsync(timeout, cancellationToken).ConfigureAwait(false));
     }
 
@@ -26,7 +26,7 @@ internal sealed class Election(string name, ReplicatedLocks locks) : IElection
     {
         // Each enumeration has its own observer.
         await foreach (var change in new Observer(new Log(_lock, consistency, locks),
-            locks.ObserveInterval).RunAsync(cancellationToken).ConfigureAwait(false))
+            locks.Client.Settings.ObserveInterval).RunAsync(cancellationToken).ConfigureAwait(false))
             yield return change;
     }
 
@@ -47,7 +47,7 @@ internal sealed class Election(string name, ReplicatedLocks locks) : IElection
         /// </summary>
         private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);
 
-        public int Epoch => locks.Epoch;
+        public int Epoch => locks.Client.Transport.Epoch;
 
         public Task<EventPage> ReadAsync(EventPosition after, bool isNewest, CancellationToken cancellationToken) =>
             locks.ListEventsAsync(after, lockName, isNewest

@@ -6,18 +6,18 @@ using Akka.Consensus.Simulation.Exploration.Specs;
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 
 /// <summary>
-/// The states of an acceptor. Its messages are read thus: a promise is a 1b, an answer to an accept a 2b; a promise also tells of the
-/// vote that came before it. A promise may be read as nothing as well, if its proposer takes it only once it leads: what it brings about
-/// is that the acceptor is asked for its vote, which in Paxos.tla everyone is, without a 1b.
+/// The states of an acceptor. A promise maps to a 1b, and also reports the preceding vote. An answer to an accept maps to a 2b. A promise
+/// may also map to no message, if its proposer receives it only when it already leads. Its only effect then is that the acceptor is asked
+/// for its vote, and Paxos.tla asks every acceptor without a 1b.
 /// </summary>
 internal sealed class AcceptorStates : CoreStates<Acceptor>
 {
     private static readonly Vote NoVote = new(PaxosMessage.None, PaxosMessage.None);
 
-    /// <summary>What is remembered of an acceptor.</summary>
+    /// <summary>The auxiliary state of an acceptor.</summary>
     /// <param name="Last">Its last vote.</param>
-    /// <param name="Counted">The ballots whose promise is read as a 1b.</param>
-    /// <param name="Uncounted">The ballots whose promise is read as nothing.</param>
+    /// <param name="Counted">The ballots whose promise maps to a 1b.</param>
+    /// <param name="Uncounted">The ballots whose promise maps to no message.</param>
     private sealed record AcceptorNotes(Vote Last, NumberSet Counted, NumberSet Uncounted);
 
     private sealed record Vote(int Ballot, int Value);
@@ -27,7 +27,7 @@ internal sealed class AcceptorStates : CoreStates<Acceptor>
         public override string ToString() => "time passes";
     }
 
-    /// <summary>The states of an acceptor that has just been let in.</summary>
+    /// <summary>The states of an acceptor that has just been admitted.</summary>
     public AcceptorStates(int role, CoreScope scope, Packets packets)
         : base(role, scope, packets) => FindFirst(new Genesis(Self, scope.Members, scope.IncarnationOf(Self)), new Admitted());
 
@@ -68,7 +68,7 @@ internal sealed class AcceptorStates : CoreStates<Acceptor>
 
     protected override (Row Row, object Notes) Note(Acceptor core, object what, IEvent stored, object notes)
     {
-        // Chosen entries that were fetched are no vote where they are stored under an old ballot.
+        // Fetched chosen entries are not a vote if they are stored under an old ballot.
         if (stored is not Appended appended || (what is not Packet { Message: Accept } && appended.Ballot < core.Promised))
             return (new Row(stored, null), notes);
         var vote = new Vote(CoreScope.NumberOf(appended.Ballot), FirstEntry(core));

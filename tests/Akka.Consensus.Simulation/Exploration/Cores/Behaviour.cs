@@ -1,30 +1,30 @@
 
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 
-/// <summary>What one role may do with the messages that there are for it, as others can see it.</summary>
-/// <param name="Moves">The states in which it has just sent something new, or turned out to be wrong.</param>
-/// <param name="Full">The state that stands for this one; this one itself, if there are moves.</param>
+/// <summary>The externally visible moves of one role, given the messages addressed to it.</summary>
+/// <param name="Moves">The states in which it has just sent a new message or violated a rule.</param>
+/// <param name="Full">The state that represents this one; the state itself if there are moves.</param>
 internal sealed record Options(IReadOnlyList<RoleState> Moves, RoleState Full);
 
 /// <summary>
-/// The behaviour of one role. Others see only what it sends: so the steps in between are taken as one with the step that sends, and
-/// states are left out that make no difference to others. Messages being never taken away, a role that can get from one state to another
-/// by itself can do all that it could do there.
+/// The behaviour of one role. Other roles see only what it sends. Internal steps are therefore merged with the step that sends, and states
+/// that make no difference to other roles are omitted. Messages are never removed, so a role that can reach another state by itself can do
+/// everything that it could do in that state.
 /// </summary>
 internal sealed class Behaviour(RoleStates states)
 {
     private readonly Dictionary<(int State, NumberSet Inbox), Options> _options = [];
     private readonly Dictionary<(int State, NumberSet Inbox), Reach> _reaches = [];
 
-    /// <summary>How far a role gets without sending anything new.</summary>
-    /// <param name="States">The states that it gets to, in order.</param>
-    /// <param name="Next">The states that come next: in them it has sent something, or turned out to be wrong.</param>
+    /// <summary>The states that a role can reach without sending a new message.</summary>
+    /// <param name="States">The reachable states, sorted.</param>
+    /// <param name="Next">Their successors in which it has sent a new message or violated a rule.</param>
     private sealed record Reach(int[] States, int[] Next)
     {
         public bool Contains(int state) => Array.BinarySearch(States, state) >= 0;
     }
 
-    /// <summary>What the role may do.</summary>
+    /// <summary>The possible moves of the role.</summary>
     public Options Of(RoleState state, NumberSet inbox)
     {
         if (_options.TryGetValue((state.Number, inbox), out var known))
@@ -34,7 +34,7 @@ internal sealed class Behaviour(RoleStates states)
         return _options[(state.Number, inbox)] = options;
     }
 
-    /// <summary>A shortest way to one of the moves, for a person to read.</summary>
+    /// <summary>A shortest path to one of the moves, in readable form.</summary>
     public IReadOnlyList<string> WayTo(RoleState from, NumberSet inbox, RoleState to)
     {
         var ways = new Dictionary<int, (RoleState Before, RoleStep Step)>();
@@ -56,8 +56,9 @@ internal sealed class Behaviour(RoleStates states)
     }
 
     /// <summary>
-    /// The state that is as this one, with an answer sent that changes nothing: the role has sent nothing that the specification knows
-    /// of, and can get back to where it was. It can do all that this one can. Null if every such answer was sent.
+    /// The state that equals this one, except that an answer without effect was sent: the answer maps to no new message of the
+    /// specification, and the role can return to its previous state. That state allows everything that this one does. Null if all such
+    /// answers were sent.
     /// </summary>
     private RoleState? Answered(RoleState state, NumberSet inbox)
     {
@@ -76,7 +77,7 @@ internal sealed class Behaviour(RoleStates states)
         return null;
     }
 
-    /// <summary>Of the states that the role can go to and come back from, the first that was found; null if that is this one.</summary>
+    /// <summary>The lowest-numbered state that the role can reach and return from; null if that is this state.</summary>
     private RoleState? First(RoleState state, NumberSet inbox)
     {
         foreach (var other in ReachOf(state, inbox).States)
@@ -90,7 +91,7 @@ internal sealed class Behaviour(RoleStates states)
         return null;
     }
 
-    /// <summary>The states that come next, but for those that the role can get to from another of them.</summary>
+    /// <summary>The successor states, except those that the role can reach from another successor.</summary>
     private List<RoleState> Moves(RoleState state, NumberSet inbox)
     {
         var next = ReachOf(state, inbox).Next;

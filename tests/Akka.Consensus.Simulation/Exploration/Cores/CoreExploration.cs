@@ -4,16 +4,16 @@ using Akka.Consensus.Simulation.Exploration.Specs;
 
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 
-/// <summary>What came of exploring a small world of cores.</summary>
+/// <summary>The result of exploring a small model of cores.</summary>
 /// <param name="Cores">The states of the cores.</param>
 /// <param name="Reached">How many states of the specification they reached.</param>
 /// <param name="Expected">How many states the specification has.</param>
 internal sealed record CoreResult(Explored Cores, int Reached, int Expected);
 
-/// <summary>A small world of cores, to be explored and held against its specification.</summary>
-/// <param name="Name">What is special about it.</param>
+/// <summary>A small model of cores, to be explored and checked against its specification.</summary>
+/// <param name="Name">What distinguishes this model.</param>
 /// <param name="SpecName">The specification.</param>
-/// <param name="Scope">The world.</param>
+/// <param name="Scope">The model.</param>
 internal sealed record CoreExploration(string Name, string SpecName, CoreScope Scope)
 {
     private const string Paxos = "Paxos.tla";
@@ -32,7 +32,7 @@ internal sealed record CoreExploration(string Name, string SpecName, CoreScope S
         $"{Scope.Members.Count} nodes, {Many(Scope.Spec.Ballots, "ballot")}, {Many(Scope.Proposable.Count, "value")}, {Name}";
 
     /// <summary>
-    /// First the published sizes of Paxos.tla, then what it does not know of: learning what is chosen, impatience, empty logs.
+    /// First the published sizes of Paxos.tla, then behaviour that it does not cover: learning chosen values, timeouts, empty logs.
     /// </summary>
     public static IReadOnlyList<CoreExploration> All { get; } =
     [

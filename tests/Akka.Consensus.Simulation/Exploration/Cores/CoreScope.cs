@@ -7,9 +7,9 @@ using Akka.Consensus.Simulation.Log;
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 
 /// <summary>
-/// A small world of shipping cores, the specification that they must keep to, and what may happen. In every world any message may be
-/// lost, doubled or late, and any acceptor or proposer may crash at any time. What one world leaves out another has: all of it in one
-/// would be too much.
+/// A small model of production cores: the specification that they must refine, and the events that may occur. In every model, any message
+/// may be lost, duplicated or delayed, and any acceptor or proposer may crash at any time. What one model omits, another covers: a single
+/// model with everything would be too large.
 /// </summary>
 internal class CoreScope
 {
@@ -24,8 +24,8 @@ internal class CoreScope
     }
 
     /// <summary>
-    /// The specification: how many acceptors, ballots and values there are, and whether a log may be empty. If not, messages that say so
-    /// are lost.
+    /// The specification: the numbers of acceptors, ballots and values, and whether a log may be empty. If it may not, messages that
+    /// propose an empty log are lost.
     /// </summary>
     public PaxosSpec Spec { get; }
 
@@ -41,26 +41,25 @@ internal class CoreScope
     /// <summary>The value that stands for an empty log; <see cref="PaxosMessage.None"/> where there is none.</summary>
     public int NoEntry => Spec.IsEmpty(LogPaxosSpec.Empty) ? LogPaxosSpec.Empty : PaxosMessage.None;
 
-    /// <summary>How many nodes lead. They have the ballots in turn.</summary>
+    /// <summary>The number of nodes that lead. Ballots are assigned to them round-robin.</summary>
     public int Leaders { get; init; }
 
     /// <summary>
-    /// How many ballots, from the first on, have a leader that hears of votes. From the others nobody learns what is chosen.
+    /// The number of ballots, from the first, whose leader receives votes. In the other ballots no role learns what is chosen.
     /// </summary>
     public int CountedBallots { get; init; }
 
     /// <summary>
-    /// Whether a leader hears of promises that were told again after a vote in its ballot. Only a prepare that is doubled and late brings
-    /// them about.
+    /// Whether a leader receives promises that were sent again after a vote in its ballot. Only a duplicated, late prepare causes them.
     /// </summary>
     public bool HasLatePromises { get; init; } = true;
 
-    /// <summary>
-    /// How often a proposer waits, with nothing happening to it, for as long as it has patience: then it asks again, or asks another.
-    /// </summary>
+    /// <summary>How often a proposer may time out while it receives nothing. It then asks again, or asks another acceptor.</summary>
     public int Waits { get; init; }
 
-    /// <summary>Whether an acceptor is wrong as soon as it tells what its journal does not hold (P8). If not, it has to do harm.</summary>
+    /// <summary>
+    /// Whether it is a violation (P8) for an acceptor to report what its journal does not hold. If not, only the consequences are detected.
+    /// </summary>
     public bool ChecksJournals { get; init; } = true;
 
     /// <summary>The cores.</summary>
@@ -69,10 +68,10 @@ internal class CoreScope
     /// <summary>The settings of the cores.</summary>
     public GroupSettings Settings { get; init; } = new();
 
-    /// <summary>How many roles there are: the acceptors of all nodes, then the proposers of those that lead.</summary>
+    /// <summary>The number of roles: first the acceptors of all nodes, then the proposers of the nodes that lead.</summary>
     public int Roles => Members.Count + Leaders;
 
-    /// <summary>The number of a role; null if it has no part here.</summary>
+    /// <summary>The number of a role; null if it is not part of the model.</summary>
     public int? NumberOf(RoleAddress address)
     {
         for (var role = 0; role < Roles; role++)
@@ -95,15 +94,15 @@ internal class CoreScope
     /// <summary>The ballot with a number.</summary>
     public Ballot BallotOf(int number) => new(number + 1, Members[number % Leaders]);
 
-    /// <summary>The number of a ballot; <see cref="PaxosMessage.None"/> for the one below all.</summary>
+    /// <summary>The number of a ballot; <see cref="PaxosMessage.None"/> for the zero ballot.</summary>
     public static int NumberOf(Ballot ballot) => (int)ballot.Round - 1;
 
     /// <summary>
-    /// How all messages of a node mark its journal. How much is in it is left out: that is for a node that lost its journal, which is
-    /// none of these.
+    /// The journal mark in all messages of a node. The position is omitted: it only matters when a node loses its journal, which does not
+    /// happen in these models.
     /// </summary>
     public JournalMark MarkOf(NodeId node) => new(IncarnationOf(node), 0);
 
-    /// <summary>The number with which a node's journal was begun.</summary>
+    /// <summary>The incarnation number of a node's journal.</summary>
     public long IncarnationOf(NodeId node) => NumberOf(RoleAddress.Acceptor(node))!.Value + 1;
 }

@@ -3,9 +3,9 @@ using Akka.Consensus.Simulation.Exploration.Engine;
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 
 /// <summary>
-/// The shipping acceptors and proposers of a small world. Messages are never taken out of the set of those that were sent; so they may be
-/// lost, doubled, and come in any order. A step is what one role does until it has sent something new. See <see cref="Behaviour"/> for
-/// which states are told apart.
+/// The production acceptors and proposers of a small model. Messages are never removed from the set of sent messages, so they may be lost,
+/// duplicated and reordered. A step is everything that one role does until it sends a new message. See <see cref="Behaviour"/> for which
+/// states are distinguished.
 /// </summary>
 internal sealed class CoreSpec : ISpec
 {
@@ -72,7 +72,7 @@ internal sealed class CoreSpec : ISpec
 
     public string Describe(ReadOnlySpan<ulong> state) => _scope.Spec.Describe(_refinement.StateOf(ToldIn(state)));
 
-    /// <summary>Has every role send the answers that change nothing.</summary>
+    /// <summary>Makes every role send its answers that have no effect.</summary>
     private void Answer(Span<int> numbers)
     {
         for (var hasChanged = true; hasChanged;)

@@ -4,8 +4,8 @@ using Akka.Consensus.Core;
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 
 /// <summary>
-/// The states of one role with a shipping core in it. Events become durable one after the other, each by a step of its own. The role may
-/// crash at any time: then it keeps any number of the events that wait for the disk, and what waited for them to be durable is not sent.
+/// The states of one role that runs a production core. Events become durable in order, each in a separate step. The role may crash at any
+/// time. It then keeps any prefix of its pending events, and messages that waited for them are not sent.
 /// </summary>
 internal abstract class CoreStates<TCore>(int role, CoreScope scope, Packets packets) : RoleStates
 {
@@ -14,46 +14,46 @@ internal abstract class CoreStates<TCore>(int role, CoreScope scope, Packets pac
     /// <summary>The number of this role: the acceptors come first, in the order of their nodes, then the proposers.</summary>
     protected int Role => role;
 
-    /// <summary>The world that it is in.</summary>
+    /// <summary>The model that the role belongs to.</summary>
     protected CoreScope Scope => scope;
 
-    /// <summary>A core as it is made.</summary>
+    /// <summary>Creates a new core.</summary>
     protected abstract TCore Create();
 
-    /// <summary>Gives a core back an event.</summary>
+    /// <summary>Replays a stored event into a core.</summary>
     protected abstract void Recover(TCore core, IEvent stored);
 
-    /// <summary>Starts a core that has been given back all its events.</summary>
+    /// <summary>Starts a core that has replayed all its events.</summary>
     protected abstract void Start(TCore core, Effects effects);
 
-    /// <summary>Has something happen to a core: a <see cref="Packet"/>, or one of <see cref="Chances"/>.</summary>
+    /// <summary>Gives a core an input: a <see cref="Packet"/>, or one of <see cref="Chances"/>.</summary>
     protected abstract void Tell(TCore core, object what, Effects effects);
 
-    /// <summary>What may happen to a core but for messages and its disk.</summary>
+    /// <summary>The possible inputs of a core, other than messages and disk events.</summary>
     protected abstract IEnumerable<object> Chances(TCore core, RoleState state);
 
-    /// <summary>Whether a message may come now.</summary>
+    /// <summary>Whether a message may be delivered now.</summary>
     protected virtual bool MayCome(TCore core, Packet packet) => true;
 
     /// <summary>The notes after a start.</summary>
-    /// <param name="stored">The last note that a row of the journal has; null if none has one.</param>
-    /// <param name="notes">The notes before; null before the first start.</param>
+    /// <param name="stored">The note of the last journal row that has one; null if none has.</param>
+    /// <param name="notes">The previous notes; null before the first start.</param>
     protected abstract object NotesAfterStart(object? stored, object? notes);
 
-    /// <summary>The ways to read what a core wants done, each as the notes that it leads to.</summary>
+    /// <summary>The possible interpretations of a core's effects, each given as the resulting notes.</summary>
     protected virtual IEnumerable<object> Readings(TCore core, RoleState state, object what, IReadOnlyList<Effect> effects) =>
         [state.Notes];
 
-    /// <summary>The row for an event, and the notes then.</summary>
+    /// <summary>The row for an event, and the resulting notes.</summary>
     protected virtual (Row Row, object Notes) Note(TCore core, object what, IEvent stored, object notes) => (new Row(stored, null), notes);
 
-    /// <summary>The packet for a message; null if it is lost, or for nobody here.</summary>
+    /// <summary>The packet for a message; null if the message is lost, or its receiver is not in the model.</summary>
     protected abstract Packet? Write(TCore core, RoleAddress to, IMessage message, object notes);
 
-    /// <summary>Why it is wrong that a packet leaves while the journal would restore this core (P8); null if it is right.</summary>
+    /// <summary>Why sending a packet violates P8, given the core that the journal would restore; null if it does not.</summary>
     protected abstract string? Refute(TCore restored, Packet packet);
 
-    /// <summary>Finds the state in which nothing has happened yet.</summary>
+    /// <summary>Creates the initial state.</summary>
     protected void FindFirst(params IEnumerable<IEvent> journal) => Start(new RoleState
     {
         Journal = [.. journal.Select(e => new Row(e, null))],
@@ -116,7 +116,7 @@ internal abstract class CoreStates<TCore>(int role, CoreScope scope, Packets pac
         if (effect.Kind == EffectKind.Send || state.Waiting.IsEmpty)
             return Send(state, packet);
 
-        // What is sent twice is the same message: the one that waits already leaves first.
+        // A message that is sent twice is the same message, and the copy that is already waiting leaves first.
         return state.Waiting.Contains(packet) ? state : state with { Waiting = state.Waiting.Add(packet) };
     }
 
@@ -174,7 +174,7 @@ internal abstract class CoreStates<TCore>(int role, CoreScope scope, Packets pac
         return core;
     }
 
-    /// <summary>The core that a journal makes, and what it finds wrong with that.</summary>
+    /// <summary>The core restored from a journal, and any invariant violation that it detects.</summary>
     private (TCore Core, string? Wrong) Restore(ImmutableArray<Row> journal)
     {
         var core = Create();

@@ -6,14 +6,14 @@ namespace Akka.Consensus.Simulation.Exploration.Cores;
 /// <summary>A set of small numbers. Immutable.</summary>
 internal readonly record struct NumberSet(ulong First, ulong Second, ulong Third, ulong Fourth) : IEnumerable<int>
 {
-    /// <summary>No number of a set is as high as this.</summary>
+    /// <summary>The exclusive upper bound of the numbers in a set.</summary>
     public const int Limit = 256;
 
-    /// <summary>All that is in one or the other.</summary>
+    /// <summary>The union of two sets.</summary>
     public static NumberSet operator |(NumberSet left, NumberSet right) =>
         new(left.First | right.First, left.Second | right.Second, left.Third | right.Third, left.Fourth | right.Fourth);
 
-    /// <summary>The set with one number more.</summary>
+    /// <summary>The set with a number added.</summary>
     public NumberSet With(int number)
     {
         var bit = 1UL << number;

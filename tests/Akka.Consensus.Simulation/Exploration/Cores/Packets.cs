@@ -4,9 +4,9 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 
-/// <summary>A message that has left, with what its reader must know to read it as one of the specification.</summary>
+/// <summary>A sent message, with the information needed to map it to the specification.</summary>
 /// <param name="From">The number of the role that sent it.</param>
-/// <param name="To">The number of the role that it is for.</param>
+/// <param name="To">The number of the receiving role.</param>
 /// <param name="Message">The message.</param>
 internal sealed record Packet(int From, int To, IMessage Message)
 {
@@ -17,11 +17,11 @@ internal sealed record Packet(int From, int To, IMessage Message)
     public NumberSet Tells { get; init; }
 
     /// <summary>
-    /// The first entry of its sender's log, if it says that this is chosen, which it need not carry; null if it does not say so.
+    /// The first entry of the sender's log, if the message reports it as chosen; otherwise null. The message need not carry the entry.
     /// </summary>
     public int? CallsChosen { get; init; }
 
-    /// <summary>Whether it is a promise that is read as none. See <see cref="AcceptorStates"/>.</summary>
+    /// <summary>Whether it is a promise that maps to no message. See <see cref="AcceptorStates"/>.</summary>
     public bool IsUncounted { get; init; }
 
     public override string ToString() => Message switch
@@ -36,7 +36,7 @@ internal sealed record Packet(int From, int To, IMessage Message)
     };
 }
 
-/// <summary>Every message that was ever sent, numbered by whom it is for. Messages with the same content are the same message.</summary>
+/// <summary>All messages ever sent, numbered per receiver. Messages with equal content are the same message.</summary>
 internal sealed class Packets
 {
     private readonly Dictionary<string, Packet> _known = [];
@@ -47,7 +47,7 @@ internal sealed class Packets
     /// <summary>The message for a role with a number.</summary>
     public Packet this[int to, int number] => _packets[to][number];
 
-    /// <summary>The packet with these contents: the one that is known, or else this.</summary>
+    /// <summary>Returns the known packet with this content, or adds this one.</summary>
     public Packet Find(Packet packet)
     {
         var content = Structure.Of(packet);

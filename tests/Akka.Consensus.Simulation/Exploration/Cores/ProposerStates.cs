@@ -5,15 +5,15 @@ using Akka.Consensus.Core.MultiPaxos;
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 
 /// <summary>
-/// The states of a proposer. It may be told to lead any of its node's ballots that it may still use, and to propose any value while its
-/// log is empty. Its messages are read thus: a prepare is a 1a; an accept is a 2a of the first entry of the ballot's log, whether it
-/// carries that or not.
+/// The states of a proposer. It may be asked to lead any of its node's ballots that it may still use, and to propose any value while its
+/// log is empty. A prepare maps to a 1a. An accept maps to a 2a for the first entry of the ballot's log, even if it does not carry that
+/// entry.
 /// </summary>
 internal sealed class ProposerStates : CoreStates<Proposer>
 {
-    /// <summary>What is remembered of a proposer.</summary>
-    /// <param name="FirstEntry">The first entry of its ballot's log, as far as it was told.</param>
-    /// <param name="Waits">How often it was out of patience.</param>
+    /// <summary>The auxiliary state of a proposer.</summary>
+    /// <param name="FirstEntry">The first entry of its ballot's log, if it has received one.</param>
+    /// <param name="Waits">How often it has timed out.</param>
     private sealed record ProposerNotes(int FirstEntry, int Waits);
 
     private sealed record Lead(Ballot Ballot)
@@ -33,7 +33,7 @@ internal sealed class ProposerStates : CoreStates<Proposer>
 
     private NodeId Self => Scope.Members[Role - Scope.Members.Count];
 
-    /// <summary>The states of a proposer that has let in every acceptor, and has never led.</summary>
+    /// <summary>The states of a proposer that has admitted every acceptor and has never led.</summary>
     public ProposerStates(int role, CoreScope scope, Packets packets)
         : base(role, scope, packets) =>
             FindFirst(new ProposerCheckpoint(0, [.. scope.Members.Select(m => new KnownJournal(m, scope.MarkOf(m)))]));
@@ -130,7 +130,7 @@ internal sealed class ProposerStates : CoreStates<Proposer>
                     return null;
                 var tells = Scope.Spec.Messages.Propose(CoreScope.NumberOf(accept.Ballot), isEmpty ? Scope.NoEntry : first);
 
-                // Quorum rounds are for reads, of which there are none here.
+                // Quorum rounds serve reads, and the model has no reads.
                 return packet with
                 {
                     Message = accept with { Round = 0 },

@@ -3,12 +3,11 @@ using Akka.Consensus.Simulation.Exploration.Specs;
 
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 
-/// <summary>Holds what cores have told against the specification.</summary>
+/// <summary>Checks the messages that the cores have sent against the specification.</summary>
 internal sealed class Refinement(PaxosSpec spec)
 {
     /// <summary>
-    /// The most steps of the specification that one step of a core may stand for: a promise may also tell of a vote that was not told
-    /// before.
+    /// The maximum number of specification steps for one step of a core: a promise may also report a vote that was not reported before.
     /// </summary>
     private const int MostSteps = 2;
 
@@ -18,7 +17,7 @@ internal sealed class Refinement(PaxosSpec spec)
     /// <summary>How many states of the specification were reached.</summary>
     public int Reached => _violations.Count;
 
-    /// <summary>Why the cores must not have told all this; null if they may.</summary>
+    /// <summary>The invariant that this set of sent messages violates; null for none.</summary>
     public string? Violation(NumberSet told)
     {
         if (!_violations.TryGetValue(told, out var violation))
@@ -26,7 +25,7 @@ internal sealed class Refinement(PaxosSpec spec)
         return violation;
     }
 
-    /// <summary>Whether the specification has a way from one state to the other that tells nothing else.</summary>
+    /// <summary>Whether the specification has a path from one state to the other that sends no other messages.</summary>
     public bool IsWay(NumberSet before, NumberSet after)
     {
         if (before == after)
@@ -39,7 +38,7 @@ internal sealed class Refinement(PaxosSpec spec)
     /// <summary>Whether a value is chosen.</summary>
     public bool IsChosen(NumberSet told, int value) => spec.IsChosen(StateOf(told), value);
 
-    /// <summary>The state of the specification in which just these messages were sent: its other variables follow from them.</summary>
+    /// <summary>The state of the specification in which exactly these messages were sent. They determine its other variables.</summary>
     public ulong[] StateOf(NumberSet told)
     {
         var state = new ulong[spec.Words];

@@ -9,8 +9,8 @@ using Promise = Akka.Consensus.Core.SinglePaxos.Promise;
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 
 /// <summary>
-/// The states of a register's acceptor. Its messages are read thus: a promise is a 1b, and an answer to an accept a 2b. A promise also
-/// tells of the vote that came before it; where that was given in the promised ballot already, it tells of nothing else.
+/// The states of a register's acceptor. A promise maps to a 1b, and an answer to an accept maps to a 2b. A promise also reports the
+/// preceding vote. If that vote was cast in the promised ballot, the promise maps only to the vote.
 /// </summary>
 internal sealed class RegisterAcceptorStates : CoreStates<Acceptor>
 {

@@ -11,9 +11,8 @@ using RoundsReserved = Akka.Consensus.Core.SinglePaxos.RoundsReserved;
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 
 /// <summary>
-/// The states of a register's proposer. It may be told to propose any value while it has nothing to do, as long as the specification knows
-/// its next ballot. Its messages are read thus: a prepare is a 1a, an accept a 2a. What it tells its learner is for nobody here, and is
-/// judged.
+/// The states of a register's proposer. While it is idle it may be asked to propose any value, if its next ballot is in the specification.
+/// A prepare maps to a 1a, and an accept to a 2a. Messages to its learner are checked, but the model has no learner.
 /// </summary>
 internal sealed class RegisterProposerStates : CoreStates<Proposer>
 {

@@ -6,8 +6,8 @@ using Akka.Consensus.Simulation.Registers;
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 
 /// <summary>
-/// A small world of one register: the shipping acceptors and proposers of single-decree Paxos. Whoever leads may be told to propose any
-/// value. A ballot that is higher than those of the specification is lost. Questions, which need no ballot, are left out.
+/// A small model of one register, with the production acceptors and proposers of single-decree Paxos. Each leader may be asked to propose
+/// any value. Messages of ballots beyond the specification are lost. Reads, which need no ballot, are omitted.
 /// </summary>
 internal sealed class RegisterScope(PaxosSpec spec) : CoreScope(spec)
 {
@@ -17,7 +17,7 @@ internal sealed class RegisterScope(PaxosSpec spec) : CoreScope(spec)
     /// <summary>The cores. Rounds are reserved one at a time, so that few are lost.</summary>
     public RegisterCores Registers { get; init; } = new() { RoundsReserved = 1 };
 
-    /// <summary>Proposers do not wait: there is no time here.</summary>
+    /// <summary>Proposers do not back off, because the model has no time.</summary>
     public RegisterLimits Limits { get; } = RegisterLimits.Standard with { MinBackoff = TimeSpan.Zero, MaxBackoff = TimeSpan.Zero };
 
     /// <inheritdoc/>
@@ -29,10 +29,10 @@ internal sealed class RegisterScope(PaxosSpec spec) : CoreScope(spec)
     public override RoleStates StatesOf(int role, Packets packets) =>
         role < Members.Count ? new RegisterAcceptorStates(role, this, packets) : new RegisterProposerStates(role, this, packets);
 
-    /// <summary>The number of a ballot: every leader has one in each round. May be higher than any of the specification.</summary>
+    /// <summary>The number of a ballot. Every leader has one ballot per round. The number may exceed the specification's range.</summary>
     public int BallotNumber(Ballot ballot) => ((int)ballot.Round - 1) * Leaders + Members.ToList().IndexOf(ballot.Node);
 
-    /// <summary>Whether the specification knows a ballot.</summary>
+    /// <summary>Whether a ballot is within the specification's range.</summary>
     public bool IsKnown(Ballot ballot) => BallotNumber(ballot) < Spec.Ballots;
 
     /// <summary>The value with a number.</summary>

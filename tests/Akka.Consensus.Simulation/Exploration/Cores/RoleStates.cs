@@ -3,9 +3,7 @@ using System.Text;
 
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 
-/// <summary>
-/// The states of one role, as far as they were asked for, and the steps between them. Each is found once; not thread-safe.
-/// </summary>
+/// <summary>The states of one role and the steps between them, computed on demand and cached. Not thread-safe.</summary>
 internal abstract class RoleStates
 {
     private readonly List<RoleState> _all = [];
@@ -14,10 +12,10 @@ internal abstract class RoleStates
     private readonly Dictionary<string, RoleState> _byContent = [];
     private readonly Dictionary<string, int> _memories = [];
 
-    /// <summary>The state with a number. That in which nothing has happened yet has the number 0.</summary>
+    /// <summary>The state with a number. The initial state has the number 0.</summary>
     public RoleState this[int number] => _all[number];
 
-    /// <summary>Takes a message.</summary>
+    /// <summary>The steps in which the role receives a message.</summary>
     public IReadOnlyList<RoleStep> Take(RoleState state, int packet)
     {
         if (_taken[state.Number].Length <= packet)
@@ -30,7 +28,7 @@ internal abstract class RoleStates
         return _taken[state.Number][packet] ??= [.. FindTaking(state, packet)];
     }
 
-    /// <summary>What can happen to a role with nothing from outside: its disk has written, it crashed, time has passed ...</summary>
+    /// <summary>The steps that need no message, such as a completed write, a crash or a timeout.</summary>
     public IReadOnlyList<RoleStep> Go(RoleState state) => _gone[state.Number] ??= [.. FindGoing(state)];
 
     /// <summary>See <see cref="Take"/>.</summary>
@@ -39,9 +37,9 @@ internal abstract class RoleStates
     /// <summary>See <see cref="Go"/>.</summary>
     protected abstract IEnumerable<RoleStep> FindGoing(RoleState state);
 
-    /// <summary>The state with these contents: the one that is known, or else this.</summary>
+    /// <summary>Returns the known state with this content, or adds this one.</summary>
     /// <param name="state">The contents.</param>
-    /// <param name="memory">All that it remembers.</param>
+    /// <param name="memory">Its internal state, as text.</param>
     protected RoleState Find(RoleState state, string memory)
     {
         if (!_memories.TryGetValue(memory, out var number))

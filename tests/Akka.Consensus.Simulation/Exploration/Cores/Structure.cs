@@ -10,8 +10,8 @@ using Akka.Consensus.Core.MultiPaxos;
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 
 /// <summary>
-/// Writes down everything that an object holds, its private fields too: two cores with the same text will do the same from now on. No
-/// field can be forgotten, and one that is added to a core is taken in by itself.
+/// Writes the whole content of an object as text, including private fields. Two cores with the same text behave the same from then on. No
+/// field can be missed: one that is added to a core is included automatically.
 /// </summary>
 internal static class Structure
 {
@@ -90,13 +90,13 @@ internal static class Structure
         text.Append('[').AppendJoin(' ', written).Append(']');
     }
 
-    /// <summary>The order in which a hash table gives its items is an accident, not a part of its content.</summary>
+    /// <summary>The iteration order of a hash table is not part of its content.</summary>
     private static bool HasNoOrder(Type type) =>
         type.IsGenericType && (type.GetGenericTypeDefinition() == typeof(Dictionary<,>)
             || type.GetGenericTypeDefinition() == typeof(HashSet<>));
 
     /// <summary>
-    /// Reads each field of a type, and of those that it derives from; not what is the same for every role in every state.
+    /// Returns readers for the fields of a type and its base types, except fields that are the same for every role in every state.
     /// </summary>
     private static Func<object, object?>[] FieldsOf(Type type)
     {

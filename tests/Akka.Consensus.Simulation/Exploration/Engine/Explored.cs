@@ -1,28 +1,28 @@
 
 namespace Akka.Consensus.Simulation.Exploration.Engine;
 
-/// <summary>What came of an exploration.</summary>
-/// <param name="States">Every state that can be reached; fewer if something was found wrong.</param>
-/// <param name="Steps">How many steps there are between them, those that change nothing among them.</param>
-/// <param name="Depth">How many states the longest of the shortest ways from the first state has, that one included.</param>
-/// <param name="Counterexample">The shortest way to something wrong; null if nothing is.</param>
+/// <summary>The result of an exploration.</summary>
+/// <param name="States">All reachable states; fewer if a violation was found.</param>
+/// <param name="Steps">The number of steps between them, including stuttering steps.</param>
+/// <param name="Depth">The number of states on the longest of the shortest paths from the initial state, including that state.</param>
+/// <param name="Counterexample">The shortest path to a violation; null if there is none.</param>
 internal sealed record Explored(StateStore States, long Steps, int Depth, Counterexample? Counterexample)
 {
     /// <summary>How many states there are.</summary>
     public int Distinct => States.Count;
 }
 
-/// <summary>A shortest way from the first state to something that must not be.</summary>
-/// <param name="Wrong">What is wrong.</param>
-/// <param name="Trace">The steps of the way, and between them the states.</param>
+/// <summary>A shortest path from the initial state to a violation.</summary>
+/// <param name="Wrong">The violation.</param>
+/// <param name="Trace">The steps of the path, with the states between them.</param>
 internal sealed record Counterexample(string Wrong, IReadOnlyList<TracedStep> Trace);
 
 /// <summary>A step of a counterexample, and the state that it leads to.</summary>
-/// <param name="Step">What is done; empty for the first state.</param>
-/// <param name="State">The state then.</param>
+/// <param name="Step">The action; empty for the initial state.</param>
+/// <param name="State">The resulting state.</param>
 internal sealed record TracedStep(string Step, string State);
 
-/// <summary>There are more states than allowed: nothing is known of those that were not visited.</summary>
+/// <summary>The state limit was exceeded. The remaining states were not checked.</summary>
 internal sealed class StateLimitException(long limit)
     : Exception($"more than {limit} distinct states: nothing is known of the rest; allow more with --limit, or explore a smaller "
         + "configuration");

@@ -2,15 +2,15 @@
 namespace Akka.Consensus.Simulation.Exploration.Engine;
 
 /// <summary>
-/// Visits every state of a spec, breadth first, and checks the invariants in each. The order is the same in every run, and what is found
-/// wrong is reached by as few steps as can be.
+/// Visits every state of a spec, breadth first, and checks the invariants in each. The order is deterministic, and a counterexample has the
+/// fewest possible steps.
 /// </summary>
 internal static class Explorer
 {
     /// <summary>Explores a spec.</summary>
     /// <param name="spec">What to explore.</param>
-    /// <param name="limit">How many states there may be.</param>
-    /// <param name="progress">Told now and then how many states were found and how many of these were expanded.</param>
+    /// <param name="limit">The maximum number of states.</param>
+    /// <param name="progress">Called regularly with the numbers of states found and expanded.</param>
     /// <exception cref="StateLimitException">There are more states than the limit.</exception>
     public static Explored Run(ISpec spec, long limit = int.MaxValue, Action<int, int>? progress = null)
     {

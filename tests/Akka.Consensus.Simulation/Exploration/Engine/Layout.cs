@@ -1,6 +1,6 @@
 namespace Akka.Consensus.Simulation.Exploration.Engine;
 
-/// <summary>Hands out the bits of a packed state, field after field. No field lies across two words.</summary>
+/// <summary>Allocates the bits of a packed state, field by field. No field spans two words.</summary>
 internal sealed class Layout
 {
     private const int WordBits = 64;
@@ -26,10 +26,10 @@ internal sealed class Layout
 /// <summary>A small number within a packed state.</summary>
 internal readonly record struct Field(int Word, int Shift, ulong Mask)
 {
-    /// <summary>Its value.</summary>
+    /// <summary>Gets the value.</summary>
     public int Get(ReadOnlySpan<ulong> state) => (int)(state[Word] >> Shift & Mask);
 
-    /// <summary>Changes it.</summary>
+    /// <summary>Sets the value.</summary>
     public void Set(Span<ulong> state, int value) => state[Word] = state[Word] & ~(Mask << Shift) | (ulong)value << Shift;
 
     /// <summary>Whether a field of one bit is set.</summary>

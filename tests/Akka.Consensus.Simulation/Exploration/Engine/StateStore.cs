@@ -3,7 +3,7 @@ namespace Akka.Consensus.Simulation.Exploration.Engine;
 /// <summary>
 /// The distinct states that were found, numbered in that order, each with the state from which it was first reached. Not thread-safe.
 /// </summary>
-/// <remarks>A state takes its words, and 12 to 20 bytes: states are compared in full, not by a hash.</remarks>
+/// <remarks>A state takes its words plus 12 to 20 bytes. States are compared in full, not by hash.</remarks>
 internal sealed class StateStore(int words)
 {
     private const int ChunkBits = 14;
@@ -61,7 +61,7 @@ internal sealed class StateStore(int words)
             Find(this[number]) = number + 1;
     }
 
-    // The same in every process, so that a run takes as long as the one before.
+    // The hash is the same in every process, so that running times are reproducible.
     private static ulong Hash(ReadOnlySpan<ulong> state)
     {
         var hash = 0UL;

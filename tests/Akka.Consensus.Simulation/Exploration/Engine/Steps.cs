@@ -15,14 +15,14 @@ internal sealed class Steps(int words)
     /// <summary>The number that the spec gave to a step.</summary>
     public int StepAt(int index) => _steps[index].Step;
 
-    /// <summary>Why a step must not be possible; null if it may.</summary>
+    /// <summary>Why a step is illegal; null if it is legal.</summary>
     public string? WrongAt(int index) => _steps[index].Wrong;
 
     /// <summary>Adds a step.</summary>
     /// <param name="step">A number by which the spec can name it.</param>
     /// <param name="from">The state that it leaves.</param>
-    /// <param name="wrong">Why it must not be possible, where the step itself is wrong, whatever the state that it leads to.</param>
-    /// <returns>The state that it leads to, to be written; a copy of the old one at first. Good until the next call.</returns>
+    /// <param name="wrong">Why the step itself is illegal, regardless of the resulting state.</param>
+    /// <returns>The resulting state for the caller to write, initially a copy of the old one. Valid until the next call.</returns>
     public Span<ulong> Add(int step, ReadOnlySpan<ulong> from, string? wrong = null)
     {
         var offset = _steps.Count * words;
@@ -34,6 +34,6 @@ internal sealed class Steps(int words)
         return next;
     }
 
-    /// <summary>Forgets all steps.</summary>
+    /// <summary>Removes all steps.</summary>
     public void Clear() => _steps.Clear();
 }

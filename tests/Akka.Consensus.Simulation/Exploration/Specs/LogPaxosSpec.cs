@@ -1,16 +1,18 @@
 namespace Akka.Consensus.Simulation.Exploration.Specs;
 
 /// <summary>
-/// Paxos for a log that ends after its first entry. Like Paxos.tla, except that a leader whose phase 1 finds nothing first proposes the
-/// empty log, and then, in the same ballot, one entry more; and that an acceptor may vote for the empty log. Such a vote counts in phase
-/// 1: it hides votes of lower ballots, of which its ballot's leader knew that none can be chosen. So a value may be proposed here that
-/// Paxos.tla, which looks at values alone, does not let through. And an acceptor votes only as it promised.
+/// Paxos for a log of at most one entry. It differs from Paxos.tla as follows. A leader whose phase 1 finds nothing first proposes the
+/// empty log, and then one entry in the same ballot. An acceptor may vote for the empty log. Such a vote counts in phase 1: it hides votes
+/// of lower ballots, which its leader knew could not be chosen. So a value may be proposed here that Paxos.tla, which considers only
+/// values, does not allow. Also, an acceptor votes only in the ballot that it promised last.
 /// </summary>
 /// <remarks>After Sequence Paxos (Ng, Haridi, Carbone, "OmniPaxos", EuroSys 2023, §4), with logs of at most one entry.</remarks>
 internal sealed class LogPaxosSpec(int acceptors, int ballots, int values)
     : PaxosSpec(acceptors, ballots, values + 1, votesAsPromised: true)
 {
-    /// <summary>The value that stands for the empty log: the least, for a longer log of the same ballot is the newer one.</summary>
+    /// <summary>
+    /// The value that represents the empty log. It is the lowest, because within a ballot the longer log is the newer one.
+    /// </summary>
     public const int Empty = 0;
 
     public override bool IsEmpty(int value) => value == Empty;

@@ -1,8 +1,7 @@
 namespace Akka.Consensus.Simulation.Exploration.Specs;
 
-/// <summary>What holds in every state of Paxos.</summary>
-/// <remarks>Lamport, the invariant Inv of Paxos.tla, with that of Voting.tla; and what follows from it: at most one value is
-/// chosen.</remarks>
+/// <summary>The invariants of Paxos.</summary>
+/// <remarks>Lamport, the invariants Inv of Paxos.tla and Voting.tla, and their consequence: at most one value is chosen.</remarks>
 internal sealed class PaxosInvariants(PaxosSpec spec)
 {
     /// <summary>The invariant that does not hold, and why; null if all hold.</summary>
@@ -39,7 +38,7 @@ internal sealed class PaxosInvariants(PaxosSpec spec)
         _ => null,
     };
 
-    /// <summary>Whether a promise tells of a vote that was cast, and of the last one below its ballot.</summary>
+    /// <summary>Whether a promise reports a vote that was cast, and that is the last one below its ballot.</summary>
     private bool IsTrue(ReadOnlySpan<ulong> state, PaxosMessage promise)
     {
         if (promise.VotedBallot != PaxosMessage.None && !spec.HasVoted(state, promise.Acceptor, promise.VotedBallot, promise.Value))

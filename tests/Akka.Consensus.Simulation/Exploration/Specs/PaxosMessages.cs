@@ -12,16 +12,16 @@ internal enum PaxosPhase
 /// <summary>A message of the specification. Acceptors, ballots and values are counted from 0.</summary>
 /// <param name="Phase">Its kind.</param>
 /// <param name="Ballot">Its ballot.</param>
-/// <param name="Acceptor">Who sent it, in 1b and 2b; else <see cref="None"/>.</param>
+/// <param name="Acceptor">The sender of a 1b or 2b; otherwise <see cref="None"/>.</param>
 /// <param name="VotedBallot">In 1b the ballot of the sender's last vote; <see cref="None"/> if it has not voted.</param>
 /// <param name="Value">In 2a and 2b the value, in 1b that of the sender's last vote; else <see cref="None"/>.</param>
 internal readonly record struct PaxosMessage(PaxosPhase Phase, int Ballot, int Acceptor, int VotedBallot, int Value)
 {
-    /// <summary>Nobody, nothing.</summary>
+    /// <summary>No acceptor, ballot or value.</summary>
     public const int None = -1;
 }
 
-/// <summary>Every message that there can be with so many acceptors, ballots and values, numbered.</summary>
+/// <summary>All possible messages for given numbers of acceptors, ballots and values, numbered.</summary>
 internal sealed class PaxosMessages
 {
     private readonly List<PaxosMessage> _all = [];

@@ -4,20 +4,20 @@ using Akka.Consensus.Simulation.Exploration.Engine;
 namespace Akka.Consensus.Simulation.Exploration.Specs;
 
 /// <summary>
-/// Single-decree Paxos with majority quorums. Messages are never taken out of the set of those that were sent; so they may be lost,
-/// doubled, and come in any order. Proposers remember nothing: whoever sees a quorum of promises may propose.
+/// Single-decree Paxos with majority quorums. Messages are never removed from the set of sent messages, so they may be lost, duplicated and
+/// reordered. Proposers are stateless: a quorum of promises is enough to enable a proposal.
 /// </summary>
-/// <remarks>Lamport, Paxos.tla, with the ballots 0 to B-1. The variables have the names that they have there.</remarks>
+/// <remarks>Lamport, Paxos.tla, with the ballots 0 to B-1. The variables have the same names as there.</remarks>
 internal class PaxosSpec : ISpec
 {
     private readonly PaxosInvariants _invariants;
     private readonly Acceptor[] _acceptors;
     private readonly Field[] _sent;
 
-    /// <summary>The variables of an acceptor, each one higher than its value: 0 stands for none.</summary>
+    /// <summary>The variables of an acceptor, each stored as its value plus one. 0 means none.</summary>
     private readonly record struct Acceptor(Field MaxBal, Field MaxVBal, Field MaxVal);
 
-    /// <summary>The specification with so many acceptors, ballots and values.</summary>
+    /// <summary>Creates the specification for given numbers of acceptors, ballots and values.</summary>
     /// <param name="acceptors">How many acceptors, at most <see cref="MaxAcceptors"/>.</param>
     /// <param name="ballots">How many ballots.</param>
     /// <param name="values">How many values.</param>
@@ -37,7 +37,7 @@ internal class PaxosSpec : ISpec
         _invariants = new PaxosInvariants(this);
     }
 
-    /// <summary>The most acceptors whose quorums can be listed.</summary>
+    /// <summary>The maximum number of acceptors whose quorums can be enumerated.</summary>
     public static int MaxAcceptors => 15;
 
     public int Acceptors { get; }
@@ -51,14 +51,14 @@ internal class PaxosSpec : ISpec
 
     public PaxosMessages Messages { get; }
 
-    /// <summary>The least majorities, each as a set of bits.</summary>
+    /// <summary>The minimal majorities, each as a bit set.</summary>
     public IReadOnlyList<int> Quorums { get; }
 
     public int Words { get; }
 
     public void Begin(Span<ulong> state)
     {
-        // No promise, no vote, no message: all of that is 0.
+        // The initial state is all 0: no promise, no vote, no message.
     }
 
     public void Next(ReadOnlySpan<ulong> state, Steps steps)
@@ -110,7 +110,7 @@ internal class PaxosSpec : ISpec
     public bool HasVoted(ReadOnlySpan<ulong> state, int acceptor, int ballot, int value) =>
         WasSent(state, Messages.Vote(acceptor, ballot, value));
 
-    /// <summary>Whether a value stands for nothing: a vote for it does not choose it.</summary>
+    /// <summary>Whether a value represents the empty log. A vote for it does not choose it.</summary>
     public virtual bool IsEmpty(int value) => false;
 
     /// <summary>Whether a quorum has voted for a value in one ballot.</summary>
@@ -128,7 +128,7 @@ internal class PaxosSpec : ISpec
         return false;
     }
 
-    /// <summary>Sends a message, and changes what its sender remembers.</summary>
+    /// <summary>Sends a message, and updates the sender's variables.</summary>
     public void Send(Span<ulong> state, int number)
     {
         var message = Messages[number];
@@ -143,7 +143,7 @@ internal class PaxosSpec : ISpec
         acceptor.MaxVal.Set(state, message.Value + 1);
     }
 
-    /// <summary>Phase2a: nothing was proposed in the ballot, and a quorum's promises show that the value may be.</summary>
+    /// <summary>Phase2a: nothing was proposed in the ballot, and a quorum's promises allow the value.</summary>
     protected virtual bool MayPropose(ReadOnlySpan<ulong> state, int ballot, int value) =>
         !WasProposed(state, ballot) && (IsNewest(state, ballot, value) || IsNewest(state, ballot, PaxosMessage.None));
 
@@ -165,7 +165,7 @@ internal class PaxosSpec : ISpec
     }
 
     /// <summary>
-    /// Whether a value is that of the newest vote of which the promises of some quorum tell; <see cref="PaxosMessage.None"/> for no vote.
+    /// Whether a value is that of the newest vote reported in some quorum's promises; <see cref="PaxosMessage.None"/> means no vote.
     /// </summary>
     protected bool IsNewest(ReadOnlySpan<ulong> state, int ballot, int value)
     {
@@ -178,7 +178,7 @@ internal class PaxosSpec : ISpec
         return false;
     }
 
-    /// <summary>The newest vote of which a quorum's promises tell; null if a promise of one of its members is missing.</summary>
+    /// <summary>The newest vote reported in a quorum's promises; null if a member's promise is missing.</summary>
     private (int Ballot, int Value)? NewestVote(ReadOnlySpan<ulong> state, int ballot, int quorum)
     {
         var newest = (Ballot: PaxosMessage.None, Value: PaxosMessage.None);
@@ -200,7 +200,7 @@ internal class PaxosSpec : ISpec
         && message.VotedBallot == MaxVBal(state, message.Acceptor) && message.Value == MaxVal(state, message.Acceptor)
         && WasSent(state, Messages.Prepare(message.Ballot));
 
-    /// <summary>The vote of which an acceptor's promise tells; null if it sent none.</summary>
+    /// <summary>The vote reported in an acceptor's promise; null if it sent no promise.</summary>
     private (int Ballot, int Value)? Promised(ReadOnlySpan<ulong> state, int acceptor, int ballot)
     {
         if (WasSent(state, Messages.Promise(acceptor, ballot, PaxosMessage.None, PaxosMessage.None)))
@@ -226,6 +226,6 @@ internal class PaxosSpec : ISpec
         _ => $"2b(a{message.Acceptor + 1}, {message.Ballot}, {NameOfValue(message.Value)})",
     };
 
-    /// <summary>A value, for a person to read.</summary>
+    /// <summary>A value in readable form.</summary>
     protected virtual string NameOfValue(int value) => $"v{value + 1}";
 }

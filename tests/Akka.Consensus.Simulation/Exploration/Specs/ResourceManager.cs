@@ -1,6 +1,6 @@
 namespace Akka.Consensus.Simulation.Exploration.Specs;
 
-/// <summary>Where a resource manager stands in a transaction.</summary>
+/// <summary>The state of a resource manager in a transaction.</summary>
 internal enum ResourceManager
 {
     Working,

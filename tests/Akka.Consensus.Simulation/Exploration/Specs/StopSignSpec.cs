@@ -33,7 +33,7 @@ internal class StopSignSpec : ISpec
 
     public void Begin(Span<ulong> state)
     {
-        // Nothing is promised, accepted or begun, which is 0.
+        // The initial state is all 0: nothing is promised, accepted or begun.
     }
 
     public void Next(ReadOnlySpan<ulong> state, Steps steps)

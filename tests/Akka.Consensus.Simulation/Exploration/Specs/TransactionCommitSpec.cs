@@ -3,7 +3,7 @@ using static Akka.Consensus.Simulation.Exploration.Specs.ResourceManager;
 
 namespace Akka.Consensus.Simulation.Exploration.Specs;
 
-/// <summary>What committing a transaction means, whatever the protocol.</summary>
+/// <summary>The specification of transaction commit, independent of the protocol.</summary>
 /// <remarks>Lamport, TCommit.tla (Gray and Lamport, "Consensus on Transaction Commit" (2006), §2).</remarks>
 internal class TransactionCommitSpec : ISpec
 {
@@ -21,7 +21,7 @@ internal class TransactionCommitSpec : ISpec
 
     public void Begin(Span<ulong> state)
     {
-        // All are working, which is 0.
+        // The initial state is all 0: every resource manager is working.
     }
 
     public void Next(ReadOnlySpan<ulong> state, Steps steps)

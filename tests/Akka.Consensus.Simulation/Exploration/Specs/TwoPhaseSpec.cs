@@ -4,8 +4,8 @@ using static Akka.Consensus.Simulation.Exploration.Specs.ResourceManager;
 namespace Akka.Consensus.Simulation.Exploration.Specs;
 
 /// <summary>
-/// Two-phase commit: a transaction manager commits when every resource manager has told it that it is prepared. Messages are never taken
-/// out of the set of those that were sent; so they may be lost, doubled, and come in any order.
+/// Two-phase commit: a transaction manager commits when every resource manager has reported that it is prepared. Messages are never removed
+/// from the set of sent messages, so they may be lost, duplicated and reordered.
 /// </summary>
 /// <remarks>Lamport, TwoPhase.tla (Gray and Lamport, "Consensus on Transaction Commit" (2006), §3).</remarks>
 internal class TwoPhaseSpec : ISpec
@@ -51,7 +51,7 @@ internal class TwoPhaseSpec : ISpec
 
     public void Begin(Span<ulong> state)
     {
-        // All are working, nothing is decided, nothing was sent: all of that is 0.
+        // The initial state is all 0: every resource manager is working, and nothing is decided or sent.
     }
 
     public void Next(ReadOnlySpan<ulong> state, Steps steps)
@@ -120,7 +120,7 @@ internal class TwoPhaseSpec : ISpec
         return string.Join("; ", parts);
     }
 
-    /// <summary>Whether so many resource managers that are known to be prepared let the transaction manager commit.</summary>
+    /// <summary>Whether the transaction manager may commit, given how many resource managers are known to be prepared.</summary>
     protected virtual bool MayCommit(int prepared, int all) => prepared == all;
 
     private void Decide(ReadOnlySpan<ulong> state, Steps steps)

@@ -7,8 +7,8 @@ using Akka.Consensus.Locks;
 namespace Akka.Consensus.Simulation.Log.Applications;
 
 /// <summary>
-/// An application that has a state machine of its own in the log: adds to its <see cref="Chain"/>, and asks for the end of it, and for
-/// the locks of others, at each level of consistency and of any node.
+/// An application with its own state machine in the log. It appends to its <see cref="Chain"/>, and queries the end of the chain and the
+/// locks of other clients, at every consistency level and on any node.
 /// </summary>
 internal sealed class ChainClient
 {
@@ -25,8 +25,10 @@ internal sealed class ChainClient
     private bool _haveFaultsEnded;
 
     /// <param name="client">The application's core.</param>
-    /// <param name="notes">What each application has seen, as text: it reads its own when it starts again, and what others tell it.</param>
-    /// <param name="onlyAsks">Whether it adds nothing: so it has often seen less than it is told of.</param>
+    /// <param name="notes">
+    /// The causal token of each application, as text. It reads its own after a restart, and those of the others.
+    /// </param>
+    /// <param name="onlyAsks">Whether it only queries. Such a client has often seen less than the tokens of the others cover.</param>
     public ChainClient(ClientProcess client, IDictionary<ClientId, string> notes, bool onlyAsks)
     {
         _client = client;
@@ -42,10 +44,10 @@ internal sealed class ChainClient
     /// <summary>The application's core.</summary>
     public ClientProcess Client => _client;
 
-    /// <summary>Whether it adds nothing.</summary>
+    /// <summary>Whether it only queries.</summary>
     public bool OnlyAsks { get; }
 
-    /// <summary>Asks for nothing any more, and leaves its session to others.</summary>
+    /// <summary>Stops sending requests and closes its session.</summary>
     public void EndFaults()
     {
         _haveFaultsEnded = true;
@@ -79,7 +81,7 @@ internal sealed class ChainClient
     private void Ask(Query query) =>
         _client.Ask(query, Level(), _random.Percent(70) ? _random.Pick(_client.Cluster.Voters).Id : null);
 
-    /// <summary>Who has started again must not go back behind what it saw before: it reads with its own token, too.</summary>
+    /// <summary>A restarted client must not read older state than it saw before, so it also reads with its own former token.</summary>
     private Consistency Level() => _random.Below(4) switch
     {
         0 => Consistency.Linearizable,

@@ -7,8 +7,8 @@ using Akka.Consensus.Core.Sessions;
 namespace Akka.Consensus.Simulation.Log.Applications;
 
 /// <summary>
-/// A client that says, past any core, what no sound client would: numbers at the ends of their ranges, and locks that it has taken away
-/// from itself and never answers for. It asks for locks of its own alone, so whatever becomes of it, nobody else has a reason to wait.
+/// A client that bypasses the core and sends what no correct client would: numbers at the ends of their ranges, and revocations of its own
+/// locks that it never acknowledges. It requests only its own locks, so it never makes another client wait.
 /// </summary>
 internal sealed class ExtremeClient
 {
@@ -38,7 +38,7 @@ internal sealed class ExtremeClient
         Later();
     }
 
-    /// <summary>Closes its session, and asks for nothing any more.</summary>
+    /// <summary>Closes its session and stops sending requests.</summary>
     public void EndFaults() => _haveFaultsEnded = true;
 
     private void Act()

@@ -7,20 +7,20 @@ using Akka.Consensus.Core.Sessions;
 namespace Akka.Consensus.Simulation.Log.Applications;
 
 /// <summary>
-/// What a hostile client says in the name of another's session, or in another's own name: ids of sessions and names of clients are shown to
-/// anybody who asks. It knows all but the secret.
+/// Sends the messages of a malicious client that uses another client's session or name. Session ids and client names are visible to
+/// everybody, so it knows everything except the secret.
 /// </summary>
 internal sealed class Impostor(ClientProcess self, Prng random)
 {
-    // Beyond what a core reaches in a run, so that a checker knows whose a number is.
+    // Higher than any number that a core reaches in a run, so that a checker can tell who sent a number.
     private const long FirstNumber = 1_000_000;
 
-    // Sequences that the victim may be about to use itself.
+    // Sequence numbers that the victim may be about to use itself.
     private const int SequencesAhead = 40;
 
     private long _number = FirstNumber;
 
-    /// <summary>Says something in another client's name, or in a voter's.</summary>
+    /// <summary>Sends a message in the name of another client or of a voter.</summary>
     public void Act()
     {
         if (random.Percent(50))
@@ -29,7 +29,7 @@ internal sealed class Impostor(ClientProcess self, Prng random)
             ActAsAVoter();
     }
 
-    /// <summary>Says something of the session that holds a lock, or of the one that was opened last.</summary>
+    /// <summary>Sends a message for the session of a random other client.</summary>
     private void ActAsAClient()
     {
         var victims = self.Cluster.Clients.Where(c => c != self && c.IsUp && c.Session is not null).ToList();
@@ -48,7 +48,7 @@ internal sealed class Impostor(ClientProcess self, Prng random)
         self.Cluster.Send(self, RoleAddress.Proposer(LockClient.AnyNode), message);
     }
 
-    /// <summary>Says, in the name of a role of another voter, what would harm a node most if it were believed.</summary>
+    /// <summary>Sends, in the name of a voter's role, a message that would do the most harm if the receiver trusted it.</summary>
     private void ActAsAVoter()
     {
         var (target, named) = (random.Pick(self.Cluster.Voters), random.Pick(self.Cluster.Voters));

@@ -5,14 +5,14 @@ using Akka.Consensus.Core.Locks;
 namespace Akka.Consensus.Simulation.Log.Applications;
 
 /// <summary>
-/// What an application asks for: mostly one lock, all of it; else a part of one, permits, several at once, the same again.
+/// Draws an application's acquires: mostly one exclusive lock; otherwise other modes, permits, several locks at once, or a re-entry.
 /// </summary>
 internal sealed class RandomAcquires(Prng random, LogPlan plan)
 {
     private const int OwnerCount = 2;
     private const int MostPermits = int.MaxValue;
 
-    // What text[..1] makes of a text that begins with an emoji: no valid UTF-16.
+    // The result of text[..1] for a text that begins with an emoji: invalid UTF-16.
     private const string HalfOfAPair = "\ud83d";
 
     public Acquire Draw(bool waits)
@@ -31,17 +31,17 @@ internal sealed class RandomAcquires(Prng random, LogPlan plan)
 
     public string ResourceName() => random.Below(plan.Locks).ToString("'lock-'0", CultureInfo.InvariantCulture);
 
-    /// <summary>For how long an acquire asks to hold at most; null for as long as it likes.</summary>
+    /// <summary>The maximum hold time of an acquire; null for no limit.</summary>
     public TimeSpan? LongestHold() =>
         plan.LongestHold > 0 && random.Percent(30) ? TimeSpan.FromMicroseconds(random.Between(1, plan.LongestHold)) : null;
 
-    /// <summary>A word to the next holder; null for none.</summary>
+    /// <summary>A note for the next holder; null for none.</summary>
     public string? Note() => random.Percent(50) ? Text() : null;
 
-    /// <summary>What a candidate of an election says of itself, and the like; null for nothing.</summary>
+    /// <summary>A value such as an election candidate's description of itself; null for none.</summary>
     private string? Text() => plan.LongestText > 0 ? Text((int)random.Between(0, plan.LongestText)) : null;
 
-    /// <summary>Letters of one, two and three bytes, and of two characters.</summary>
+    /// <summary>Text with characters of one, two and three UTF-8 bytes, and with surrogate pairs.</summary>
     private string Text(int length)
     {
         var text = new StringBuilder();
@@ -59,7 +59,7 @@ internal sealed class RandomAcquires(Prng random, LogPlan plan)
 
     private LockMode Mode() => random.Pick([LockMode.Exclusive, LockMode.Shared, LockMode.Shared, LockMode.Upgradeable]);
 
-    /// <summary>Now and then somebody believes in another number of permits, or takes a lock for a semaphore.</summary>
+    /// <summary>Occasionally a request gives a different number of permits, or uses a lock as a semaphore.</summary>
     private Acquire Permits(bool waits)
     {
         if (random.Percent(30))
@@ -74,9 +74,7 @@ internal sealed class RandomAcquires(Prng random, LogPlan plan)
         };
     }
 
-    /// <summary>
-    /// As many permits as a number can say: two large parts do not fit, and their sum does not fit into the number either.
-    /// </summary>
+    /// <summary>A semaphore with int.MaxValue permits: two large requests do not fit, and their sum overflows an int.</summary>
     private Acquire Bytes(bool waits) => new("bytes", waits)
     {
         Mode = LockMode.Permits,

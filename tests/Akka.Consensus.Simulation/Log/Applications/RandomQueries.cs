@@ -4,10 +4,10 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Simulation.Log.Applications;
 
-/// <summary>What an application asks of the group's state: all kinds of queries; and where an answer is a page, the next page.</summary>
-/// <param name="client">Who asks.</param>
-/// <param name="random">Its luck.</param>
-/// <param name="acquires">Which locks it knows.</param>
+/// <summary>Draws an application's queries, of all kinds. If an answer is an incomplete page, requests the next page.</summary>
+/// <param name="client">The client that sends the queries.</param>
+/// <param name="random">Its random numbers.</param>
+/// <param name="acquires">The source of lock names.</param>
 internal sealed class RandomQueries(ClientProcess client, Prng random, RandomAcquires acquires)
 {
     private const int MaxPages = 50;
@@ -15,7 +15,7 @@ internal sealed class RandomQueries(ClientProcess client, Prng random, RandomAcq
     private readonly Dictionary<long, (Query Query, int Page)> _pages = [];
     private EventPosition? _seen;
 
-    /// <summary>Asks something.</summary>
+    /// <summary>Sends a random query.</summary>
     /// <param name="number">The application's number for it.</param>
     public void Ask(long number)
     {
@@ -32,10 +32,10 @@ internal sealed class RandomQueries(ClientProcess client, Prng random, RandomAcq
         Ask(query, page: 1);
     }
 
-    /// <summary>An answer came.</summary>
+    /// <summary>Handles an answer.</summary>
     /// <param name="answer">The answer.</param>
     /// <param name="number">The number for the next page, if there is one.</param>
-    /// <returns>Whether a next page was asked for.</returns>
+    /// <returns>Whether the next page was requested.</returns>
     public bool Answered(IQueryAnswer answer, long number)
     {
         if (!_pages.Remove(answer.Id, out var asked))
@@ -62,7 +62,7 @@ internal sealed class RandomQueries(ClientProcess client, Prng random, RandomAcq
         client.Ask(query);
     }
 
-    /// <summary>Of any session, open or ended.</summary>
+    /// <summary>A request of any session, open or ended.</summary>
     private RequestId SomeRequest()
     {
         var events = client.Cluster.Watch.Locks.Events.Where(e => e.Owner.Sequence > 0).ToList();

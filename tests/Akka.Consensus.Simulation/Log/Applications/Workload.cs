@@ -5,7 +5,7 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Simulation.Log.Applications;
 
-/// <summary>What an application does: takes locks, holds them for a while, changes its mind, asks, leaves.</summary>
+/// <summary>The behavior of an application: it acquires locks, holds them for a while, cancels, sends queries, and leaves.</summary>
 internal sealed class Workload
 {
     private const int MaxOpen = 3;
@@ -40,7 +40,7 @@ internal sealed class Workload
         Later(_random.Between(0, _cluster.Plan.ThinkMax), Act);
     }
 
-    /// <summary>Starts nothing new, and gives back at once what it gets.</summary>
+    /// <summary>Starts nothing new, and releases each lock as soon as it is granted.</summary>
     public void EndFaults()
     {
         _haveFaultsEnded = true;
@@ -72,7 +72,7 @@ internal sealed class Workload
         Later(_random.Between(1, _cluster.Plan.ThinkMax), Act);
     }
 
-    /// <summary>Much at once: more than the leader's queue, the client or the lock table may take.</summary>
+    /// <summary>Sends many requests at once, possibly more than the leader's queue, the client or the lock table accepts.</summary>
     private void Burst()
     {
         for (var i = _random.Between(1, _cluster.Plan.BurstMax); i > 0 && _client.Open.Count < MaxOpenInBursts; i--)
@@ -107,7 +107,7 @@ internal sealed class Workload
             _client.Forge(name, state.Holder, state.Token);
     }
 
-    /// <summary>As an operator does: from whoever holds it, or held it a moment ago.</summary>
+    /// <summary>Acts as an operator: revokes a lock from a current or recent holder, or ends a session.</summary>
     private void Revoke()
     {
         var last = _cluster.Watch.Chosen.Last.Value;

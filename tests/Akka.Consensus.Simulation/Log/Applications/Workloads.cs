@@ -2,7 +2,7 @@ using Akka.Consensus.Core;
 
 namespace Akka.Consensus.Simulation.Log.Applications;
 
-/// <summary>All applications of a log. While the faults last another one comes for each that has died or left.</summary>
+/// <summary>All applications of a log. While faults are injected, each one that crashes or leaves is replaced.</summary>
 internal sealed class Workloads(LogCluster cluster)
 {
     private const int ChainClientCount = 3;
@@ -15,7 +15,7 @@ internal sealed class Workloads(LogCluster cluster)
     /// <summary>The log.</summary>
     public LogCluster Cluster => cluster;
 
-    /// <summary>As many as are planned begin.</summary>
+    /// <summary>Starts the planned number of applications.</summary>
     public void Begin()
     {
         for (var i = 0; i < cluster.Plan.Clients; i++)
@@ -25,7 +25,7 @@ internal sealed class Workloads(LogCluster cluster)
             _linkers.Add(new ChainClient(cluster.AddClient(), _notes, onlyAsks: i == 0));
     }
 
-    /// <summary>Adds one in the place of one that has died: under its name, or, for null, a new one.</summary>
+    /// <summary>Replaces an application that has died: under the same name, or under a new one for null.</summary>
     public void Add(ClientProcess? former)
     {
         if (cluster.World.Faults.IsOver)
@@ -36,7 +36,7 @@ internal sealed class Workloads(LogCluster cluster)
             _all.Add(new Workload(cluster.AddClient(former), left: () => Add(former: null)));
     }
 
-    /// <summary>They start nothing new, and give back at once what they get.</summary>
+    /// <summary>The applications start nothing new, and release each lock as soon as it is granted.</summary>
     public void EndFaults()
     {
         _all.ForEach(w => w.EndFaults());

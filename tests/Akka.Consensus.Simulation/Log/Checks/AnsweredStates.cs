@@ -6,12 +6,12 @@ using Akka.Consensus.Simulation.Checks;
 namespace Akka.Consensus.Simulation.Log.Checks;
 
 /// <summary>
-/// Where in the log an answer is true: in every field, and a page of it leaves nothing out. What a state machine of an application says is
-/// none of its business.
+/// Finds the log indexes at which an answer is true: every field matches, and a page omits nothing. Answers of an application's state
+/// machine are not covered.
 /// </summary>
 internal sealed class AnsweredStates(Watch watch)
 {
-    /// <summary>The first index, from a floor on, at which an answer is true; null if there is none.</summary>
+    /// <summary>The first index at or above a floor at which an answer is true; null if there is none.</summary>
     public LogIndex? First(LogIndex floor, Query query, IQueryAnswer answer)
     {
         if (query is EventQuery asked)
@@ -70,7 +70,7 @@ internal sealed class AnsweredStates(Watch watch)
         return IsPage([.. answer.Sessions.Select(Sent)], open.Select(Sent), answer.IsComplete);
     }
 
-    /// <summary>What the log says of a session's silence is for leaders: it is not sent.</summary>
+    /// <summary>The idleness of a session is recorded in the log for leaders only. It is not sent.</summary>
     private static ListedSession Sent(ListedSession opened) => opened with { View = opened.View with { Idleness = default } };
 
     private bool IsAt(LogIndex index, QueueQuery query, QueueQueryAnswer answer)
@@ -107,7 +107,8 @@ internal sealed class AnsweredStates(Watch watch)
     }
 
     /// <summary>
-    /// Events are what happened between where they were asked for, or where the node's memory begins, and where they say that they end.
+    /// The events must be exactly those from the requested position, or from the start of the node's history, to the end that the answer
+    /// reports.
     /// </summary>
     private LogIndex? IndexOf(LogIndex floor, EventQuery query, EventQueryAnswer answer)
     {
@@ -122,7 +123,9 @@ internal sealed class AnsweredStates(Watch watch)
 
     private string ClientOf(RequestId owner) => watch.Locks.Sessions.ClientOf(owner.Session);
 
-    /// <summary>The first of all, one at least if there is any; and all, if it says so.</summary>
+    /// <summary>
+    /// Whether the page is a prefix of all items, is empty only if there are none, and reports its completeness correctly.
+    /// </summary>
     private static bool IsPage<T>(IReadOnlyList<T> page, IEnumerable<T> all, bool isComplete)
     {
         var expected = all.ToList();

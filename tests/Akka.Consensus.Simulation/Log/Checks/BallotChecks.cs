@@ -4,7 +4,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log.Checks;
 
-/// <summary>P3: one value for a ballot and an index, and one life of one proposer for a ballot.</summary>
+/// <summary>P3: one value per ballot and index, and one incarnation of one proposer per ballot.</summary>
 internal sealed class OneValueForABallot(Watch watch) : LogChecker(watch)
 {
     private readonly Dictionary<Ballot, Proposed> _ballots = [];
@@ -42,7 +42,7 @@ internal sealed class OneValueForABallot(Watch watch) : LogChecker(watch)
     {
         var durable = Watch.Durable(role.Node);
 
-        // Chosen entries fetched while catching up are stored under the old accepted ballot: no vote.
+        // Chosen entries fetched while catching up are stored under the old accepted ballot. They are not a vote.
         if (change is not Appended vote || vote.Ballot < durable.Promised || !_ballots.TryGetValue(vote.Ballot, out var proposed))
             return;
         var last = vote.Previous + vote.Entries.Count;
@@ -75,8 +75,8 @@ internal sealed class OneValueForABallot(Watch watch) : LogChecker(watch)
 }
 
 /// <summary>
-/// P4: every accept is justified by a phase-1 quorum: among the promises that had come, it adopted the log of the highest accepted ballot,
-/// and of those the longest, of some quorum.
+/// P4: every accept is justified by a phase-1 quorum. For some quorum of the promises received, the proposer adopted the log with the
+/// highest accepted ballot, and among those the longest.
 /// </summary>
 internal sealed class AcceptsAreJustified(Watch watch) : LogChecker(watch)
 {
@@ -145,7 +145,7 @@ internal sealed class AcceptsAreJustified(Watch watch) : LogChecker(watch)
     }
 }
 
-/// <summary>P8: whatever left a node would still be true if it crashed now and recovered.</summary>
+/// <summary>P8: every message that a node has sent would still be true if the node crashed now and recovered.</summary>
 internal sealed class WhatLeftWouldSurvive(Watch watch) : LogChecker(watch)
 {
     public override string Id => "P8";
@@ -159,7 +159,7 @@ internal sealed class WhatLeftWouldSurvive(Watch watch) : LogChecker(watch)
                 if (durable.Promised < promise.Ballot)
                     throw Broken($"{from.Node.Id} promises {promise.Ballot}; its disk says {durable.Promised}");
                 if (from.Disk.HasStrayWrite)
-                    break; // another log than the acceptor's has just come about on its disk, and ends its life with its next write
+                    break; // a stray write has just changed the log on disk; the acceptor's next write ends this incarnation
                 if (durable.Accepted < promise.Accepted || (durable.Accepted == promise.Accepted && durable.Last < promise.Last))
                     throw Broken($"{from.Node.Id} tells of {promise.Accepted} up to {promise.Last}; its disk says {durable.Accepted} up to "
                         + $"{durable.Last}");

@@ -9,7 +9,9 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log.Checks;
 
-/// <summary>P6: what is chosen was proposed: by a client, or as the end of a session that was open, or as its silence.</summary>
+/// <summary>
+/// P6: every chosen command was proposed: by a client, or by a leader (such as the expiry or idleness of a session that was opened).
+/// </summary>
 internal sealed class ChosenWasProposed(Watch watch) : LogChecker(watch)
 {
     private readonly HashSet<ulong> _asked = [];
@@ -36,7 +38,7 @@ internal sealed class ChosenWasProposed(Watch watch) : LogChecker(watch)
             throw Broken($"nobody asked for {step.Command}");
     }
 
-    /// <summary>A leader does as who asks is an operator, or as if he were none.</summary>
+    /// <summary>A leader proposes a command either as an operator's or as an ordinary client's.</summary>
     private void Asked(IMessage message)
     {
         if (message is not ClientCommands { Commands: var commands })
@@ -49,7 +51,7 @@ internal sealed class ChosenWasProposed(Watch watch) : LogChecker(watch)
         session.Value < before.Value && Watch.Chosen[new LogIndex(session.Value)] is OpenSession;
 }
 
-/// <summary>P7: what is learned was chosen, and whatever is called chosen is.</summary>
+/// <summary>P7: every learned entry was chosen, and so was every entry that a node reports as chosen.</summary>
 internal sealed class LearnedWasChosen(Watch watch) : LogChecker(watch)
 {
     public override string Id => "P7";
@@ -77,7 +79,7 @@ internal sealed class LearnedWasChosen(Watch watch) : LogChecker(watch)
 }
 
 /// <summary>
-/// M2: at the same index every replica has the same past, and shows what the reference had there, whether it came from a snapshot or from
+/// M2: at the same index every replica has the same history and the same state as the reference, whether it got there by a snapshot or by
 /// the log.
 /// </summary>
 internal sealed class ReplicasAgree(Watch watch) : LogChecker(watch)
@@ -102,7 +104,7 @@ internal sealed class ReplicasAgree(Watch watch) : LogChecker(watch)
     }
 }
 
-/// <summary>M3: applied without gaps, never backwards.</summary>
+/// <summary>M3: entries are applied without gaps, and never backwards.</summary>
 internal sealed class AppliedWithoutGaps(Watch watch) : LogChecker(watch)
 {
     private readonly Dictionary<RoleHost, LogIndex> _applied = [];
@@ -129,7 +131,7 @@ internal sealed class AppliedWithoutGaps(Watch watch) : LogChecker(watch)
         _applied[role] = index;
     }
 
-    /// <summary>It starts from a snapshot: whether that is a true one, others check.</summary>
+    /// <summary>The replica starts from a snapshot. Other checkers verify the snapshot.</summary>
     private void Begin(RoleHost role)
     {
         if (role.Core is ReplicaRole learner)
@@ -138,8 +140,8 @@ internal sealed class AppliedWithoutGaps(Watch watch) : LogChecker(watch)
 }
 
 /// <summary>
-/// M6: nothing acknowledged is lost while a quorum's disks survive: it was chosen when a client was told, and a phase-2 quorum has it ever
-/// after, but for those whose disks did not survive, whoever has just restarted.
+/// M6: no acknowledged entry is lost while the disks of a quorum survive. The entry was chosen when the client was answered. From then on,
+/// after any restart, a phase-2 quorum stores it, less the nodes that lost their disks.
 /// </summary>
 internal sealed class AcknowledgedSurvives(Watch watch) : LogChecker(watch)
 {
@@ -173,7 +175,7 @@ internal sealed class AcknowledgedSurvives(Watch watch) : LogChecker(watch)
     }
 }
 
-/// <summary>M5: a leader has every chosen entry before it answers: it calls no session ended that is open.</summary>
+/// <summary>M5: a leader has every chosen entry before it answers, so it never reports an open session as ended.</summary>
 internal sealed class EndsAreTrue(Watch watch) : LogChecker(watch)
 {
     public override string Id => "M5";

@@ -8,7 +8,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log.Checks;
 
-/// <summary>M4: each request is carried out once, and a retry gets the same answer.</summary>
+/// <summary>M4: each request is executed once, and a retry gets the same answer.</summary>
 internal sealed class ExactlyOnce(Watch watch) : LogChecker(watch)
 {
     private readonly HashSet<RequestId> _carried = [];
@@ -69,7 +69,7 @@ internal sealed class NoSessionExpiresEarly(Watch watch) : LogChecker(watch)
 
     public override string Id => "L5";
 
-    /// <summary>The time to live by the fastest clock there may be.</summary>
+    /// <summary>The time to live, measured by the fastest possible clock.</summary>
     private long Shortest =>
         (long)Cluster.Plan.Client.SessionTimeToLive.TotalMicroseconds * 1_000_000 / (1_000_000 + World.Plan.WidestDrift) - 2;
 
@@ -107,8 +107,8 @@ internal sealed class NoSessionExpiresEarly(Watch watch) : LogChecker(watch)
 }
 
 /// <summary>
-/// L10: what a client believes to hold it does hold, at every moment of real time: from the word that it has the lock to the word that it
-/// has not, its own release, or its deadline by its own clock. And nobody else believes the same.
+/// L10: a client holds every lock that it believes it holds, at every moment of real time: from the report of the grant until the report of
+/// the loss, its own release, or its deadline by its own clock. No other client believes it holds a conflicting lock.
 /// </summary>
 internal sealed class BeliefsAreTrue(Watch watch) : LogChecker(watch)
 {
@@ -131,10 +131,10 @@ internal sealed class BeliefsAreTrue(Watch watch) : LogChecker(watch)
 
     private void Judge(ClientProcess client, Hold hold, HeldPart part)
     {
-        // Of an owner that has the lock again every hold is true as long as the lock is its.
+        // An owner that re-enters a lock gets the same token. Each of its holds is valid while it owns the lock.
         if (hold.OwnerId == 0 && !_beliefs.TryAdd(part.Token, (client, hold)))
             throw Broken($"{client.Id} is told of the token {part.Token}, which was told before");
-        // An operator had taken it away before the grant was told: the word of that follows.
+        // An operator revoked the lock before the grant was reported. The report of the revocation follows.
         if (hold.IsRevoked)
             return;
         foreach (var other in Cluster.Clients.Where(c => c != client))
@@ -153,7 +153,7 @@ internal sealed class BeliefsAreTrue(Watch watch) : LogChecker(watch)
 
     public override void Chosen(LockStep step)
     {
-        // An operator takes a lock away whatever its holder believes: until it is told, only tokens protect the resource.
+        // An operator revokes a lock whatever its holder believes. Until the holder is notified, only tokens protect the resource.
         if (step.Command is SessionRequest { Body: ForceRelease })
         {
             foreach (var client in Cluster.Clients)
@@ -184,8 +184,8 @@ internal sealed class BeliefsAreTrue(Watch watch) : LogChecker(watch)
 }
 
 /// <summary>
-/// L14: a lock is held no longer than its owner requested: the client is told that it is lost, not before that time by its clock, and with
-/// its next tick.
+/// L14: a lock is held no longer than its owner requested. The client reports the loss no earlier than that time by its clock, and no later
+/// than its next tick.
 /// </summary>
 internal sealed class MaxHoldIsKept(Watch watch) : LogChecker(watch)
 {
@@ -219,7 +219,7 @@ internal sealed class MaxHoldIsKept(Watch watch) : LogChecker(watch)
     }
 }
 
-/// <summary>L17: an owner that has lost a lock gets none of those for which it waits.</summary>
+/// <summary>L17: an owner that has lost a lock is granted none of the locks that it was waiting for.</summary>
 internal sealed class LosersGetNothing(Watch watch) : LogChecker(watch)
 {
     private readonly HashSet<(ClientProcess Client, long Operation)> _forfeited = [];
@@ -233,7 +233,7 @@ internal sealed class LosersGetNothing(Watch watch) : LogChecker(watch)
         if (outcome is not Lost lost || !client.Open.TryGetValue(lost.Operation, out var request) || request.OwnerId == 0)
             return;
 
-        // What is asked for in the call that finds the loss comes after it: where it is to be held, the API says with AcquireTerms.Within.
+        // An acquire made in the call that detects the loss comes after the loss. The API ties it to a session with AcquireTerms.Within.
         var held = client.Holds.Select(h => h.Operation).ToHashSet();
         foreach (var (waiting, _) in client.Open
             .Where(o => o.Value.OwnerId == request.OwnerId && o.Key != client.Asking && !held.Contains(o.Key)))

@@ -6,8 +6,8 @@ using Akka.Consensus.Locks;
 namespace Akka.Consensus.Simulation.Log.Checks;
 
 /// <summary>
-/// M8: each command for a state machine of the application is carried out once, and after all that was answered before it was given; a
-/// linearizable query tells of all that. Judged by what applications give and are told, and by nothing of the log.
+/// M8: each command for an application's state machine is executed once, and after every command that was answered before it was submitted.
+/// A linearizable query reflects all those commands. The check uses only the applications' requests and outcomes, not the log.
 /// </summary>
 internal sealed class CommandsMakeOneChain(Watch watch) : LogChecker(watch)
 {
@@ -51,7 +51,7 @@ internal sealed class CommandsMakeOneChain(Watch watch) : LogChecker(watch)
         _highest = Math.Max(_highest, link.Place);
     }
 
-    /// <summary>Each place of the chain has one number, and each number one place.</summary>
+    /// <summary>Each position in the chain has one number, and each number has one position.</summary>
     private void Note(ClientProcess client, Link link)
     {
         if (link.Place == 0)

@@ -6,7 +6,7 @@ using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Simulation.Log.Checks;
 
-/// <summary>How much of a <see cref="Chain"/> applications are told of. Judged by answers, and by nothing of the log.</summary>
+/// <summary>Checks how many links of a <see cref="Chain"/> are reported to applications. Uses only the answers, not the log.</summary>
 internal abstract class ChainReads(Watch watch) : LogChecker(watch)
 {
     private readonly Dictionary<ClientId, long> _told = [];
@@ -34,17 +34,17 @@ internal abstract class ChainReads(Watch watch) : LogChecker(watch)
         _told[client.Id] = Math.Max(ToldTo(client.Id), told);
     }
 
-    /// <summary>How many links the answer must tell of at least.</summary>
+    /// <summary>The minimum number of links that the answer must report.</summary>
     protected abstract long FloorOf(ClientId client, Consistency consistency);
 
-    /// <summary>Of how many links a client was told, in all its lives.</summary>
+    /// <summary>The highest number of links reported to a client, over all its incarnations.</summary>
     protected long ToldTo(ClientId client) => _told.GetValueOrDefault(client);
 }
 
 /// <summary>
-/// C2: at any level but the eventual one a client never goes back behind what it was told, its own changes included, whichever node
-/// answers, and over restarts of all of them. Of locks too: there the answer must be true at an index that is not before those at which the
-/// client was told of anything.
+/// C2: at every level except eventual, a client never reads older state than it has already seen, including its own writes. This holds
+/// whichever node answers, and across restarts of all of them. For lock queries, the answer must be true at an index no lower than that of
+/// any earlier answer to the client.
 /// </summary>
 internal sealed class ClientsNeverGoBack(Watch watch) : ChainReads(watch)
 {
@@ -87,14 +87,14 @@ internal sealed class ClientsNeverGoBack(Watch watch) : ChainReads(watch)
             _heard[client] = LogIndex.Max(_heard.GetValueOrDefault(client), index);
         }
 
-        // What it has heard and the application was not told is forgotten with the process.
+        // An answer that the core received but did not report to the application is lost with the process.
         _told[client.Id] = LogIndex.Max(_told.GetValueOrDefault(client.Id), _heard.GetValueOrDefault(client));
     }
 
     protected override long FloorOf(ClientId client, Consistency consistency) => consistency == Consistency.Eventual ? 0 : ToldTo(client);
 }
 
-/// <summary>C3: a read with a token is never older than what its client had been told when it took the token.</summary>
+/// <summary>C3: a read with a token is never older than what the token's client had seen when it took the token.</summary>
 internal sealed class TokensAreHonoured(Watch watch) : ChainReads(watch)
 {
     private readonly Dictionary<CausalToken, long> _meaning = [];

@@ -5,8 +5,8 @@ using Akka.Consensus.Simulation.Checks;
 namespace Akka.Consensus.Simulation.Log.Checks;
 
 /// <summary>
-/// L16: the history tells of each thing that happened, once, and of nothing else. What happened follows from who held and who waited,
-/// before and after.
+/// L16: the history records each event exactly once, and nothing else. The expected events are derived from the holders and waiters before
+/// and after each entry.
 /// </summary>
 internal sealed class HistoryIsTrue(Watch watch) : LogChecker(watch)
 {

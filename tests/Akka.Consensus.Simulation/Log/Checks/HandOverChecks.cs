@@ -6,8 +6,8 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Log.Checks;
 
 /// <summary>
-/// E1: a hand-over deposes only the leader that hands over. A node does not take over if it has led since, or if the last reply of a
-/// node that it hears names a later leader.
+/// E1: a hand-over deposes only the leader that hands over. A node does not take over if it has led since then, or if the last reply of a
+/// node that it hears from names a later leader.
 /// </summary>
 internal sealed class HandOversDeposeNobodyElse(Watch watch) : LogChecker(watch)
 {

@@ -6,7 +6,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log.Checks;
 
-/// <summary>B1: nothing that an input can make grow grows beyond its limit.</summary>
+/// <summary>B1: no structure that input can grow exceeds its limit.</summary>
 internal sealed class NothingGrowsWithoutABound(Watch watch) : LogChecker(watch)
 {
     private readonly Dictionary<NodeId, long> _asked = [];
@@ -14,14 +14,14 @@ internal sealed class NothingGrowsWithoutABound(Watch watch) : LogChecker(watch)
 
     public override string Id => "B1";
 
-    /// <summary>What a node's learner is asked for clients waits in its mailbox, which has no bound of its own.</summary>
+    /// <summary>Client requests for a node's learner wait in its mailbox, which has no bound of its own.</summary>
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
         if (message is not AnswerClient)
             return;
         var waiting = _asked[from.Node.Id] = _asked.GetValueOrDefault(from.Node.Id) + 1;
 
-        // Twice as many as questions may wait; and what it was asked by a former life of its proposer may be there as well.
+        // The limit is twice MaxQuestions. Requests from a former incarnation of the proposer may be there as well.
         if (waiting > 4 * Cluster.Plan.Group.MaxQuestions)
             throw Broken($"{waiting} requests wait in the mailbox of {to}; the limit is {2 * Cluster.Plan.Group.MaxQuestions}");
     }
@@ -74,8 +74,8 @@ internal sealed class NothingGrowsWithoutABound(Watch watch) : LogChecker(watch)
 
     public override void Sent(ClientProcess from, IMessage message)
     {
-        // Of each acquire there are three requests at most, itself, its cancel and its release; and some that were sent may be those of
-        // acquires that have ended.
+        // An acquire causes at most three requests: itself, its cancel and its release. Some sent requests may also belong to acquires that
+        // have ended.
         var limits = Cluster.Plan.Client;
         if (from.Load.Operations > limits.MaxOperations || from.Load.Queries > limits.MaxQueries
             || from.Load.Requests > 3 * limits.MaxOperations + limits.MaxUnanswered)
@@ -83,8 +83,8 @@ internal sealed class NothingGrowsWithoutABound(Watch watch) : LogChecker(watch)
     }
 
     /// <summary>
-    /// A log that is too long has no more entries that snapshots of a quorum stand for than are kept for others, and dropped at once:
-    /// whatever becomes of this node's own snapshots. A lone node has nobody else's.
+    /// A log over its size limit keeps at most the tail plus one trim interval of the entries that a quorum's snapshots cover, even if this
+    /// node's own snapshots fail. A single voter is exempt: it has no other node's snapshots.
     /// </summary>
     private void Judge(RoleHost role, Acceptor acceptor, Commit commit)
     {
@@ -106,7 +106,7 @@ internal sealed class NothingGrowsWithoutABound(Watch watch) : LogChecker(watch)
     }
 }
 
-/// <summary>B2: what a leader has proposed and does not know to be chosen it does not propose again in the same ballot.</summary>
+/// <summary>B2: a leader does not propose a request again in the same ballot while the first copy is not known to be chosen.</summary>
 internal sealed class NoRepeatsOnTheirWay(Watch watch) : LogChecker(watch)
 {
     private readonly Dictionary<(Ballot Ballot, SessionId Session, long Sequence, ClientSecret Secret), LogIndex> _last = [];

@@ -8,9 +8,7 @@ using Consistency = Akka.Consensus.Locks.Consistency;
 
 namespace Akka.Consensus.Simulation.Log.Checks;
 
-/// <summary>
-/// L1: one holder at each index, or holders that go together; and of several locks that were asked for in one entry all or none.
-/// </summary>
+/// <summary>L1: at each index a lock has one holder, or compatible holders. Locks requested in one entry are granted all or none.</summary>
 internal sealed class OneHolder(Watch watch) : LogChecker(watch)
 {
     public override string Id => "L1";
@@ -52,9 +50,7 @@ internal sealed class OneHolder(Watch watch) : LogChecker(watch)
         one.Owner == other.Owner || (one.OwnerId > 0 && one.OwnerId == other.OwnerId && one.Owner.Session == other.Owner.Session);
 }
 
-/// <summary>
-/// L2: tokens rise with every grant of every lock. Only an owner that has a lock gets it again with the token that it has.
-/// </summary>
+/// <summary>L2: tokens increase with every grant of every lock. Only an owner that re-enters a lock gets the same token again.</summary>
 internal sealed class TokensRise(Watch watch) : LogChecker(watch)
 {
     private FencingToken _highest;
@@ -87,7 +83,9 @@ internal sealed class TokensRise(Watch watch) : LogChecker(watch)
         one.Owner == other.Owner || (one.OwnerId > 0 && one.OwnerId == other.OwnerId && one.Owner.Session == other.Owner.Session);
 }
 
-/// <summary>L3: a guarded resource, which refuses a lower token after a higher one, refuses nobody who believes to hold the lock.</summary>
+/// <summary>
+/// L3: a guarded resource, which refuses a lower token after a higher one, never refuses a client that believes it holds the lock.
+/// </summary>
 internal sealed class GuardedResource(Watch watch) : LogChecker(watch)
 {
     private readonly Dictionary<string, FencingToken> _highest = [];
@@ -106,7 +104,7 @@ internal sealed class GuardedResource(Watch watch) : LogChecker(watch)
             Write(client, hold);
     }
 
-    /// <summary>Whoever has only a part of a lock reads. Whom an operator has deprived of it is rightly refused.</summary>
+    /// <summary>Non-exclusive holders only read. A holder whose lock was revoked is correctly refused.</summary>
     private void Write(ClientProcess client, Hold hold)
     {
         foreach (var part in hold.Parts.Where(p => p.Mode == LockMode.Exclusive && !hold.IsRevoked))
@@ -121,7 +119,7 @@ internal sealed class GuardedResource(Watch watch) : LogChecker(watch)
     }
 }
 
-/// <summary>L4: the owner changes only by its release, the end of its session or an operator's word.</summary>
+/// <summary>L4: an owner loses a lock only by its own release, the end of its session, or an operator's revocation.</summary>
 internal sealed class OwnersLeaveByThemselves(Watch watch) : LogChecker(watch)
 {
     public override string Id => "L4";
@@ -164,14 +162,14 @@ internal sealed class FirstInFirstOut(Watch watch) : LogChecker(watch)
 
     public override void Chosen(LockStep step)
     {
-        // A stranger may cancel a cancel before it arrives. That one gets the same answer, but is not carried out.
+        // An attacker may cancel a cancel before it arrives. That cancel gets the same answer, but is not executed.
         if (step.Command is SessionRequest { Body: CancelAcquire cancel } request
             && !_cancelled.Contains(new RequestId(request.Session, request.Sequence))
             && step.Answers.Any(a => a.Session == request.Session && a.Sequence == request.Sequence && a.Answer is Cancelled))
             _cancelled.Add(new RequestId(request.Session, cancel.Sequence));
         foreach (var (name, state) in step.After)
         {
-            // A retry may still be told of a grant that was given back before the cancel: that is no new one.
+            // A retry may still be answered with a grant that was released before the cancel. That is not a new grant.
             foreach (var holder in state.Holders.Where(h => _cancelled.Contains(h.Owner)))
             {
                 if (!step.Before.TryGetValue(name, out var before) || before.Of(holder.Owner) is null)
@@ -193,7 +191,7 @@ internal sealed class FirstInFirstOut(Watch watch) : LogChecker(watch)
     }
 }
 
-/// <summary>L7: a release with another's token does nothing.</summary>
+/// <summary>L7: a release with another owner's token does nothing.</summary>
 internal sealed class ForeignReleasesDoNothing(Watch watch) : LogChecker(watch)
 {
     public override string Id => "L7";
@@ -230,7 +228,7 @@ internal sealed class OneTokenForARequest(Watch watch) : LogChecker(watch)
     }
 }
 
-/// <summary>L9: free and awaited means granted in the same step.</summary>
+/// <summary>L9: a lock that becomes free while a request waits for it is granted in the same step.</summary>
 internal sealed class FreeMeansGranted(Watch watch) : LogChecker(watch)
 {
     public override string Id => "L9";
@@ -251,8 +249,8 @@ internal sealed class FreeMeansGranted(Watch watch) : LogChecker(watch)
 }
 
 /// <summary>
-/// L11: a lock that is lost is kept back for as long as its holder requested, the longest if it had the lock several times, in real time by
-/// the fastest clock; or until an operator ends that. It goes by what was asked for, not by what the product says that it keeps back.
+/// L11: a lost lock is withheld for the delay that its holder requested (the longest one after re-entries), in real time by the fastest
+/// clock, or until an operator ends the delay. The check uses the requested delays, not the ones that the product reports.
 /// </summary>
 internal sealed class LostLocksAreKeptBack(Watch watch) : LogChecker(watch)
 {
@@ -262,7 +260,7 @@ internal sealed class LostLocksAreKeptBack(Watch watch) : LogChecker(watch)
 
     public override string Id => "L11";
 
-    /// <summary>What an application was told to have lost is lost, whatever its client says of it afterwards.</summary>
+    /// <summary>A lock that was reported to the application as lost counts as lost, whatever its client sends afterwards.</summary>
     public override void OnOutcome(ClientProcess client, IOutcome outcome)
     {
         if (outcome is Lost lost && client.Holds.FirstOrDefault(h => h.Operation == lost.Operation) is { } hold)
@@ -292,7 +290,9 @@ internal sealed class LostLocksAreKeptBack(Watch watch) : LogChecker(watch)
         }
     }
 
-    /// <summary>Whether it holds or waits now by this very request: not an earlier one of that number, nor refused.</summary>
+    /// <summary>
+    /// Whether this very request now holds or waits: it was not refused, and the claim is not an earlier one with its number.
+    /// </summary>
     private static bool IsTaken(LockStep step, SessionRequest request, Acquire acquire) => step.Reference.Holders(acquire.Name)
         .Concat(step.Reference.Waiting(acquire.Name))
         .Any(c => c.Owner == new RequestId(request.Session, request.Sequence) && ReferenceEquals(c.Request, acquire));

@@ -2,7 +2,7 @@ using Akka.Consensus.Simulation.Checks;
 
 namespace Akka.Consensus.Simulation.Log.Checks;
 
-/// <summary>Every checker of a run. P5 and M1 are judged where votes are counted, in <see cref="ChosenLog"/>.</summary>
+/// <summary>Every checker of a run. P5 and M1 are checked where votes are counted, in <see cref="ChosenLog"/>.</summary>
 internal static class LogChecks
 {
     public static List<LogChecker> All(Watch watch) =>

@@ -6,7 +6,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log.Checks;
 
-/// <summary>P1: a promise never goes down, neither the durable one nor the one that was told, across restarts too.</summary>
+/// <summary>P1: a promise never decreases, neither the durable one nor the one that was sent, even across restarts.</summary>
 internal sealed class PromisesNeverGoDown(Watch watch) : LogChecker(watch)
 {
     private readonly Dictionary<Node, Ballot> _told = [];
@@ -40,8 +40,8 @@ internal sealed class PromisesNeverGoDown(Watch watch) : LogChecker(watch)
 }
 
 /// <summary>
-/// P1 where it cannot be kept: a voter whose disk has forgotten what it told does not vote again. A write that failed and was stored later
-/// was never told of: to lose that is nothing.
+/// P1 after data loss: a voter whose disk has lost something that the voter had sent does not vote again. A write that failed and was
+/// stored later was never reported, so its loss does not count.
 /// </summary>
 internal sealed class TheForgetfulDoNotVote(Watch watch) : LogChecker(watch)
 {
@@ -58,7 +58,7 @@ internal sealed class TheForgetfulDoNotVote(Watch watch) : LogChecker(watch)
 
     public override void Forgot(RoleHost role, DurableAcceptor former)
     {
-        // What was accepted and turned out not to be chosen is replaced by what was: that is not forgotten.
+        // Accepted entries that were not chosen are replaced by the chosen ones. That is not data loss.
         var (node, told) = (role.Node, _told.GetValueOrDefault(role.Node));
         if (told.Round > Watch.ReservedRound(node) || (told.IsBeyond(Watch.Durable(node)) && !told.IsBeyond(former)))
             _forgetful.Add(node);
@@ -102,14 +102,14 @@ internal sealed class NoVoteBelowThePromise(Watch watch) : LogChecker(watch)
         if (change is not Appended appended)
             return;
 
-        // Chosen entries fetched while catching up are stored under the old accepted ballot: no vote.
+        // Chosen entries fetched while catching up are stored under the old accepted ballot. They are not a vote.
         var durable = Watch.Durable(role.Node);
         if (appended.Ballot != durable.Promised && appended.Ballot != durable.Accepted)
             throw Broken($"{role.Node.Id} stores a vote in {appended.Ballot}; it promised {durable.Promised}");
     }
 }
 
-/// <summary>P9: more than half promised a ballot before it proposes, and more than half voted before it calls anything chosen.</summary>
+/// <summary>P9: a majority has promised a ballot before its leader proposes, and has voted before it reports an entry as chosen.</summary>
 internal sealed class QuorumsMeet(Watch watch) : LogChecker(watch)
 {
     private readonly Dictionary<Ballot, HashSet<Node>> _promised = [];

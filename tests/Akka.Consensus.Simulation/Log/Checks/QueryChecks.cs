@@ -6,8 +6,8 @@ using Akka.Consensus.Locks;
 namespace Akka.Consensus.Simulation.Log.Checks;
 
 /// <summary>
-/// M5 and M7: the answer to a linearizable query reflects all that was acknowledged to anybody before it was asked; any answer is the state
-/// at some index, in every field, and a page of it leaves nothing out.
+/// M5 and M7: the answer to a linearizable query reflects everything that was acknowledged to any client before the query was issued. Every
+/// answer matches the state at some index in every field, and a page omits nothing.
 /// </summary>
 internal sealed class ReadsAreCurrent(Watch watch) : LogChecker(watch)
 {
@@ -28,12 +28,12 @@ internal sealed class ReadsAreCurrent(Watch watch) : LogChecker(watch)
 
     public override void OnOutcome(ClientProcess client, IOutcome outcome)
     {
-        // Of what a state machine of an application says M8 judges.
+        // M8 checks the answers of an application's state machine.
         if (outcome is not Answered { Answer: not (StatusAnswer or StateMachineQueryAnswer) } answered)
             return;
         var (floor, query) = (_floors[(client.Id, answered.Query)], _queries[(client.Id, answered.Query)]);
 
-        // Most answers are of the newest state: without a floor it is found sooner from the end.
+        // Most answers reflect the newest state, so without a floor it is faster to search from the end.
         var place = query.IsLinearizable ? _states.First(floor, query, answered.Answer) : _states.Last(query, answered.Answer);
         if (place is not { } index)
             throw Broken($"{client.Id} asked {query} when {floor} was acknowledged, and is told {answered.Answer}");

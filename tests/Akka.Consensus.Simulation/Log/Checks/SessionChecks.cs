@@ -5,7 +5,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log.Checks;
 
-/// <summary>L12: what another client than its own says in the name of a session does nothing, and is not answered.</summary>
+/// <summary>L12: a message for a session from any client but its owner has no effect and is not answered.</summary>
 internal sealed class SessionsAreTheirClients(Watch watch) : LogChecker(watch)
 {
     private readonly Dictionary<SessionId, ClientProcess> _owners = [];
@@ -21,7 +21,7 @@ internal sealed class SessionsAreTheirClients(Watch watch) : LogChecker(watch)
 
     public override void SentByAttacker(IMessage message)
     {
-        // A number that the client itself does not come to use.
+        // The session's own client never reaches such a number.
         if (message is KeepAlive { Number: > 1_000_000 } alive && _owners.ContainsKey(alive.Session))
             _foreign.Add((alive.Session, alive.Number));
     }

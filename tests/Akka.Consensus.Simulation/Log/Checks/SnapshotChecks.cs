@@ -7,12 +7,12 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Log.Checks;
 
 /// <summary>
-/// S1: a snapshot at an index is what the reference had there, whoever takes it: a table that is read from its bytes shows the same, and
-/// answers the same. And all who take one at an index write the same bytes.
+/// S1: a snapshot at an index equals the reference at that index, whichever node takes it: a table restored from its bytes has the same
+/// state and gives the same answers. All snapshots at one index have the same bytes.
 /// </summary>
 internal sealed class SnapshotsAreReplays(Watch watch) : LogChecker(watch)
 {
-    // To ask all that was ever asked again takes longer than the rest of the run.
+    // Repeating every past request for each snapshot would take longer than the rest of the run.
     private const int AskedOnceIn = 5;
 
     private readonly Dictionary<LogIndex, byte[]> _states = [];
@@ -41,8 +41,8 @@ internal sealed class SnapshotsAreReplays(Watch watch) : LogChecker(watch)
 }
 
 /// <summary>
-/// S2: nothing is trimmed that is not chosen, and durably snapshotted: here, unless the log has grown too long for want of that, and by a
-/// quorum, unless it was never here.
+/// S2: only entries that are chosen and durably snapshotted are trimmed. This node must have a snapshot, unless its log has grown too long
+/// without one. A quorum must have snapshots, unless this node never had the entries.
 /// </summary>
 internal sealed class TrimmedIsSnapshotted(Watch watch) : LogChecker(watch)
 {
@@ -61,7 +61,7 @@ internal sealed class TrimmedIsSnapshotted(Watch watch) : LogChecker(watch)
         if (trimmed.Start > Watch.Durable(role.Node).Last || trimmed.Entries.Count == 0)
             return;
 
-        // What a node said before it lost its disk was true.
+        // A snapshot that a node reported before it lost its disk still counts.
         var keepers = Cluster.Voters.Count(v => Watch.EverSnapshotted(v.Node) >= trimmed.Start);
         if (keepers < Watch.Majority)
             throw Broken($"{role.Node.Id} trims up to {trimmed.Start}, of which only {keepers} have snapshots");
@@ -69,7 +69,7 @@ internal sealed class TrimmedIsSnapshotted(Watch watch) : LogChecker(watch)
 
     public override void Forgot(RoleHost role, DurableAcceptor former) => _starts.Remove(role.Node);
 
-    /// <summary>Whether a node keeps more than it may for want of a snapshot of its own.</summary>
+    /// <summary>Whether a node's log exceeds its size limit because the node lacks a snapshot of its own.</summary>
     private bool IsTooLong(Node node) =>
         Watch.Durable(node).Log.Skip((int)_starts.GetValueOrDefault(node).Value).Sum(c => (long)c.Size) > Cluster.Plan.Group.MaxLogBytes;
 }

@@ -8,8 +8,8 @@ using Akka.Consensus.Simulation.Checks;
 namespace Akka.Consensus.Simulation.Log.Checks;
 
 /// <summary>
-/// L15: what the table says of a lock is what its owners asked for, in every field; its tokens are the next numbers; and an answer says
-/// what is so.
+/// L15: the table's view of a lock matches its owners' requests in every field, tokens are the next numbers in order, and every answer is
+/// true.
 /// </summary>
 internal sealed partial class TableIsExact(Watch watch) : LogChecker(watch)
 {
@@ -49,7 +49,7 @@ internal sealed partial class TableIsExact(Watch watch) : LogChecker(watch)
     }
 
     /// <summary>
-    /// Each grant of something that its owner does not have yet uses up one number: the index of its entry, or the next one that is free.
+    /// Each grant of something that its owner does not hold yet uses one number: the index of its entry, or the next free number.
     /// </summary>
     private void JudgeTokens(LockStep step)
     {
@@ -76,7 +76,7 @@ internal sealed partial class TableIsExact(Watch watch) : LogChecker(watch)
         }
     }
 
-    /// <summary>What a release says, and to those who get which locks by it.</summary>
+    /// <summary>The note of a release, and the locks whose next holders receive it.</summary>
     private static (string? Word, List<string> Locks) WordOf(LockStep step) =>
         step.Command is SessionRequest { Body: Release release } request
         ? (release.Note, [.. step.Before.Where(b => b.Value.Of(new RequestId(request.Session, release.Sequence)) is not null)
@@ -97,7 +97,7 @@ internal sealed partial class TableIsExact(Watch watch) : LogChecker(watch)
             Granted granted => IsTrue(step, owner, granted),
             Revoked revoked => step.Command is SessionRequest { Body: ForceRelease force } && force.By == revoked.By,
             Queued queued => queued.Position == PlaceOf(step, owner),
-            CommandResult => true, // M8 judges what it says
+            CommandResult => true, // M8 checks the result
             Deadlock deadlock => IsCycle(step, owner, deadlock.Cycle),
             var whole => step.Expected.Any(e => e.Request == owner && ContentHash.Of(e.Whole) == ContentHash.Of(whole)),
         };
@@ -107,7 +107,7 @@ internal sealed partial class TableIsExact(Watch watch) : LogChecker(watch)
 
     private bool IsTrue(LockStep step, RequestId owner, Granted granted)
     {
-        // A cancel that comes after the grant is told of the acquire's.
+        // A cancel that arrives after the grant is answered with the acquire's grant.
         if (step.Command is SessionRequest { Body: CancelAcquire cancel } request
             && owner == new RequestId(request.Session, request.Sequence))
             owner = owner with { Sequence = cancel.Sequence };
@@ -124,9 +124,9 @@ internal sealed partial class TableIsExact(Watch watch) : LogChecker(watch)
     });
 
     /// <summary>
-    /// Whether each owner in the cycle waits for the next one, from the refused request back to it. The request may stand before others:
-    /// its owner may hold part of a lock. Only the beginning of a long cycle is told. Two sessions of one client may have requests with the
-    /// same number: either may be meant.
+    /// Whether each owner in the cycle waits for the next one, from the refused request back to it. The request may be queued ahead of
+    /// others, because its owner may already hold part of a lock. Only the beginning of a long cycle is reported. Two sessions of one
+    /// client may have requests with the same number, and either may be meant.
     /// </summary>
     private bool IsCycle(LockStep step, RequestId refused, string told)
     {

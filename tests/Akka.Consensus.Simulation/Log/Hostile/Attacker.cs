@@ -9,10 +9,10 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
 /// <summary>
-/// A process that is let in and means ill. It opens sessions and asks for all that there is; says things of every kind to every role of
-/// every node, in the name of whomever it likes, with the ids of others' sessions. It goes on when the faults have ended, until all that is
-/// demanded of the honest has come about but that replicas become equal: one that lost its disk follows in strides, and is behind for as
-/// long as anybody asks.
+/// A malicious process that is allowed to connect. It opens sessions and makes every kind of request. It sends every kind of message to
+/// every role of every node, under any name and with the session ids of others. It continues for a while after the faults end, so honest
+/// clients must make progress beside it. It stops before the replicas must be equal: a replica that lost its disk catches up in batches,
+/// and stays behind as long as requests arrive.
 /// </summary>
 internal sealed class Attacker
 {
@@ -76,8 +76,8 @@ internal sealed class Attacker
     private int Extremeness() => (int)_random.Pick([0L, 3, 10, 50, 100]);
 
     /// <summary>
-    /// Commands that are carried out: of his own sessions, with whatever in their fields. Most of what is drawn is refused at once: a
-    /// few are drawn.
+    /// Commands that are executed: for its own sessions, with arbitrary field values. Most drawn commands are refused at once, so it draws
+    /// several times.
     /// </summary>
     private ClientCommands Commands()
     {
@@ -90,7 +90,7 @@ internal sealed class Attacker
         };
     }
 
-    /// <summary>As much as one request can take.</summary>
+    /// <summary>A request that takes as much memory as possible.</summary>
     private ClientCommands LargestRequest()
     {
         string Name(long sequence, int place) =>
@@ -101,7 +101,7 @@ internal sealed class Attacker
         });
     }
 
-    /// <summary>One more request in the queue of a lock that only strangers want.</summary>
+    /// <summary>One more request in the queue of a lock that only attackers want.</summary>
     private ClientCommands Contend() => InOwnSession(_ => new Acquire("strangers", Waits: true));
 
     private ClientCommands InOwnSession(Func<long, Acquire> request)
@@ -112,7 +112,7 @@ internal sealed class Attacker
         return new ClientCommands(_palette.Self, [command]) { Secret = secret };
     }
 
-    /// <summary>Mostly the next request of its session; and sessions that outlive all that anybody does.</summary>
+    /// <summary>Mostly gives a request the next sequence number of its session, and a session the longest time to live.</summary>
     private Command Likely(Command drawn)
     {
         if (_random.Percent(5))
@@ -127,7 +127,7 @@ internal sealed class Attacker
 
     private ClientCommands Draw() => (ClientCommands)_generator.Draw(typeof(ClientCommands), isOwn: true, Extremeness());
 
-    /// <summary>Whom he says that he is.</summary>
+    /// <summary>The sender address that it claims.</summary>
     private RoleAddress AnyAddress() => _random.Below(3) switch
     {
         0 => RoleAddress.Client(_palette.Self),
@@ -136,7 +136,7 @@ internal sealed class Attacker
     };
 
     /// <summary>
-    /// As bytes: what never leaves a node cannot be sent, and what is beyond the limits of a field is refused where it is read.
+    /// Sends a message as bytes. Node-local messages cannot be serialized, and fields over their limits are refused on reading.
     /// </summary>
     private void Send(Role role, RoleAddress from, IMessage message)
     {
@@ -155,7 +155,7 @@ internal sealed class Attacker
 
     private void Send(Role role, byte[] bytes)
     {
-        // What a node passes on must fit into a frame too, and says besides that it was passed on.
+        // A forwarded message must also fit into a frame, and it is larger because it is marked as forwarded.
         const int Most = OnTheWire.Frame - 64;
         if (bytes.Length > Most)
             return;

@@ -4,8 +4,8 @@ using Akka.Consensus.Core.Sessions;
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
 /// <summary>
-/// The operator. A stranger may take any lock, and keep it as long as its session lasts, and for its delay after that. So when the faults
-/// are over, this ends the sessions of strangers that hold or await what others want, and then their long delays.
+/// The operator. An attacker may acquire any lock and keep it for as long as its session lasts, plus its lock delay. After the faults, this
+/// class ends the attackers' sessions that hold or wait for locks of honest clients, and then ends their long delays.
 /// </summary>
 internal sealed class HostileCleanup(LogCluster cluster)
 {

@@ -8,7 +8,7 @@ using Akka.Consensus.Core.StateMachines;
 
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
-/// <summary>Anybody takes locks away, and ends sessions.</summary>
+/// <summary>Any client can revoke locks and end sessions.</summary>
 internal sealed class AnybodyRevokes : LogCores
 {
     public override LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
@@ -16,7 +16,7 @@ internal sealed class AnybodyRevokes : LogCores
         base.NewLeaderRole(self, quorum, settings with { OperatorSecret = default }, proposer, registered);
 }
 
-/// <summary>A cancel that names itself, or what comes after it, throws when it is carried out.</summary>
+/// <summary>A cancel that refers to itself, or to a later request, throws when it is executed.</summary>
 internal sealed class CancelOfItself : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
@@ -28,7 +28,7 @@ internal sealed class CancelOfItself : LogCores
     }
 }
 
-/// <summary>Locks are counted, and their bytes are not.</summary>
+/// <summary>The number of locks is limited, but their bytes are not.</summary>
 internal sealed class NoLimitInBytes : LogCores
 {
     public override SessionTable NewTable(TableLimits limits) => base.NewTable(limits with

@@ -5,7 +5,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
-/// <summary>What strangers must have come to do, and have met: otherwise they were too tame.</summary>
+/// <summary>What attackers must achieve or run into. Otherwise the attacks were too weak.</summary>
 internal enum HostileProbe
 {
     AttackerOpenedASession,
@@ -21,7 +21,7 @@ internal enum HostileProbe
     OperatorEndedASession,
 }
 
-/// <summary>Takes note of what strangers came to do.</summary>
+/// <summary>Records what the attackers achieved.</summary>
 internal sealed class HostileProbes(Watch watch) : LogChecker(watch)
 {
     public override string Id => "probes of strangers";

@@ -6,9 +6,8 @@ using Akka.Consensus.Simulation.Log.Runs;
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
 /// <summary>
-/// The log, beside clients that mean ill: honest clients ask as ever, nodes crash and messages are lost as ever, and everything that must
-/// hold without strangers must hold beside them. When the faults end the strangers go on, and progress is demanded of the honest all the
-/// same.
+/// The log with malicious clients. Honest clients, crashes and message loss are as usual, and every property must hold as it does without
+/// attackers. The attackers continue after the faults end, and honest clients must still make progress.
 /// </summary>
 internal sealed class HostileSubject : Subject
 {

@@ -1,8 +1,8 @@
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
 /// <summary>
-/// B4: what clients can make a voter keep stays within its limits in bytes: all of it, measured on the objects of the table itself and held
-/// against both the limit and what the table says that it takes; and of that each session's share.
+/// B4: the state that clients can make a voter keep stays within its byte limits. The total is measured on the table's objects and compared
+/// with both the limit and the table's own count. Each session's share is checked too.
 /// </summary>
 internal sealed class MemoryCheck(LogCluster cluster)
 {
@@ -10,15 +10,15 @@ internal sealed class MemoryCheck(LogCluster cluster)
 
     private const long Interval = 1500 * Schedule.Millisecond;
 
-    // Of an empty table, with its dictionaries and lists grown.
+    // The size of an empty table whose dictionaries and lists have grown.
     private const long Base = 96 * 1024;
 
     private int _next;
 
-    /// <summary>Looks every now and then, for as long as the run goes on.</summary>
+    /// <summary>Checks periodically until the run ends.</summary>
     public void Begin() => cluster.World.Schedule.Poll(Interval, Look);
 
-    /// <summary>Looks at one voter after the other: measuring a table takes longer than all else, and all have nearly the same.</summary>
+    /// <summary>Checks one voter at a time: measuring a table is the slowest part of a run, and all tables are nearly equal.</summary>
     private void Look()
     {
         var node = cluster.Voters[_next++ % cluster.Voters.Count];
@@ -31,10 +31,10 @@ internal sealed class MemoryCheck(LogCluster cluster)
     {
         var (limits, counted) = (cluster.Plan.Limits, table.Locks.Usage.Bytes);
 
-        // The history is bounded by its number of events, and is in no snapshot: it is not counted.
+        // The history is not counted: its number of events is bounded, and it is not part of snapshots.
         var measured = ObjectSize.Of(table) - ObjectSize.Of(table.Locks.History);
 
-        // Beyond the limit each session may have one answer more: the oldest that is asked for again.
+        // Each session may have one answer beyond the limit: the oldest one that is requested again.
         var most = limits.Bytes + table.Count * 4096L;
         if (counted > most || measured > most + Base)
             throw new ViolationException(Id,

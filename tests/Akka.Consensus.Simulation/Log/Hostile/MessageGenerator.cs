@@ -5,8 +5,8 @@ using Akka.Consensus.Core.Sessions;
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
 /// <summary>
-/// Makes messages of every kind that the cores know, with values of every field from the edges of what its type can say, and such as the
-/// group has just used. By reflection over the records: a new message or field is tried as soon as there is one.
+/// Generates messages of every kind that the cores know. Field values are boundary values of their types, or values that the group has just
+/// used. It uses reflection over the records, so a new message or field is covered automatically.
 /// </summary>
 internal sealed class MessageGenerator(Prng random, Palette palette)
 {
@@ -23,14 +23,13 @@ internal sealed class MessageGenerator(Prng random, Palette palette)
     private Type[]? _commands;
     private bool _isOwn;
 
-    // In percent: how often a field has an edge of its type, and how often one that need not be set is.
+    // In percent: how often a field gets a boundary value, and how often an optional field is set.
     private int _extremeness;
 
-    /// <summary>Any message of a kind: an interface or a base class.</summary>
-    /// <param name="kind">Which kind.</param>
-    /// <param name="isOwn">Whether it speaks in the sender's own name, and of its own sessions.</param>
-    /// <param name="extremeness">How much of it is extreme, in percent: where everything is, the first field that is refused hides the
-    /// others.</param>
+    /// <summary>A random message of a kind: an interface or a base class.</summary>
+    /// <param name="kind">The kind.</param>
+    /// <param name="isOwn">Whether the message uses the sender's own name and sessions.</param>
+    /// <param name="extremeness">The percentage of extreme values. If all are extreme, the first refused field hides the others.</param>
     public IMessage Draw(Type kind, bool isOwn, int extremeness)
     {
         (_isOwn, _extremeness) = (isOwn, extremeness);
@@ -52,7 +51,7 @@ internal sealed class MessageGenerator(Prng random, Palette palette)
         return type.IsAbstract || type.IsInterface ? Make(random.Pick(KindsOf(type)), depth + 1) : Whole(type, depth);
     }
 
-    /// <summary>The kinds of command that clients may send: found by what the gateway says of each.</summary>
+    /// <summary>The kinds of command that clients may send, found by running the gateway's validation on each.</summary>
     private Type[] CommandsOfClients()
     {
         const int Tries = 50;
@@ -92,7 +91,7 @@ internal sealed class MessageGenerator(Prng random, Palette palette)
         return type.IsEnum ? EnumValue(type) : null;
     }
 
-    /// <summary>One that is known, or none at all.</summary>
+    /// <summary>A defined value of the enum, or an undefined one.</summary>
     private object EnumValue(Type type)
     {
         var known = Enum.GetValues(type);

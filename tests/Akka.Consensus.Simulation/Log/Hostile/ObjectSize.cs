@@ -5,8 +5,8 @@ using System.Runtime.CompilerServices;
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
 /// <summary>
-/// How many bytes an object takes with all that it refers to, each counted once: the objects' headers, their fields, texts, arrays. It
-/// looks at the objects themselves and knows nothing of what they count.
+/// Measures the bytes of an object and of everything that it references, each counted once: object headers, fields, strings and arrays. It
+/// inspects the objects themselves and ignores their own accounting.
 /// </summary>
 internal static class ObjectSize
 {
@@ -78,7 +78,7 @@ internal static class ObjectSize
         return type.IsPrimitive ? 8 : Math.Max(1, Layout(type).Size);
     }
 
-    /// <summary>The bytes of the fields, and those that refer to something.</summary>
+    /// <summary>The size of the fields in bytes, and the fields that contain references.</summary>
     private static (int Size, FieldInfo[] References) Layout(Type type) => Layouts.GetOrAdd(type, static t =>
     {
         var fields = new List<FieldInfo>();

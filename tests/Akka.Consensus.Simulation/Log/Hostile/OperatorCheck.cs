@@ -3,7 +3,7 @@ using Akka.Consensus.Simulation.Checks;
 
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
-/// <summary>L13: where operators have a secret, nobody else takes anything away from others: neither a lock nor a session.</summary>
+/// <summary>L13: if operators have a secret, no other client revokes a lock or ends another client's session.</summary>
 internal sealed class OnlyOperatorsRevoke(Watch watch) : LogChecker(watch)
 {
     public override string Id => "L13";

@@ -3,11 +3,9 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
-/// <summary>
-/// What a stranger puts into his messages: what he owns, what he has seen of others, and the edges of what a type can say.
-/// </summary>
-/// <param name="cluster">Where he looks around: whatever can be listed, he knows.</param>
-/// <param name="names">The names that he goes by, each with its secret.</param>
+/// <summary>The values that an attacker puts into its messages: its own, those it has seen from others, and boundary values.</summary>
+/// <param name="cluster">The cluster that it observes. It knows everything that can be listed.</param>
+/// <param name="names">Its names, each with its secret.</param>
 internal sealed class Palette(LogCluster cluster, IReadOnlyList<(ClientId Name, ClientSecret Secret)> names)
 {
     private static readonly long[] Edges = [long.MinValue, -1, 0, 1, 2, 63, 64, 65, 1024, 1025, int.MaxValue, long.MaxValue - 1,
@@ -15,10 +13,10 @@ internal sealed class Palette(LogCluster cluster, IReadOnlyList<(ClientId Name, 
 
     private readonly Dictionary<SessionId, long> _sequences = [];
 
-    // Which of his names the message that is being made goes by.
+    // The index of the name that the current message uses.
     private int _speaker;
 
-    /// <summary>A message is about to be made.</summary>
+    /// <summary>Starts a new message.</summary>
     public void Begin(Prng random) => _speaker = (int)random.Below(names.Count);
 
     public ClientId Self => names[_speaker].Name;
@@ -38,7 +36,7 @@ internal sealed class Palette(LogCluster cluster, IReadOnlyList<(ClientId Name, 
     public ClientSecret Secret(Prng random, bool isOwn) =>
         isOwn || random.Percent(50) ? names[_speaker].Secret : random.Percent(50) ? default : new ClientSecret(random.Next(), 0);
 
-    /// <summary>One of his own sessions, or anybody's.</summary>
+    /// <summary>One of its own sessions, or any session.</summary>
     public long Session(Prng random, bool isOwn)
     {
         var open = cluster.Watch.Locks.Table.Sessions.ToList();
@@ -47,13 +45,13 @@ internal sealed class Palette(LogCluster cluster, IReadOnlyList<(ClientId Name, 
         return open.Count == 0 || random.Percent(20) ? Number(random) : random.Pick(open).Session.Value;
     }
 
-    /// <summary>The number of the next request of one of his sessions.</summary>
+    /// <summary>The next sequence number of one of its sessions.</summary>
     public long Next(SessionId session) => _sequences[session] = _sequences.GetValueOrDefault(session) + 1;
 
-    /// <summary>An edge of what a number can be, and of what the group takes.</summary>
+    /// <summary>A boundary value of the type, or of the group's limits.</summary>
     public static long Edge(Prng random) => random.Pick(Edges);
 
-    /// <summary>Near where the log is now, as indexes, tokens and rounds are; or a small one.</summary>
+    /// <summary>A number near the end of the log, like indexes, tokens and rounds; or a small number.</summary>
     public long Number(Prng random) => random.Below(4) switch
     {
         0 => 0,
@@ -63,8 +61,8 @@ internal sealed class Palette(LogCluster cluster, IReadOnlyList<(ClientId Name, 
     };
 
     /// <summary>
-    /// A lock that others want too, as long as the faults go on: nobody gets on who waits for what another never gives back. Or one of his
-    /// own, short or as long as may be.
+    /// A lock that others want too, but only during the faults: a client that waits for a lock that is never released makes no progress.
+    /// Otherwise one of its own locks, with a name that is short or up to the maximum length.
     /// </summary>
     public string ResourceName(Prng random) => random.Below(4) switch
     {
@@ -73,7 +71,7 @@ internal sealed class Palette(LogCluster cluster, IReadOnlyList<(ClientId Name, 
         _ => $"{Self.Value[..12]}/{random.Below(1000)}/".PadRight((int)random.Between(40, 512), 'x'),
     };
 
-    /// <summary>Something that is called so, something long, something that is no name.</summary>
+    /// <summary>An existing name, a long text, or an invalid name.</summary>
     public string AnyText(Prng random) => random.Below(8) switch
     {
         0 => "",

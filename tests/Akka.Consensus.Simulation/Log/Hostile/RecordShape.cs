@@ -3,15 +3,15 @@ using System.Reflection;
 
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
-/// <summary>One value that a record is made of.</summary>
+/// <summary>One field of a record.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Type">Its type.</param>
 /// <param name="MayBeNull">Whether it may be null.</param>
-/// <param name="Property">Where it is set; null for a parameter of the constructor.</param>
+/// <param name="Property">The property that sets it; null for a constructor parameter.</param>
 internal readonly record struct RecordField(string Name, Type Type, bool MayBeNull, PropertyInfo? Property);
 
 /// <summary>
-/// How an object of a type is made: by its largest constructor, and then its other properties. Found once for each type; thread-safe.
+/// How to create an object of a type: call its largest constructor, then set its other properties. Cached per type; thread-safe.
 /// </summary>
 internal sealed class RecordShape
 {

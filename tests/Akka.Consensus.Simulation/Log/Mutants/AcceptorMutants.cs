@@ -4,7 +4,7 @@ using Akka.Consensus.Core.MultiPaxos;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
-/// <summary>Tells of a promise that its disk does not hold.</summary>
+/// <summary>Sends a promise that is not on its disk.</summary>
 internal sealed class PromiseNotPersisted : LogCores
 {
     public override AcceptorState NewAcceptorMemory(NodeId self, Quorum quorum, long incarnation) => new Wrong(self, quorum, incarnation);
@@ -13,7 +13,7 @@ internal sealed class PromiseNotPersisted : LogCores
     {
         protected override void PersistPromise(Ballot ballot, Effects effects)
         {
-            // forgets to
+            // deliberately omitted
         }
     }
 }
@@ -44,7 +44,7 @@ internal sealed class AcceptsBelowThePromise : LogCores
     }
 }
 
-/// <summary>Follows one ballot of nine, whatever it has promised.</summary>
+/// <summary>Follows only one ballot in nine, whatever it has promised.</summary>
 internal sealed class FollowsFewBallots : LogCores
 {
     public override Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>
@@ -65,7 +65,7 @@ internal sealed class FollowsFewBallots : LogCores
     }
 }
 
-/// <summary>Takes on a ballot with the first piece of what its leader adopted.</summary>
+/// <summary>Accepts a ballot after only the first piece of the log that its leader adopted.</summary>
 internal sealed class BallotTakenOnWithPartOfTheLog : LogCores
 {
     public override Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>
@@ -78,7 +78,7 @@ internal sealed class BallotTakenOnWithPartOfTheLog : LogCores
     }
 }
 
-/// <summary>Votes from an empty journal, and counts such votes, though the node is known with another one.</summary>
+/// <summary>Votes with an empty journal, and counts such votes, although the node is known to have had another journal.</summary>
 internal sealed class VoteAfterAmnesia : LogCores
 {
     public override Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>

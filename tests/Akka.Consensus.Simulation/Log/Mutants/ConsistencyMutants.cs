@@ -8,14 +8,14 @@ using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
-/// <summary>A causal read that does not look at its token.</summary>
+/// <summary>A causal read that ignores its token.</summary>
 internal sealed class TokenNotLookedAt : LogCores
 {
     public override Consistency Kept(Consistency consistency) =>
         consistency.Token == default ? consistency : Consistency.Sequential;
 }
 
-/// <summary>A client that has seen only what the last node has told it.</summary>
+/// <summary>A client that remembers only the index that the last node reported.</summary>
 internal sealed class SeenForgottenWithTheNode : LogCores
 {
     public override LockClient NewClient(ClientId self, ClientSecret secret, ClientSettings settings, Backoff backoff, long firstAttempt) =>
@@ -35,7 +35,7 @@ internal sealed class SeenForgottenWithTheNode : LogCores
     }
 }
 
-/// <summary>A replica answers whoever does not want a linearizable answer, however far behind it is.</summary>
+/// <summary>A replica answers non-linearizable queries however far behind it is.</summary>
 internal sealed class AnswersThoughBehind : LogCores
 {
     public override LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,

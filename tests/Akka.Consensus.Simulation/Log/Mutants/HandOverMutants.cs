@@ -6,7 +6,7 @@ using Akka.Consensus.Core.Replica;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
-/// <summary>Takes over whoever leads by now.</summary>
+/// <summary>Takes over even if another node leads by now.</summary>
 internal sealed class StaleTakeOverAccepted : LogCores
 {
     public override BallotLeaderElection NewElection(NodeId self, Quorum quorum, GroupSettings settings) =>
@@ -18,7 +18,7 @@ internal sealed class StaleTakeOverAccepted : LogCores
     }
 }
 
-/// <summary>Leaves without asking anybody to take over.</summary>
+/// <summary>Leaves without asking another node to take over.</summary>
 internal sealed class NobodyAskedToTakeOver : LogCores
 {
     public override HandOver NewHandOver(GroupSettings settings) => new Wrong(settings);
@@ -27,12 +27,12 @@ internal sealed class NobodyAskedToTakeOver : LogCores
     {
         protected override void SendTakeOver(NodeId successor, Ballot ballot, Effects effects)
         {
-            // forgets to
+            // deliberately omitted
         }
     }
 }
 
-/// <summary>Gives a suspected node so many election timeouts to answer.</summary>
+/// <summary>Gives a suspected node the specified number of election timeouts to answer.</summary>
 internal sealed class WrongGrace(int timeouts) : LogCores
 {
     public override BallotLeaderElection NewElection(NodeId self, Quorum quorum, GroupSettings settings) =>

@@ -4,7 +4,7 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
-/// <summary>Lets readers in beside a writer, and a writer beside readers.</summary>
+/// <summary>Grants a lock to readers while a writer holds it, and to a writer while readers hold it.</summary>
 internal sealed class ReadersBesideAWriter : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
@@ -15,7 +15,7 @@ internal sealed class ReadersBesideAWriter : LogCores
     }
 }
 
-/// <summary>Gives out more permits than there are.</summary>
+/// <summary>Grants more permits than there are.</summary>
 internal sealed class MorePermitsThanThereAre : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
@@ -37,7 +37,7 @@ internal sealed class DeadlockNotSeen : LogCores
     }
 }
 
-/// <summary>Gives a lost lock to the next at once, whatever its holder requested.</summary>
+/// <summary>Grants a lost lock to the next waiter at once, whatever delay its holder requested.</summary>
 internal sealed class LostLockNotKeptBack : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
@@ -48,7 +48,7 @@ internal sealed class LostLockNotKeptBack : LogCores
     }
 }
 
-/// <summary>A leader ends the time for which a lost lock is kept back as soon as it learns of it.</summary>
+/// <summary>A leader ends a lock delay as soon as it learns of it.</summary>
 internal sealed class DelayEndedAtOnce : LogCores
 {
     public override DelayMonitor NewDelays() => new Wrong();
@@ -59,7 +59,7 @@ internal sealed class DelayEndedAtOnce : LogCores
     }
 }
 
-/// <summary>A new leader begins each delay anew, as if the locks had been lost when it was elected.</summary>
+/// <summary>A new leader restarts each delay, as if the locks had been lost when it was elected.</summary>
 internal sealed class DelayBegunAnewByEachLeader : LogCores
 {
     public override DelayMonitor NewDelays() => new Wrong();
@@ -86,7 +86,7 @@ internal sealed class DelayBegunAnewByEachLeader : LogCores
     }
 }
 
-/// <summary>Ends what a lock is kept back for when an operator takes it away from somebody else.</summary>
+/// <summary>Ends a lock delay when an operator revokes the lock with another grant's token.</summary>
 internal sealed class KeptBackLockFreedWithAnyToken : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
@@ -97,7 +97,7 @@ internal sealed class KeptBackLockFreedWithAnyToken : LogCores
     }
 }
 
-/// <summary>Counts the permits of a semaphore in numbers that wrap.</summary>
+/// <summary>Counts the permits of a semaphore with integers that overflow.</summary>
 internal sealed class PermitsThatWrap : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
@@ -108,7 +108,7 @@ internal sealed class PermitsThatWrap : LogCores
     }
 }
 
-/// <summary>Keeps a lock that an owner had several times back for the delay of the first acquire alone.</summary>
+/// <summary>Uses only the delay of the first acquire for a lock that its owner has re-entered.</summary>
 internal sealed class DelayOfAReentryForgotten : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
@@ -120,7 +120,7 @@ internal sealed class DelayOfAReentryForgotten : LogCores
     }
 }
 
-/// <summary>Remembers for clients what was taken away from them, however much it is.</summary>
+/// <summary>Remembers revoked grants for clients without a limit.</summary>
 internal sealed class RevokedWithoutABound : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);

@@ -9,7 +9,7 @@ using Akka.Consensus.Core.StateMachines;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
-/// <summary>What was held for too long, and is lost, is given back as if it had not been.</summary>
+/// <summary>A lock that was lost by exceeding its maximum hold time is released as if it were not lost.</summary>
 internal sealed class PastMaxHoldReleasedAsIfInTime : LogCores
 {
     public override ProposalDeduplicator NewRequests(Proposer proposer) => new Wrong(proposer);
@@ -21,7 +21,7 @@ internal sealed class PastMaxHoldReleasedAsIfInTime : LogCores
     }
 }
 
-/// <summary>A leader ends a delay at once that began when a client had a session ended that it had lost.</summary>
+/// <summary>A leader immediately ends a delay that began when a client closed a session that it had lost.</summary>
 internal sealed class DelayOfALostSessionEndedAtOnce : LogCores
 {
     public override LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
@@ -56,7 +56,7 @@ internal sealed class DelayOfALostSessionEndedAtOnce : LogCores
     }
 }
 
-/// <summary>An owner that has lost a lock goes on waiting for others.</summary>
+/// <summary>An owner that has lost a lock keeps waiting for other locks.</summary>
 internal sealed class LosersGoOnWaiting : LogCores
 {
     public override LockClient NewClient(ClientId self, ClientSecret secret, ClientSettings settings, Backoff backoff, long firstAttempt) =>
@@ -69,7 +69,7 @@ internal sealed class LosersGoOnWaiting : LogCores
     }
 }
 
-/// <summary>An owner from which an operator takes a lock stays in line, perhaps for the same.</summary>
+/// <summary>An owner whose lock is revoked stays queued, possibly for the same lock.</summary>
 internal sealed class LosersStayQueued : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
@@ -80,7 +80,7 @@ internal sealed class LosersStayQueued : LogCores
     }
 }
 
-/// <summary>Gives the word of a release to all who are served by it, whatever they get.</summary>
+/// <summary>Passes the note of a release to every request that the release unblocks, whichever locks it gets.</summary>
 internal sealed class NoteGivenToOthers : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);

@@ -7,7 +7,7 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
-/// <summary>A client that was refused does not ask again.</summary>
+/// <summary>A client that was refused does not retry.</summary>
 internal sealed class RefusedNeverAskedAgain : LogCores
 {
     public override Backoff NewBackoff(ClientSettings settings, ulong seed) => new Wrong(settings, seed);
@@ -18,7 +18,7 @@ internal sealed class RefusedNeverAskedAgain : LogCores
     }
 }
 
-/// <summary>A leader takes what an earlier ballot of its own proposed for something that is on its way.</summary>
+/// <summary>A leader treats the proposals of its own earlier ballot as still in flight.</summary>
 internal sealed class RepeatsOfALostBallotDropped : LogCores
 {
     public override ProposalDeduplicator NewRequests(Proposer proposer) => new Wrong(proposer);
@@ -27,12 +27,12 @@ internal sealed class RepeatsOfALostBallotDropped : LogCores
     {
         protected override void Begin()
         {
-            // forgets to
+            // deliberately omitted
         }
     }
 }
 
-/// <summary>A leader proposes each repeat of what is on its way.</summary>
+/// <summary>A leader proposes every retry of a command that is in flight.</summary>
 internal sealed class RepeatsProposed : LogCores
 {
     public override ProposalDeduplicator NewRequests(Proposer proposer) => new Wrong(proposer);
@@ -45,7 +45,7 @@ internal sealed class RepeatsProposed : LogCores
     }
 }
 
-/// <summary>A leader proposes something else than it was asked.</summary>
+/// <summary>A leader proposes a different command than the one requested.</summary>
 internal sealed class RequestAltered : LogCores
 {
     public override ProposalDeduplicator NewRequests(Proposer proposer) => new Wrong(proposer);
@@ -57,7 +57,7 @@ internal sealed class RequestAltered : LogCores
     }
 }
 
-/// <summary>A node asks its learner all that any node may answer, however much that has to do.</summary>
+/// <summary>A node passes every query that any node may answer to its learner, however busy the learner is.</summary>
 internal sealed class LearnerAskedWithoutABound : LogCores
 {
     public override ReadIndexQueue NewQuestions(GroupSettings settings) => new Wrong(settings);
@@ -68,7 +68,7 @@ internal sealed class LearnerAskedWithoutABound : LogCores
     }
 }
 
-/// <summary>A leader takes in whatever comes.</summary>
+/// <summary>A leader queues commands without a limit.</summary>
 internal sealed class QueueWithoutABound : LogCores
 {
     public override Proposer NewProposer(NodeId self, Quorum quorum, GroupSettings settings) =>

@@ -4,7 +4,7 @@ using Akka.Consensus.Core.MultiPaxos;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
-/// <summary>Uses a ballot without reserving it, and again after a restart.</summary>
+/// <summary>Uses a ballot without reserving it, and reuses it after a restart.</summary>
 internal sealed class BallotReused : LogCores
 {
     public override ProposerState NewProposerMemory() => new Wrong();
@@ -13,7 +13,7 @@ internal sealed class BallotReused : LogCores
     {
         public override void Reserve(Ballot ballot, Effects effects)
         {
-            // forgets to
+            // deliberately omitted
         }
     }
 }
@@ -31,7 +31,7 @@ internal sealed class PhaseOneQuorumTooSmall : LogCores
     }
 }
 
-/// <summary>Leads only when every voter has promised: no group would bear the loss of one.</summary>
+/// <summary>Leads only when every voter has promised, so the group tolerates no failure.</summary>
 internal sealed class PhaseOneWaitsForAll : LogCores
 {
     public override PhaseOne NewPhaseOne(NodeId self, Quorum quorum, GroupSettings settings) => new Wrong(self, quorum, settings);
@@ -44,7 +44,7 @@ internal sealed class PhaseOneWaitsForAll : LogCores
     }
 }
 
-/// <summary>Calls chosen what one acceptor less than a quorum accepted.</summary>
+/// <summary>Treats an entry as chosen with one vote less than a quorum.</summary>
 internal sealed class PhaseTwoQuorumTooSmall : LogCores
 {
     public override Proposer NewProposer(NodeId self, Quorum quorum, GroupSettings settings) => new Wrong(self, quorum, settings);
@@ -58,7 +58,7 @@ internal sealed class PhaseTwoQuorumTooSmall : LogCores
     }
 }
 
-/// <summary>Counts promises, not those who promised.</summary>
+/// <summary>Counts promise messages instead of distinct acceptors.</summary>
 internal sealed class PromiseCountedTwice : LogCores
 {
     public override PhaseOne NewPhaseOne(NodeId self, Quorum quorum, GroupSettings settings) => new Wrong(self, quorum, settings);

@@ -5,7 +5,7 @@ using Akka.Consensus.Core.StateMachines;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
-/// <summary>An acquire that is sent again gets the lock again, with another token.</summary>
+/// <summary>A retried acquire gets the lock again, with another token.</summary>
 internal sealed class NewTokenOnARetry : LogCores
 {
     public override SessionTable NewTable(TableLimits limits) => new Wrong(NewRequests(limits));
@@ -23,7 +23,7 @@ internal sealed class NewTokenOnARetry : LogCores
     }
 }
 
-/// <summary>A command for a state machine of the application that is sent again is carried out again, and answered as at first.</summary>
+/// <summary>A retried command for an application's state machine is executed again, and gets the first answer.</summary>
 internal sealed class CommandTwiceOnARetry : LogCores
 {
     public override SessionTable NewTable(TableLimits limits) => new Wrong(NewRequests(limits));
@@ -39,7 +39,7 @@ internal sealed class CommandTwiceOnARetry : LogCores
     }
 }
 
-/// <summary>Readers wait for ever: a lock that is free is given to none of them.</summary>
+/// <summary>Readers wait forever: a free lock is never granted to them.</summary>
 internal sealed class ReadersNeverLetIn : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);

@@ -7,7 +7,7 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
-/// <summary>Releases a lock whatever token it is shown.</summary>
+/// <summary>Releases a lock whatever token the request has.</summary>
 internal sealed class ReleaseWithoutItsToken : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
@@ -20,7 +20,7 @@ internal sealed class ReleaseWithoutItsToken : LogCores
     }
 }
 
-/// <summary>Leaves a cancelled waiter in line.</summary>
+/// <summary>Leaves a cancelled waiter in the queue.</summary>
 internal sealed class CancelledWaiterGranted : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
@@ -31,7 +31,7 @@ internal sealed class CancelledWaiterGranted : LogCores
     }
 }
 
-/// <summary>A new leader counts a session's time from before it led.</summary>
+/// <summary>A new leader counts a session's time to live from before its election.</summary>
 internal sealed class TimeToLiveNotRestarted : LogCores
 {
     public override SessionMonitor NewMonitor() => new Wrong();
@@ -40,12 +40,12 @@ internal sealed class TimeToLiveNotRestarted : LogCores
     {
         public override void Elected(TimeSpan now)
         {
-            // forgets to
+            // deliberately omitted
         }
     }
 }
 
-/// <summary>Ends a session long after its time has passed.</summary>
+/// <summary>Ends a session long after its time to live has passed.</summary>
 internal sealed class SessionsExpireLate : LogCores
 {
     public override SessionMonitor NewMonitor() => new Wrong();
@@ -65,12 +65,12 @@ internal sealed class ExpiringSessionKept : LogCores
     {
         public override bool IsExpiring(SessionId session) => false;
 
-        // That its silence is in the log would stop it, too.
+        // The idleness recorded in the log would also prevent the acknowledgement.
         public override bool IsSilent(SessionId session) => base.IsSilent(session) && !base.IsExpiring(session);
     }
 }
 
-/// <summary>Acknowledges a keep-alive of a session whose silence stands in the log, where another leader may count it.</summary>
+/// <summary>Acknowledges a keep-alive of a session whose idleness is recorded in the log, where another leader may count it.</summary>
 internal sealed class IdlenessNotEnded : LogCores
 {
     public override SessionMonitor NewMonitor() => new Wrong();
@@ -81,7 +81,7 @@ internal sealed class IdlenessNotEnded : LogCores
     }
 }
 
-/// <summary>Notes no session's silence: each leader begins to wait anew.</summary>
+/// <summary>Never records a session's idleness, so each leader starts to wait again.</summary>
 internal sealed class IdlenessNotReported : LogCores
 {
     public override SessionMonitor NewMonitor() => new Wrong();
@@ -90,12 +90,12 @@ internal sealed class IdlenessNotReported : LogCores
     {
         public override void ReportIdle(TimeSpan now, TimeSpan longest, Func<SessionId, TimeSpan, bool> note)
         {
-            // forgets to
+            // deliberately omitted
         }
     }
 }
 
-/// <summary>A client counts its deadline from when the answer came.</summary>
+/// <summary>A client counts its deadline from the arrival of the answer.</summary>
 internal sealed class DeadlineCountedFromTheAnswer : LogCores
 {
     public override LockClient NewClient(ClientId self, ClientSecret secret, ClientSettings settings, Backoff backoff, long firstAttempt) =>
@@ -116,7 +116,7 @@ internal sealed class DeadlineCountedFromTheAnswer : LogCores
     }
 }
 
-/// <summary>A client that takes its clock for as fast as everybody else's.</summary>
+/// <summary>A client that does not allow for clock drift.</summary>
 internal sealed class DriftNotAllowedFor : LogCores
 {
     public override LockClient NewClient(ClientId self, ClientSecret secret, ClientSettings settings, Backoff backoff, long firstAttempt) =>
@@ -137,7 +137,7 @@ internal sealed class DriftNotAllowedFor : LogCores
     }
 }
 
-/// <summary>Counts tokens from the beginning again when no lock is held.</summary>
+/// <summary>Restarts the token numbers when no lock is held.</summary>
 internal sealed class TokenRestarted : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
@@ -154,7 +154,7 @@ internal sealed class TokenRestarted : LogCores
     }
 }
 
-/// <summary>Leaves out every other number.</summary>
+/// <summary>Skips every other token number.</summary>
 internal sealed class NumbersLeftOut : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);
@@ -169,7 +169,7 @@ internal sealed class NumbersLeftOut : LogCores
     }
 }
 
-/// <summary>A leader calls a session ended when its time has passed, and writes nothing of it into the log.</summary>
+/// <summary>A leader reports a session as ended when its time to live has passed, without writing the expiry to the log.</summary>
 internal sealed class ExpiryOutsideTheLog : LogCores
 {
     public override SessionMonitor NewMonitor() => new Wrong();
@@ -184,7 +184,7 @@ internal sealed class ExpiryOutsideTheLog : LogCores
     }
 }
 
-/// <summary>An acquire that is sent again goes to the end of the line.</summary>
+/// <summary>A retried acquire moves to the end of the queue.</summary>
 internal sealed class OrderLostOnARetry : LogCores
 {
     public override SessionTable NewTable(TableLimits limits) => new Wrong(NewRequests(limits));
@@ -202,7 +202,7 @@ internal sealed class OrderLostOnARetry : LogCores
     }
 }
 
-/// <summary>A leader leads on though its learner, by which it answers, stands still.</summary>
+/// <summary>A leader keeps leading although its learner, which it needs to answer clients, has stalled.</summary>
 internal sealed class MuteLeaderStays : LogCores
 {
     public override ReadIndexQueue NewQuestions(GroupSettings settings) => new Wrong(settings);

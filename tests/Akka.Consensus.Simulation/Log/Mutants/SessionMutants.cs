@@ -4,7 +4,7 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
-/// <summary>Carries out what anybody asks in the name of a session.</summary>
+/// <summary>Executes any client's requests for a session.</summary>
 internal sealed class SessionOfAnybody : LogCores
 {
     public override SessionTable NewTable(TableLimits limits) => new Wrong(NewRequests(limits));
@@ -15,7 +15,7 @@ internal sealed class SessionOfAnybody : LogCores
     }
 }
 
-/// <summary>Says nothing of locks that are lost.</summary>
+/// <summary>Omits lost locks from the history.</summary>
 internal sealed class LossesNotTold : LogCores
 {
     public override LockTable NewLocks(TableLimits limits) => new Wrong(limits);

@@ -43,7 +43,7 @@ internal sealed class TrimmedTooEarly : LogCores
     }
 }
 
-/// <summary>Keeps all of the log for as long as this node has no snapshot of it.</summary>
+/// <summary>Keeps the whole log for as long as this node has no snapshot of it.</summary>
 internal sealed class LogKeptForWantOfASnapshot : LogCores
 {
     public override Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>
@@ -56,7 +56,7 @@ internal sealed class LogKeptForWantOfASnapshot : LogCores
     }
 }
 
-/// <summary>Installs what has come of a snapshot before all of it has.</summary>
+/// <summary>Installs a snapshot before all of it has arrived.</summary>
 internal sealed class HalfASnapshotInstalled : LogCores
 {
     public override Learner NewLearner(NodeId self, Quorum quorum, GroupSettings settings, IStateMachine state) =>
@@ -70,7 +70,7 @@ internal sealed class HalfASnapshotInstalled : LogCores
     }
 }
 
-/// <summary>Believes no snapshot of another.</summary>
+/// <summary>Rejects every snapshot from another node.</summary>
 internal sealed class NoSnapshotAccepted : LogCores
 {
     public override Learner NewLearner(NodeId self, Quorum quorum, GroupSettings settings, IStateMachine state) =>
@@ -82,7 +82,7 @@ internal sealed class NoSnapshotAccepted : LogCores
     }
 }
 
-/// <summary>Starts from a snapshot whatever its checksum says.</summary>
+/// <summary>Starts from a snapshot regardless of its checksum.</summary>
 internal sealed class DamagedSnapshotAccepted : LogCores
 {
     public override Learner NewLearner(NodeId self, Quorum quorum, GroupSettings settings, IStateMachine state) =>
@@ -95,7 +95,7 @@ internal sealed class DamagedSnapshotAccepted : LogCores
     }
 }
 
-/// <summary>Applies entries whose predecessors have not come.</summary>
+/// <summary>Applies entries whose predecessors have not arrived.</summary>
 internal sealed class GapApplied : LogCores
 {
     public override Learner NewLearner(NodeId self, Quorum quorum, GroupSettings settings, IStateMachine state) =>

@@ -8,9 +8,7 @@ using Akka.Consensus.Core.StateMachines;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
-/// <summary>
-/// Text is let in that is not valid UTF-16: what a client in the leader's process says is another text on the other voters.
-/// </summary>
+/// <summary>Accepts invalid UTF-16: text from a client in the leader's process becomes a different text on the other voters.</summary>
 internal sealed class TextNotChecked : LogCores
 {
     public override bool MayAsk(Request request) => true;
@@ -27,7 +25,7 @@ internal sealed class TextNotChecked : LogCores
     }
 }
 
-/// <summary>A leader counts the bytes of a batch for an eighth of what they are.</summary>
+/// <summary>A leader counts only an eighth of the bytes of a batch.</summary>
 internal sealed class BatchBeyondItsBytes : LogCores
 {
     public override Proposer NewProposer(NodeId self, Quorum quorum, GroupSettings settings) =>

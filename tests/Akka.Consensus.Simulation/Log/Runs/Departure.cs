@@ -6,19 +6,19 @@ using Akka.Consensus.Simulation.Checks;
 namespace Akka.Consensus.Simulation.Log.Runs;
 
 /// <summary>
-/// What must come about when all nodes are well and the leader is asked to stop: another leads long before an election timeout has passed,
-/// and who asked for something meanwhile gets it. A lock that was lost before, and is kept back, is free again when its time has passed:
-/// not when it has passed since the other leads. Only where somebody is left to lead.
+/// Liveness when all nodes are healthy and the leader is asked to stop: another node leads well within an election timeout, and requests
+/// made meanwhile complete. A lock that was lost earlier is free when its delay has passed, counted from the loss and not from the change
+/// of leader. Applies only if another node can lead.
 /// </summary>
 internal sealed class Departure
 {
-    /// <summary>The demand that a leader must not begin a delay anew.</summary>
+    /// <summary>The requirement that a new leader does not restart a delay.</summary>
     public const string LostLock = "a lost lock is free 2E after its delay, whoever leads";
 
-    /// <summary>The demand that another leads soon.</summary>
+    /// <summary>The requirement that another node leads soon.</summary>
     public const string Successor = "a leader that leaves is replaced within E/4";
 
-    /// <summary>The demand that nobody waits because a leader leaves.</summary>
+    /// <summary>The requirement that no client waits because a leader leaves.</summary>
     public const string Meanwhile = "what was asked meanwhile is done within E";
     private const string Name = "lock of the departure";
     private const string LostName = "lock of the lost";
@@ -39,7 +39,7 @@ internal sealed class Departure
         _settled = (long)cluster.Plan.Client.SessionTimeToLive.TotalMicroseconds + 6 * _election;
     }
 
-    /// <summary>For how long the lost lock is kept back: the leader leaves when most of that has passed.</summary>
+    /// <summary>The delay of the lost lock. The leader leaves when most of it has passed.</summary>
     private long Delay => 4 * _election;
 
     public static void Demand(LogCluster cluster, Recovery recovery, IReadOnlyList<Voter> healthy)
@@ -55,8 +55,7 @@ internal sealed class Departure
     }
 
     /// <summary>
-    /// An operator takes a lock from a client that had it twice, with a longer delay the second time; and the leader leaves while it
-    /// is kept back.
+    /// An operator revokes a lock that a client acquired twice, with a longer delay the second time. The leader leaves during the delay.
     /// </summary>
     private void DemandAfterALoss()
     {
@@ -74,7 +73,7 @@ internal sealed class Departure
             if (loser.Holds.Count > 0)
                 (token, since) = (loser.Holds.First().Parts[0].Token, since ?? _cluster.World.Schedule.Now);
 
-            // A session may end at any time where a leader has room for few questions: then once is enough.
+            // If the leader has room for few questions, a session may end at any time. Then one hold is enough.
             return loser.Holds.Count > 1 || _cluster.World.Schedule.Now >= since + _election;
         }
 
@@ -99,13 +98,13 @@ internal sealed class Departure
 
     private static Acquire WithDelay(long delay) => new(LostName, Waits: true) { OwnerId = 1, Delay = TimeSpan.FromMicroseconds(delay) };
 
-    /// <summary>The leader leaves after a time.</summary>
+    /// <summary>The leader leaves after a wait.</summary>
     private void DemandAfter(long wait, Action hasLeft)
     {
         var client = _cluster.AddClient();
         Recovery.RetryUntilGranted(client, Name, 1);
 
-        // Who has not heard a quorum since the faults ended does not take over yet.
+        // A node that has not heard from a quorum since the faults ended does not take over yet.
         var from = _cluster.World.Schedule.Now + wait;
         bool IsReady() => client.Holds.Count == 1 && _cluster.World.Schedule.Now >= from;
         _recovery.Demand("a client gets a free lock within TTL + 6E", Math.Max(_settled, wait), IsReady, () =>
@@ -128,7 +127,7 @@ internal sealed class Departure
 
     private IEnumerable<ReferenceLoss> KeptBack => _cluster.Watch.Locks.KeptBackAt(_cluster.Watch.Chosen.Last);
 
-    /// <summary>Whether every node knows of the loss. One that learns from others is always some way behind.</summary>
+    /// <summary>Whether every node knows of the loss. A node that learns from others always lags a little.</summary>
     private bool IsLostEverywhere()
     {
         if (_lostBy is null && KeptBack.Any(k => k.Name == LostName))
@@ -136,7 +135,7 @@ internal sealed class Departure
         return _lostBy is { } lostBy && _healthy.All(n => n.LearnerCore?.Applied >= lostBy);
     }
 
-    /// <summary>Asks until it is done: a leader with little room may refuse.</summary>
+    /// <summary>Retries until the lock is revoked: a leader with small limits may refuse the request.</summary>
     private void Revoke(ClientProcess client, ForceRelease request, long operation)
     {
         if (IsLostEverywhere())
@@ -145,12 +144,10 @@ internal sealed class Departure
         _cluster.World.Schedule.After(4 * Schedule.Second, () => Revoke(client, request, operation + 1));
     }
 
-    /// <summary>
-    /// Whether a role that is asked to take over, or to promise, must start anew first: that is for the next one to be asked.
-    /// </summary>
+    /// <summary>Whether a role that is asked to take over or to promise must restart first. Then the next node has to be asked.</summary>
     public static bool WillStop(Voter node) => node.Proposer.Disk.HasStrayWrite || node.Acceptor.Disk.HasStrayWrite;
 
-    /// <summary>A node that has lost its memory may not, and one that was asked to stop does not.</summary>
+    /// <summary>A node that has lost its journal may not lead, and a node that was asked to stop does not.</summary>
     public static bool MayLead(Voter node) =>
         node is { AcceptorCore.Admission.IsAdmitted: true, ProposerCore.HasLeft: false };
 }

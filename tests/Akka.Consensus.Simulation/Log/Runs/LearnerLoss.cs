@@ -1,8 +1,8 @@
 namespace Akka.Consensus.Simulation.Log.Runs;
 
 /// <summary>
-/// What must come about when the learner of a leader stays down, and all else is well: another leads. A leader answers by its learner, so
-/// this one would let every session end, though their clients live. Only where somebody is left to lead.
+/// Liveness when the leader's learner stays down and everything else is healthy: another node leads. A leader needs its learner to answer,
+/// so this one would let every session expire although the clients are alive. Applies only if another node can lead.
 /// </summary>
 internal static class LearnerLoss
 {

@@ -3,9 +3,9 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log.Runs;
 
-/// <summary>What a replicated log bears: the loss of all but a quorum of its voters, once they know one another.</summary>
+/// <summary>The faults that a replicated log tolerates: the loss of all but a quorum of its voters, once they know each other.</summary>
 /// <param name="cluster">The log.</param>
-/// <param name="addClient">Adds a client in the place of one that has died: under its name, or, for null, a new one.</param>
+/// <param name="addClient">Replaces a client that has died: under the same name, or under a new one for null.</param>
 internal sealed class LogFaultModel(LogCluster cluster, Action<ClientProcess?> addClient) : FaultModel(cluster.World)
 {
     public LogCluster Cluster => cluster;

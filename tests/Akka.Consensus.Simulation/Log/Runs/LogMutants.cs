@@ -4,13 +4,13 @@ using Akka.Consensus.Simulation.Log.Mutants;
 
 namespace Akka.Consensus.Simulation.Log.Runs;
 
-/// <summary>The variants of the log's cores, and of what drives them, that are known to be wrong.</summary>
+/// <summary>The known-wrong variants of the log's cores and of the shell that drives them.</summary>
 internal static class LogMutants
 {
-    /// <summary>A core found its own state impossible, and stopped.</summary>
+    /// <summary>A core detected an impossible state and stopped.</summary>
     private const string Stopped = "invariant";
 
-    /// <summary>What does harm: two values chosen, two replicas that differ, two owners, a false answer.</summary>
+    /// <summary>The oracles for actual harm: two values chosen, replicas that differ, two owners, a false answer.</summary>
     private static readonly string[] Harm = ["P5", "M1", "M2", "M4", "M7", "L1", "L10"];
 
     public static IReadOnlyList<Mutant> All { get; } =

@@ -6,7 +6,7 @@ using Akka.Consensus.Simulation.Log.Checks;
 namespace Akka.Consensus.Simulation.Log.Runs;
 
 /// <summary>
-/// One run of a log: first safety while faults go on; then a quorum is healed, the rest stays broken, and progress is demanded.
+/// One run of a log. First safety is checked under faults. Then a quorum is healed, the rest stays broken, and progress is required.
 /// </summary>
 internal sealed class LogRun(LogCluster cluster)
 {
@@ -22,9 +22,9 @@ internal sealed class LogRun(LogCluster cluster)
         return new LogRun(cluster).Run(request.Seed);
     }
 
-    /// <summary>Runs it.</summary>
-    /// <param name="seed">Whose run it is.</param>
-    /// <param name="begin">What else takes part.</param>
+    /// <summary>Runs the simulation.</summary>
+    /// <param name="seed">The seed of the run.</param>
+    /// <param name="begin">Starts additional participants.</param>
     public RunResult Run(ulong seed, Action? begin = null)
     {
         var run = RunResult.Of(seed, World, cluster.Plan.Describe(), Play, () => cluster.Watch.Chosen.Last.Value);

@@ -19,7 +19,7 @@ internal sealed class LogSubject : Subject
     /// <inheritdoc/>
     public override IReadOnlyList<string> Oracles { get; } =
     [
-        // Of P5 and M1 those judge who count votes; of what is demanded after the faults, who demands it.
+        // P5 and M1 are checked where votes are counted. Each liveness rule is checked by the class that requires it.
         .. LogChecks.All(LogCluster.New(new RunRequest(1), LogCores.Sound).Watch).Where(c => c is not LogProbes).Select(c => c.Id),
         "P5", "M1", DurableAcceptor.Id, "B3", "invariant", "journal", "restart", "D1",
         .. new[]

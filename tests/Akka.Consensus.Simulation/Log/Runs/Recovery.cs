@@ -6,12 +6,12 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Log.Runs;
 
 /// <summary>
-/// What must come about once a quorum is healthy, and how soon. E is the election timeout. A demand is looked at every few milliseconds;
-/// the time is part of what is demanded, and virtual, so that no machine is too slow for it.
+/// The liveness requirements once a quorum is healthy, with their time bounds. E is the election timeout. Each requirement is checked every
+/// few milliseconds. The bound is part of the requirement and is in virtual time, so the machine's speed does not matter.
 /// </summary>
 internal sealed class Recovery
 {
-    /// <summary>What is demanded.</summary>
+    /// <summary>The requirements.</summary>
     public const string Leader = "leader within 3E";
     public const string NothingPending = "nothing pending within TTL + 8E";
     public const string FewBallots = "five ballots";
@@ -40,7 +40,7 @@ internal sealed class Recovery
         _begunBefore = cluster.Voters.Where(n => n.ProposerCore is { IsEstablished: true })
             .ToDictionary(n => n.ProposerCore!.Proposer.Ballot, n => n.ProposerCore!.Proposer.Rounds.Begun);
 
-        // Where messages are tiny, each entry and each piece of a snapshot takes a round trip. The limits are not about that.
+        // With tiny messages, each entry and each piece of a snapshot takes a round trip. The bounds do not include that time.
         var snapshot = cluster.Voters.Max(n => n.Learner.Snapshots.Durable?.State.Length ?? 0);
         var pieces = cluster.Watch.Chosen.Last.Value + snapshot / cluster.Plan.Group.MaxBatchBytes;
         _transfer = cluster.Plan.IsInPieces ? pieces * 10 * Schedule.Millisecond : 0;
@@ -53,13 +53,13 @@ internal sealed class Recovery
             () => clients.All(c => !c.IsUp || c.Open.Count == 0),
             () => Demand(EqualReplicas, 20 * _election, AreEqual));
 
-        // A session that may end while a leader is being found is no measure of a hand-over.
+        // A session that may expire during an election cannot be used to measure a hand-over.
         if (_timeToLive >= 2 * _election)
             cluster.World.Liveness.DemandLater(4 * _election, DemandHandOver);
     }
 
     /// <summary>
-    /// How long it takes until all have had their turn that a leader with little room refuses again and again: each must acquire, and
+    /// The extra time until a leader with small limits has served all the requests that it keeps refusing. Each needs an acquire and a
     /// release.
     /// </summary>
     private long Queue(IReadOnlyCollection<ClientProcess> clients)
@@ -70,10 +70,10 @@ internal sealed class Recovery
         return hasRoom ? 0 : 2 * open * (long)_cluster.Plan.Client.MinBackoff.TotalMicroseconds;
     }
 
-    /// <summary>How long a time by a node's clock may take.</summary>
+    /// <summary>The longest real time that a duration on a node's clock may take.</summary>
     public static long BySlowestClock(TimeSpan time, long drift) => (long)time.TotalMicroseconds * 1_000_000 / (1_000_000 - drift);
 
-    /// <summary>Somebody leads, and a quorum has said so since the faults ended.</summary>
+    /// <summary>Whether some node leads, and a quorum has confirmed it since the faults ended.</summary>
     private bool HasLeader
     {
         get
@@ -84,8 +84,8 @@ internal sealed class Recovery
     }
 
     /// <summary>
-    /// Five ballots at most in an election. More than two nodes may need more: each that has heard nothing while the faults went on may try
-    /// once below what the others have promised, and once above it.
+    /// At most five ballots in an election. More than two nodes may need more: each node that heard nothing during the faults may try once
+    /// below the others' promises, and once above them.
     /// </summary>
     private void CountBallots()
     {
@@ -95,19 +95,20 @@ internal sealed class Recovery
                 $"{tried.Count} ballots in one election: {string.Join(", ", tried)}");
     }
 
-    /// <summary>Whether a node leads, and a quorum has said so since the faults ended.</summary>
+    /// <summary>Whether a node leads, and a quorum has confirmed it since the faults ended.</summary>
     public bool IsLeader(Voter node)
     {
         return node.ProposerCore is { IsEstablished: true, Proposer: var leader }
             && (!_begunBefore.TryGetValue(leader.Ballot, out var begun) || leader.Rounds.Confirmed > begun);
     }
 
-    /// <summary>From now on something must come about within a time.</summary>
+    /// <summary>Requires a condition to become true within a time from now.</summary>
     public void Demand(string what, long within, Func<bool> condition, Action? then = null) =>
         _cluster.World.Liveness.Demand(what, within + _transfer, condition, then);
 
     /// <summary>
-    /// A client dies with a lock that another waits for. By now no change of leader is due, which would start its time anew.
+    /// A client crashes while it holds a lock that another client waits for. By now no change of leader is expected, which would restart
+    /// its time to live.
     /// </summary>
     private void DemandHandOver()
     {
@@ -128,13 +129,11 @@ internal sealed class Recovery
         });
     }
 
-    /// <summary>
-    /// Asks for a lock until it has it: a session may end while a leader is still being found, and at any time where clocks are wild.
-    /// </summary>
+    /// <summary>Requests a lock until it is granted. A session may end during an election, and at any time under excessive drift.</summary>
     public static void RetryUntilGranted(ClientProcess client, string name, long operation) =>
         RetryUntilGranted(client, new Acquire(name, Waits: true), operation);
 
-    /// <summary>Asks for locks until it has them.</summary>
+    /// <summary>Requests locks until they are granted.</summary>
     public static void RetryUntilGranted(ClientProcess client, Acquire request, long operation)
     {
         client.OnTold = outcome =>

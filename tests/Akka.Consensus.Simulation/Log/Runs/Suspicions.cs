@@ -3,7 +3,7 @@ using Akka.Consensus.Core.Replica;
 namespace Akka.Consensus.Simulation.Log.Runs;
 
 /// <summary>
-/// What a failure detector may cause in a healthy group. First every node suspects every other one, again and again, and the leader must
+/// The allowed effects of a failure detector in a healthy group. First every node repeatedly suspects every other one, and the leader must
 /// stay. Then the leader dies, and another node must lead before an election timeout has passed.
 /// </summary>
 internal static class Suspicions
@@ -34,7 +34,7 @@ internal static class Suspicions
             world.PassUntil(world.Schedule.Now + world.Random.Between(1, Heartbeat / 2));
         }
 
-        // A leader that hesitates for less than the grace period must stay too.
+        // A leader that pauses for less than the grace period must stay too.
         for (var round = 0; round < PauseRounds; round++)
         {
             world.PassUntil(world.Schedule.Now + world.Random.Between(Heartbeat, 2 * Heartbeat));
