@@ -3,18 +3,18 @@ using System.Net.Sockets;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>Ports for what these tests start.</summary>
+/// <summary>Ports for the servers that these tests start.</summary>
 internal static class FreePorts
 {
-    /// <summary>None is below this.</summary>
+    /// <summary>The lowest port that is returned.</summary>
     public const int Lowest = 10_000;
 
     private static readonly Lock Gate = new();
     private static int _next = Random.Shared.Next(Lowest, 19_000);
 
     /// <summary>
-    /// So many free ports in a row, below the range from which the system takes ports by itself. Never the same ones twice: tests that run
-    /// side by side have looked for theirs before they use them.
+    /// Returns the first of a range of consecutive free ports below the system's ephemeral range. No port is returned twice, because
+    /// parallel tests pick their ports before they bind them.
     /// </summary>
     public static int Take(int count)
     {

@@ -8,8 +8,8 @@ using Xunit.Sdk;
 namespace Akka.Consensus.Tests;
 
 /// <summary>
-/// The tests of one assembly at a time, on the whole machine: <c>dotnet test</c> starts all assemblies at once, and processes that wait for
-/// each other are judged wrongly where they wait for a core. And a test that hangs ends its assembly, by name.
+/// Runs the tests of one assembly at a time on the whole machine. <c>dotnet test</c> starts all assemblies at once, and processes that wait
+/// for each other fail spuriously when they are starved of CPU. Also ends the assembly when a test hangs, and names that test.
 /// </summary>
 public sealed class OneAssemblyAtATime(IMessageSink messages) : XunitTestFramework(messages)
 {
@@ -20,7 +20,7 @@ public sealed class OneAssemblyAtATime(IMessageSink messages) : XunitTestFramewo
     protected override ITestFrameworkExecutor CreateExecutor(AssemblyName assemblyName) =>
         new Executor(assemblyName, SourceInformationProvider, DiagnosticMessageSink);
 
-    // The operating system releases it when the process ends, however it ends.
+    // The operating system releases the file lock when the process ends, for any reason.
     private static async Task<FileStream> TakeTurnAsync()
     {
         while (true)
@@ -49,7 +49,7 @@ public sealed class OneAssemblyAtATime(IMessageSink messages) : XunitTestFramewo
         }
     }
 
-    /// <summary>Ends the process when a test takes far longer than any does: nothing else can end it.</summary>
+    /// <summary>Exits the process when a test runs far longer than any should. Nothing else can stop such a test.</summary>
     private sealed class Watch : LongLivedMarshalByRefObject, IMessageSink, IDisposable
     {
         private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);

@@ -6,7 +6,8 @@ using Xunit;
 namespace Akka.Consensus.Tests.Postgres;
 
 /// <summary>
-/// A PostgreSQL server of these specs: on a free port, in a temporary folder, gone with them. Databases are made as they are needed.
+/// A PostgreSQL server for these specs, on a free port and in a temporary folder that is deleted afterwards. Databases are created on
+/// demand.
 /// </summary>
 public sealed class PostgresServer : IAsyncLifetime
 {
@@ -28,19 +29,19 @@ public sealed class PostgresServer : IAsyncLifetime
 
     private string Log => Path.Combine(_folder, "server.log");
 
-    /// <summary>How to reach a database of the server.</summary>
-    /// <param name="database">Which.</param>
-    /// <param name="port">Where what stands between listens; null for the server itself.</param>
+    /// <summary>Returns the connection string for a database of the server.</summary>
+    /// <param name="database">The name of the database.</param>
+    /// <param name="port">The port of a proxy; null for the server itself.</param>
     public string ConnectionTo(string database, int? port = null) => string.Create(CultureInfo.InvariantCulture,
         $"Host=127.0.0.1;Port={port ?? _port};Database={database};Username={Owner};Include Error Detail=true");
 
-    /// <summary>Where it listens.</summary>
+    /// <summary>The port of the server.</summary>
     public int Port => _port;
 
-    /// <summary>The name by which messages call a database.</summary>
+    /// <summary>The name of a database as it appears in messages.</summary>
     public string NameOf(string database) => string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{_port}/{database}");
 
-    /// <summary>Makes an empty database.</summary>
+    /// <summary>Creates an empty database.</summary>
     /// <returns>Its name.</returns>
     public string CreateDatabase()
     {
@@ -49,7 +50,7 @@ public sealed class PostgresServer : IAsyncLifetime
         return name;
     }
 
-    /// <summary>Says something to a database by a connection of its own.</summary>
+    /// <summary>Runs a SQL statement on a new connection.</summary>
     /// <returns>The first value of the first row; null if there is none.</returns>
     public object? Execute(string database, string sql)
     {
@@ -59,7 +60,7 @@ public sealed class PostgresServer : IAsyncLifetime
         return command.ExecuteScalar();
     }
 
-    /// <summary>Starts the server again. Its sessions end.</summary>
+    /// <summary>Restarts the server. Its sessions end.</summary>
     public void Restart()
     {
         Stop();
@@ -115,7 +116,7 @@ public sealed class PostgresServer : IAsyncLifetime
         return Process.Start(start)!;
     }
 
-    // Its error ends with it; its output does not, for the server inherits it.
+    // Standard error closes when the process exits. Standard output does not, because the server inherits it.
     private void Require(Process process)
     {
         using (process)

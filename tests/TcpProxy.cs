@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace Akka.Consensus.Tests;
 
 /// <summary>
-/// Stands between a client and a server, and can swallow all that is said: connections stay open, new ones are taken, and nothing is
-/// answered.
+/// A proxy between a client and a server that can drop all traffic: connections stay open and new ones are accepted, but nothing is
+/// forwarded.
 /// </summary>
 internal sealed class TcpProxy : IAsyncDisposable
 {
@@ -17,8 +17,8 @@ internal sealed class TcpProxy : IAsyncDisposable
     private volatile int _opened;
     private volatile int _frozen;
 
-    /// <param name="target">Where the server listens.</param>
-    /// <param name="port">Where this is to listen; 0 for any free port.</param>
+    /// <param name="target">The port of the server.</param>
+    /// <param name="port">The port to listen on; 0 for any free port.</param>
     public TcpProxy(int target, int port = 0)
     {
         _target = target;
@@ -28,14 +28,13 @@ internal sealed class TcpProxy : IAsyncDisposable
     }
 
     /// <summary>
-    /// Whether a connection is cut off now, by what was said on it first. Bytes of a connection that is cut are gone, so it never works
-    /// again.
+    /// Decides from a connection's first bytes whether it is cut now. A cut connection loses bytes, so it never works again.
     /// </summary>
     public Func<byte[], bool> IsCut { get; init; } = _ => false;
 
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
-    /// <summary>Swallows all from now on, on every connection; or no more on those that are opened from then on.</summary>
+    /// <summary>While true, drops all traffic on every connection. Once it is reset, new connections work again.</summary>
     public bool IsBlackhole
     {
         get => _isBlackhole;
@@ -43,8 +42,8 @@ internal sealed class TcpProxy : IAsyncDisposable
     }
 
     /// <summary>
-    /// Swallows all from now on, for ever, on the connections that are open now: as they are after a long cut, while their ends wait to
-    /// send again. New ones work.
+    /// Permanently drops all traffic on the connections that are open now, as after a long outage while both ends wait to retransmit. New
+    /// connections work.
     /// </summary>
     public void FreezeOpen() => _frozen = _opened;
 
@@ -106,7 +105,7 @@ internal sealed class TcpProxy : IAsyncDisposable
         }
         catch (Exception ended) when (ended is OperationCanceledException or IOException or ObjectDisposedException)
         {
-            // so does the other direction
+            // the other direction ends too
         }
     }
 

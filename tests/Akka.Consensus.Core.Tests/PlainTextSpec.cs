@@ -6,14 +6,14 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests;
 
-/// <summary>Text that is not valid UTF-16 would come out of a serializer as another text than went in, so it goes nowhere.</summary>
+/// <summary>A serializer would change text that is not valid UTF-16, so such text is refused everywhere.</summary>
 public sealed class PlainTextSpec
 {
     private const string Half = "a\ud83d";
     private static readonly ClientId Client = new("c");
 
-    // No theory: its data would be serialized, and be other texts then.
-    [Fact(DisplayName = "Half of a surrogate pair should not be text, wherever it stands")]
+    // Not a theory: xunit would serialize the data and thereby change the strings.
+    [Fact(DisplayName = "An unpaired surrogate should make text invalid, in any position")]
     public void Half_of_a_surrogate_pair_should_not_be_text()
     {
         string[] texts = ["", "lock", "ä/語", "\ud83d\ude00", "a\ud83d\ude00b"];
@@ -23,7 +23,7 @@ public sealed class PlainTextSpec
         Assert.All(halves, half => Assert.False(PlainText.IsValid(half)));
     }
 
-    [Fact(DisplayName = "A text that is shortened should end between two characters, and say where something was no text")]
+    [Fact(DisplayName = "Shortening a text should not split a surrogate pair, and should replace unpaired surrogates")]
     public void A_shortened_text_should_end_between_characters()
     {
         Assert.Equal("abc", PlainText.Shorten("abc", 3));
@@ -32,7 +32,7 @@ public sealed class PlainTextSpec
         Assert.Equal("a\ufffdb", PlainText.Shorten("a\ud83db", 3));
     }
 
-    [Fact(DisplayName = "A command or a question with text that is no text should be let in nowhere")]
+    [Fact(DisplayName = "A command or query with invalid UTF-16 in any field should be refused")]
     public void What_has_text_that_is_no_text_should_not_be_let_in()
     {
         Request[] requests =

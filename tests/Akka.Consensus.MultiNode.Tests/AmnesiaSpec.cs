@@ -3,14 +3,13 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>A node whose folder was emptied has forgotten what it promised.</summary>
+/// <summary>A node whose folder was emptied has lost its promises.</summary>
 [Collection(Healed.Name)]
 public sealed class AmnesiaSpec(HealedCluster healed)
 {
     private const string Victim = "node-3";
 
-    [Fact(DisplayName = "A wiped node should not vote, and say so, and learn; the other two go on; and with its journal it is let in "
-        + "again")]
+    [Fact(DisplayName = "A wiped node should report that it does not vote, keep learning, and vote again when its journal is restored")]
     [Trait("Campaign", "yes")]
     public async Task A_wiped_node_should_not_vote_and_say_so()
     {
@@ -30,7 +29,7 @@ public sealed class AmnesiaSpec(HealedCluster healed)
         await cluster.UntilToldAsync(Victim, "learnt",
             events => events.Any(e => e.Kind == LockEventKind.Granted && e.Token.Value == token));
 
-        // With one of the other two gone the wiped one would make a majority: it must not.
+        // With one of the other two down, the wiped node must not count towards a majority.
         await cluster.KillAsync("node-2");
         var refused = await cluster.RunAsync("lock", "x", "--wait", "4s", "--", "true");
         Assert.True(refused.ExitCode == 75, refused.ToString());

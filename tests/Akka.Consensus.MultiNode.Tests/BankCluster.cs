@@ -10,12 +10,12 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
-/// Three nodes with banks, each a process of its own, and this process as a member of their cluster: with a participant that decides when
-/// it votes, a test can kill a node exactly then.
+/// Three bank nodes in separate processes, with this process as a fourth cluster member. Its participant controls when it votes, so a test
+/// can kill a node at exactly that point.
 /// </summary>
 public sealed class BankCluster : IAsyncLifetime
 {
-    // How long others may answer after the first: they run on one machine.
+    // How long to wait for more answers after the first. All processes run on one machine.
     private static readonly TimeSpan CollectTime = TimeSpan.FromMilliseconds(200);
 
     private RealCluster _cluster = null!;
@@ -37,10 +37,10 @@ public sealed class BankCluster : IAsyncLifetime
         await _cluster.DisposeAsync();
     }
 
-    /// <summary>Starts a node again.</summary>
+    /// <summary>Restarts a node.</summary>
     public void Start(string node) => _cluster.Restart(node);
 
-    /// <summary>Ends a node with SIGKILL, and waits until it is gone.</summary>
+    /// <summary>Kills a node with SIGKILL and waits until it has exited.</summary>
     public Task KillAsync(string node) => _cluster.KillAsync(node);
 
     /// <summary>Waits until the banks of every node answer.</summary>
@@ -55,8 +55,8 @@ public sealed class BankCluster : IAsyncLifetime
     public IActorRef Participant(string name, Func<Task> beforeVote, Action<Decision> decided) =>
         _member.ActorOf(Props.Create(() => new TimedParticipant(name, beforeVote, decided)), name);
 
-    /// <summary>Has a node coordinate a transaction of the bank on node-2 and of a participant here.</summary>
-    /// <returns>What it said; unknown if it was killed.</returns>
+    /// <summary>Asks a node to coordinate a transaction between the bank on node-2 and a local participant.</summary>
+    /// <returns>The coordinator's result; unknown if it was killed.</returns>
     internal Task<TransferResult> OrderAsync(string id, CommitProtocol protocol, string coordinator, IActorRef participant,
         TimeSpan timeout)
     {
@@ -74,7 +74,7 @@ public sealed class BankCluster : IAsyncLifetime
         }, CancellationToken.None);
     }
 
-    /// <summary>Whether the bank on node-2 has done its part of a transaction.</summary>
+    /// <summary>Whether the bank on node-2 has posted its part of a transaction.</summary>
     public async Task<bool> IsPostedAsync(string id)
     {
         using var patience = new CancellationTokenSource(Patience);
@@ -82,15 +82,14 @@ public sealed class BankCluster : IAsyncLifetime
         return postings.Any(p => p.Transfer == id);
     }
 
-    /// <summary>Waits until the bank on node-2 has voted yes in a transaction, and does not know what was decided.</summary>
+    /// <summary>Waits until the bank on node-2 is in doubt: it has voted yes and does not know the decision.</summary>
     public Task UntilInDoubtAsync(string id) => UntilAsync(async () => await DoubtOfBankAsync(id) is not null);
 
-    /// <summary>Waits until it does not any more.</summary>
+    /// <summary>Waits until the bank on node-2 is no longer in doubt.</summary>
     public Task UntilCertainAsync(string id) => UntilAsync(async () => await DoubtOfBankAsync(id) is null);
 
     /// <summary>
-    /// Fails if the bank on node-2 ends its doubt before it has lasted for so long, by its own clock; and unless it says that it waits for
-    /// the coordinator.
+    /// Asserts that the bank on node-2 stays in doubt for the given time, by its own clock, and reports that it waits for the coordinator.
     /// </summary>
     public async Task AssertBlockedAsync(string id, string coordinator, TimeSpan longEnough)
     {
@@ -111,11 +110,11 @@ public sealed class BankCluster : IAsyncLifetime
             && t.Awaited is { Length: > 0 } awaited && !awaited.Contains(bank, StringComparison.Ordinal)));
     }
 
-    /// <summary>Waits until every process answers, and knows of no transaction.</summary>
+    /// <summary>Waits until every process answers and has no open transaction.</summary>
     public Task UntilNothingIsOpenAsync() => UntilAsync(async () =>
         (await ListsAsync()).Count == _cluster.Nodes.Count + 1 && (await TransactionsAsync()).Count == 0);
 
-    /// <summary>What the bank on node-2 says of a transaction that it is in doubt about; null if it says that it is not.</summary>
+    /// <summary>The status of a transaction at the bank on node-2; null if the bank is not in doubt about it.</summary>
     private async Task<TransactionStatus?> DoubtOfBankAsync(string id)
     {
         var node = Node("node-2");

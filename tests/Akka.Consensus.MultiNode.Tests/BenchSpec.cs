@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>The benchmarks, with small numbers: they run to their end and count what they did.</summary>
+/// <summary>Small runs of the benchmarks: they complete and report their counts.</summary>
 public sealed class BenchSpec(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     [Fact(DisplayName = "bench locks should measure pairs on one hot lock")]
@@ -18,7 +18,7 @@ public sealed class BenchSpec(SharedCluster shared) : IClassFixture<SharedCluste
     [Fact(DisplayName = "bench locks --breakdown should show each stage of a command")]
     public async Task Bench_locks_should_show_each_stage()
     {
-        // A leader that is replaced meanwhile takes its samples along.
+        // If the leader changes during the run, its samples are lost.
         await using var cluster = await RealCluster.StartNodesAsync(nodes: 1);
 
         var ended = await cluster.RunAsync("bench", "locks", "--clients", "1", "--pairs", "20", "--breakdown", "--json");
@@ -27,7 +27,7 @@ public sealed class BenchSpec(SharedCluster shared) : IClassFixture<SharedCluste
             Result(ended).GetProperty("breakdown").EnumerateArray().Select(s => s.GetProperty("stage").GetString()));
     }
 
-    [Fact(DisplayName = "bench capacity should hold as many locks as it was told")]
+    [Fact(DisplayName = "bench capacity should hold the requested number of locks")]
     [Trait("Campaign", "yes")]
     public async Task Bench_capacity_should_hold_as_many_locks()
     {

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Which certificates get in, and which files can be used.</summary>
+/// <summary>Which certificates are accepted, and which certificate files are usable.</summary>
 public sealed class CertificateCheckSpec : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
@@ -25,7 +25,7 @@ public sealed class CertificateCheckSpec : IDisposable
         File.WriteAllText(PathOf("old.pem"), $"{old.ExportCertificatePem()}\n{old.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}");
     }
 
-    [Theory(DisplayName = "The name should be checked if told so: of the node that is connected to, and not of who connects")]
+    [Theory(DisplayName = "With check-name on, the server's name should be checked, but not the client's")]
     [InlineData("on", "node-1.example", null)]
     [InlineData("on", "node-2.example", "is not for the name 'node-2.example'")]
     [InlineData("off", "node-2.example", null)]
@@ -37,7 +37,7 @@ public sealed class CertificateCheckSpec : IDisposable
         AssertRefused(reason, Check($"check-name = {checks}").WhyRefused(certificate, [], host));
     }
 
-    [Fact(DisplayName = "Where names are listed, a certificate of the authority should have one of them")]
+    [Fact(DisplayName = "With allowed-names set, a certificate should need one of the listed names")]
     public void A_certificate_should_have_one_of_the_names()
     {
         using var one = _authority.Issue("a", host: "a.consensus.example");
@@ -48,7 +48,7 @@ public sealed class CertificateCheckSpec : IDisposable
         AssertRefused("allowed-names", check.WhyRefused(other, [], host: null));
     }
 
-    [Fact(DisplayName = "A certificate should be for the side on which it is used")]
+    [Fact(DisplayName = "A server-only certificate should be refused for a client")]
     public void A_certificate_should_be_for_its_side()
     {
         using var certificate = _authority.Issue("web", purposes: TestAuthority.ForServers);
@@ -57,8 +57,7 @@ public sealed class CertificateCheckSpec : IDisposable
         Assert.NotNull(Check().WhyRefused(certificate, [], host: null));
     }
 
-    [Fact(DisplayName = "What is between the authority and a certificate may be sent with it, or stand in the authority's file; another "
-        + "root never helps")]
+    [Fact(DisplayName = "Intermediate certificates should be accepted from the peer or the authority file, but foreign roots never")]
     public void What_is_between_may_be_sent_or_stand_in_the_file()
     {
         using var between = _authority.Below("between");
@@ -73,7 +72,7 @@ public sealed class CertificateCheckSpec : IDisposable
         Assert.Null(Check().WhyRefused(certificate, [], host: null));
     }
 
-    [Theory(DisplayName = "Files that cannot be used should be refused before anything is started, by their names")]
+    [Theory(DisplayName = "Unusable files should be refused by name before anything starts")]
     [InlineData("own.pem", "", "", "akka.consensus.tls.authority is not set")]
     [InlineData("", "", "authority.pem", "akka.consensus.tls.certificate is not set")]
     [InlineData("missing.pem", "", "authority.pem", "missing.pem")]
@@ -96,8 +95,7 @@ public sealed class CertificateCheckSpec : IDisposable
         Assert.DoesNotContain('\n', refusal.Message);
     }
 
-    [Fact(DisplayName = "That a certificate expires soon should be said again and again while a process runs, and nothing of one that "
-        + "does not")]
+    [Fact(DisplayName = "A running process should warn repeatedly about a certificate that expires soon, and not about others")]
     public async Task That_a_certificate_expires_should_be_said_again()
     {
         var said = new ConcurrentQueue<string>();
@@ -111,7 +109,7 @@ public sealed class CertificateCheckSpec : IDisposable
         Assert.All(said, s => Assert.Contains("'soon.pem' expires on", s, StringComparison.Ordinal));
     }
 
-    [Theory(DisplayName = "A node should know itself among its seeds as Akka does, and refuse seeds of a cluster that is not like it")]
+    [Theory(DisplayName = "A node should recognize itself among its seeds as Akka does, and refuse seeds with another protocol")]
     [InlineData("LOCALHOST", "akka.tcp://consensus@localhost:4053", 0)]
     [InlineData("localhost", "akka.tcp://consensus@localhost:4054", 1)]
     [InlineData("::1", "akka.tcp://consensus@[::1]:4053", 0)]

@@ -4,11 +4,10 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>When a leader may form a cluster: never while a voter may be in one.</summary>
+/// <summary>When a leader may form an Akka cluster: never while a voter may already be in one.</summary>
 public sealed class ClusterFormationSpec
 {
-    [Theory(DisplayName = "A cluster should be formed at once when all voters are in none, and without those that are silent after a "
-        + "while; never without one that is heard")]
+    [Theory(DisplayName = "A cluster should form at once if no voter is in one, after a wait if a minority is silent, and otherwise never")]
     [InlineData("a b c", "a b c", 0, true)]
     [InlineData("a b c", "a b", 60, false)]
     [InlineData("a b", "a b", 1, false)]

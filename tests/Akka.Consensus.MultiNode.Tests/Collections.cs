@@ -1,11 +1,11 @@
 using Xunit;
 
-// Most of these tests wait for most of their time: for processes to start, for a time to live to pass. Some at a time wait together.
+// These tests mostly wait for processes to start or for a time to live to pass, so they run in parallel.
 [assembly: CollectionBehavior(MaxParallelThreads = 2)]
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Tests that keep all cores busy, and whose figures tell what came of it: one at a time, and nothing beside them.</summary>
+/// <summary>Tests that use all cores and check measured figures. They run one at a time, with no other test in parallel.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class Alone
 {

@@ -6,16 +6,15 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
-/// What becomes of a transaction when its coordinator, a participant, or both are killed: on real processes, each at a point of the
-/// protocol where it makes a difference. The coordinator is node-1; the participants are a bank on node-2 and an actor of this process,
-/// which votes when the test lets it.
+/// The outcome of a transaction when its coordinator, a participant or both are killed, on real processes, at each protocol step that
+/// matters. The coordinator is node-1. The participants are a bank on node-2 and a local actor that votes when the test allows it.
 /// </summary>
 public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<BankCluster>
 {
-    // Who is in doubt asks every 250 ms.
+    // A participant in doubt asks every 250 ms.
     private static readonly TimeSpan SeveralRetries = TimeSpan.FromSeconds(2);
 
-    [Fact(DisplayName = "2PC, nobody fails: it should commit")]
+    [Fact(DisplayName = "2PC should commit when nothing fails")]
     public async Task TwoPhase_nobody_fails()
     {
         var decision = Begin("nobody", CommitProtocol.TwoPhase, () => Task.CompletedTask);
@@ -25,8 +24,7 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
         Assert.True(await cluster.IsPostedAsync("nobody"));
     }
 
-    [Fact(DisplayName = "2PC, the coordinator fails after a yes and before it has all: who voted is blocked, says for whom it waits, and "
-        + "aborts when it is back")]
+    [Fact(DisplayName = "2PC should block yes voters when the coordinator fails before it has all votes, and abort after its restart")]
     public async Task TwoPhase_coordinator_fails_before_it_decides()
     {
         var killed = new TaskCompletionSource();
@@ -39,7 +37,7 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
 
         await killed.Task.WaitAsync(Patience);
 
-        // Both have voted yes now, and none knows: they ask each other in vain.
+        // Both have voted yes now. Neither knows the decision, so asking each other does not help.
         await cluster.AssertBlockedAsync("coordinator-early", "node-1", SeveralRetries);
         Assert.False(decision.IsCompleted);
         cluster.Start("node-1");
@@ -49,7 +47,7 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
         Assert.False(await cluster.IsPostedAsync("coordinator-early"));
     }
 
-    [Fact(DisplayName = "2PC, the coordinator fails after it decided to commit: all should commit when it is back")]
+    [Fact(DisplayName = "2PC should commit everywhere after a restart when the coordinator fails after deciding to commit")]
     public async Task TwoPhase_coordinator_fails_after_it_decided()
     {
         var killed = new TaskCompletionSource();
@@ -63,12 +61,12 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
         Assert.True(await cluster.IsPostedAsync("coordinator-late"));
     }
 
-    [Fact(DisplayName = "2PC, a participant is down when it should vote: it should be aborted in time")]
+    [Fact(DisplayName = "2PC should abort at the timeout when a participant is down before it votes")]
     public async Task TwoPhase_participant_fails_before_it_votes()
     {
         await cluster.KillAsync("node-2");
 
-        // The other participant may never hear of the transaction, if its time is up too soon. The caller always does.
+        // If the timeout expires early, the other participant may never hear of the transaction. The caller always gets the result.
         var other = cluster.Participant("participant-early", () => Task.CompletedTask, _ => { });
         var result = await cluster.OrderAsync("participant-early", CommitProtocol.TwoPhase, "node-1", other, TimeSpan.FromSeconds(2));
         cluster.Start("node-2");
@@ -78,7 +76,7 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
         Assert.False(await cluster.IsPostedAsync("participant-early"));
     }
 
-    [Fact(DisplayName = "2PC, a participant fails after its yes: the others should commit, and it too when it is back")]
+    [Fact(DisplayName = "2PC should commit when a participant fails after voting yes, and that participant after its restart")]
     public async Task TwoPhase_participant_fails_after_it_voted()
     {
         var decision = Begin("participant-late", CommitProtocol.TwoPhase, async () =>
@@ -93,7 +91,7 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
         Assert.True(await cluster.IsPostedAsync("participant-late"));
     }
 
-    [Fact(DisplayName = "2PC, coordinator and participant fail: who voted yes is blocked, and should abort when both are back")]
+    [Fact(DisplayName = "2PC should block yes voters when coordinator and participant fail, and abort after both restart")]
     public async Task TwoPhase_both_fail()
     {
         var killed = new TaskCompletionSource();
@@ -116,8 +114,7 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
         Assert.False(await cluster.IsPostedAsync("both"));
     }
 
-    [Fact(DisplayName = "Paxos Commit, the same crash of the coordinator that blocks 2PC: the participants should decide while it is "
-        + "down, and abort for want of a vote")]
+    [Fact(DisplayName = "Paxos Commit should abort without the missing vote while the coordinator is down, where 2PC blocks")]
     public async Task PaxosCommit_is_not_blocked_by_the_coordinator()
     {
         var decision = Begin("paxos-commit", CommitProtocol.PaxosCommit, async () =>
@@ -133,7 +130,7 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
         Assert.False(await cluster.IsPostedAsync("paxos-commit"));
     }
 
-    /// <summary>Begins a transaction, and tells what this process's participant is told.</summary>
+    /// <summary>Begins a transaction and returns the decision that the local participant receives.</summary>
     private Task<Decision> Begin(string id, CommitProtocol protocol, Func<Task> beforeVote, Action? onDecision = null)
     {
         var decided = new TaskCompletionSource<Decision>(TaskCreationOptions.RunContinuationsAsynchronously);

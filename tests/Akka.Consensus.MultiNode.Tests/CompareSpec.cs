@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary><c>akka-consensus compare</c>, with all strategies of the slide, for a few seconds each.</summary>
+/// <summary><c>akka-consensus compare</c>, with all strategies of the reference slide, for a few seconds each.</summary>
 [Trait("Campaign", "yes")]
 [Collection(Alone.Name)]
 public sealed class CompareSpec

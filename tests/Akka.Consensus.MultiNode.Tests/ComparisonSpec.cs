@@ -5,7 +5,7 @@ using Access = Akka.Consensus.Checkers.Access;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>How <c>compare</c> judges what it measured, on figures whose verdict is known.</summary>
+/// <summary>How <c>compare</c> judges its measurements, tested on figures with known verdicts.</summary>
 public sealed class ComparisonSpec
 {
     private const int Copies = 3;
@@ -14,13 +14,13 @@ public sealed class ComparisonSpec
     private static readonly Strategy Paxos = Strategy.All.Single(s => s.Word == "paxos");
     private static readonly Strategy Backups = Strategy.All.Single(s => s.Word == "backups");
 
-    [Theory(DisplayName = "Acknowledging a write before other copies have it should change the cell for data loss")]
+    [Theory(DisplayName = "Acknowledging a write before it is replicated should change the data loss cell")]
     [InlineData(0, "none")]
     [InlineData(5, "some")]
     [InlineData(2000, "lots")]
     public void Acknowledging_too_early_should_change_the_cell(int shippedMillisecondsLater, string verdict)
     {
-        // A write in each millisecond before the loss. Those that were not shipped by then are gone.
+        // One write per millisecond before the failure. Writes that were not replicated by then are lost.
         var writes = Enumerable.Range(1, 3000).Select(i => new AcknowledgedWrite($"{i}", Lost - TimeSpan.FromMilliseconds(i))).ToList();
         var found = writes.ToDictionary(w => w.Key, w => w.At + TimeSpan.FromMilliseconds(shippedMillisecondsLater) < Lost);
 
@@ -30,7 +30,7 @@ public sealed class ComparisonSpec
         Assert.Equal(cell.Agrees, cell.Reason is null);
     }
 
-    [Theory(DisplayName = "Consistency should be strong only if it was linearizable, and weak if copies differ or much was undone")]
+    [Theory(DisplayName = "Consistency should be strong only if linearizable, and weak if copies diverge or much was rolled back")]
     [InlineData("strong", HeldLevel.Linearizable, true, 0)]
     [InlineData("eventual", HeldLevel.Sequential, true, 0)]
     [InlineData("eventual", HeldLevel.None, true, 50)]
@@ -42,7 +42,7 @@ public sealed class ComparisonSpec
             Consistency = new(held, 100, [], isSettled, TimeSpan.FromMilliseconds(undoneMilliseconds)),
         }).Measured);
 
-    [Fact(DisplayName = "A history should be held to be of the strongest model that it fits")]
+    [Fact(DisplayName = "A history should be classified by the strongest model that it satisfies")]
     public void A_history_should_be_of_the_strongest_model_that_it_fits()
     {
         Operation<Access<string, long>> first = new(1, Access.Write("a", 1L), 0, 10);
@@ -58,7 +58,7 @@ public sealed class ComparisonSpec
         Assert.Equal(HeldLevel.None, ConsistencyCheck.Judge([first, second, Read(1, "a", 1, at: 40)]));
     }
 
-    [Fact(DisplayName = "A stale read should be as old as the first write that certainly came after what it saw")]
+    [Fact(DisplayName = "A stale read's age should count from the first write that definitely followed the value that it read")]
     public void A_stale_read_should_have_an_age()
     {
         Operation<Access<string, long>>[] history =
@@ -70,7 +70,7 @@ public sealed class ComparisonSpec
         Assert.Equal([70, 110], ConsistencyCheck.FindStaleness(history).Select(age => age.Ticks));
     }
 
-    [Theory(DisplayName = "Transactions should be full only if totals are right with clients at all copies")]
+    [Theory(DisplayName = "Transactions should be rated full only if totals are correct with clients on all copies")]
     [InlineData("full", 0, 0)]
     [InlineData("local", 0, 1)]
     [InlineData("none", 1, 1)]
@@ -80,11 +80,11 @@ public sealed class ComparisonSpec
             Transactions = new(null, new(10, 5, wrongAtOne), new(10, 5, wrongAtAll)),
         }).Measured);
 
-    [Fact(DisplayName = "A strategy that refuses transactions should have none")]
+    [Fact(DisplayName = "A strategy that refuses transactions should be rated none")]
     public void A_strategy_that_refuses_transactions_should_have_none() =>
         Assert.Equal("none", CellOf(Property.Transactions, new(Backups) { Transactions = new("it has none", null, null) }).Measured);
 
-    [Theory(DisplayName = "Failover should be judged by what was sent after the loss, and succeeded in time")]
+    [Theory(DisplayName = "Failover should count only requests that were sent after the failure and succeeded in time")]
     [InlineData("down", -5, 1, -5, 1)]
     [InlineData("read only", 0, 5, 10, 5000)]
     [InlineData("read/write", 0, 5, 10, 1300)]
@@ -97,7 +97,7 @@ public sealed class ComparisonSpec
         Assert.Equal(verdict, CellOf(Property.Failover, new(Paxos) { Failover = failover }).Measured);
     }
 
-    [Fact(DisplayName = "Latency and throughput should be judged by the best strategy of the run")]
+    [Fact(DisplayName = "Latency and throughput should be rated relative to the best strategy of the run")]
     public void Latency_and_throughput_should_be_judged_by_the_best()
     {
         Measurement[] all = [Speed(Backups, 1.0, 1000), Speed(Paxos, 4.8, 200)];
@@ -108,7 +108,7 @@ public sealed class ComparisonSpec
         Assert.All(cells, c => Assert.True(c.Agrees));
     }
 
-    [Fact(DisplayName = "A single strategy should be neither high nor low")]
+    [Fact(DisplayName = "A single strategy should be rated neither high nor low")]
     public void A_single_strategy_should_be_neither_high_nor_low()
     {
         var cell = CellOf(Property.Latency, Speed(Paxos, 3.0, 300));
@@ -116,7 +116,7 @@ public sealed class ComparisonSpec
         Assert.Equal(("alone", null), (cell.Measured, cell.Agrees));
     }
 
-    [Fact(DisplayName = "A write that is blocked should not count as gone")]
+    [Fact(DisplayName = "A blocked write should not count as lost")]
     public void A_write_that_is_blocked_should_not_count_as_gone()
     {
         AcknowledgedWrite[] writes = [new("blocked", Lost), new("there", Lost)];
@@ -126,12 +126,12 @@ public sealed class ComparisonSpec
         Assert.Equal((0, 1), (loss.Gone, loss.Blocked));
     }
 
-    [Fact(DisplayName = "What was not measured should neither agree with the slide nor contradict it")]
+    [Fact(DisplayName = "An unmeasured cell should neither agree with the slide nor contradict it")]
     public void What_was_not_measured_should_not_be_judged() =>
         Assert.All(CellVerdicts.Of([new Measurement(Paxos)], Copies), c =>
             Assert.Equal((null, null, null), (c.Measured, c.Agrees, c.Reason)));
 
-    [Fact(DisplayName = "The page should have a chart of each kind, and no text that is markup")]
+    [Fact(DisplayName = "The report page should have a chart of each kind and no script element")]
     public void The_page_should_have_charts()
     {
         Measurement[] all =

@@ -4,7 +4,7 @@ using YamlDotNet.Serialization.NamingConventions;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>docker-compose.yml, as far as the tests look at it.</summary>
+/// <summary>The parts of docker-compose.yml that the tests check.</summary>
 public sealed class ComposeFile
 {
     public Dictionary<string, ComposeService> Services { get; init; } = [];
@@ -23,7 +23,7 @@ public sealed class ComposeFile
     }
 }
 
-/// <summary>One of its services.</summary>
+/// <summary>A service of the compose file.</summary>
 public sealed class ComposeService
 {
     public ComposeBuild Build { get; init; } = new();
@@ -44,19 +44,19 @@ public sealed class ComposeService
 
     public List<string> Volumes { get; init; } = [];
 
-    /// <summary>What is mounted, by where.</summary>
+    /// <summary>The mount sources, by container path.</summary>
     public IReadOnlyDictionary<string, string> Mounts => Volumes.Select(v => v.Split(':')).ToDictionary(v => v[1], v => v[0]);
 
-    /// <summary>The values of an option of its command.</summary>
+    /// <summary>The values of an option in the service's command.</summary>
     public IReadOnlyList<string> ValuesOf(string option) =>
         [.. Command.Zip(Command.Skip(1), (name, value) => (name, value)).Where(p => p.name == option).Select(p => p.value)];
 
-    /// <summary>The file on this machine that the container sees at a path.</summary>
+    /// <summary>The host file that is mounted at a container path.</summary>
     public string OnHost(string path) =>
         Path.GetFullPath(Path.Combine(Repository.Root, Mounts[Path.GetDirectoryName(path)!], Path.GetFileName(path)));
 }
 
-/// <summary>From what its image is built.</summary>
+/// <summary>The build section of a service.</summary>
 public sealed class ComposeBuild
 {
     public string Context { get; init; } = "";
@@ -64,7 +64,7 @@ public sealed class ComposeBuild
     public string Dockerfile { get; init; } = "";
 }
 
-/// <summary>How its health is looked at.</summary>
+/// <summary>The health check of a service.</summary>
 public sealed class ComposeHealthcheck
 {
     public List<string> Test { get; init; } = [];

@@ -8,9 +8,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>
-/// docker-compose.yml, and the image that it runs, hold together with the command line: whoever renames an option hears of it here.
-/// </summary>
+/// <summary>Checks that docker-compose.yml and its image match the command line. Renaming an option fails these tests.</summary>
 public sealed class ComposeSpec
 {
     private static readonly string[] CertificateVariables =
@@ -20,7 +18,7 @@ public sealed class ComposeSpec
 
     private string Dockerfile => File.ReadAllText(Path.Combine(Repository.Root, _file.Services["worker"].Build.Dockerfile));
 
-    [Fact(DisplayName = "Every command of the compose file should be one that the tool understands")]
+    [Fact(DisplayName = "Every command of the compose file should be accepted by the tool's parser")]
     public void Every_command_should_be_understood()
     {
         Assert.Equal(4, _file.Services.Count);
@@ -33,7 +31,7 @@ public sealed class ComposeSpec
         }
     }
 
-    [Fact(DisplayName = "Every variable of the compose file should be one that the tool reads, and no option say it as well")]
+    [Fact(DisplayName = "Every variable of the compose file should be read by the tool, and not be duplicated by an option")]
     public void Every_variable_should_be_read()
     {
         var known = TlsOptions.Variables.Append(AccessOptions.Variable).Append(GroupKey.Variable).ToHashSet();
@@ -44,7 +42,7 @@ public sealed class ComposeSpec
         }
     }
 
-    [Fact(DisplayName = "The nodes should be one cluster with mutual TLS, each by its own name, and be what the others are pointed at")]
+    [Fact(DisplayName = "The nodes should form one cluster with mutual TLS, use their own names, and be the worker's contacts")]
     public void The_nodes_should_be_one_cluster()
     {
         var folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
@@ -61,15 +59,15 @@ public sealed class ComposeSpec
             Assert.Equal(_file.Nodes.Keys, settings.Config.GetStringList("akka.consensus.members"));
             addresses[name] = string.Create(CultureInfo.InvariantCulture,
                 $"akka.ssl.tcp://{LocalCluster.SystemName}@{name}:{settings.Config.GetInt("akka.remote.dot-netty.tcp.port")}");
-            Assert.Equal(addresses[name], service.Environment[AccessOptions.Variable]); // its health is its own
-            Assert.Equal(_file.Nodes.Count - 1, settings.Config.GetStringList("akka.cluster.seed-nodes").Count); // without itself
+            Assert.Equal(addresses[name], service.Environment[AccessOptions.Variable]); // the health check asks only this node
+            Assert.Equal(_file.Nodes.Count - 1, settings.Config.GetStringList("akka.cluster.seed-nodes").Count); // excluding itself
         }
 
         Assert.Equal(addresses.Values, _file.Services["worker"].Environment[AccessOptions.Variable].Split(','));
         Directory.Delete(folder, recursive: true);
     }
 
-    [Fact(DisplayName = "The nodes, and nobody else, should have the key that tells them from clients, and not start without one")]
+    [Fact(DisplayName = "Only the nodes should have the group key, and they should not start without it")]
     public void The_nodes_should_have_the_key()
     {
         Assert.Equal(_file.Nodes.Keys, _file.Services.Where(s => s.Value.Environment.ContainsKey(GroupKey.Variable)).Select(s => s.Key));
@@ -77,8 +75,7 @@ public sealed class ComposeSpec
             Assert.StartsWith($"${{{GroupKey.Variable}:?", n.Environment[GroupKey.Variable], StringComparison.Ordinal));
     }
 
-    [Fact(DisplayName = "Each node should have a volume of its own for its journal, and each service a folder to read with its "
-        + "certificate")]
+    [Fact(DisplayName = "Each node should have its own journal volume, and each service a read-only certificate folder")]
     public void Each_node_should_have_a_volume_of_its_own()
     {
         var data = _file.Nodes.Values.Select(n => n.Mounts[n.ValuesOf("--data").Single()]).ToList();
@@ -94,15 +91,15 @@ public sealed class ComposeSpec
         }
     }
 
-    [Fact(DisplayName = "Each service should start again when it dies, and have the time that it needs to stop, and to say how it is")]
+    [Fact(DisplayName = "Each service should restart after a crash, and have enough time to stop and to report its health")]
     public void Each_service_should_have_the_time_that_it_needs()
     {
         Assert.All(_file.Services.Values, s => Assert.Equal("unless-stopped", s.Restart));
-        Assert.All(_file.Services.Values, s => Assert.True(Seconds(s.StopGracePeriod) > TimeSpan.FromSeconds(5))); // a node has 3 s
+        Assert.All(_file.Services.Values, s => Assert.True(Seconds(s.StopGracePeriod) > TimeSpan.FromSeconds(5))); // a node takes up to 3 s
         Assert.All(_file.Nodes.Values, s => Assert.True(Seconds(s.Healthcheck!.Timeout) > ClusterQuery.Patience));
     }
 
-    [Fact(DisplayName = "A worker should start whichever node is lost: it waits for the lock, and not for certain nodes")]
+    [Fact(DisplayName = "A worker should start whichever node is down, because it waits for the lock and not for specific nodes")]
     public void A_worker_should_start_whichever_node_is_lost()
     {
         var worker = _file.Services["worker"];
@@ -112,7 +109,7 @@ public sealed class ComposeSpec
         Assert.Equal(_file.Nodes.Count, worker.Environment[AccessOptions.Variable].Split(',').Length);
     }
 
-    [Fact(DisplayName = "The image should run the tool itself, as a user without rights, and be built from what there is")]
+    [Fact(DisplayName = "The image should run the tool directly as an unprivileged user, and copy only files that exist")]
     public void The_image_should_run_the_tool_itself()
     {
         var lines = Dockerfile.Split('\n');

@@ -4,7 +4,8 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
-/// Shell loops that add to a number in a file: without mutual exclusion they lose additions, and without order the tokens do not rise.
+/// Shell loops that increment a number in a file. Without mutual exclusion they lose increments, and without ordering the tokens do not
+/// increase.
 /// </summary>
 internal sealed class Counting(RealCluster cluster, int turns)
 {
@@ -15,7 +16,7 @@ internal sealed class Counting(RealCluster cluster, int turns)
     private readonly string _tokens = Path.Combine(cluster.Folder, "tokens");
     private List<Task<Ended>> _loops = [];
 
-    /// <summary>How many turns are taken by all loops.</summary>
+    /// <summary>The total number of turns of all loops.</summary>
     public int All => Loops * turns;
 
     /// <summary>Starts the loops.</summary>
@@ -28,7 +29,7 @@ internal sealed class Counting(RealCluster cluster, int turns)
             .Select(_ => Tool.EndAsync(Tool.Start("sh", ["-c", loop], cluster.Folder, cluster.Contacts)))];
     }
 
-    /// <summary>Waits until so many turns were taken.</summary>
+    /// <summary>Waits until the given number of turns is complete.</summary>
     public async Task ReachAsync(int taken)
     {
         await UntilAsync(async () =>
@@ -39,7 +40,7 @@ internal sealed class Counting(RealCluster cluster, int turns)
         });
     }
 
-    /// <summary>Waits for the loops to end, and judges by the files.</summary>
+    /// <summary>Waits for the loops to end, then checks the counter and the tokens.</summary>
     public async Task JudgeAsync()
     {
         foreach (var loop in _loops)

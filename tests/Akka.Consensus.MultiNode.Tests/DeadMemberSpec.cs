@@ -4,11 +4,11 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Voters that come back while Akka's membership cannot let them in.</summary>
+/// <summary>Voters that restart while Akka's membership cannot admit them.</summary>
 [Collection(Healed.Name)]
 public sealed partial class DeadMemberSpec(HealedCluster healed)
 {
-    [Fact(DisplayName = "A voter that comes back while another is dead should serve clients who know only it")]
+    [Fact(DisplayName = "A voter that restarts while another is dead should serve clients that have it as their only contact")]
     public async Task A_voter_that_comes_back_while_another_is_dead_should_serve()
     {
         var cluster = await healed.WholeAsync();
@@ -25,7 +25,7 @@ public sealed partial class DeadMemberSpec(HealedCluster healed)
             (await cluster.RunAsync("cluster", "show")).Output, "node-2.* unreachable.*\n.*node-3.* joining"));
     }
 
-    [Fact(DisplayName = "A voter that comes back at another port should be let in, and its former place forgotten")]
+    [Fact(DisplayName = "A voter that restarts on another port should rejoin with its new address")]
     public async Task A_voter_that_comes_back_at_another_port_should_be_let_in()
     {
         var cluster = await healed.WholeAsync();
@@ -36,8 +36,7 @@ public sealed partial class DeadMemberSpec(HealedCluster healed)
         await cluster.UntilSeenAsync("node-3", m => m is { Reachable: true, IsMember: true } && m.Address == cluster.ContactOf("node-3"));
     }
 
-    [Fact(DisplayName = "A client that follows events should go on when all nodes have come back at other addresses, of which it was told "
-        + "one")]
+    [Fact(DisplayName = "A client that tails events should continue after all nodes move, if it knows one of the new addresses")]
     [Trait("Campaign", "yes")]
     public async Task A_client_should_go_on_when_all_nodes_have_moved()
     {
@@ -66,7 +65,7 @@ public sealed partial class DeadMemberSpec(HealedCluster healed)
         while (await tail.StandardOutput.ReadLineAsync().WaitAsync(Patience) is { } line
             && !line.Contains("granted", StringComparison.Ordinal))
         {
-            // the heading of the table
+            // skip the table header
         }
 
         Assert.False(tail.HasExited);

@@ -4,12 +4,12 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary><c>akka-consensus demo</c>: its verdict must be right when all is well, and wrong when something is.</summary>
+/// <summary><c>akka-consensus demo</c> must report success when the run is correct, and failure when it is not.</summary>
 [Collection(Alone.Name)]
 [Trait("Campaign", "yes")]
 public sealed partial class DemoSpec
 {
-    [Fact(DisplayName = "The demo should end with a verdict in numbers, and an exit code that agrees")]
+    [Fact(DisplayName = "The demo should end with a verdict in figures and a matching exit code")]
     public async Task The_demo_should_end_with_a_verdict()
     {
         var ended = await Tool.RunAsync(["demo", "--json"]);
@@ -20,20 +20,20 @@ public sealed partial class DemoSpec
         Assert.Equal(figures.Values.All(f => f.Right), result.GetProperty("right").GetBoolean());
         Assert.Equal(result.GetProperty("right").GetBoolean() ? 0 : 1, ended.ExitCode);
 
-        // How long nothing was granted depends on what else the machine does.
+        // The longest gap between grants depends on the load of the machine.
         var others = figures.Where(f => !f.Key.StartsWith("longest gap", StringComparison.Ordinal));
         Assert.All(others, f => Assert.True(f.Value.Right, f.ToString()));
         Assert.True(figures["grants"].Value > 0);
         Assert.Equal((8, 2, 0), (figures["workers served"].Value, figures["leader kills"].Value, figures["owners that overlapped"].Value));
     }
 
-    [Fact(DisplayName = "The demo should fail when two owners overlap in the file that they share")]
+    [Fact(DisplayName = "The demo should fail when two owners overlap in their shared file")]
     public async Task The_demo_should_fail_when_two_owners_overlap()
     {
         var folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
         var demo = Tool.Start(["demo", "--seconds", "12", "--data", folder]);
 
-        // Somebody who does not hold the lock writes as if they did: what the judge reads is then not what the lock service did.
+        // Write to the file without holding the lock, so that the checker sees an overlap that the lock service did not cause.
         var file = await FirstSharedFileAsync(folder);
         await File.AppendAllLinesAsync(file, ["enter intruder 1 1", "enter other-intruder 1 1"]);
         var ended = await Tool.EndAsync(demo);

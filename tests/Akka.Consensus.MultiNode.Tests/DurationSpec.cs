@@ -3,10 +3,10 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Durations that the tool is given.</summary>
+/// <summary>Duration arguments of the tool.</summary>
 public sealed class DurationSpec
 {
-    [Theory(DisplayName = "A duration beyond what its option takes should be refused in the option's name")]
+    [Theory(DisplayName = "An invalid or out-of-range duration should be refused with the option's name")]
     [InlineData("lock x --ttl 25h -- true", "--ttl 25h: must be from 1s to 24h.")]
     [InlineData("lock x --ttl 10ms -- true", "--ttl 10ms: must be from 1s to 24h.")]
     [InlineData("lock x --wait 10000h -- true", "--wait 10000h: must be from 0s to 576h.")]

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Who may read a node's files, and what stands in their place.</summary>
+/// <summary>The permissions of a node's files, and symbolic links in their place.</summary>
 [UnsupportedOSPlatform("windows")]
 public sealed class FilesSpec : IDisposable
 {
@@ -16,8 +16,7 @@ public sealed class FilesSpec : IDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
 
-    [Fact(DisplayName = "The folders and configurations of a cluster should be for their owner alone, also where others could read them "
-        + "before")]
+    [Fact(DisplayName = "New cluster folders and all configuration files should be owner-only, even files that were readable before")]
     public void Folders_and_configurations_should_be_for_their_owner()
     {
         var cluster = new LocalCluster(Path.Combine(_folder, "data"), 3, 4053);
@@ -33,8 +32,7 @@ public sealed class FilesSpec : IDisposable
             StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "The nodes of a cluster should have a key that no other cluster has, and keep it when their configurations are "
-        + "written anew")]
+    [Fact(DisplayName = "The nodes of a cluster should share a unique key and keep it when their configurations are rewritten")]
     public void The_nodes_of_a_cluster_should_have_a_key()
     {
         var (one, other) = (new LocalCluster(Path.Combine(_folder, "one"), 3, 4053),
@@ -54,7 +52,7 @@ public sealed class FilesSpec : IDisposable
             .Select(n => NodeSettings.Load(n.Id, [], n.Folder, Config.Empty).Config.GetString("akka.consensus.group-key")).Distinct();
     }
 
-    [Fact(DisplayName = "The folder of a demo should be a new one, which nobody else may enter")]
+    [Fact(DisplayName = "A demo should get a new, owner-only folder")]
     public void The_folder_of_a_demo_should_be_a_new_one()
     {
         var (one, other) = (new RunFolder(named: null, "demo"), new RunFolder(named: null, "demo"));
@@ -66,7 +64,7 @@ public sealed class FilesSpec : IDisposable
         Assert.False(Directory.Exists(one.Path));
     }
 
-    [Theory(DisplayName = "A link in the place of a node's file should not be followed: the node says so in one line, and does not start")]
+    [Theory(DisplayName = "A node should refuse to start, with a one-line error, if one of its files is a symbolic link")]
     [InlineData("node.pid")]
     [InlineData("lock")]
     [InlineData("journal.mark")]
@@ -83,7 +81,7 @@ public sealed class FilesSpec : IDisposable
         AssertRefused(refused, name, target);
     }
 
-    [Fact(DisplayName = "A link in the place of a node's log should not be followed by up")]
+    [Fact(DisplayName = "up should not follow a symbolic link in place of a node's log")]
     public async Task A_link_in_the_place_of_the_log_should_not_be_followed()
     {
         var (data, target) = LinkTo("node.log");
@@ -94,8 +92,7 @@ public sealed class FilesSpec : IDisposable
         AssertRefused(refused, "node.log", target);
     }
 
-    [Fact(DisplayName = "A node's log that has grown too long should be set aside, in place of the one before, and go on from its "
-        + "beginning")]
+    [Fact(DisplayName = "An oversized node log should be rotated, replacing the previous one, and restart empty")]
     public void A_log_that_has_grown_should_be_set_aside()
     {
         var node = new LocalNode("node-1", 4053, _folder);
@@ -114,7 +111,7 @@ public sealed class FilesSpec : IDisposable
         Assert.Equal([.. line, (byte)'x'], File.ReadAllBytes(node.LogFile + ".1"));
     }
 
-    [Fact(DisplayName = "A node should bound its log itself, also when up was killed")]
+    [Fact(DisplayName = "A node should rotate its own log, even after up is killed")]
     [Trait("Campaign", "yes")]
     public async Task A_node_should_bound_its_log_itself()
     {
@@ -129,11 +126,10 @@ public sealed class FilesSpec : IDisposable
         Assert.Equal(0, (await cluster.RunAsync("lock", "x", "--", "true")).ExitCode);
     }
 
-    [Fact(DisplayName = "A folder that cannot be written to should be said to be so, and not to be another process's, whatever is left of "
-        + "one there")]
+    [Fact(DisplayName = "An unwritable folder should be reported as unwritable, not as in use by another process")]
     public async Task A_folder_that_cannot_be_written_to_should_be_said_to_be_so()
     {
-        // As with a file in a folder that is read-only, it cannot be opened; and so it is for root too, who may run these tests.
+        // A directory cannot be opened for writing, like a file in a read-only folder. This also works if the tests run as root.
         var data = Path.Combine(_folder, "node-1");
         Directory.CreateDirectory(Path.Combine(data, "node.pid"), OwnerFolder);
 
@@ -144,8 +140,7 @@ public sealed class FilesSpec : IDisposable
         Assert.DoesNotContain("already runs", refused.Error, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A node should make its folder for its owner alone, and warn of a folder, and of a file with a password, that is "
-        + "open to others")]
+    [Fact(DisplayName = "A node should create an owner-only folder, and warn if others can read its folder or a password file")]
     public async Task A_node_should_warn_of_what_is_open_to_others()
     {
         var (made, open) = (Path.Combine(_folder, "made"), Path.Combine(_folder, "open"));

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Five voters that can be cut off from one another.</summary>
+/// <summary>Five voters that can be partitioned.</summary>
 public sealed class FiveVoters : IAsyncLifetime
 {
     public RealCluster Cluster { get; private set; } = null!;
@@ -23,12 +23,12 @@ public sealed class FiveVoters : IAsyncLifetime
     }
 }
 
-/// <summary>Five voters: two may be lost, stand still, or be cut off.</summary>
+/// <summary>Five voters tolerate two that are killed, paused or partitioned.</summary>
 public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>, IAsyncLifetime
 {
     private readonly RealCluster _cluster = five.Cluster;
 
-    [Fact(DisplayName = "Five voters should go on without two of them, grant nothing without three, and go on when one of those is back")]
+    [Fact(DisplayName = "Five voters should work with two down, grant nothing with three down, and recover when one restarts")]
     public async Task Five_voters_should_go_on_without_two()
     {
         var all = await _cluster.GrantAsync("lost");
@@ -47,8 +47,7 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
         Assert.True(two.ExitCode == 75, $"{two}");
     }
 
-    [Fact(DisplayName = "While two of five voters, one of them the leader, stand still, the others should go on, and all five agree when "
-        + "they run again")]
+    [Fact(DisplayName = "Three voters should continue while the leader and another are paused, and all five should agree afterwards")]
     public async Task Three_should_go_on_while_two_stand_still()
     {
         var before = await _cluster.GrantAsync("still");
@@ -60,7 +59,7 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
         foreach (var node in still)
             Tool.Signal(_cluster.ProcessOf(node), "CONT");
 
-        // Who led before believes it for a moment yet: what it grants, it grants by a majority.
+        // The old leader briefly believes that it still leads, but any grant needs a majority.
         var asked = await Tool.RunAsync(["lock", "still", "--wait", "5m", "--", "true"], contacts: _cluster.ContactOf(leader));
         Assert.True(asked.ExitCode == 0, $"{asked}");
         var after = await _cluster.GrantAsync("still");
@@ -68,8 +67,7 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
         await UntilAllAgreeAsync("still", after);
     }
 
-    [Fact(DisplayName = "A leader that is cut off with another voter runs on and should grant nothing; a holder on its side should know "
-        + "that it lost; all five agree when the cut is over")]
+    [Fact(DisplayName = "A leader in a minority partition should grant nothing, its holder lose the lock, and all agree after healing")]
     [Trait("Campaign", "yes")]
     public async Task A_leader_that_is_cut_off_should_grant_nothing()
     {
@@ -100,7 +98,7 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
         await near.Terminate();
     }
 
-    /// <summary>Each begins with all five, which all have agreed.</summary>
+    /// <summary>Each test begins with all five voters running and in agreement.</summary>
     public Task InitializeAsync() => _cluster.HealAsync();
 
     public Task DisposeAsync()

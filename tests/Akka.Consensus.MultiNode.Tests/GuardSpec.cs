@@ -6,14 +6,14 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
-/// No command of <c>lock</c> works on without its lock, whatever happens to <c>lock</c> itself, and wherever the command's processes went.
+/// A command run by <c>lock</c> never continues without its lock, whatever happens to <c>lock</c> itself and however the command's
+/// processes detach.
 /// </summary>
 public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     private readonly RealCluster _cluster = shared.Cluster;
 
-    [Theory(DisplayName = "When lock is killed or stopped, or all that is called akka-consensus killed, its command should be gone before "
-        + "the lock is another's")]
+    [Theory(DisplayName = "When lock is stopped or killed, even by name, its command should end before the lock is granted again")]
     [InlineData("KILL", false)]
     [InlineData("STOP", false)]
     [InlineData("KILL", true)]
@@ -35,8 +35,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         holder.Kill();
     }
 
-    [Fact(DisplayName = "When lock is killed while its guard is stopped, the command should be ended at once when the guard goes on: it "
-        + "is too late to ask it")]
+    [Fact(DisplayName = "A stopped guard that resumes after the lock has expired should kill the command without a SIGTERM first")]
     [Trait("Campaign", "yes")]
     public async Task A_guard_that_comes_too_late_should_not_ask()
     {
@@ -46,7 +45,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         var command = int.Parse((await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience))!, CultureInfo.InvariantCulture);
         var guard = ChildrenOf(holder.Id).Single();
 
-        // It finds words of `lock` when it goes on, which were true when they were written.
+        // When the guard resumes, it reads messages from `lock` that are out of date.
         Tool.Signal(guard, "STOP");
         await UntilWordIsUnreadAsync(guard);
         Tool.Signal(holder.Id, "KILL");
@@ -57,7 +56,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         Assert.False(File.Exists(asked));
     }
 
-    [Fact(DisplayName = "When the first process of a command is killed, as with its whole process group, the others should be ended")]
+    [Fact(DisplayName = "When the first process of a command is killed, its other processes should be terminated")]
     public async Task When_the_first_process_is_killed_the_others_should_be_ended()
     {
         using var holder = _cluster.Start("lock", "group", "--", "sh", "-c", "setsid sleep 600 >/dev/null 2>&1 & echo $!; kill -9 $$");
@@ -79,7 +78,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         Assert.False(IsRunning(child));
     }
 
-    [Fact(DisplayName = "A guard that goes on after the lock was lost should not start the command")]
+    [Fact(DisplayName = "A guard that resumes after the lock was lost should not start the command")]
     [Trait("Campaign", "yes")]
     public async Task A_guard_that_comes_too_late_should_not_start_the_command()
     {
@@ -100,7 +99,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         Assert.False(File.Exists(started));
     }
 
-    [Fact(DisplayName = "A guard that was stopped should go by the last word of lock, and not by how long ago it heard the one before")]
+    [Fact(DisplayName = "A guard that was stopped should act on the latest message from lock, not on the age of an earlier one")]
     [Trait("Campaign", "yes")]
     public async Task A_guard_that_was_stopped_should_go_by_the_last_word()
     {
@@ -108,7 +107,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience);
         var guard = ChildrenOf(holder.Id).Single();
 
-        // Longer than the lock is sure without a word: the time is what is tested, nothing is waited for.
+        // Longer than the lock stays valid without a renewal. The delay is the subject of the test, not a wait for a condition.
         Tool.Signal(guard, "STOP");
         await Task.Delay(TimeSpan.FromSeconds(11));
         Tool.Signal(guard, "CONT");
@@ -117,7 +116,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         Assert.Equal(3, (await Tool.EndAsync(holder)).ExitCode);
     }
 
-    [Fact(DisplayName = "When its guard is killed, lock should end the command itself, with all that it started")]
+    [Fact(DisplayName = "When its guard is killed, lock should terminate the command and all its descendants")]
     public async Task When_its_guard_is_killed_lock_should_end_the_command()
     {
         var mark = $"mark-{Guid.NewGuid():N}";
@@ -131,7 +130,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         AssertGone(mark);
     }
 
-    [Fact(DisplayName = "What a command has left running on purpose should go on, however long lock takes to give the lock back")]
+    [Fact(DisplayName = "A process that a command leaves running on purpose should survive, however late lock releases the lock")]
     public async Task What_a_command_has_left_should_go_on()
     {
         using var holder = _cluster.Start("lock", "left", "--ttl", Tool.ShortTtl, "--", "sh", "-c",
@@ -139,7 +138,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         var left = int.Parse((await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience))!, CultureInfo.InvariantCulture);
         var guard = ChildrenOf(holder.Id).Single();
 
-        // The command ends while `lock` can do nothing, and it is another's before `lock` hears of that.
+        // The command ends while `lock` is stopped, and the lock is granted to another client before `lock` notices.
         Tool.Signal(holder.Id, "STOP");
         await holder.StandardInput.WriteLineAsync();
         Assert.Equal(0, (await _cluster.RunAsync("lock", "left", "--", "true")).ExitCode);
@@ -150,7 +149,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         holder.Kill();
     }
 
-    [Theory(DisplayName = "A command should be gone before its lock can be another's, and have had time to clean up")]
+    [Theory(DisplayName = "A command should be killed before its lock can expire, after a grace period for cleanup")]
     [InlineData(1_000)]
     [InlineData(10_000)]
     [InlineData(86_400_000)]
@@ -164,7 +163,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         Assert.InRange(limits.Ask, deadline - (timeToLive / 2), limits.Kill - TimeSpan.FromMilliseconds(200));
     }
 
-    /// <summary>Commands whose processes show a mark in their command lines.</summary>
+    /// <summary>Commands whose processes have a marker in their command lines.</summary>
     private static readonly string[] Cleared =
     [
         "echo ready; while :; do sleep 0.05; done",
@@ -173,7 +172,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         "setsid -f sh -c 'while :; do sleep 0.05; done' {0}; echo ready; exec sleep 600",
     ];
 
-    [Fact(DisplayName = "When lock is killed, a command that has cleared its environment should be gone before the lock is another's")]
+    [Fact(DisplayName = "When lock is killed, a command with a cleared environment should end before the lock is granted again")]
     [Trait("Campaign", "yes")]
     public Task When_lock_is_killed_a_command_without_environment_should_be_gone() => Task.WhenAll(Cleared.Select(BeGoneAsync));
 
@@ -189,7 +188,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         Assert.True(next.ExitCode == 0, next.ToString());
     }
 
-    [Fact(DisplayName = "When the lock is lost, a command that has cleared its environment should be ended with all that it started")]
+    [Fact(DisplayName = "When the lock is lost, a command with a cleared environment should be terminated with all its descendants")]
     public Task When_the_lock_is_lost_a_command_without_environment_should_be_ended() => Task.WhenAll(Cleared.Select(BeEndedAsync));
 
     private async Task BeEndedAsync(string script)
@@ -204,7 +203,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         AssertGone(mark);
     }
 
-    [Fact(DisplayName = "What a command has set at its terminal should stay so when lock goes on after Ctrl+Z")]
+    [Fact(DisplayName = "A command's terminal settings should be preserved when lock resumes after Ctrl+Z")]
     public async Task What_a_command_has_set_at_its_terminal_should_stay()
     {
         var command = Path.Combine(_cluster.Folder, "editor");
@@ -218,7 +217,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         Assert.Equal(3, (await Tool.EndAsync(terminal)).ExitCode);
     }
 
-    [Theory(DisplayName = "A signal that would end lock should be passed on to its command")]
+    [Theory(DisplayName = "A signal that would terminate lock should be forwarded to its command")]
     [InlineData("USR1")]
     [InlineData("USR2")]
     [InlineData("ALRM")]
@@ -233,7 +232,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         Assert.Equal(3, (await Tool.EndAsync(holder)).ExitCode);
     }
 
-    [Theory(DisplayName = "What a command starts while it is being ended, or has sent into a session of its own, should be ended with it")]
+    [Theory(DisplayName = "Processes that a command starts during termination, or in a new session, should be terminated with it")]
     [InlineData("trap : TERM; echo ready; while :; do sh -c 'while :; do sleep 0.05; done' {0}; done")]
     [InlineData("setsid sh -c 'while :; do sleep 0.05; done' {0} & echo ready; wait")]
     [InlineData("(setsid sh -c 'while :; do sleep 0.05; done' {0} &); echo ready; exec sleep 600")]
@@ -251,8 +250,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         AssertGone(mark);
     }
 
-    [Fact(DisplayName = "What whoever starts lock has it ignore, as nohup does, its command should ignore too; and its exit code be told "
-        + "though ends of children are ignored")]
+    [Fact(DisplayName = "A command should inherit ignored signals, as with nohup, and report its exit code even if SIGCHLD is ignored")]
     public async Task What_is_ignored_should_stay_ignored()
     {
         using var holder = Tool.Start("sh",
@@ -278,7 +276,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         Assert.Equal(0UL, ulong.Parse(ended.Output.Trim()[^4..], NumberStyles.HexNumber, CultureInfo.InvariantCulture) & 0x1000);
     }
 
-    // Not the mark itself: `lock` has the name in its own command line.
+    // Not the marker itself, because `lock` has the name in its own command line.
     private static string NameFor(string mark) => $"cleared-{mark}";
 
     private async Task<Process> StartClearedAsync(string mark, string script)
@@ -299,7 +297,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     {
         await UntilAsync(() => FieldsOf(guard) is ["T", ..]);
 
-        // Its last argument but one is the pipe from `lock`. `read -t 0` tells whether there is something to read, and takes nothing.
+        // The guard's second-to-last argument is the pipe from `lock`. `read -t 0` checks for input without consuming it.
         var orders = CommandLineOf($"/proc/{guard}").TrimEnd('\0').Split('\0')[^2];
         string[] look = ["-c", $"read -t 0 </proc/{guard}/fd/{orders}"];
         Ended? looked = null;
@@ -319,7 +317,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
         File.ReadAllText($"/proc/{process}/comm").Trim() == Path.GetFileName(Tool.Executable)
         || CommandLineOf($"/proc/{process}").Contains(Path.GetFileName(Tool.Executable), StringComparison.Ordinal);
 
-    /// <summary>State, parent and so on, of /proc/PID/stat; none if it has ended.</summary>
+    /// <summary>The fields of /proc/PID/stat (state, parent and so on); empty if the process has ended.</summary>
     private static string[] FieldsOf(int process)
     {
         try

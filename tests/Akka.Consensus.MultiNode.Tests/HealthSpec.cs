@@ -4,13 +4,11 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>
-/// <c>akka-consensus health</c>, as the health check of a container sees it. After a lost journal: <see cref="AmnesiaSpec"/>.
-/// </summary>
+/// <summary><c>akka-consensus health</c>, as used by a container health check. For a lost journal, see <see cref="AmnesiaSpec"/>.</summary>
 [Collection(Healed.Name)]
 public sealed class HealthSpec(HealedCluster healed)
 {
-    [Fact(DisplayName = "A node should be healthy while it reaches a quorum, and not when it is alone or gone, whatever the others say")]
+    [Fact(DisplayName = "A node should be healthy while it reaches a quorum, and unhealthy when it is alone or down")]
     [Trait("Campaign", "yes")]
     public async Task A_node_should_be_healthy_while_it_reaches_a_quorum()
     {
@@ -43,8 +41,7 @@ public sealed class HealthSpec(HealedCluster healed)
         AssertUnhealthy(await HealthOfAsync(cluster, "node-1"), "node-1", "hears no majority: of node-1, node-2, node-3 only node-1");
     }
 
-    [Fact(DisplayName = "The first node of a new group, which does not vote before it knows the others, should be unhealthy with 1, and "
-        + "say whom it waits for")]
+    [Fact(DisplayName = "The first node of a new group should be unhealthy with exit code 1, and log which nodes it waits for")]
     public async Task The_first_node_of_a_new_group_should_be_unhealthy()
     {
         var folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
@@ -70,7 +67,7 @@ public sealed class HealthSpec(HealedCluster healed)
         Directory.Delete(folder, recursive: true);
     }
 
-    [Fact(DisplayName = "The help should say what the exit codes mean")]
+    [Fact(DisplayName = "The help should explain the exit codes")]
     public async Task The_help_should_say_what_the_exit_codes_mean()
     {
         var help = await Tool.RunAsync(["health", "--help"]);
@@ -82,7 +79,7 @@ public sealed class HealthSpec(HealedCluster healed)
     private static Task<Ended> HealthOfAsync(RealCluster cluster, string node) =>
         cluster.RunAsync("health", "--contact", cluster.ContactOf(node));
 
-    // For a node that should be healthy: the command ends as soon as it sees that, however slowly it has started.
+    // For a node that should be healthy. The long timeout allows for a slow start; the command exits as soon as the node is healthy.
     private static Task<Ended> PatientHealthOfAsync(RealCluster cluster, string node) => Tool.EndAsync(Tool.Start("env",
         [$"{ClusterQuery.TimeoutVariable}=2m", Tool.Executable, "health", "--contact", cluster.ContactOf(node)], cluster.Folder));
 

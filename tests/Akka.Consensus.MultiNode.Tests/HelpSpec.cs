@@ -5,12 +5,12 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>What <c>--help</c> says, of each command.</summary>
+/// <summary>The <c>--help</c> text of each command.</summary>
 public sealed partial class HelpSpec
 {
     public static TheoryData<string> Commands => [.. PathsOf(CommandTree.Build(), "").Where(p => p.Length > 0)];
 
-    [Theory(DisplayName = "The examples of a command's help should have one of that command, and be understood")]
+    [Theory(DisplayName = "A command's help should have an example of that command, and all its examples should parse")]
     [MemberData(nameof(Commands))]
     public void Examples_should_have_one_of_the_command_and_be_understood(string command)
     {
@@ -20,11 +20,11 @@ public sealed partial class HelpSpec
         Assert.All(examples, e => Assert.Empty(CommandTree.Build().Parse(e).Errors));
     }
 
-    [Fact(DisplayName = "The examples of the tool's help should be understood")]
+    [Fact(DisplayName = "The examples in the tool's help should parse")]
     public void Examples_of_the_tool_should_be_understood() =>
         Assert.All(ExamplesIn(HelpTexts.For("")), e => Assert.Empty(CommandTree.Build().Parse(e).Errors));
 
-    /// <summary>The arguments of each example: without the shell's part behind it, and without the word on what it does.</summary>
+    /// <summary>The arguments of each example, without trailing shell syntax or description.</summary>
     private static List<string> ExamplesIn(string help) => [.. Example().Matches(help).Select(m => m.Groups["arguments"].Value.Trim())];
 
     private static IEnumerable<string> PathsOf(Command command, string path) =>

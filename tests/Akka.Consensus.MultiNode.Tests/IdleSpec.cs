@@ -3,13 +3,13 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Nodes that are left alone.</summary>
+/// <summary>The behaviour of idle nodes.</summary>
 [Collection(Steady.Name)]
 public sealed class IdleSpec(SteadyCluster steady)
 {
     private const int Seconds = 10;
 
-    [Fact(DisplayName = "An idle cluster should write nothing to its journals and their marks, and hardly wake up")]
+    [Fact(DisplayName = "An idle cluster should write nothing to its journals and marks, and rarely wake up")]
     public async Task An_idle_cluster_should_write_nothing_and_hardly_wake_up()
     {
         var cluster = steady.Cluster;
@@ -21,11 +21,11 @@ public sealed class IdleSpec(SteadyCluster steady)
         var before = await SettledJournalsAsync(cluster);
         var threads = cluster.Nodes.ToDictionary(n => n, n => ThreadsOf(cluster.ProcessOf(n)));
 
-        // Many election timeouts long: the time is what is tested, nothing is waited for.
+        // Measures for a fixed time. The delay is the subject of the test, not a wait for a condition.
         await Task.Delay(TimeSpan.FromSeconds(Seconds));
 
-        // A node that has nothing to do wakes up some 130 times a second. Other work on the machine interrupts it more often, yet hardly
-        // more than once for each time that it wakes up; threads that spin came to 20,000.
+        // An idle node wakes up about 130 times a second. Other load on the machine adds preemptions, but rarely more than one per wake-up.
+        // Spinning threads reached 20,000.
         Assert.All(threads, node =>
         {
             var now = ThreadsOf(cluster.ProcessOf(node.Key));
@@ -49,12 +49,14 @@ public sealed class IdleSpec(SteadyCluster steady)
         return journals;
     }
 
-    /// <summary>Of threads that have come meanwhile all counts; of those that have gone none, for nobody can tell them.</summary>
+    /// <summary>
+    /// Threads that started in the interval count in full. Threads that ended do not count, because their counters are gone.
+    /// </summary>
     private static long PerSecond(Dictionary<string, Switches> before, Dictionary<string, Switches> now, Func<Switches, long> count) =>
         now.Sum(t => count(t.Value) - count(before.GetValueOrDefault(t.Key))) / Seconds;
 
-    /// <summary>How often each thread of a process has been switched to another.</summary>
-    /// <returns>None where the system does not tell.</returns>
+    /// <summary>The context switches of each thread of a process.</summary>
+    /// <returns>Empty if the operating system does not report them.</returns>
     private static Dictionary<string, Switches> ThreadsOf(int process)
     {
         var threads = new Dictionary<string, Switches>();
@@ -69,7 +71,7 @@ public sealed class IdleSpec(SteadyCluster steady)
             }
             catch (IOException)
             {
-                // it has ended since it was listed
+                // the thread ended after it was listed
             }
         }
 

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>What becomes of a journal on the disk of one node, and what that node and the others make of it.</summary>
+/// <summary>Damage to the journal on one node's disk, and how that node and the others react.</summary>
 [Collection(Healed.Name)]
 public sealed class JournalIntegritySpec(HealedCluster healed)
 {
@@ -12,7 +12,7 @@ public sealed class JournalIntegritySpec(HealedCluster healed)
 
     private static readonly string[] Files = ["journal.dat", "journal.mark"];
 
-    /// <summary>What is done to the files of a node that was killed, and a word by which it says what it found.</summary>
+    /// <summary>Ways to damage the files of a killed node, each with text that the node's error must contain.</summary>
     private static readonly (string How, Action<string> Damage, string Word)[] Damages =
     [
         ("the end is lost", f => Cut(f, Find(f, "integrity/8")), "journal.mark"),
@@ -24,14 +24,14 @@ public sealed class JournalIntegritySpec(HealedCluster healed)
         ("the mark is cut", f => Cut(Path.ChangeExtension(f, ".mark")), "journal.mark"),
     ];
 
-    [Fact(DisplayName = "A damaged journal should be noticed at start: its node refuses to vote and says why, and the other two go on")]
+    [Fact(DisplayName = "A node with a damaged journal should refuse to start and give the reason, while the other two continue")]
     public async Task A_damaged_journal_should_be_noticed_at_start()
     {
         var cluster = await healed.WholeAsync();
         var folder = cluster.FolderOf(Victim);
         var journal = Path.Combine(folder, "journal.dat");
 
-        // Granted by two nodes of three: it is on the disks of both.
+        // With only two of three nodes up, each grant is on both disks.
         await cluster.KillAsync("node-3");
         for (var i = 0; i < 9; i++)
             await cluster.GrantAsync($"integrity/{i}");
@@ -62,17 +62,17 @@ public sealed class JournalIntegritySpec(HealedCluster healed)
             Restore(folder, content); // other tests use this cluster, too
         }
 
-        // Undamaged it is let in again: without node-1 it takes its vote to grant anything.
+        // With its files restored, the node votes again: without node-1, a grant needs its vote.
         cluster.Restart(Victim);
         await cluster.KillAsync("node-1");
         await cluster.GrantAsync("again");
     }
 
-    [Fact(DisplayName = "A node whose snapshots are damaged should put them aside, get others from another node, and vote")]
+    [Fact(DisplayName = "A node with damaged snapshots should move them aside, fetch a snapshot from another node, and vote")]
     [Trait("Campaign", "yes")]
     public async Task A_node_whose_snapshots_are_damaged_should_vote()
     {
-        // So few entries are kept that nobody catches up without a snapshot.
+        // Keep so few entries that catching up needs a snapshot.
         await using var cluster = await RealCluster.StartNodesAsync(
             (_, _) => "akka.consensus { snapshot-interval = 100, log-tail = 10, trim-interval = 100 }");
         var load = await cluster.RunAsync("bench", "locks", "--clients", "16", "--pairs", "2000");
@@ -90,7 +90,7 @@ public sealed class JournalIntegritySpec(HealedCluster healed)
         Assert.Contains("the snapshots were damaged and are now in", cluster.LogOf(Victim), StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A node that is killed under load again and again should come back each time, and vote")]
+    [Fact(DisplayName = "A node that is killed repeatedly under load should recover each time, and vote")]
     [Trait("Campaign", "yes")]
     public async Task A_node_that_is_killed_again_and_again_should_come_back()
     {
@@ -100,7 +100,7 @@ public sealed class JournalIntegritySpec(HealedCluster healed)
         LoggedProcess? restarted = null;
         for (var round = 0; round < 5; round++)
         {
-            // Once more than for what it may find in its journal: it votes.
+            // The first change may come from recovery. The second shows that the node votes.
             await ChangeAsync(mark, restarted, cluster);
             await ChangeAsync(mark, restarted, cluster);
             await cluster.KillAsync(Victim);

@@ -3,15 +3,15 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>The demo's judge, on files whose verdict is known.</summary>
+/// <summary>The demo's judge, tested on files with known verdicts.</summary>
 public sealed class JudgeSpec
 {
     private static readonly string[] Good = ["enter a 1 100", "exit a 1 200", "enter b 2 300", "exit b 2 400"];
 
-    [Fact(DisplayName = "A run in which all took turns should be right")]
+    [Fact(DisplayName = "A run in which all workers took turns should pass")]
     public void A_run_in_which_all_took_turns_should_be_right() => Assert.True(Decide(Good).Right);
 
-    [Theory(DisplayName = "A run with one thing wrong should be wrong, by the name of that thing")]
+    [Theory(DisplayName = "A run with a violation should fail and name the violated figure")]
     [InlineData("owners that overlapped", "enter a 1 100", "enter b 2 150", "exit a 1 200", "exit b 2 400")]
     [InlineData("tokens out of order", "enter a 2 100", "exit a 2 200", "enter b 1 300", "exit b 1 400")]
     [InlineData("tokens out of order", "enter a 1 100", "exit a 1 200", "enter b 1 300", "exit b 1 400")]
@@ -27,10 +27,10 @@ public sealed class JudgeSpec
         Assert.Contains(verdict.Figures, f => f.Name == figure && !f.Right);
     }
 
-    [Fact(DisplayName = "A kill that did not happen should make the run wrong")]
+    [Fact(DisplayName = "A run with a missing kill should fail")]
     public void A_kill_that_did_not_happen_should_make_the_run_wrong() => Assert.False(Decide(Good, kills: 1).Right);
 
-    [Fact(DisplayName = "An owner that said its lock was lost should not overlap with the next")]
+    [Fact(DisplayName = "An owner that reported its lock as lost should not count as overlapping with the next")]
     public void An_owner_that_lost_its_lock_should_not_overlap() =>
         Assert.True(Decide(["enter a 1 100", "lost a 1 200", "enter b 2 300", "exit b 2 400"]).Right);
 

@@ -3,12 +3,12 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary><c>akka-consensus lock</c>, as a script sees it: by its exit code, and by what its command could do.</summary>
+/// <summary><c>akka-consensus lock</c> as a script sees it: its exit code and the effects of its command.</summary>
 public sealed class LockCommandSpec(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     private readonly RealCluster _cluster = shared.Cluster;
 
-    [Theory(DisplayName = "The exit code should be the command's own")]
+    [Theory(DisplayName = "lock should exit with the command's exit code")]
     [InlineData("exit 0", 0)]
     [InlineData("exit 7", 7)]
     [InlineData("kill -9 $$", 137)]
@@ -19,7 +19,7 @@ public sealed class LockCommandSpec(SharedCluster shared) : IClassFixture<Shared
         Assert.Equal(code, ended.ExitCode);
     }
 
-    [Fact(DisplayName = "A command that does not exist should be 127, in one line")]
+    [Fact(DisplayName = "A command that does not exist should give exit code 127 and a one-line error")]
     public async Task A_command_that_does_not_exist_should_be_127()
     {
         var ended = await _cluster.RunAsync("lock", "nothing", "--", "no-such-program");
@@ -28,7 +28,7 @@ public sealed class LockCommandSpec(SharedCluster shared) : IClassFixture<Shared
         Assert.Single(ended.Error.Trim().Split('\n'));
     }
 
-    [Theory(DisplayName = "A lock that another holds for all the wait should be 73, however short that is")]
+    [Theory(DisplayName = "A lock that is held for the whole wait should give exit code 73, however short the wait is")]
     [InlineData("2s")]
     [InlineData("50ms")]
     [InlineData("0s")]
@@ -44,7 +44,7 @@ public sealed class LockCommandSpec(SharedCluster shared) : IClassFixture<Shared
         Assert.Equal(0, (await Tool.EndAsync(holder)).ExitCode);
     }
 
-    [Fact(DisplayName = "A cluster that cannot be reached should be 75, with a word on what to do")]
+    [Fact(DisplayName = "An unreachable cluster should give exit code 75 and a hint")]
     public async Task A_cluster_that_cannot_be_reached_should_be_75()
     {
         var ended = await Tool.RunAsync(["lock", "x", "--wait", "1s", "--", "true"], contacts: "akka.tcp://consensus@127.0.0.1:1");
@@ -53,7 +53,7 @@ public sealed class LockCommandSpec(SharedCluster shared) : IClassFixture<Shared
         Assert.Contains("--contact", ended.Error, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A holder that is killed should be followed by the next in line once its time to live has passed")]
+    [Fact(DisplayName = "The lock of a killed holder should go to the next waiter after its time to live")]
     public async Task A_holder_that_is_killed_should_be_followed()
     {
         using var holder = _cluster.Start("lock", "killed", "--ttl", Tool.ShortTtl, "--", "sh", "-c",
@@ -67,8 +67,7 @@ public sealed class LockCommandSpec(SharedCluster shared) : IClassFixture<Shared
         Assert.True(long.Parse(next.Output, CultureInfo.InvariantCulture) > first);
     }
 
-    [Fact(DisplayName = "A holder that is stopped for longer than its time to live should lose the lock, end its command, and exit with "
-        + "74")]
+    [Fact(DisplayName = "A holder stopped for longer than its time to live should lose the lock, end its command, and exit with 74")]
     public async Task A_stopped_holder_should_lose_the_lock()
     {
         using var holder = _cluster.Start("lock", "stopped", "--ttl", Tool.ShortTtl, "--", "sh", "-c",
@@ -86,7 +85,7 @@ public sealed class LockCommandSpec(SharedCluster shared) : IClassFixture<Shared
         Assert.Equal("ended", ended.Output.Trim());
     }
 
-    [Fact(DisplayName = "An interrupted lock should pass the signal on and give the lock back")]
+    [Fact(DisplayName = "An interrupted lock should forward the signal and release the lock")]
     public async Task An_interrupted_lock_should_give_the_lock_back()
     {
         using var holder = _cluster.Start("lock", "interrupted", "--ttl", "10m", "--", "sh", "-c", "echo held; exec sleep 600");
@@ -99,7 +98,7 @@ public sealed class LockCommandSpec(SharedCluster shared) : IClassFixture<Shared
         Assert.Equal(0, (await _cluster.RunAsync("lock", "interrupted", "--", "true")).ExitCode);
     }
 
-    [Fact(DisplayName = "The list should show who holds what, and the cluster a row for each node")]
+    [Fact(DisplayName = "locks should show the holder's token, and cluster show should count all nodes")]
     public async Task The_list_should_show_who_holds_what()
     {
         using var holder = _cluster.Start("lock", "shown", "--", "sh", "-c", "echo $AKKA_CONSENSUS_TOKEN; read line");

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
-/// A process that runs beside a test, such as a node. All that it says is read as it comes, so that it never waits for a reader. Commands
-/// that a test talks to line by line are started by <see cref="Tool.Start(IEnumerable{string}, string?, string?, string)"/>.
+/// A background process of a test, such as a node. Its output is read continuously, so it never blocks on a full pipe. For commands that a
+/// test drives line by line, use <see cref="Tool.Start(IEnumerable{string}, string?, string?, string)"/>.
 /// </summary>
 public sealed class LoggedProcess : IAsyncDisposable
 {
@@ -23,10 +23,10 @@ public sealed class LoggedProcess : IAsyncDisposable
 
     public bool HasExited => _process.HasExited;
 
-    /// <summary>How much of the processors it has used.</summary>
+    /// <summary>The CPU time that the process has used.</summary>
     public TimeSpan ProcessorTime => _process.TotalProcessorTime;
 
-    /// <summary>What it has said, on both outputs.</summary>
+    /// <summary>The lines of standard output and standard error so far.</summary>
     public IReadOnlyList<string> Lines
     {
         get
@@ -43,9 +43,9 @@ public sealed class LoggedProcess : IAsyncDisposable
     public static LoggedProcess StartNode(string id, string data, params IEnumerable<string> configs) =>
         Start(Tool.Executable, ["node", "--id", id, "--data", data, .. configs.SelectMany(c => new[] { "--config", c })]);
 
-    /// <summary>Waits until it has said a line with these words.</summary>
+    /// <summary>Waits for a line that contains the given text.</summary>
     /// <returns>The line.</returns>
-    /// <exception cref="InvalidOperationException">It has ended without them.</exception>
+    /// <exception cref="InvalidOperationException">The process exited without printing it.</exception>
     public async Task<string> SaidAsync(string words)
     {
         string? line = null;
@@ -60,13 +60,13 @@ public sealed class LoggedProcess : IAsyncDisposable
         return line!;
     }
 
-    /// <summary>Says a line to it.</summary>
+    /// <summary>Writes a line to standard input.</summary>
     public Task WriteLineAsync(string line) => _process.StandardInput.WriteLineAsync(line);
 
     /// <summary>Sends a signal as a shell does.</summary>
     public void Signal(string signal) => Tool.Signal(Id, signal);
 
-    /// <summary>Waits until it has ended.</summary>
+    /// <summary>Waits until the process has exited.</summary>
     /// <returns>Its exit code.</returns>
     public async Task<int> EndAsync()
     {
@@ -76,7 +76,7 @@ public sealed class LoggedProcess : IAsyncDisposable
         return _process.ExitCode;
     }
 
-    /// <summary>Ends it with SIGKILL, if it has not ended, and waits until it is gone.</summary>
+    /// <summary>Kills the process with SIGKILL, if it still runs, and waits until it has exited.</summary>
     public async Task KillAsync()
     {
         _process.Kill();

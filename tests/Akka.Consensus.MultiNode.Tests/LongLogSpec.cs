@@ -3,23 +3,22 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>A log that grows and grows: what a node keeps of it does not. The bounds hold for any number of commands.</summary>
+/// <summary>A node's disk and memory use stay bounded while the log grows. The bounds hold for any number of commands.</summary>
 [Collection(Alone.Name)]
 public sealed class LongLogSpec
 {
     private const long Megabyte = 1024 * 1024;
 
-    // Of work, that is; how long it takes depends on what else the machine does.
+    // CPU time, because elapsed time depends on the load of the machine.
     private static readonly TimeSpan MaxRestart = TimeSpan.FromSeconds(5);
 
     private static readonly string[] Voters = ["node-1", "node-2"];
 
-    [Fact(DisplayName = "A hundred thousand commands should leave small journals and small processes that start again at once, and who "
-        + "missed them should catch up by a snapshot")]
+    [Fact(DisplayName = "100,000 commands should leave small files, low memory use and fast restarts, and a lagging node should catch up")]
     [Trait("Campaign", "yes")]
     public Task A_hundred_thousand_commands_should_leave_little_behind() => LeaveLittleAsync(100_000);
 
-    [Fact(DisplayName = "A million commands, a day's work on a large system, should leave no more")]
+    [Fact(DisplayName = "A million commands, a day's load on a large system, should stay within the same bounds")]
     [Trait("Campaign", "yes")]
     public Task A_million_commands_should_leave_little_behind() => LeaveLittleAsync(1_000_000);
 
@@ -38,19 +37,19 @@ public sealed class LongLogSpec
             Assert.InRange(ResidentBytes(cluster.ProcessOf(node)), 1, 400 * Megabyte);
         }
 
-        // One of the two that have it all starts again: nothing is granted without its vote.
+        // Restart one of the two up-to-date nodes. A grant needs its vote.
         await cluster.KillAsync("node-2");
         var restarted = cluster.Restart("node-2");
         await cluster.GrantAsync("x");
         Assert.InRange(restarted.ProcessorTime, TimeSpan.Zero, MaxRestart);
 
-        // The one that was down serves: it is one of the two that are left, so nothing is granted without its vote.
+        // The node that was down has caught up: it is one of the two running nodes, so a grant needs its vote.
         cluster.Restart("node-3");
         await cluster.KillAsync("node-2");
         var served = await cluster.GrantAsync("x");
         Assert.InRange(served, commands, long.MaxValue);
 
-        // And it leads, when the last of the two that had everything is gone.
+        // It still serves when node-1, the only node that was never down, is gone.
         await cluster.KillAsync("node-1");
         cluster.Restart("node-2");
         Assert.InRange(await cluster.GrantAsync("x"), served + 1, long.MaxValue);

@@ -9,7 +9,7 @@ using Recording = Akka.Consensus.Checkers.Operation<Akka.Consensus.Checkers.Acce
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Replicated maps whose copies are in processes of their own.</summary>
+/// <summary>Replicated maps with each copy in its own process.</summary>
 [Trait("Campaign", "yes")]
 [Collection(Alone.Name)]
 public sealed class MapsSpec : IAsyncLifetime
@@ -66,7 +66,7 @@ public sealed class MapsSpec : IAsyncLifetime
         Assert.Matches("Count: 0 writes", (await OperateAsync("discarded", "stock")).Output);
     }
 
-    [Fact(DisplayName = "Reads beside a copy that is cut off should pass the checker of their level, and fail a stronger one")]
+    [Fact(DisplayName = "Reads at a partitioned copy should pass the checker of their level, and fail a stronger one")]
     public async Task Each_level_should_pass_its_own_checker()
     {
         var behind = await _cluster.LeaderAsync() == "node-1" ? "node-2" : "node-1";
@@ -74,7 +74,7 @@ public sealed class MapsSpec : IAsyncLifetime
         var first = await WriteAsync(writer, 1);
         await UntilAsync(async () => (await ReadAsync(2, reader, Consistency.Eventual)).Content.Value == 1);
 
-        // The copy has all that the reader has seen once it has this.
+        // Once the copy has this write, it has everything that the reader has seen.
         await writer.PutAsync("mark", default, Patience);
         await UntilAsync(async () => (await reader.GetAsync("mark", Consistency.Eventual, Patience)).Version > 0);
         Network.Cut(_cluster.PortOf(behind));
@@ -84,7 +84,7 @@ public sealed class MapsSpec : IAsyncLifetime
         var old = await ReadAsync(2, reader, Consistency.Sequential);
         var own = await ReadAsync(1, writer, Consistency.Sequential);
 
-        // To a checker, a client that was handed a token continues the process that it got the token from.
+        // For the checker, a client that receives a causal token continues the process that issued the token.
         var causal = await ReadAsync(1, reader, Consistency.Causal(writer.Seen));
         var latest = await ReadAsync(2, reader, Consistency.Linearizable);
 

@@ -6,11 +6,11 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Nodes that are started wrongly or disturbed. Damaged journals: <see cref="JournalIntegritySpec"/>.</summary>
+/// <summary>Nodes that are misconfigured or disrupted. For damaged journals, see <see cref="JournalIntegritySpec"/>.</summary>
 [Collection(Healed.Name)]
 public sealed class NodeSpec(HealedCluster healed)
 {
-    [Fact(DisplayName = "A second process on a node's folder should be refused in one line, and the first go on")]
+    [Fact(DisplayName = "A second process on a node's folder should be refused in one line, and the first should keep running")]
     public async Task A_second_process_should_be_refused()
     {
         var cluster = await healed.WholeAsync();
@@ -23,7 +23,7 @@ public sealed class NodeSpec(HealedCluster healed)
         await cluster.UntilSeenAsync("node-1", m => m.Reachable);
     }
 
-    [Fact(DisplayName = "Another node's journal should be refused, and left as it is")]
+    [Fact(DisplayName = "Another node's journal should be refused and left unchanged")]
     public async Task Another_nodes_journal_should_be_refused()
     {
         var cluster = await healed.WholeAsync();
@@ -32,13 +32,13 @@ public sealed class NodeSpec(HealedCluster healed)
         var other = await Tool.RunAsync(["node", "--id", "node-3", "--data", cluster.FolderOf("node-1")]);
         AssertRefused(other, "node-1");
 
-        // Without node-2 it takes its vote to grant anything.
+        // Without node-2, a grant needs the vote of node-1.
         cluster.Restart("node-1");
         await cluster.KillAsync("node-2");
         await cluster.GrantAsync("x");
     }
 
-    [Theory(DisplayName = "A mistake in a configuration file should be refused by the name of its key")]
+    [Theory(DisplayName = "An error in a configuration file should be reported with the name of its key")]
     [InlineData("akka.consensus.election-time = 2s", "election-time")]
     [InlineData("akka.consensus.members = [a, b, c]", "members")]
     [InlineData("akka.remote.dot-netty.tcp.hostname = 0.0.0.0", "akka.consensus.allow-plaintext = on")]
@@ -54,14 +54,14 @@ public sealed class NodeSpec(HealedCluster healed)
         Directory.Delete(folder, recursive: true);
     }
 
-    [Fact(DisplayName = "Nodes and clients should refuse what comes as JSON, which could name any type")]
+    [Fact(DisplayName = "Nodes and clients should refuse JSON messages, which could name any type")]
     public void Nodes_and_clients_should_refuse_JSON()
     {
         foreach (var shipped in new[] { HoconFiles.Node(), HoconFiles.Client() })
             Assert.Equal(typeof(RefusingSerializer), Type.GetType(shipped.GetString("akka.actor.serializers.json")));
     }
 
-    [Fact(DisplayName = "Nodes and clients should give up a connection that has fallen silent as soon as the library wants it")]
+    [Fact(DisplayName = "Nodes and clients should use the library's timeouts for silent connections")]
     public void Nodes_and_clients_should_give_up_a_silent_connection()
     {
         foreach (var shipped in new[] { HoconFiles.Node(), HoconFiles.Client() })
@@ -73,7 +73,7 @@ public sealed class NodeSpec(HealedCluster healed)
             config.GetTimeSpan("akka.remote.dot-netty.tcp.connection-timeout"));
     }
 
-    [Fact(DisplayName = "Nodes that take long to find a leader should be waited for, and not ended by up")]
+    [Fact(DisplayName = "up should keep waiting for nodes that are slow to elect a leader")]
     [Trait("Campaign", "yes")]
     public async Task Nodes_that_take_long_should_be_waited_for()
     {
@@ -91,7 +91,7 @@ public sealed class NodeSpec(HealedCluster healed)
         Directory.Delete(folder, recursive: true);
     }
 
-    [Fact(DisplayName = "Ctrl+C should end up and all its nodes, with exit code 0 and nothing left running")]
+    [Fact(DisplayName = "Ctrl+C should stop up and all its nodes, with exit code 0 and nothing left running")]
     public async Task Ctrl_C_should_end_up_and_all_its_nodes()
     {
         await using var cluster = await RealCluster.StartAsync(nodes: 2);
@@ -103,7 +103,7 @@ public sealed class NodeSpec(HealedCluster healed)
         Assert.Empty(Directory.EnumerateFiles(cluster.Folder, "node.pid", SearchOption.AllDirectories));
     }
 
-    [Fact(DisplayName = "A client's locks should be granted on by two nodes of three, whichever is missing")]
+    [Fact(DisplayName = "Any two of three nodes should keep granting locks")]
     public async Task Two_nodes_of_three_should_be_enough()
     {
         var cluster = await healed.WholeAsync();

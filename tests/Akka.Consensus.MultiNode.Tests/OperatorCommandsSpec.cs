@@ -6,14 +6,14 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>What an operator asks and does: who holds, who waits, what happened, and taking a lock away.</summary>
+/// <summary>Operator commands: holders, waiters, history and revocation.</summary>
 public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     private const string UntilTold = "echo $AKKA_CONSENSUS_TOKEN; read line";
 
     private readonly RealCluster _cluster = shared.Cluster;
 
-    [Fact(DisplayName = "A lock should be shown with its holder, and those who wait in order, with where they are and for how long")]
+    [Fact(DisplayName = "locks should show the holder and the waiters in order, with their clients and the hold time")]
     public async Task A_lock_should_be_shown_with_holder_and_waiters()
     {
         using var holder = _cluster.Start("lock", "shown-in-line", "--", "sh", "-c", UntilTold);
@@ -74,7 +74,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         Assert.Contains("following", File.ReadAllText(file), StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A lock that is taken away should end its holder's command with 74, and the history should say by whom")]
+    [Fact(DisplayName = "A revoked lock should end its holder's command with exit code 74, and the history should name the operator")]
     public async Task A_lock_that_is_taken_away_should_end_its_holder()
     {
         using var holder = _cluster.Start("lock", "taken", "--", "sh", "-c",
@@ -103,8 +103,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         Assert.Contains("by on-call", table.Output, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A session that an operator ends should end its command with 74, leave its locks to others at once, and stand in "
-        + "the history; an unknown one is an error")]
+    [Fact(DisplayName = "sessions end should end the command with 74, free its locks at once, be logged, and fail for an unknown id")]
     [Trait("Campaign", "yes")]
     public async Task A_session_that_is_ended_should_end_its_command()
     {
@@ -136,7 +135,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         Assert.Contains("Exit codes: 0 all ended", help.Output, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "All sessions of a client should be ended by a part of its name, and no others")]
+    [Fact(DisplayName = "sessions end --client should end exactly the sessions whose client name contains the text")]
     public async Task All_sessions_of_a_client_should_be_ended_by_a_part_of_its_name()
     {
         const int Sessions = 40;
@@ -157,8 +156,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         await EndAsync(other);
     }
 
-    [Fact(DisplayName = "A shared lock should be held by several at once, be denied to one who wants all of it, and be taken from each of "
-        + "them")]
+    [Fact(DisplayName = "A shared lock should have several holders, refuse an exclusive request, and be revoked from all holders")]
     public async Task A_shared_lock_should_be_held_by_several()
     {
         using var one = _cluster.Start("lock", "shared", "--shared", "--", "sh", "-c", "echo $AKKA_CONSENSUS_TOKEN; exec sleep 600");
@@ -174,7 +172,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         Assert.Equal((74, 74), ((await Tool.EndAsync(one)).ExitCode, (await Tool.EndAsync(two)).ExitCode));
     }
 
-    [Fact(DisplayName = "A semaphore should be held by as many as it has permits, and not be taken for another")]
+    [Fact(DisplayName = "A semaphore should admit as many holders as it has permits, and refuse a different permit count")]
     public async Task A_semaphore_should_be_held_by_as_many_as_it_has_permits()
     {
         using var one = _cluster.Start("lock", "pool", "--permits", "2", "--", "sh", "-c", UntilTold);
@@ -192,7 +190,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         await EndAsync(one);
     }
 
-    [Fact(DisplayName = "The log should tell what happened last, in order, and go on from an index")]
+    [Fact(DisplayName = "log should show the latest events in order, and continue after an index")]
     public async Task The_log_should_tell_what_happened_last()
     {
         Assert.Equal(0, (await _cluster.RunAsync("lock", "logged", "--", "true")).ExitCode);
@@ -212,10 +210,10 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         Assert.Single(last);
     }
 
-    [Fact(DisplayName = "A grant should be told as it happens, and Ctrl+C end the telling without an error")]
+    [Fact(DisplayName = "tail should report a grant as it happens, and exit with 0 on Ctrl+C")]
     public async Task A_grant_should_be_told_as_it_happens()
     {
-        // A shell makes what it starts in the background ignore Ctrl+C; a terminal does not.
+        // Background processes of a shell ignore Ctrl+C. Restore the default, as in a terminal.
         using var tail = Tool.Start("env", ["--default-signal=INT", Tool.Executable, "tail", "--name", "followed", "--json"],
             contacts: _cluster.Contacts);
         Assert.Contains("following", await tail.StandardError.ReadLineAsync().WaitAsync(Patience), StringComparison.Ordinal);

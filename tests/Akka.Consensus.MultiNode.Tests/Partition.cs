@@ -5,8 +5,8 @@ using Google.Protobuf;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
-/// Stands before processes that talk by Akka.Remote, and can split them into two sides: all of them run on, and nothing passes between the
-/// sides, not even the end of a connection.
+/// A proxy in front of Akka.Remote processes that can partition them into two sides. All processes keep running, and nothing passes between
+/// the sides, not even the close of a connection.
 /// </summary>
 internal sealed class Partition : IAsyncDisposable
 {
@@ -14,10 +14,10 @@ internal sealed class Partition : IAsyncDisposable
     private readonly ConcurrentBag<int> _ports = [];
     private volatile HashSet<int> _side = [];
 
-    /// <summary>Whether processes that this does not stand before reach both sides.</summary>
+    /// <summary>Whether processes without a proxy can reach both sides.</summary>
     public bool SparesClients { get; init; }
 
-    /// <summary>What a process is configured with, so that others reach it at a port only through this: HOCON.</summary>
+    /// <summary>Returns the HOCON that makes a process reachable at the given port only through the proxy.</summary>
     public string Before(int port)
     {
         var own = FreePorts.Take(1);
@@ -28,10 +28,10 @@ internal sealed class Partition : IAsyncDisposable
             """);
     }
 
-    /// <summary>Cuts off those at these ports from all others.</summary>
+    /// <summary>Partitions the processes at these ports from all others.</summary>
     public void Cut(params IEnumerable<int> ports) => _side = [.. ports];
 
-    /// <summary>Ends the cut.</summary>
+    /// <summary>Heals the partition.</summary>
     public void Heal() => _side = [];
 
     public async ValueTask DisposeAsync()
@@ -42,7 +42,7 @@ internal sealed class Partition : IAsyncDisposable
 
     private bool IsCut(int from, int to) => _side.Contains(from) != _side.Contains(to) && (!SparesClients || _ports.Contains(from));
 
-    /// <summary>Who opens a connection says first where it listens: Akka's handshake has the host, and behind it the port.</summary>
+    /// <summary>The port of the connecting process. Akka's handshake starts with the sender's host, followed by its port.</summary>
     private static int PortIn(byte[] opening)
     {
         var host = "127.0.0.1"u8;

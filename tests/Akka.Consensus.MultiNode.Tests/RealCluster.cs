@@ -10,14 +10,14 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
-/// A cluster of real processes, one a node, in a folder of its own: run by <c>akka-consensus up</c>, or started one by one.
+/// A cluster with one real process per node, in its own folder. It is run by <c>akka-consensus up</c>, or started node by node.
 /// </summary>
 public sealed class RealCluster : IAsyncDisposable
 {
-    // What a node does not answer by then is asked again.
+    // A request that a node does not answer within this time is retried.
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
 
-    // The session of this process must outlive whatever is done to the nodes.
+    // The session of this process must survive any fault of the nodes.
     private static readonly ClientTimes Patient = new(SessionTtl: TimeSpan.FromHours(1));
 
     private readonly int[] _ports;
@@ -42,24 +42,24 @@ public sealed class RealCluster : IAsyncDisposable
     /// <summary>The ids of the nodes.</summary>
     public IReadOnlyList<string> Nodes { get; private set; }
 
-    /// <summary>The program with which nodes are started from now on.</summary>
+    /// <summary>The executable used for nodes that are started from now on.</summary>
     public string Program { get; set; } = Tool.Executable;
 
-    /// <summary>The members, as this process sees and changes them.</summary>
+    /// <summary>The membership API, for use by this process.</summary>
     public IConsensusMembers Members => new ConsensusMembers(Connection.System, Patience);
 
-    /// <summary>What a client is told in AKKA_CONSENSUS_CONTACT.</summary>
+    /// <summary>The value of AKKA_CONSENSUS_CONTACT for a client.</summary>
     public string Contacts => string.Join(',', Nodes.Select(ContactOf));
 
-    /// <summary>The locks of this process, a client outside the cluster: where no command is tested, none need be started.</summary>
+    /// <summary>The locks of this process, a client outside the cluster. Tests that do not test a command need not start one.</summary>
     public IReplicatedLocks Locks => Connection.Locks;
 
     private ClusterConnection Connection => _connection ??= ClusterConnection.Open(Access, Patient);
 
-    /// <summary>The same for a client in this process.</summary>
+    /// <summary>The contacts for a client in this process.</summary>
     internal Access Access => new([.. Contacts.Split(',').Select(Actor.Address.Parse)], Config.Empty);
 
-    /// <summary>Starts a cluster by <c>up</c>, and waits until it is ready.</summary>
+    /// <summary>Starts a cluster with <c>up</c>, and waits until it is ready.</summary>
     public static async Task<RealCluster> StartAsync(int nodes = 3, int spares = 0)
     {
         var cluster = new RealCluster(nodes, spares: spares);
@@ -67,12 +67,12 @@ public sealed class RealCluster : IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>Starts the nodes of a cluster one by one, with what <c>up</c> does not give them, and waits until they vote.</summary>
-    /// <param name="settings">HOCON for each node: its id, and the port at which the others reach it; null for none.</param>
-    /// <param name="environment">What <c>env</c> is told besides.</param>
-    /// <param name="nodes">How many nodes.</param>
-    /// <param name="command">What runs a node.</param>
-    /// <param name="spares">For how many further nodes there are ports.</param>
+    /// <summary>Starts the nodes one by one, with settings that <c>up</c> does not offer, and waits until they vote.</summary>
+    /// <param name="settings">Returns extra HOCON for a node, given its id and public port; null for none.</param>
+    /// <param name="environment">Extra arguments for <c>env</c>.</param>
+    /// <param name="nodes">The number of nodes.</param>
+    /// <param name="command">The subcommand that runs a node.</param>
+    /// <param name="spares">The number of ports to reserve for further nodes.</param>
     /// <param name="program">See <see cref="Program"/>.</param>
     public static async Task<RealCluster> StartNodesAsync(Func<string, int, string>? settings = null,
         IReadOnlyList<string>? environment = null, int nodes = 3, string command = "node", int spares = 0, string? program = null)
@@ -90,10 +90,8 @@ public sealed class RealCluster : IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>Runs <c>up</c>, and waits until it says that the cluster is ready.</summary>
-    /// <remarks>
-    /// Ctrl+C counts even where these tests run in the background of a script, whose shell makes all that it starts so ignore it.
-    /// </remarks>
+    /// <summary>Runs <c>up</c>, and waits until it reports that the cluster is ready.</summary>
+    /// <remarks>Restores the default SIGINT handling, because background processes of a shell script ignore Ctrl+C.</remarks>
     public async Task UpAsync()
     {
         _up = LoggedProcess.Start("env", "--default-signal=INT", Tool.Executable, "up", "--nodes", $"{Nodes.Count}", "--data", Folder,
@@ -102,26 +100,25 @@ public sealed class RealCluster : IAsyncDisposable
         await _up.SaidAsync("ready");
     }
 
-    /// <summary>What a client is told to reach the cluster by one node.</summary>
+    /// <summary>The contact address of one node.</summary>
     public string ContactOf(string node) =>
         string.Create(CultureInfo.InvariantCulture, $"akka.tcp://consensus@127.0.0.1:{PortOf(node)}");
 
-    /// <summary>Where the others reach a node.</summary>
+    /// <summary>The public port of a node.</summary>
     public int PortOf(string node) => _ports[IndexOf(node)];
 
     /// <summary>Runs the tool against this cluster.</summary>
     /// <remarks>
-    /// A lock is waited for as long as <see cref="Patience"/> where <c>--wait</c> does not say: how busy the machine is must not
-    /// matter.
+    /// Without <c>--wait</c>, a lock is awaited for <see cref="Patience"/>, so that the load of the machine does not matter.
     /// </remarks>
     public Task<Ended> RunAsync(params string[] arguments) => Tool.EndAsync(Start(arguments));
 
     /// <summary>Starts the tool against this cluster.</summary>
-    /// <remarks>It waits long for answers, too, except in the commands whose tests see that there is none.</remarks>
+    /// <remarks>The answer timeout is long too, except for commands whose tests expect no answer.</remarks>
     public Process Start(params string[] arguments) =>
         Tool.Start(WithPatience(arguments), Folder, Contacts, timeout: arguments is ["health" or "tail", ..] ? "" : "2m");
 
-    /// <summary>Starts a member in this process, and waits until it is up. The caller ends it.</summary>
+    /// <summary>Starts a member in this process, and waits until it is up. The caller must terminate it.</summary>
     public async Task<Actor.ActorSystem> JoinAsync(Config further)
     {
         var voter = HoconFiles.Read(Path.Combine(FolderOf(Nodes[0]), NodeSettings.ConfigFileName));
@@ -142,7 +139,7 @@ public sealed class RealCluster : IAsyncDisposable
             """).WithFallback(further));
         var peers = Consensus.Get(member).Peers;
 
-        // Voters believe a participant only if it is a member, and a member needs the node that lets it in until all know of it.
+        // Voters accept a participant only if it is a member. A new member depends on the node that admits it until all nodes know it.
         var isUp = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Akka.Cluster.Cluster.Get(member).RegisterOnMemberUp(isUp.SetResult);
         await isUp.Task.WaitAsync(Patience);
@@ -150,7 +147,7 @@ public sealed class RealCluster : IAsyncDisposable
         return member;
     }
 
-    /// <summary>Takes a lock and gives it back: a majority votes.</summary>
+    /// <summary>Acquires and releases a lock, which proves that a majority votes.</summary>
     /// <returns>The token.</returns>
     public async Task<long> GrantAsync(string name)
     {
@@ -158,21 +155,21 @@ public sealed class RealCluster : IAsyncDisposable
         return held.Token.Value;
     }
 
-    /// <summary>Takes a lock away from its holder, however long a busy machine needs for that.</summary>
+    /// <summary>Revokes a lock from its holders, with a timeout long enough for a busy machine.</summary>
     public async Task ForceReleaseAsync(string name)
     {
         foreach (var holder in (await Locks.DescribeAsync(name, Patience)).Holders)
             await Locks.ForceReleaseAsync(name, holder.Token!.Value, "a test", Patience);
     }
 
-    /// <summary>The id of the node that leads, when one does.</summary>
+    /// <summary>Waits for a leader and returns its id.</summary>
     public async Task<string> LeaderAsync()
     {
         using var patience = new CancellationTokenSource(Patience);
         return (await Leaders.WaitAsync(Locks, patience.Token)).Leader!;
     }
 
-    /// <summary>Waits until some node sees a voter so.</summary>
+    /// <summary>Waits until some node reports a voter's status that satisfies the condition.</summary>
     public async Task UntilSeenAsync(string node, Func<MemberStatus, bool> isSo)
     {
         GroupStatus? status = null;
@@ -180,7 +177,7 @@ public sealed class RealCluster : IAsyncDisposable
             && isSo(status.Members.Single(m => m.Id == node)), () => $"{string.Join('\n', status?.Members ?? [])}");
     }
 
-    /// <summary>Waits until a node itself, and no other in its place, tells something of a lock's history.</summary>
+    /// <summary>Waits until a lock's history, as reported by this node itself, satisfies the condition.</summary>
     public async Task UntilToldAsync(string node, string name, Func<IReadOnlyList<LockEvent>, bool> isSo)
     {
         var gateway = new NodeGateway(Connection.System, Actor.Address.Parse(ContactOf(node)));
@@ -193,7 +190,7 @@ public sealed class RealCluster : IAsyncDisposable
         }, () => $"{node}: {string.Join('\n', told?.Events ?? [])}");
     }
 
-    /// <summary>Ends what this process has to do with the cluster, until it is asked again.</summary>
+    /// <summary>Disconnects this process from the cluster until the connection is used again.</summary>
     public async Task LeaveAloneAsync()
     {
         if (_connection is not null)
@@ -201,13 +198,13 @@ public sealed class RealCluster : IAsyncDisposable
         _connection = null;
     }
 
-    /// <summary>The process of a node: the one that runs on its folder.</summary>
+    /// <summary>The id of the process that runs on a node's folder.</summary>
     public int ProcessOf(string node) => Assert.Single(ProcessesOn(FolderOf(node)));
 
-    /// <summary>Ends a node with SIGKILL, and waits until it is gone.</summary>
+    /// <summary>Kills a node with SIGKILL, and waits until it has exited.</summary>
     public Task KillAsync(string node) => KillAsync(ProcessOf(node));
 
-    /// <summary>Asks a node to stop, with SIGTERM, and waits until it has.</summary>
+    /// <summary>Stops a node with SIGTERM, and waits until it has exited.</summary>
     public async Task StopAsync(string node)
     {
         using var process = Process.GetProcessById(ProcessOf(node));
@@ -215,7 +212,7 @@ public sealed class RealCluster : IAsyncDisposable
         await process.WaitForExitAsync().WaitAsync(Patience);
     }
 
-    /// <summary>What a node has logged; nothing before its start.</summary>
+    /// <summary>The log of a node; empty before its first start.</summary>
     public string LogOf(string node)
     {
         if (!File.Exists(LogFileOf(node)))
@@ -224,12 +221,12 @@ public sealed class RealCluster : IAsyncDisposable
         return log.ReadToEnd();
     }
 
-    /// <summary>Fails if a role of a node has failed: that other nodes are silent, or come and go, is no reason to.</summary>
+    /// <summary>Asserts that no role has failed. Unresponsive or restarting peers must not make a role fail.</summary>
     public void AssertNoRoleFailed() => Assert.DoesNotContain(Nodes.SelectMany(n => LogOf(n).Split('\n')),
         l => l.Contains(" ERROR ", StringComparison.Ordinal) && l.Contains("/system/consensus/", StringComparison.Ordinal));
 
     /// <summary>
-    /// Starts a node again as a user does: with <c>node</c>, on its old folder. What it says goes to its log, as under <c>up</c>.
+    /// Restarts a node as a user would: with <c>node</c>, on its existing folder. Its output goes to its log, as with <c>up</c>.
     /// </summary>
     public LoggedProcess Restart(string node, params string[] options)
     {
@@ -245,11 +242,11 @@ public sealed class RealCluster : IAsyncDisposable
         return process;
     }
 
-    /// <summary>Gives the next id and port to a node that is not started yet.</summary>
+    /// <summary>Assigns the next id and port to a node that is not started yet.</summary>
     public string NewNode() => (Nodes = [.. Nodes, $"node-{Nodes.Count + 1}"])[^1];
 
-    /// <summary>Starts a new node with <c>--join</c>, and waits until it waits to be added.</summary>
-    /// <param name="insteadOf">A stopped node whose address and settings the new one gets; null for an address of its own.</param>
+    /// <summary>Starts a new node with <c>--join</c>, and waits until it is ready to be added.</summary>
+    /// <param name="insteadOf">A stopped node whose address and settings the new one takes over; null for a new address.</param>
     public async Task<string> StartSpareAsync(string? insteadOf = null)
     {
         var node = NewNode();
@@ -267,11 +264,11 @@ public sealed class RealCluster : IAsyncDisposable
         return node;
     }
 
-    /// <summary>Waits until a node has logged these words.</summary>
+    /// <summary>Waits until a node has logged the given text.</summary>
     public Task UntilLoggedAsync(string node, string words) =>
         UntilAsync(() => LogOf(node).Contains(words, StringComparison.Ordinal), () => LogOf(node));
 
-    /// <summary>Starts a node again at another port.</summary>
+    /// <summary>Restarts a node on another port.</summary>
     public async Task RestartElsewhereAsync(string node)
     {
         var (file, former) = (Path.Combine(FolderOf(node), NodeSettings.ConfigFileName), _ports[IndexOf(node)]);
@@ -283,7 +280,7 @@ public sealed class RealCluster : IAsyncDisposable
         Restart(node);
     }
 
-    /// <summary>Starts again whichever node does not run, and waits until all vote, and are in the cluster.</summary>
+    /// <summary>Restarts all stopped nodes, and waits until all nodes vote and are cluster members.</summary>
     public async Task HealAsync()
     {
         foreach (var node in Nodes.Where(n => !IsRunning(n)))
@@ -293,7 +290,7 @@ public sealed class RealCluster : IAsyncDisposable
             await UntilSeenAsync(node, m => m is { Reachable: true, IsMember: true });
     }
 
-    /// <summary>Waits until every node votes and reaches a quorum: from then on the cluster bears the loss of some.</summary>
+    /// <summary>Waits until every node votes and reaches a quorum. From then on, the cluster tolerates the loss of a minority.</summary>
     private async Task UntilAllVoteAsync()
     {
         NodeHealth? health = null;
@@ -307,7 +304,7 @@ public sealed class RealCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Interrupts <c>up</c>, as Ctrl+C does, and waits until it has ended.</summary>
+    /// <summary>Interrupts <c>up</c>, as Ctrl+C does, and waits until it has exited.</summary>
     /// <returns>Its exit code.</returns>
     public Task<int> InterruptAsync()
     {
@@ -315,10 +312,10 @@ public sealed class RealCluster : IAsyncDisposable
         return _up.EndAsync();
     }
 
-    /// <summary>Ends <c>up</c> alone, with SIGKILL, and waits until it is gone.</summary>
+    /// <summary>Kills only <c>up</c> with SIGKILL, and waits until it has exited.</summary>
     public Task KillUpAsync() => _up!.KillAsync();
 
-    /// <summary>Ends <c>up</c> and all nodes at once, with SIGKILL, and waits until they are gone.</summary>
+    /// <summary>Kills <c>up</c> and all nodes at once with SIGKILL, and waits until they have exited.</summary>
     public async Task KillAllAsync()
     {
         if (_up is not null)
@@ -341,7 +338,7 @@ public sealed class RealCluster : IAsyncDisposable
         Directory.Delete(Folder, recursive: true);
     }
 
-    // A node that was just started shows no arguments while it changes from one program to the next.
+    // A node that was just started shows no arguments during exec.
     private bool IsRunning(string node) =>
         (_lastStarted.TryGetValue(node, out var process) && !process.HasExited) || ProcessesOn(FolderOf(node)).Count > 0;
 
@@ -357,8 +354,8 @@ public sealed class RealCluster : IAsyncDisposable
         : arguments;
 
     /// <summary>
-    /// What was started for a folder or for one below it. Not what <c>node.pid</c> says: after a kill that is the number of nobody, or by
-    /// now of somebody else.
+    /// The processes that were started for a folder or a subfolder. This does not use <c>node.pid</c>: after a kill, that id is stale or
+    /// belongs to another process.
     /// </summary>
     private static List<int> ProcessesOn(string folder) =>
     [
@@ -389,7 +386,7 @@ public sealed class RealCluster : IAsyncDisposable
         }
         catch (ArgumentException)
         {
-            // It has ended already.
+            // It has already exited.
         }
     }
 }

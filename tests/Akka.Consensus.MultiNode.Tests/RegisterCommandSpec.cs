@@ -3,12 +3,11 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary><c>akka-consensus decide</c>, and what survives of a decision.</summary>
+/// <summary><c>akka-consensus decide</c>, and the durability of a decision.</summary>
 [Collection(Healed.Name)]
 public sealed class RegisterCommandSpec(HealedCluster healed)
 {
-    [Fact(DisplayName = "decide should print what was decided first, over the loss of any node and of all, without a leader, and say when "
-        + "it cannot")]
+    [Fact(DisplayName = "decide should keep the first value across node failures, work without a leader, and fail without a majority")]
     [Trait("Campaign", "yes")]
     public async Task Decide_should_print_what_was_decided_first()
     {
@@ -17,7 +16,7 @@ public sealed class RegisterCommandSpec(HealedCluster healed)
         Assert.Equal("Bergen", (await cluster.RunAsync("decide", "site", "Bergen")).Output.Trim());
         Assert.Equal("Bergen", (await cluster.RunAsync("decide", "site", "Oslo")).Output.Trim());
 
-        // Whoever led is gone: the register does not wait for the next one.
+        // Kill the leader: a register does not wait for the next one.
         await cluster.KillAsync(await cluster.LeaderAsync());
         var answer = await cluster.RunAsync("decide", "second", "yes", "--json");
         Assert.Equal("yes", JsonDocument.Parse(answer.Output).RootElement.GetProperty("value").GetString());

@@ -2,9 +2,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>
-/// One running cluster for all specs that leave it whole, also for those that run side by side. Each uses locks of its own.
-/// </summary>
+/// <summary>One running cluster for all specs that do not disrupt it, including parallel ones. Each spec uses its own locks.</summary>
 public sealed class SharedCluster : IAsyncLifetime
 {
     private static readonly SemaphoreSlim Gate = new(1, 1);
@@ -44,14 +42,14 @@ public sealed class SharedCluster : IAsyncLifetime
     }
 }
 
-/// <summary>One cluster for the specs that end or harm some of its nodes, one after the other.</summary>
+/// <summary>One cluster for the specs that kill or damage nodes. They run one at a time.</summary>
 public sealed class HealedCluster : IAsyncLifetime
 {
     private RealCluster _cluster = null!;
 
     public async Task InitializeAsync() => _cluster = await RealCluster.StartNodesAsync();
 
-    /// <summary>The cluster, with all its nodes.</summary>
+    /// <summary>Heals the cluster and returns it with all nodes running.</summary>
     public async Task<RealCluster> WholeAsync()
     {
         await _cluster.HealAsync();
@@ -61,7 +59,7 @@ public sealed class HealedCluster : IAsyncLifetime
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
 }
 
-/// <summary>The specs on a cluster that is mended between them.</summary>
+/// <summary>The specs that share a cluster, which is healed between tests.</summary>
 [CollectionDefinition(Name)]
 public sealed class Healed : ICollectionFixture<HealedCluster>
 {

@@ -2,12 +2,11 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>The main job: scripts that share a lock, while nodes are killed.</summary>
+/// <summary>The main use case: scripts that share a lock while nodes are killed.</summary>
 [Collection(Alone.Name)]
 public sealed class ShellLoopsSpec
 {
-    [Fact(DisplayName = "Eight loops should lose nothing, and tokens rise, while the leader is asked to stop, its successor is killed, "
-        + "and then all nodes are")]
+    [Fact(DisplayName = "Eight loops should lose no increment and get increasing tokens while leaders stop and all nodes are killed")]
     [Trait("Campaign", "yes")]
     public async Task Eight_loops_should_lose_nothing_while_nodes_are_killed()
     {
@@ -15,7 +14,7 @@ public sealed class ShellLoopsSpec
         var counting = new Counting(cluster, turns: 10);
         counting.Start();
 
-        // The leader is asked to stop: the next one leads by hand-over.
+        // The leader is stopped gracefully and hands over to its successor.
         await counting.ReachAsync(counting.All / 4);
         var stopped = await cluster.LeaderAsync();
         await cluster.StopAsync(stopped);
@@ -25,7 +24,7 @@ public sealed class ShellLoopsSpec
         Assert.True(leads.Exists(l => l.Contains($"handed over by {stopped}", StringComparison.Ordinal)), string.Join('\n', leads));
         cluster.Restart(stopped);
 
-        // The next one is killed, and started again.
+        // The successor is killed and restarted.
         await counting.ReachAsync(counting.All / 2);
         var killed = await cluster.LeaderAsync();
         await cluster.KillAsync(killed);

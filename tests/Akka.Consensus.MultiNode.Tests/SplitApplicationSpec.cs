@@ -5,8 +5,8 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
-/// An application of five nodes that is split: on one side two of the three voters, on the other one voter and all other nodes, with the
-/// singleton and most of the entities. Run once; the specs look at what came of it.
+/// A five-node application that is partitioned. One side has two of the three voters. The other has one voter and both non-voters, with the
+/// singleton and most entities. The scenario runs once, and the specs check its results.
 /// </summary>
 public sealed class SplitApplication : IAsyncLifetime
 {
@@ -15,13 +15,13 @@ public sealed class SplitApplication : IAsyncLifetime
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
     private readonly List<Host> _hosts = [];
 
-    /// <summary>The side with the majority of the voters, and the fewer nodes.</summary>
+    /// <summary>The side with the majority of the voters, but fewer nodes.</summary>
     public IReadOnlyList<Host> Majority { get; private set; } = [];
 
     /// <summary>The other side.</summary>
     public IReadOnlyList<Host> Minority { get; private set; } = [];
 
-    /// <summary>With what exit code each node of the minority ended.</summary>
+    /// <summary>The exit code of each node of the minority.</summary>
     public IReadOnlyList<int> Ends { get; private set; } = [];
 
     public async Task InitializeAsync()
@@ -30,7 +30,7 @@ public sealed class SplitApplication : IAsyncLifetime
         string[] names = ["p1", "p2", .. Voters];
         var settings = names.Select((name, i) => new HostSettings(name, port + i, port, Voters, _folder)).ToList();
 
-        // The first becomes the oldest, where the singleton is.
+        // The first node becomes the oldest, so it hosts the singleton.
         _hosts.Add(Host.Start(settings[0]));
         await _hosts[0].HasMembersAsync(1);
         _hosts.AddRange(settings.Skip(1).Select(Host.Start));
@@ -41,7 +41,7 @@ public sealed class SplitApplication : IAsyncLifetime
         Minority = [.. _hosts.Except(Majority)];
         await Task.WhenAll(Minority.Select(h => h.CutAsync(Majority)));
 
-        // All lives on, on the side of the majority; the other side ends.
+        // Everything moves to the majority side, and the other side shuts down.
         await UntilAsync(resource => Majority.Any(h => h.Settings.Name == resource.LastOwner));
         Ends = await Task.WhenAll(Minority.Select(h => h.EndAsync()));
         await Task.WhenAll(Majority.Select(h => h.HasMembersAsync(2)));
@@ -54,7 +54,7 @@ public sealed class SplitApplication : IAsyncLifetime
         Directory.Delete(_folder, recursive: true);
     }
 
-    /// <summary>What its owners wrote of a resource.</summary>
+    /// <summary>The records that the owners of a resource wrote.</summary>
     public Records Read(string resource)
     {
         var path = Path.Combine(_folder, resource);
@@ -71,10 +71,10 @@ public sealed class SplitApplication : IAsyncLifetime
     /// <summary>The lines of one file.</summary>
     public sealed class Records(IReadOnlyList<string> lines)
     {
-        /// <summary>Who has begun last.</summary>
+        /// <summary>The owner that started last.</summary>
         public string? LastOwner => lines.LastOrDefault(l => l.StartsWith(SharedFile.Entered, StringComparison.Ordinal))?.Split(' ')[1];
 
-        /// <summary>A number of the demo's judge.</summary>
+        /// <summary>A figure computed by the demo's judge.</summary>
         public long Figure(string name)
         {
             var judge = new Judge();
@@ -87,23 +87,22 @@ public sealed class SplitApplication : IAsyncLifetime
     }
 }
 
-/// <summary>Cluster Singleton, Cluster Sharding and lease-majority downing with our lease, as processes, in a partition.</summary>
+/// <summary>Cluster Singleton, Cluster Sharding and lease-majority downing with our lease, on real processes in a partition.</summary>
 [Trait("Campaign", "yes")]
 [Collection(Alone.Name)]
 public sealed class SplitApplicationSpec(SplitApplication application) : IClassFixture<SplitApplication>
 {
-    [Fact(DisplayName = "The side with the majority of the voters should live though it has fewer members, and the other side end by "
-        + "itself")]
+    [Fact(DisplayName = "The side with most voters should survive despite having fewer members, and the other should shut down")]
     public void The_side_with_the_majority_of_the_voters_should_live()
     {
         Assert.Equal([0, 0, 0], application.Ends);
         Assert.All(application.Majority, h => Assert.True(h.IsRunning, h.ToString()));
     }
 
-    [Fact(DisplayName = "A singleton with a lease should move to the side that lives, and never be there twice")]
+    [Fact(DisplayName = "A singleton with a lease should move to the surviving side and never run twice")]
     public void A_singleton_should_never_be_there_twice() => AssertOneAtATime(HostApplication.Singleton);
 
-    [Fact(DisplayName = "Entities of Cluster Sharding with a lease should move to the side that lives, and none be there twice")]
+    [Fact(DisplayName = "Sharded entities with a lease should move to the surviving side and never run twice")]
     public void No_entity_should_be_there_twice() => Assert.All(HostApplication.Entities, AssertOneAtATime);
 
     private void AssertOneAtATime(string resource)

@@ -8,16 +8,16 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
-/// What applications, other processes and the command line call things must not command the terminal that shows it, nor forge a line.
+/// Names from applications, other processes or the command line must not inject terminal control sequences or forge output lines.
 /// </summary>
 public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<SharedCluster>
 {
-    // A line break, a colour, a bell, an override of direction, an isolate, a control sequence in one character, a mark, a line separator.
+    // A line break, a colour, a bell, a bidi override, a bidi isolate, a one-character CSI, a right-to-left mark and a line separator.
     private const string Hostile = "evil\r\nforged: x\u001b[31m\u0007\u202e\u2066\u009b31m\u200f\u2028end";
 
     private readonly RealCluster _cluster = shared.Cluster;
 
-    [Fact(DisplayName = "No command should show a hostile name as it is, in text or in JSON, in what it says or in its errors")]
+    [Fact(DisplayName = "No command should print a hostile name unescaped, in text, JSON or errors")]
     [Trait("Campaign", "yes")]
     public async Task No_command_should_show_a_hostile_name_as_it_is()
     {
@@ -30,7 +30,7 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
             AssertHarmless(arguments, await _cluster.RunAsync(arguments));
     }
 
-    [Fact(DisplayName = "tail should not show a hostile name as it is")]
+    [Fact(DisplayName = "tail should not print a hostile name unescaped")]
     public async Task Tail_should_not_show_a_hostile_name_as_it_is()
     {
         Assert.Equal(0, (await _cluster.RunAsync("lock", "ready", "--", "true")).ExitCode);
@@ -49,7 +49,7 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
         }
     }
 
-    [Fact(DisplayName = "JSON should have a hostile name exactly, in escapes")]
+    [Fact(DisplayName = "JSON output should preserve a hostile name exactly, using escapes")]
     public async Task Json_should_have_a_hostile_name_exactly()
     {
         await _cluster.RunAsync("decide", Hostile + "json", Hostile);
@@ -59,7 +59,7 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
         Assert.Equal((Hostile + "json", Hostile), (decided.GetProperty("name").GetString(), decided.GetProperty("value").GetString()));
     }
 
-    [Fact(DisplayName = "A line break in a role of a node should not begin a line of the log")]
+    [Fact(DisplayName = "A line break in a node's role should not start a new log line")]
     public async Task A_line_break_in_a_role_should_not_begin_a_line_of_the_log()
     {
         var folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
@@ -81,7 +81,7 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
         Directory.Delete(folder, recursive: true);
     }
 
-    // Of every command, what shows a name that it was given or found.
+    // For every command, invocations that print a name from the arguments or from the cluster.
     private static IEnumerable<(string Command, string[] Arguments)> Cases(string folder) =>
     [
         ("node", ["node", "--id", Hostile, "--data", folder]),

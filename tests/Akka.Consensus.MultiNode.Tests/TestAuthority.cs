@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>An authority with real certificates, made for a test.</summary>
+/// <summary>A certificate authority for tests, with real certificates.</summary>
 internal sealed class TestAuthority : IDisposable
 {
     public const string ForServers = "1.3.6.1.5.5.7.3.1";
@@ -20,26 +20,26 @@ internal sealed class TestAuthority : IDisposable
 
     private TestAuthority(X509Certificate2 signer) => _signer = signer;
 
-    /// <summary>Its own certificate.</summary>
+    /// <summary>The authority's own certificate.</summary>
     public X509Certificate2 Certificate => X509CertificateLoader.LoadCertificate(_signer.RawData);
 
     public static DateTimeOffset Yesterday => Now.AddDays(-1);
 
-    /// <summary>A certificate that nobody has signed but its owner.</summary>
+    /// <summary>A self-signed certificate.</summary>
     public static X509Certificate2 SelfSigned(string name, bool isAuthority = false)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         return Request(name, key, isAuthority).CreateSelfSigned(Now.AddYears(-1), Now.AddYears(5));
     }
 
-    /// <summary>An authority whose certificate this one has signed.</summary>
+    /// <summary>An intermediate authority signed by this one.</summary>
     public TestAuthority Below(string name) => new(Sign(name, Now.AddYears(2), isAuthority: true, [], host: null));
 
-    /// <summary>A certificate, with its key.</summary>
+    /// <summary>Issues a certificate with its private key.</summary>
     public X509Certificate2 Issue(string name, DateTimeOffset? until = null, string? host = null, params string[] purposes) =>
         Sign(name, until ?? Now.AddYears(1), isAuthority: false, purposes, host);
 
-    /// <summary>A certificate that tells where its issuer's certificate can be fetched.</summary>
+    /// <summary>Issues a certificate with a URL for its issuer's certificate.</summary>
     public X509Certificate2 IssueWithLink(string name, string url) => Sign(name, Now.AddYears(1), isAuthority: false, [], host: null, url);
 
     public void Dispose() => _signer.Dispose();

@@ -5,7 +5,7 @@ using Akka.Consensus.Transactions;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>A participant that always votes yes, when a test lets it.</summary>
+/// <summary>A participant that always votes yes, once the test allows it.</summary>
 internal sealed class TimedParticipant(string name, Func<Task> beforeVote, Action<Decision> decided) : ParticipantActor
 {
     private sealed record Ready(TransactionId Id);
@@ -30,6 +30,6 @@ internal sealed class TimedParticipant(string name, Func<Task> beforeVote, Actio
         CastVote(ready.Id, Vote.Yes);
     }
 
-    // A participant that is asked for the decision before it has voted aborts. That would race with the test's own steps.
+    // A participant aborts if it is asked for the decision before it has voted. That would race with the test's steps.
     private protected override bool Ignores(IMessage message) => message is NeedDecision && !_hasVoted;
 }

@@ -8,8 +8,8 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
-/// Three nodes with mutual TLS, as <c>akka-consensus node</c> runs them. Among those whom they ask the way in is one who accepts every
-/// connection and hangs up: as a node does that is killed during a handshake.
+/// Three nodes with mutual TLS, run by <c>akka-consensus node</c>. One of their seed nodes is a listener that accepts every connection and
+/// closes it, like a node that is killed during a handshake.
 /// </summary>
 public sealed class TlsCluster : IAsyncLifetime, IDisposable
 {
@@ -23,7 +23,7 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
 
     public IReadOnlyList<string> Nodes { get; } = ["node-1", "node-2", "node-3"];
 
-    /// <summary>How often the one who hangs up did.</summary>
+    /// <summary>The number of connections that the listener has closed.</summary>
     public int HungUp => Volatile.Read(ref _hungUp);
 
     public string AuthorityFile => Path.Combine(Folder, "authority.pem");
@@ -55,7 +55,7 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
         await ReadyAsync();
     }
 
-    /// <summary>Writes a certificate and its key, in a file each.</summary>
+    /// <summary>Writes a certificate and its key to separate files.</summary>
     public void Write(string name, X509Certificate2 certificate)
     {
         File.WriteAllText(FileOf(name), certificate.ExportCertificatePem());
@@ -66,10 +66,10 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
 
     public string KeyOf(string name) => Path.Combine(Folder, $"{name}.key");
 
-    /// <summary>Runs a command with a certificate that was written.</summary>
+    /// <summary>Runs a command with a previously written certificate.</summary>
     public Task<Ended> RunAsync(string certificate, params string[] arguments) => Tool.EndAsync(StartCommand(certificate, arguments));
 
-    /// <summary>Starts a command with a certificate that was written.</summary>
+    /// <summary>Starts a command with a previously written certificate.</summary>
     public Process StartCommand(string certificate, params string[] arguments)
     {
         var dashes = Array.IndexOf(arguments, "--") is >= 0 and var at ? at : arguments.Length;
@@ -77,7 +77,7 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
             string.Join(',', AddressOf(1), AddressOf(2), AddressOf(3)));
     }
 
-    /// <summary>Starts a node with a certificate that was written.</summary>
+    /// <summary>Starts a node with a previously written certificate.</summary>
     public void Start(string node, string certificate)
     {
         var number = Nodes.ToList().IndexOf(node) + 1;
@@ -99,8 +99,7 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
     public async Task KillAsync(string node) => await _nodes[node].KillAsync();
 
     /// <summary>
-    /// Starts a node again with the certificate that its file holds now, as a user does who renews it: the others go on, and it is waited
-    /// for until it votes.
+    /// Restarts a node with its current certificate file, as for a renewal, and waits until it votes. The other nodes keep running.
     /// </summary>
     public async Task RestartAsync(string node)
     {

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>What a stranger can make a process do before he is refused.</summary>
+/// <summary>What an unauthenticated peer can make a process do before it is refused.</summary>
 public sealed class TlsHandshakeSpec : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;

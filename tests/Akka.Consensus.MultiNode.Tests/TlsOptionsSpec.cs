@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>What options, variables and a node's file say of TLS, and what comes of it together.</summary>
+/// <summary>How TLS settings from options, environment variables and a node's file are combined.</summary>
 public sealed class TlsOptionsSpec : IDisposable
 {
     private static readonly Config NoFile = Configuration.Config.Empty;
@@ -23,7 +23,7 @@ public sealed class TlsOptionsSpec : IDisposable
         File.WriteAllText(PathOf("own-without-key.pem"), own.ExportCertificatePem());
     }
 
-    /// <summary>Who names the certificates, and who says that names are to be checked.</summary>
+    /// <summary>Every combination of the source of the certificates and the source of check-name.</summary>
     public static TheoryData<string, string> Places
     {
         get
@@ -39,7 +39,7 @@ public sealed class TlsOptionsSpec : IDisposable
         }
     }
 
-    [Theory(DisplayName = "Names should be checked if an option, a variable or a node's file says so, wherever the certificates are named")]
+    [Theory(DisplayName = "Names should be checked if an option, a variable or a file enables it, wherever the certificates are set")]
     [MemberData(nameof(Places))]
     public void Names_should_be_checked_if_anybody_says_so(string files, string check)
     {
@@ -65,8 +65,7 @@ public sealed class TlsOptionsSpec : IDisposable
         Assert.Equal((own, authority, check != "nobody"), (settings.Certificate, settings.Authority, settings.ChecksName));
     }
 
-    [Fact(DisplayName = "To check names without certificates, or by a word that is neither on nor off, should be refused and not passed "
-        + "over")]
+    [Fact(DisplayName = "check-name should be refused without certificates, or with a value other than on or off")]
     public void To_check_names_without_certificates_should_be_refused()
     {
         var unsure = new Dictionary<string, string> { ["AKKA_CONSENSUS_CHECK_NAME"] = "sure" };
@@ -78,8 +77,7 @@ public sealed class TlsOptionsSpec : IDisposable
         Assert.Contains("on or off", neither.Message, StringComparison.Ordinal);
     }
 
-    [Theory(DisplayName = "What is wrong with certificates should be said by the name of the option, or of the variable, that somebody "
-        + "wrote")]
+    [Theory(DisplayName = "A certificate error should name the option or variable that the user set")]
     [InlineData("own.pem", null, null, "--authority is not set", "AKKA_CONSENSUS_AUTHORITY is not set")]
     [InlineData(null, null, "authority.pem", "--certificate is not set", "AKKA_CONSENSUS_CERTIFICATE is not set")]
     [InlineData("own-without-key.pem", null, "authority.pem", "set --key", "set AKKA_CONSENSUS_KEY")]

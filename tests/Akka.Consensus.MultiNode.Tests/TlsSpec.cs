@@ -8,11 +8,10 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Three nodes with TLS: who gets in, who does not, and that those who do not end nothing.</summary>
+/// <summary>Three nodes with TLS: which peers are accepted, which are refused, and that refused peers do no harm.</summary>
 public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
 {
-    [Fact(DisplayName = "With a certificate of the authority commands should reach the cluster: PEM by options, PKCS#12 by the "
-        + "environment")]
+    [Fact(DisplayName = "A trusted certificate should be accepted, as PEM from options or as PKCS#12 from the environment")]
     public async Task A_certificate_of_the_authority_should_get_in()
     {
         using var certificate = cluster.Authority.Issue("operator");
@@ -32,8 +31,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         Assert.True(byEnvironment.ExitCode == 0, byEnvironment.ToString());
     }
 
-    [Theory(DisplayName = "Any other certificate should be refused, in one line of the log however often it comes, and nobody be the "
-        + "worse for it")]
+    [Theory(DisplayName = "Any other certificate should be refused with one log line, however often it is tried, and do no harm")]
     [InlineData("foreign", "comes from 'CN=another authority'")]
     [InlineData("self-signed", "is signed by itself")]
     [InlineData("expired", "expired on")]
@@ -62,7 +60,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         AssertNoErrors(cluster.LogOf(1));
     }
 
-    [Fact(DisplayName = "A command with a certificate of another authority should be 75, and say where it stands why")]
+    [Fact(DisplayName = "A command with a certificate of another authority should exit with 75 and point to the certificate")]
     public async Task A_command_with_a_foreign_certificate_should_be_75()
     {
         using var another = new TestAuthority("yet another authority");
@@ -75,8 +73,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         Assert.Contains("refuse this certificate", refused.Error, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A command without TLS should be told that the contact needs it, and a node not be disturbed by one that speaks "
-        + "no TLS")]
+    [Fact(DisplayName = "A command without TLS should report that the contact needs it, and plaintext should not disturb a node")]
     [Trait("Campaign", "yes")]
     public async Task A_command_without_TLS_should_be_told()
     {
@@ -91,8 +88,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         AssertNoErrors(cluster.LogOf(3));
     }
 
-    [Fact(DisplayName = "A node that comes back with a certificate of another authority should stay out, and the others go on, and say so "
-        + "in one line")]
+    [Fact(DisplayName = "A node that restarts with a foreign certificate should be refused and logged, while the others continue")]
     [Trait("Campaign", "yes")]
     public async Task A_node_with_a_foreign_certificate_should_stay_out()
     {
@@ -113,8 +109,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         await cluster.ReadyAsync();
     }
 
-    [Fact(DisplayName = "Certificates, and then the authority, should be renewed node by node, while a lock stays held and others are "
-        + "granted")]
+    [Fact(DisplayName = "Certificates and then the authority should be renewable node by node, while locks stay held and are granted")]
     [Trait("Campaign", "yes")]
     public async Task Certificates_should_be_renewed_node_by_node()
     {
@@ -142,7 +137,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         Assert.Equal(3, (await Tool.EndAsync(holder)).ExitCode);
     }
 
-    [Fact(DisplayName = "Who hangs up during a handshake should end nobody")]
+    [Fact(DisplayName = "A peer that closes the connection during a handshake should not stop any node")]
     public async Task Who_hangs_up_should_end_nobody()
     {
         await UntilAsync(() => cluster.HungUp >= 3, () => "nobody asked the one who hangs up");
@@ -151,7 +146,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         Assert.True(cluster.IsRunning(1) && cluster.IsRunning(2));
     }
 
-    [Fact(DisplayName = "Every command that reaches a cluster should take certificates")]
+    [Fact(DisplayName = "Every command that connects to a cluster should have the certificate options")]
     public void Every_command_should_take_certificates()
     {
         var reaching = All(CommandTree.Build()).Where(c => c.Options.Any(o => o.Name == "--contact")).ToList();
@@ -167,17 +162,17 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
     {
         using var connection = new TcpClient("127.0.0.1", cluster.PortOf(1));
         await using var stream = new SslStream(connection.GetStream(), leaveInnerStreamOpen: true,
-            (_, node, _, _) => node is not null, // who the node is does not matter to somebody who must not get in
+            (_, node, _, _) => node is not null, // the node's identity does not matter to a client that must be refused
             (_, _, _, _, _) => certificate!);
         try
         {
             await stream.AuthenticateAsClientAsync("127.0.0.1");
             await stream.WriteAsync(new byte[64]);
-            Assert.Equal(0, await stream.ReadAsync(new byte[1]).AsTask().WaitAsync(Patience)); // hung up
+            Assert.Equal(0, await stream.ReadAsync(new byte[1]).AsTask().WaitAsync(Patience)); // connection closed
         }
         catch (Exception refused) when (refused is AuthenticationException or IOException)
         {
-            // That is how it is to be.
+            // The expected result.
         }
     }
 
@@ -186,7 +181,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
             .Any(l => l.Contains("TLS: refused", StringComparison.Ordinal) && l.Contains(reason, StringComparison.Ordinal)),
         () => $"node-{node} did not say '{reason}'");
 
-    // Of TLS nothing but the lines of refusals: no stack, no warning of Akka's.
+    // The only TLS output must be the refusal lines: no stack trace, no Akka warning.
     private static void AssertNoErrors(IReadOnlyList<string> log) => Assert.DoesNotContain(log, l =>
         l.Contains("andshake", StringComparison.Ordinal) || l.Contains("AuthenticationException", StringComparison.Ordinal)
         || l.Contains("Rejected incoming", StringComparison.Ordinal));

@@ -3,21 +3,21 @@ using System.Globalization;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>What a process said, and how it ended.</summary>
+/// <summary>The exit code and output of a process.</summary>
 public sealed record Ended(int ExitCode, string Output, string Error)
 {
     public override string ToString() => $"exit code {ExitCode}\n{Output}\n{Error}";
 }
 
-/// <summary>The command line tool, run as a user runs it: the built executable, in a process of its own.</summary>
+/// <summary>The command-line tool, run as a user runs it: the built executable, in its own process.</summary>
 public static class Tool
 {
-    /// <summary>A time to live whose end a test waits for. A holder that stalls for three seconds still keeps its command.</summary>
+    /// <summary>A time to live short enough to wait for. A holder that stalls for three seconds still keeps its command.</summary>
     public const string ShortTtl = "10s";
 
     public static string Executable { get; } = Find();
 
-    /// <summary>Starts the tool; its output is read to the end by <see cref="EndAsync"/>. Without a timeout it has its default.</summary>
+    /// <summary>Starts the tool; <see cref="EndAsync"/> reads its output. An empty timeout means the tool's default.</summary>
     public static Process Start(IEnumerable<string> arguments, string? folder = null, string? contacts = null, string timeout = "") =>
         Start("env", [$"{Cli.ClusterQuery.TimeoutVariable}={timeout}", Executable, .. arguments], folder, contacts);
 
@@ -36,7 +36,7 @@ public static class Tool
         return Process.Start(start)!;
     }
 
-    /// <summary>Runs the tool to its end.</summary>
+    /// <summary>Runs the tool to completion.</summary>
     public static async Task<Ended> RunAsync(IEnumerable<string> arguments, string? folder = null, string? contacts = null,
         string timeout = "") => await EndAsync(Start(arguments, folder, contacts, timeout));
 
@@ -60,7 +60,7 @@ public static class Tool
 
         return new Ended(process.ExitCode, await AllOfAsync(output), await AllOfAsync(error));
 
-        // An output ends only when all who have inherited it have ended.
+        // An output stream ends only when all processes that inherited it have exited.
         async Task<string> AllOfAsync(Task<string> reading)
         {
             try

@@ -4,13 +4,12 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary><c>akka-consensus demo transfer</c>: no money is lost or made while nodes are killed, by any of the protocols.</summary>
+/// <summary><c>akka-consensus demo transfer</c>: every protocol preserves the total balance while nodes are killed.</summary>
 [Trait("Campaign", "yes")]
 [Collection(Alone.Name)]
 public sealed class TransferSpec(PostgresServer server) : IClassFixture<PostgresServer>
 {
-    [Theory(DisplayName = "Money moved between nodes that are killed should keep its total, with no transfer half done and nothing in "
-        + "doubt at the end")]
+    [Theory(DisplayName = "Transfers should preserve the total while nodes are killed, and leave none partial or in doubt")]
     [InlineData("paxos-commit")]
     [InlineData("2pc")]
     [InlineData("3pc")]
@@ -21,7 +20,7 @@ public sealed class TransferSpec(PostgresServer server) : IClassFixture<Postgres
         AssertRight(ended);
     }
 
-    [Fact(DisplayName = "So should money moved between nodes and a PostgreSQL database")]
+    [Fact(DisplayName = "Transfers between nodes and a PostgreSQL database should preserve the total while nodes are killed")]
     public async Task Money_in_a_database_should_keep_its_total()
     {
         var ended = await Tool.RunAsync(["demo", "transfer", "--transfers", "100", "--kills", "1", "--json", "--postgres",

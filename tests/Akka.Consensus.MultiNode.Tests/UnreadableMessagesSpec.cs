@@ -10,12 +10,12 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>What a node says of messages that it cannot read.</summary>
+/// <summary>How a node logs messages that it cannot deserialize.</summary>
 public sealed class UnreadableMessagesSpec(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     private const string Said = "Deserialization failed for message";
 
-    [Fact(DisplayName = "A node should say in one line of its log that it gets what cannot be read, however much of it comes")]
+    [Fact(DisplayName = "A node should log unreadable messages in one line, however many arrive")]
     public async Task A_node_should_say_in_one_line_that_it_gets_what_cannot_be_read()
     {
         using var outsider = ActorSystem.Create("outsider", ConfigurationFactory.ParseString($$"""
@@ -29,13 +29,13 @@ public sealed class UnreadableMessagesSpec(SharedCluster shared) : IClassFixture
         var proposer = ((ExtendedActorSystem)outsider).Provider.ResolveActorRef(
             ActorPath.Parse(shared.Cluster.ContactOf("node-1") + Peers.PathOf("default", Role.Proposer)));
 
-        // Of what its nodes say to one another a cluster refuses nothing.
+        // A cluster refuses none of the messages between its own nodes.
         Assert.All(shared.Cluster.Nodes, n =>
             Assert.DoesNotContain("messages were refused", shared.Cluster.LogOf(n), StringComparison.Ordinal));
         for (var i = 0; i < 100; i++)
             proposer.Tell(new Garbage());
 
-        // Of this the node says something in any case, and after all that came before it.
+        // The node always logs this message, and only after it has handled all earlier ones.
         proposer.Tell(new Packet(Core.RoleAddress.Proposer(new NodeId("node-2")), new Heartbeat()));
         await UntilAsync(() => shared.Cluster.LogOf("node-1") is var said
             && said.Contains("messages were refused", StringComparison.Ordinal)
@@ -47,7 +47,7 @@ public sealed class UnreadableMessagesSpec(SharedCluster shared) : IClassFixture
         await outsider.Terminate();
     }
 
-    /// <summary>Goes out under the number of the product's serializer, as what that cannot read.</summary>
+    /// <summary>Sends unreadable bytes under the identifier of the product's serializer.</summary>
     public sealed class GarbageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
     {
         public override int Identifier => 2711;

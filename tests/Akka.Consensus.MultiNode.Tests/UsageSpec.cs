@@ -4,10 +4,10 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>What is wrong about a command line is said before anything is asked.</summary>
+/// <summary>Command-line errors are reported before the cluster is contacted.</summary>
 public sealed class UsageSpec
 {
-    [Theory(DisplayName = "A command line that cannot be understood should be refused, with a word on what is wrong")]
+    [Theory(DisplayName = "An invalid command line should be refused with a message that names the problem")]
     [InlineData("command")]
     [InlineData("'no-such-command'", "no-such-command")]
     [InlineData("'--no-such-option'", "leader", "--no-such-option")]
@@ -35,7 +35,7 @@ public sealed class UsageSpec
         Assert.Contains(parsed.Errors, e => e.Message.Contains(word, StringComparison.Ordinal));
     }
 
-    [Theory(DisplayName = "Wrong usage should be 64, in one line")]
+    [Theory(DisplayName = "A usage error should give exit code 64 and a one-line error")]
     [InlineData("lock")]
     [InlineData("lock", "", "--", "true")]
     [InlineData("release", "x", "--force", "--by", "")]

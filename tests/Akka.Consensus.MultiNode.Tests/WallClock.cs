@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
-/// The wall clock of processes, which can be set while they run; by libfaketime, since it is one's own machine that these tests run on. The
-/// monotonic clock goes on as it did.
+/// A wall clock that can be changed while processes run. It uses libfaketime, so that the machine's own clock is not touched. The monotonic
+/// clock is unaffected.
 /// </summary>
 public sealed class WallClock : IDisposable
 {
@@ -15,25 +15,23 @@ public sealed class WallClock : IDisposable
 
     public WallClock() => SetOff(TimeSpan.Zero);
 
-    /// <summary>
-    /// What <c>env</c> is told, so that a process and all that it starts live by this clock. They look at it anew each second.
-    /// </summary>
+    /// <summary>The <c>env</c> arguments that make a process and its children use this clock. They reread it every second.</summary>
     public IReadOnlyList<string> Environment =>
     [
         $"LD_PRELOAD={Library}", $"FAKETIME_TIMESTAMP_FILE={_file}", "FAKETIME_CACHE_DURATION=1", "FAKETIME_DONT_FAKE_MONOTONIC=1",
 
-        // A cure for old systems, on unless switched off, that makes every wait of .NET a slow one.
+        // A workaround for old systems. It is on by default and slows down every wait in .NET.
         "FAKETIME_FORCE_MONOTONIC_FIX=0",
     ];
 
-    /// <summary>Where the library is; without it this cannot be tested, and is not.</summary>
+    /// <summary>The path of libfaketime. The tests fail without it.</summary>
     public static string Library => Folders.Select(f => Path.Combine(f, "libfaketimeMT.so.1")).FirstOrDefault(File.Exists)
         ?? throw new InvalidOperationException("libfaketime is missing: apt-get install faketime");
 
-    /// <summary>Sets the clock, so far off the true time.</summary>
+    /// <summary>Sets the clock to an offset from the real time.</summary>
     public void SetOff(TimeSpan by)
     {
-        // In place of the old one, at once: whoever reads it meanwhile reads one of the two.
+        // Replace the file atomically, so that a reader sees either the old or the new value.
         var changed = _file + ".new";
         File.WriteAllText(changed, by.TotalSeconds.ToString("+0;-0", CultureInfo.InvariantCulture));
         File.Move(changed, _file, overwrite: true);

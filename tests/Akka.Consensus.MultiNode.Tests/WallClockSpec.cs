@@ -5,7 +5,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
-/// A cluster whose leader is given long enough for no busy machine to depose it, and whose wall clock can be set.
+/// A cluster with an adjustable wall clock, and an election timeout so long that a busy machine does not depose the leader.
 /// </summary>
 public sealed class SteadyCluster : IAsyncLifetime
 {
@@ -23,22 +23,21 @@ public sealed class SteadyCluster : IAsyncLifetime
     }
 }
 
-/// <summary>The specs that need a leader that stays.</summary>
+/// <summary>The specs that need a stable leader.</summary>
 [CollectionDefinition(Name)]
 public sealed class Steady : ICollectionFixture<SteadyCluster>
 {
     public const string Name = "steady";
 }
 
-/// <summary>A wall clock that is set, as by an operator or by NTP, under nodes and holders.</summary>
+/// <summary>Wall clock jumps, as from an operator or NTP, on nodes and holders.</summary>
 [Collection(Steady.Name)]
 public sealed class WallClockSpec(SteadyCluster steady)
 {
     private const string Ttl = "8s";
     private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(8);
 
-    [Fact(DisplayName = "A wall clock that is set forth and back by an hour should change nothing: nobody loses a lock, nobody gets one, "
-        + "the leader stays")]
+    [Fact(DisplayName = "Moving the wall clock forward and back by an hour should not affect holders, waiters or the leader")]
     [Trait("Campaign", "yes")]
     public async Task A_wall_clock_that_is_set_should_change_nothing()
     {
@@ -50,7 +49,7 @@ public sealed class WallClockSpec(SteadyCluster steady)
         foreach (var node in cluster.Nodes)
             Assert.Contains("libfaketime", await File.ReadAllTextAsync($"/proc/{cluster.ProcessOf(node)}/maps"), StringComparison.Ordinal);
 
-        // Each for longer than the time to live, as the holder sees it: it is the holder's own command that tells the time.
+        // Keep each offset for longer than the time to live, as confirmed by the times that the holder's command prints.
         foreach (var hours in new[] { 1, -1, 0 })
         {
             clock.SetOff(TimeSpan.FromHours(hours));
@@ -68,7 +67,7 @@ public sealed class WallClockSpec(SteadyCluster steady)
 
     private static async Task<string> BallotAsync(RealCluster cluster) => (await cluster.Locks.GetStatusAsync(Patience)).Ballot!;
 
-    /// <summary>Holds the lock until a line comes, and says the token and the time meanwhile.</summary>
+    /// <summary>Holds the lock until a line of input arrives, and keeps printing the token and the time.</summary>
     private static Process Hold(RealCluster cluster, WallClock clock) => Tool.Start(
         "env",
         [
@@ -77,7 +76,7 @@ public sealed class WallClockSpec(SteadyCluster steady)
         ],
         cluster.Folder, cluster.Contacts);
 
-    /// <summary>Reads what the holder says until it has told a time that is so far off for so long.</summary>
+    /// <summary>Reads the holder's output until its clock has shown the given offset for the given duration.</summary>
     /// <returns>The token.</returns>
     private static async Task<long> ReadUntilAsync(Process holder, TimeSpan off, TimeSpan forSoLong)
     {

@@ -11,16 +11,13 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>
-/// Answers to questions, when all that they tell of is as long as it may be: they must fit into a frame of Akka.Remote, and bring all of it
-/// in the end.
-/// </summary>
+/// <summary>Query responses with maximum-length content must fit into an Akka.Remote frame, and their pages must be complete.</summary>
 public sealed class AnswerSizeSpec : IDisposable
 {
     private const int Frame = 128_000;
     private const int Count = 200;
 
-    // Characters that take three bytes each: the most that one can take.
+    // Each of these characters takes three bytes in UTF-8, the maximum for one char.
     private static readonly string LongValue = new('語', LockRequest.MaxTextLength);
     private static readonly string LongClient = new('語', ClientId.MaxLength - 3);
     private static readonly NodeId Self = new("a");
@@ -38,7 +35,7 @@ public sealed class AnswerSizeSpec : IDisposable
             table);
     }
 
-    [Fact(DisplayName = "Locks with long names and values should be listed in pages that fit into a frame, all of them")]
+    [Fact(DisplayName = "All locks with long names and values should be listed in pages that fit into a frame")]
     public void Locks_should_be_listed_in_pages_that_fit()
     {
         Choose([Open(0), .. Enumerable.Range(1, Count).Select(i => Ask(i, new Acquire(NameOf(i), Waits: true) { Value = LongValue }))]);
@@ -49,7 +46,7 @@ public sealed class AnswerSizeSpec : IDisposable
         Assert.Equal(Enumerable.Range(1, Count).Select(NameOf), pages.SelectMany(p => p.Locks).Select(l => l.Name));
     }
 
-    [Fact(DisplayName = "Sessions of clients with long names should be listed in pages that fit into a frame, all of them")]
+    [Fact(DisplayName = "All sessions of clients with long names should be listed in pages that fit into a frame")]
     public void Sessions_should_be_listed_in_pages_that_fit()
     {
         Choose([.. Enumerable.Range(0, Count).Select(Open)]);
@@ -60,7 +57,7 @@ public sealed class AnswerSizeSpec : IDisposable
         Assert.Equal(Count, pages.SelectMany(p => p.Sessions).Select(s => s.View.Session).Distinct().Count());
     }
 
-    [Fact(DisplayName = "Events with long texts should be told in pages that fit into a frame, all of them")]
+    [Fact(DisplayName = "All events with long texts should be returned in pages that fit into a frame")]
     public void Events_should_be_told_in_pages_that_fit()
     {
         Choose([Open(0), .. Enumerable.Range(1, Count).Select(i => Ask(i, new Acquire(NameOf(i), Waits: true) { Value = LongValue }))]);
@@ -70,7 +67,7 @@ public sealed class AnswerSizeSpec : IDisposable
         Assert.Equal(Count + 1, pages.SelectMany(p => p.Events).Select(e => e.Position).Distinct().Count());
     }
 
-    [Fact(DisplayName = "One lock that many with long values hold and await should be described within a frame, the first of them first")]
+    [Fact(DisplayName = "A lock with many holders and waiters with long values should be described in one frame, in queue order")]
     public void One_lock_should_be_described_within_a_frame()
     {
         Choose(
@@ -91,7 +88,7 @@ public sealed class AnswerSizeSpec : IDisposable
         Assert.NotEmpty(line.Waiters);
     }
 
-    [Fact(DisplayName = "What is short should come in one page of as many as there may be")]
+    [Fact(DisplayName = "Short entries should fill a page up to the maximum count")]
     public void What_is_short_should_come_in_one_page()
     {
         var client = new OpenSession(new ClientId("host/1/ab"), 1, TimeSpan.FromSeconds(10));

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>What a role drops when more comes than it can do.</summary>
+/// <summary>The messages that a role drops when it is overloaded.</summary>
 public sealed class BacklogSpec
 {
     private static readonly NodeId Self = new("node-1");
@@ -25,7 +25,7 @@ public sealed class BacklogSpec
 
     public BacklogSpec() => _backlog = new Backlog(Self, limit: 2, () => _waiting);
 
-    [Fact(DisplayName = "A full mailbox should cost clients their messages, and nobody else")]
+    [Fact(DisplayName = "A full mailbox should drop only messages from clients and participants")]
     public void A_full_mailbox_should_cost_clients_their_messages()
     {
         _waiting = 1;
@@ -39,7 +39,7 @@ public sealed class BacklogSpec
         Assert.False(IsTooMuch(FromOwnNode));
     }
 
-    [Fact(DisplayName = "A journal that hangs should cost clients and other nodes their messages, until it has come to something")]
+    [Fact(DisplayName = "A stalled journal should cause messages from clients and other nodes to be dropped until a write completes")]
     public void A_journal_that_hangs_should_cost_others_their_messages()
     {
         _backlog.Defer();
@@ -54,7 +54,7 @@ public sealed class BacklogSpec
         Assert.False(IsTooMuch(FromOtherNode));
     }
 
-    [Fact(DisplayName = "A role that recovers should keep so many messages, and drop the others")]
+    [Fact(DisplayName = "A recovering role should keep messages up to the limit and drop the rest")]
     public void A_role_that_recovers_should_keep_so_many_messages()
     {
         Assert.Equal([false, false, true, true],

@@ -4,10 +4,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>The text of a token, which travels through other systems.</summary>
+/// <summary>The text form of a causal token, which is passed through other systems.</summary>
 public sealed class CausalTokenSpec
 {
-    [Theory(DisplayName = "A token should be read back from its text")]
+    [Theory(DisplayName = "A token should round-trip through its text")]
     [InlineData(0)]
     [InlineData(42)]
     [InlineData(1L << 60)]
@@ -19,7 +19,7 @@ public sealed class CausalTokenSpec
         Assert.InRange(token.ToString().Length, 1, 24);
     }
 
-    [Theory(DisplayName = "Anything else should be refused, a fencing token and a damaged text too")]
+    [Theory(DisplayName = "Any other text should be rejected, including a fencing token and a malformed token")]
     [InlineData(null)]
     [InlineData("")]
     [InlineData("42")]
@@ -43,7 +43,7 @@ public sealed class CausalTokenSpec
             Assert.Throws<FormatException>(() => CausalToken.Parse(text));
     }
 
-    [Fact(DisplayName = "Of two tokens the later should stand for both")]
+    [Fact(DisplayName = "Max should return the later of two tokens")]
     public void The_later_should_stand_for_both()
     {
         var (early, late) = (CausalToken.Parse("seen-7"), CausalToken.Parse("seen-10"));
@@ -52,7 +52,7 @@ public sealed class CausalTokenSpec
         Assert.Equal(late, CausalToken.Max(late, early));
     }
 
-    [Fact(DisplayName = "A level should say which index its answer must include, and its name")]
+    [Fact(DisplayName = "A consistency level should report its name and the minimum log index of a read")]
     public void A_level_should_say_which_index_its_answer_must_include()
     {
         var seen = new LogIndex(8);

@@ -1,4 +1,4 @@
 using Xunit;
 
-// Most of these tests wait for most of their time: for members to be let in, for a time to live to pass. Some at a time wait together.
+// Most of these tests spend their time waiting, for members to join or for a TTL to expire, so several run in parallel.
 [assembly: CollectionBehavior(MaxParallelThreads = 4)]

@@ -13,7 +13,7 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>Everything that is sent or stored comes back as it was.</summary>
+/// <summary>Every message and stored event survives a serialization round trip.</summary>
 public sealed class ConsensusSerializerSpec : IDisposable
 {
     private static readonly Ballot Ballot = new(7, new NodeId("node-2"));
@@ -159,7 +159,7 @@ public sealed class ConsensusSerializerSpec : IDisposable
 
     private ConsensusSerializer Serializer => (ConsensusSerializer)_system.Serialization.FindSerializerFor(new Promised(Ballot));
 
-    [Theory(DisplayName = "A message should come back as it was sent")]
+    [Theory(DisplayName = "A message should round-trip unchanged")]
     [MemberData(nameof(Messages))]
     public void A_message_should_come_back_as_it_was_sent(object message)
     {
@@ -171,11 +171,11 @@ public sealed class ConsensusSerializerSpec : IDisposable
         AssertSame(message, back.Message);
     }
 
-    [Theory(DisplayName = "An event should come back as it was stored")]
+    [Theory(DisplayName = "A stored event should round-trip unchanged")]
     [MemberData(nameof(Events))]
     public void An_event_should_come_back_as_it_was_stored(object stored) => AssertSame(stored, RoundTrip((IEvent)stored));
 
-    [Fact(DisplayName = "Published events should come back as they were published")]
+    [Fact(DisplayName = "Published events should round-trip unchanged")]
     public void Published_events_should_come_back_as_they_were_published()
     {
         var published = new PublishedLockEvents("group", "node-1", EventPosition.After(new LogIndex(3)),
@@ -187,7 +187,7 @@ public sealed class ConsensusSerializerSpec : IDisposable
         AssertSame(published, RoundTrip(published));
     }
 
-    [Fact(DisplayName = "A journal row should be stored as it is, and come back whatever it holds")]
+    [Fact(DisplayName = "A journal row should be stored verbatim and round-trip with any content")]
     public void A_journal_row_should_be_stored_as_it_is()
     {
         byte[] rubbish = [255, 0, 1];
@@ -196,7 +196,7 @@ public sealed class ConsensusSerializerSpec : IDisposable
         Assert.Equal(rubbish, Assert.IsType<StoredRow>(RoundTrip(new StoredRow(rubbish))).Bytes);
     }
 
-    [Fact(DisplayName = "Commands should come back equal, each of its kind")]
+    [Fact(DisplayName = "Commands of every kind should round-trip unchanged")]
     public void Commands_should_come_back_equal()
     {
         var back = Assert.IsType<Appended>(RoundTrip(new Appended(Ballot, LogIndex.Zero, Commands, LogIndex.Zero)));
@@ -204,7 +204,7 @@ public sealed class ConsensusSerializerSpec : IDisposable
         Assert.Equal(Commands, back.Entries);
     }
 
-    [Fact(DisplayName = "A snapshot that cannot be read should be none, and no failure")]
+    [Fact(DisplayName = "An unreadable snapshot should deserialize as an incomplete snapshot instead of throwing")]
     public void A_snapshot_that_cannot_be_read_should_be_none()
     {
         var back = Assert.IsType<Snapshot>(Serializer.FromBinary([0xFF, 0xFF, 0xFF], Serializer.Manifest(Snapshot.Unreadable)));
@@ -212,7 +212,7 @@ public sealed class ConsensusSerializerSpec : IDisposable
         Assert.False(back.IsWhole);
     }
 
-    [Fact(DisplayName = "What belongs to one node should be refused")]
+    [Fact(DisplayName = "A node-local message should not be serializable")]
     public void What_belongs_to_one_node_should_be_refused()
     {
         var local = new Packet(RoleAddress.Learner(new NodeId("node-1")), new Subscribe());
@@ -220,8 +220,7 @@ public sealed class ConsensusSerializerSpec : IDisposable
         Assert.Throws<System.Runtime.Serialization.SerializationException>(() => Serializer.ToBinary(local));
     }
 
-    [Theory(DisplayName = "Bytes that are no protobuf, or text that is not valid UTF-8, should be refused as what cannot be read: Akka "
-        + "logs one line, and the connection stays")]
+    [Theory(DisplayName = "Invalid protobuf or UTF-8 should throw SerializationException, so that Akka logs it and keeps the connection")]
     [InlineData("M1")]
     [InlineData("E1")]
     [InlineData("F1")]
@@ -235,7 +234,7 @@ public sealed class ConsensusSerializerSpec : IDisposable
             manifest)));
     }
 
-    [Fact(DisplayName = "An unknown manifest should be refused with a word on why")]
+    [Fact(DisplayName = "An unknown manifest should be rejected with an explanation")]
     public void An_unknown_manifest_should_be_refused()
     {
         var refusal = Assert.Throws<System.Runtime.Serialization.SerializationException>(() => Serializer.FromBinary([], "M9"));

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>Configuration that cannot be used is refused with the key and what to do.</summary>
+/// <summary>Invalid configuration is rejected with an error that names the key and the remedy.</summary>
 public sealed partial class ConsensusSettingsSpec
 {
     [Fact(DisplayName = "The defaults should be usable")]
@@ -19,7 +19,7 @@ public sealed partial class ConsensusSettingsSpec
         Assert.Equal(64 * 1024, settings.Limits.MaxBatchBytes);
     }
 
-    [Theory(DisplayName = "A mistake should be refused, by the name of its key")]
+    [Theory(DisplayName = "An invalid setting should be rejected with an error that names its key")]
     [InlineData("election-time = 2s", "election-time")]
     [InlineData("client.sesion-ttl = 2s", "client.sesion-ttl")]
     [InlineData("members = [a, b, a]", "members")]
@@ -64,11 +64,11 @@ public sealed partial class ConsensusSettingsSpec
     public void A_data_folder_should_be_allowed_a_long_path() =>
         Assert.Equal(200, Create($"data-dir = {new string('d', 200)}").DataDirectory.Length);
 
-    // What others read: Akka.Persistence's plugins, the threads, and the transport.
+    // Keys that other components read: the Akka.Persistence plugins, the dispatchers and the transport.
     private static readonly string[] OfOthers = ["journal.", "snapshot-store.", "dispatcher.", "state-dispatcher.",
         "tls.", "allow-plaintext"];
 
-    /// <summary>All numbers, durations and switches of reference.conf that these settings are made of.</summary>
+    /// <summary>The keys of all numbers, durations and switches in reference.conf that these settings read.</summary>
     private static readonly string[] Known =
     [
         .. Leaves(Consensus.DefaultConfig().GetConfig("akka.consensus").Root.GetObject(), "")
@@ -77,7 +77,7 @@ public sealed partial class ConsensusSettingsSpec
 
     public static TheoryData<string> Keys => [.. Known];
 
-    [Theory(DisplayName = "Every key should be read: another value makes other settings")]
+    [Theory(DisplayName = "Every key should be read: changing its value changes the settings")]
     [MemberData(nameof(Keys))]
     public void Every_key_should_be_read(string key)
     {
@@ -89,7 +89,7 @@ public sealed partial class ConsensusSettingsSpec
 
     public static TheoryData<string> Durations => [.. Known.Where(k => Duration().IsMatch(Reference(k)))];
 
-    [Theory(DisplayName = "A duration that is too long for a timer should be refused, by the name of its key")]
+    [Theory(DisplayName = "A duration that is too long for a timer should be rejected with an error that names its key")]
     [MemberData(nameof(Durations))]
     public void A_duration_that_is_too_long_should_be_refused(string key)
     {
@@ -98,7 +98,7 @@ public sealed partial class ConsensusSettingsSpec
         Assert.Contains(key[(key.LastIndexOf('.') + 1)..], refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "The keys that are tried should be those that there are")]
+    [Fact(DisplayName = "The list of tested keys should contain known keys and have a plausible size")]
     public void The_keys_should_be_those_that_there_are()
     {
         Assert.Contains("election-timeout", Known);
@@ -107,7 +107,7 @@ public sealed partial class ConsensusSettingsSpec
         Assert.InRange(Durations.Count, 15, Known.Length);
     }
 
-    [Theory(DisplayName = "A mistake in a key should be answered with the key that was meant")]
+    [Theory(DisplayName = "The error for a misspelled key should suggest the intended key")]
     [InlineData("election-time = 2s", "did you mean akka.consensus.election-timeout?")]
     [InlineData("client.sesion-ttl = 2s", "did you mean akka.consensus.client.session-ttl?")]
     [InlineData("zzz = 1", "reference.conf")]
@@ -129,7 +129,7 @@ public sealed partial class ConsensusSettingsSpec
 
     private static string Reference(string key) => Consensus.DefaultConfig().GetString($"akka.consensus.{key}", "") ?? "";
 
-    /// <summary>Half as much again, or the other way round; null if it is neither number nor switch.</summary>
+    /// <summary>Returns a number multiplied by 1.5, or a switch inverted; null for any other value.</summary>
     private static string? Another(string value)
     {
         if (value is "on" or "off")

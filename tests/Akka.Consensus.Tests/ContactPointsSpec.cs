@@ -5,7 +5,7 @@ using NodeAddress = Akka.Actor.Address;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>Which nodes a process outside the cluster asks.</summary>
+/// <summary>How a process outside the cluster chooses the node to contact.</summary>
 public sealed class ContactPointsSpec
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(400);

@@ -2,10 +2,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>What messages say of timeouts.</summary>
+/// <summary>How timeouts are formatted in messages.</summary>
 public sealed class DurationsSpec
 {
-    [Theory(DisplayName = "A timeout should be told as it is, and a short one not look like none")]
+    [Theory(DisplayName = "A timeout should be formatted exactly, and a short one should not look like zero")]
     [InlineData(90, "90 s")]
     [InlineData(2.5, "2.5 s")]
     [InlineData(0.02, "20 ms")]

@@ -15,13 +15,13 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>What a process outside the cluster can say to three voters, each in an ActorSystem with a port of its own.</summary>
+/// <summary>The messages that a process outside the cluster can send to three voters, each with its own ActorSystem and port.</summary>
 public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster>
 {
     private static readonly NodeId Named = new("node-2");
     private static readonly ClientId Client = new("outsider");
 
-    /// <summary>Each on a node of its own for its role: a role says so once a minute at most.</summary>
+    /// <summary>Each case of a role uses a different node, because a role logs refusals at most once a minute.</summary>
     public static TheoryData<int, string, int> Forged => new()
     {
         { (int)Role.Acceptor, nameof(Core.MultiPaxos.Prepare), 0 },
@@ -36,14 +36,13 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         { (int)Role.RegisterLearner, nameof(Core.SinglePaxos.Chosen), 0 },
     };
 
-    [Theory(DisplayName = "A process outside should not be believed that it is a voter, though it names an actor of that voter as the "
-        + "sender")]
+    [Theory(DisplayName = "An outside process should not be able to impersonate a voter, even with that voter's actor as the sender")]
     [MemberData(nameof(Forged))]
     public async Task A_process_outside_should_not_be_believed_that_it_is_a_voter(int role, string kind, int index)
     {
         var node = cluster.Node(index);
         var outsider = cluster.Outsider();
-        Consensus.Get(outsider); // its serializers
+        Consensus.Get(outsider); // registers its serializers
         var refusals = Watch<Warning>(node, w => $"{w.Message}".Contains("were refused", StringComparison.Ordinal)
             && w.LogSource.Contains(Peers.NameOf((Role)role), StringComparison.Ordinal));
 
@@ -55,7 +54,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         Assert.False(Consensus.Get(node).Failed.IsCompleted);
     }
 
-    [Fact(DisplayName = "The way back from the gateway should be for what voters say, and nobody else")]
+    [Fact(DisplayName = "The gateway's reply path should accept messages only from voters")]
     public async Task The_way_back_from_the_gateway_should_be_for_voters()
     {
         var (asking, stranger) = (cluster.Outsider(), cluster.Outsider());
@@ -75,7 +74,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         Assert.IsType<SessionEnded>(Assert.IsType<Packet>((await unhandled.ReadAsync().AsTask().WaitAsync(Patience)).Message).Message);
     }
 
-    [Theory(DisplayName = "A client should not believe the answer to another client that has named it as the sender")]
+    [Theory(DisplayName = "A client should reject a response meant for another client that named it as the sender")]
     [InlineData("on the voter")]
     [InlineData("outside")]
     public async Task A_client_should_not_believe_the_answer_to_another(string where)
@@ -97,7 +96,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         Assert.False(transport.IsAuthentic(answer, sender, RoleAddress.Client(new ClientId("victim"))));
     }
 
-    [Fact(DisplayName = "Invented names should not lock out a new client")]
+    [Fact(DisplayName = "A flood of made-up client names should not lock out a new client")]
     public async Task Invented_names_should_not_lock_out_a_new_client()
     {
         var node = cluster.Node(1);
@@ -113,7 +112,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         Assert.Equal(RoleAddress.Client(Client), Assert.IsType<Packet>(await heard.ReadAsync().AsTask().WaitAsync(Patience)).To);
     }
 
-    [Fact(DisplayName = "The gateway should take nothing but what clients ask in their own names")]
+    [Fact(DisplayName = "The gateway should accept only requests that clients send under their own identity")]
     public async Task The_gateway_should_take_nothing_but_what_clients_ask()
     {
         var node = cluster.Node(1);
@@ -134,7 +133,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
             .Id);
     }
 
-    [Theory(DisplayName = "A process outside should begin no transaction and take no serial number, at a gateway or past it")]
+    [Theory(DisplayName = "An outside process should not begin a transaction or take a serial number, with or without the gateway")]
     [InlineData(ClientGateway.Name, nameof(TakeSerial), 0)]
     [InlineData(ClientGateway.Name, nameof(Run), 1)]
     [InlineData(ClientGateway.Name, nameof(Core.AtomicCommit.Ask), 2)]
@@ -144,7 +143,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
     {
         var node = cluster.Node(index);
         var outsider = cluster.Outsider();
-        Consensus.Get(outsider); // its serializers
+        Consensus.Get(outsider); // registers its serializers
         var refusals = Watch<Warning>(node, w => $"{w.Message}".Contains("were refused", StringComparison.Ordinal)
             && w.LogSource.Contains($"/{actor}", StringComparison.Ordinal));
         var target = Remote(outsider, node, $"/system/consensus/default/{actor}");
@@ -155,8 +154,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         Assert.Contains($"the last was a {kind} ", $"{refusal.Message}", StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "Whoever asks for the transactions under way again and again should be answered now and then, and keep nobody "
-        + "else from it")]
+    [Fact(DisplayName = "A sender that floods ListTransactions should be rate-limited, and other senders should still get a response")]
     public async Task Whoever_asks_for_the_transactions_too_often_should_be_answered_now_and_then()
     {
         const int Questions = 5_000;
@@ -217,22 +215,22 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
     private static IActorRef Remote(ActorSystem from, ActorSystem to, string path) =>
         ((ExtendedActorSystem)from).Provider.ResolveActorRef(((ExtendedActorSystem)to).Provider.DefaultAddress + path);
 
-    /// <summary>What a process outside can give for the sender of anything that it sends.</summary>
+    /// <summary>A voter's actor, which an outside process can name as the sender of any message.</summary>
     private IActorRef ActorOfNamed(ActorSystem outsider) => Remote(outsider, cluster.Node(1), Peers.PathOf("default", Role.Proposer));
 
     private static IActorRef Sender(ActorSystem system) => Listen(system).Listener;
 
     private static StatusAnswer Answer(object message) => Assert.IsType<StatusAnswer>(Assert.IsType<Packet>(message).Message);
 
-    /// <param name="system">Where.</param>
-    /// <param name="senders">Told who sent what was heard.</param>
+    /// <param name="system">The ActorSystem to listen in.</param>
+    /// <param name="senders">Receives the sender of each message.</param>
     private static (IActorRef Listener, ChannelReader<object> Heard) Listen(ActorSystem system, ChannelWriter<IActorRef>? senders = null)
     {
         var heard = Channel.CreateUnbounded<object>();
         return (system.ActorOf(Props.Create(() => new Listener(heard.Writer, senders))), heard.Reader);
     }
 
-    /// <summary>What happens in a process from now on.</summary>
+    /// <summary>Subscribes to the matching events on a system's event stream.</summary>
     private static ChannelReader<T> Watch<T>(ActorSystem system, Func<T, bool> which)
     {
         var seen = Channel.CreateUnbounded<T>();

@@ -11,7 +11,7 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>What members of a cluster say to one another, sealed with the key that they share.</summary>
+/// <summary>Messages between cluster members, sealed with their shared key.</summary>
 public sealed class GroupKeySpec : IDisposable
 {
     private static readonly RoleAddress Receiver = RoleAddress.Acceptor(new NodeId("node-1"));
@@ -23,7 +23,7 @@ public sealed class GroupKeySpec : IDisposable
     private readonly ActorSystem _other = System("another key");
     private readonly ActorSystem _none = System("");
 
-    [Fact(DisplayName = "What is sealed should be read by those who know the key, as from a member, and by nobody else")]
+    [Fact(DisplayName = "A sealed message should be readable only with the key, and be recognized as coming from a member")]
     public void What_is_sealed_should_be_read_by_those_who_know_the_key()
     {
         var payload = Said.For(Receiver);
@@ -35,7 +35,7 @@ public sealed class GroupKeySpec : IDisposable
         Assert.False(Pass(payload, _none, _one).IsSealed);
     }
 
-    [Fact(DisplayName = "What is sealed should tell nothing to whoever has got it in another's place")]
+    [Fact(DisplayName = "A sealed message should not reveal its content to an unintended recipient")]
     public void What_is_sealed_should_tell_nothing()
     {
         var asked = new Packet(RoleAddress.Client(Client), new StatusQuery(Client, 1) { Secret = new ClientSecret(1, 2) });
@@ -45,7 +45,7 @@ public sealed class GroupKeySpec : IDisposable
         Assert.False(Shows(asked.For(Receiver)));
     }
 
-    [Fact(DisplayName = "What was changed on its way should not be read, wherever that was")]
+    [Fact(DisplayName = "A message that was altered in transit should be unreadable, whichever byte was changed")]
     public void What_was_changed_on_its_way_should_not_be_read()
     {
         var payload = Said.For(Receiver);
@@ -62,7 +62,7 @@ public sealed class GroupKeySpec : IDisposable
         Assert.Throws<SerializationException>(() => SerializerOf(_same).FromBinary(bytes[..20], manifest));
     }
 
-    [Fact(DisplayName = "What is sealed for one should not be for another, to whom somebody may send it again")]
+    [Fact(DisplayName = "A message sealed for one recipient should not be valid when it is replayed to another")]
     public void What_is_sealed_for_one_should_not_be_for_another()
     {
         var read = Pass(Said.For(Receiver), _one, _same);
@@ -74,7 +74,7 @@ public sealed class GroupKeySpec : IDisposable
         Assert.False(Pass(Said, _one, _same).IsFor(Receiver));
     }
 
-    [Fact(DisplayName = "What processes outside say and are told should not be sealed: they have no key")]
+    [Fact(DisplayName = "A message to an outside process should not be sealed, because that process has no key")]
     public void What_processes_outside_are_told_should_not_be_sealed()
     {
         var answer = Pass(Said.For(RoleAddress.Client(Client)), _one, _same).ForOutside();
@@ -82,7 +82,7 @@ public sealed class GroupKeySpec : IDisposable
         Assert.Equal(Said.Message, Pass(answer, _same, _none).Message);
     }
 
-    [Fact(DisplayName = "Many threads should seal by one key, and no two messages be encrypted with the same nonce")]
+    [Fact(DisplayName = "Concurrent threads should seal with one key and never reuse a nonce")]
     public async Task Many_threads_should_seal_by_one_key()
     {
         const int Each = 500;

@@ -8,8 +8,7 @@ namespace Akka.Consensus.Tests;
 /// <summary>A node that is shut down while its roles hang.</summary>
 public sealed class HandOverTimeoutSpec
 {
-    [Fact(DisplayName = "A node whose roles do not answer should be shut down all the same: it waits no longer than hand-over-timeout for "
-        + "another to lead")]
+    [Fact(DisplayName = "A node whose roles do not respond should still shut down, after waiting at most hand-over-timeout")]
     public async Task A_node_whose_roles_do_not_answer_should_be_shut_down()
     {
         var system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString("""

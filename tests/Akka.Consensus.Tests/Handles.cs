@@ -4,7 +4,7 @@ using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>Handles on a session whose deadline is set by hand: nobody is asked for anything.</summary>
+/// <summary>Creates handles on a session whose deadline is set manually. They send no requests.</summary>
 internal static class Handles
 {
     public static LockHandle Of(SessionLease session, LockOwner? owner = null, TimeSpan? maxHold = null)

@@ -8,11 +8,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>What whoever can connect must not be able to do.</summary>
+/// <summary>What an attacker who can connect must not be able to do.</summary>
 public sealed class HardeningSpec
 {
-    [Theory(DisplayName = "A type that a message on the wire names should be created by Akka as it is, and not by a node that refuses "
-        + "JSON")]
+    [Theory(DisplayName = "A type named in a remote message should be instantiated by default, but not on a node that refuses JSON")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_type_that_a_message_names_should_not_be_created(bool refuses)
@@ -34,7 +33,7 @@ public sealed class HardeningSpec
         await Task.WhenAll(victim.Terminate(), attacker.Terminate());
     }
 
-    [Fact(DisplayName = "The hardened profile should refuse what has no serializer of its own, and say what to do")]
+    [Fact(DisplayName = "The hardened profile should refuse a type without its own serializer and explain the remedy")]
     public void The_hardened_profile_should_refuse_what_has_no_serializer()
     {
         var config = TestHost.ConfigurationOf(akka => akka.WithHardenedSerialization());
@@ -48,8 +47,7 @@ public sealed class HardeningSpec
         Assert.Equal(1, serializer.Identifier);
     }
 
-    [Theory(DisplayName = "Listening beyond this machine should be refused without mutual TLS, and to a voter without a key that clients "
-        + "do not know")]
+    [Theory(DisplayName = "Listening on a non-loopback address should require mutual TLS, and on a voter also a group key")]
     [InlineData(false, "akka.remote.dot-netty.tcp.hostname = 127.0.0.1")]
     [InlineData(false, "akka.remote.dot-netty.tcp.hostname = \"::1\"")]
     [InlineData(false, "akka.remote.dot-netty.tcp.hostname = localhost")]
@@ -80,7 +78,7 @@ public sealed class HardeningSpec
         Assert.Equal(isRefused, failure is not null);
     }
 
-    [Fact(DisplayName = "A host with the hardened profile that listens beyond this machine in the clear should not start")]
+    [Fact(DisplayName = "A hardened host that listens in plaintext on a non-loopback address should not start")]
     public async Task A_host_that_listens_in_the_clear_should_not_start()
     {
         using var host = TestHost.Create(akka => akka.WithRemoting("0.0.0.0", 0, "127.0.0.1").WithHardenedSerialization());
@@ -100,7 +98,7 @@ public sealed class HardeningSpec
         {{config}}
         """));
 
-    /// <summary>Remembers each time that it is filled in.</summary>
+    /// <summary>Records each time that its property is set.</summary>
     public sealed class Trap
     {
         private string _spring = "";

@@ -6,12 +6,12 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>The life of a handle, on a session whose deadline is set by hand.</summary>
+/// <summary>The lifecycle of a handle, on a session whose deadline is set manually.</summary>
 public sealed class LockHandleSpec
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
-    [Fact(DisplayName = "A handle should tell that it is held, suspended, held again and lost, as each comes about, and then no more")]
+    [Fact(DisplayName = "A handle should report Held, Suspended, Held and Lost as each happens, and then end the stream")]
     public async Task A_handle_should_tell_its_states()
     {
         using var session = new SessionLease(new SessionId(1), Clock.Now + Hour, Clock.Now + TimeSpan.FromSeconds(2));
@@ -31,7 +31,7 @@ public sealed class LockHandleSpec
         Assert.Equal(new Loss(LossReason.SessionEnded, null), handle.Loss);
     }
 
-    [Fact(DisplayName = "A handle should tell until when it is sure to be held, and at once when that is put off, until it is lost")]
+    [Fact(DisplayName = "A handle should report its deadline, and each extension immediately, until it is lost")]
     public async Task A_handle_should_tell_its_deadlines()
     {
         var (first, second) = (Clock.Now + Hour, Clock.Now + (2 * Hour));
@@ -53,8 +53,7 @@ public sealed class LockHandleSpec
         Assert.False(await deadlines.MoveNextAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1)));
     }
 
-    [Fact(DisplayName = "A handle that is given back when its time has passed should be lost, though nobody looked before, and its owner "
-        + "have lost a lock")]
+    [Fact(DisplayName = "A handle that is released after its deadline should be Lost, and its owner should be marked as having lost it")]
     public async Task A_handle_that_is_given_back_too_late_should_be_lost()
     {
         using var session = new SessionLease(new SessionId(1), Clock.Now + Hour, Clock.Now + Hour);
@@ -69,7 +68,7 @@ public sealed class LockHandleSpec
         Assert.True(owner.HasLost);
     }
 
-    [Fact(DisplayName = "A handle should be lost when it has been held for as long as it may be, without a word from anyone")]
+    [Fact(DisplayName = "A handle should be lost after its maximum hold time, without any message")]
     public async Task A_handle_should_be_lost_after_its_maximum_hold()
     {
         using var session = new SessionLease(new SessionId(1), Clock.Now + Hour, Clock.Now + Hour);
@@ -80,7 +79,7 @@ public sealed class LockHandleSpec
         await handle.ReleaseAsync();
     }
 
-    [Fact(DisplayName = "A handle that is given back should say so, and its owner may go on")]
+    [Fact(DisplayName = "A released handle should report Released, and its owner should stay usable")]
     public async Task A_handle_that_is_given_back_should_say_so()
     {
         using var session = new SessionLease(new SessionId(1), Clock.Now + Hour, Clock.Now + Hour);

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>All that a lock can be besides exclusive, on three voters with journals.</summary>
+/// <summary>Lock modes and options beyond a plain exclusive lock, on three voters with journals.</summary>
 public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestCluster>
 {
     private static readonly LockOptions Shared = new() { Mode = LockMode.Shared };
@@ -14,7 +14,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
 
     private IReplicatedLocks Second => ReplicatedLocks.Get(cluster.Node(1));
 
-    [Fact(DisplayName = "A shared lock should be held by many, and by nobody while one has all of it")]
+    [Fact(DisplayName = "A shared lock should have many holders, and none while the lock is held exclusively")]
     public async Task A_shared_lock_should_be_held_by_many()
     {
         await using var one = await First.Get("shared", Shared).AcquireAsync();
@@ -31,7 +31,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         Assert.Null(await First.Get("shared", Shared).TryAcquireAsync());
     }
 
-    [Fact(DisplayName = "A writer that waits should not be overtaken by readers")]
+    [Fact(DisplayName = "A waiting writer should not be overtaken by readers")]
     public async Task A_writer_that_waits_should_not_be_starved()
     {
         await using var reader = await First.Get("starved", Shared).AcquireAsync();
@@ -48,7 +48,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         await using var last = await late;
     }
 
-    [Fact(DisplayName = "A semaphore should let in as many as it has permits, and refuse another number of permits while it is in use")]
+    [Fact(DisplayName = "A semaphore should grant no more than its permits, and reject a different permit count while in use")]
     public async Task A_semaphore_should_let_in_as_many_as_it_has_permits()
     {
         await using var two = await First.GetSemaphore("pool", permits: 3, count: 2).AcquireAsync();
@@ -64,7 +64,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         await using var renewed = await Second.GetSemaphore("pool", permits: 4).AcquireAsync();
     }
 
-    [Fact(DisplayName = "Several locks should be taken all at once or not at all, each with a token of its own")]
+    [Fact(DisplayName = "Several locks should be acquired atomically, each with its own token")]
     public async Task Several_locks_should_be_taken_at_once()
     {
         var both = First.GetAll([new LockDemand("left"), new LockDemand("right", LockMode.Shared)]);
@@ -83,7 +83,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         Assert.NotNull(await Second.Get("right", Shared).TryAcquireAsync());
     }
 
-    [Fact(DisplayName = "An owner should get again what it has, with the same token, and hold it until each handle is given back")]
+    [Fact(DisplayName = "An owner should re-enter its lock with the same token, and hold it until every handle is released")]
     public async Task An_owner_should_get_again_what_it_has()
     {
         var mine = new LockOptions { Owner = new LockOwner() };
@@ -99,7 +99,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         Assert.NotNull(other);
     }
 
-    [Fact(DisplayName = "An owner should have a lock sixty-four times and no more")]
+    [Fact(DisplayName = "An owner should hold a lock at most 64 times")]
     public async Task An_owner_should_have_a_lock_only_so_often()
     {
         var mine = First.Get("often", new LockOptions { Owner = new LockOwner() });
@@ -112,7 +112,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         Assert.NotNull(other);
     }
 
-    [Fact(DisplayName = "A part of a lock should become all of it when the others have left, before all who wait")]
+    [Fact(DisplayName = "An upgrade should be granted when the other holders have released, ahead of all waiters")]
     public async Task A_part_of_a_lock_should_become_all_of_it()
     {
         var upgradeable = new LockOptions { Mode = LockMode.Upgradeable };
@@ -136,8 +136,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         await using var writer = await writing;
     }
 
-    [Fact(DisplayName = "Two who share a lock and both want all of it should not wait for each other: the second is refused, and the "
-        + "message says why")]
+    [Fact(DisplayName = "When two shared holders both upgrade, the second should fail with a deadlock that names both")]
     public async Task Two_upgrades_should_be_a_deadlock()
     {
         await using var one = await First.Get("both", Shared).AcquireAsync();
@@ -154,7 +153,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         Assert.NotNull(all);
     }
 
-    [Fact(DisplayName = "The acquire that closes a circle of owners should be refused with the circle spelled out, and change nothing")]
+    [Fact(DisplayName = "The acquire that closes a wait cycle should fail with a description of the cycle, and change nothing")]
     public async Task The_acquire_that_closes_a_circle_should_be_refused()
     {
         var (here, there) = (new LockOptions { Owner = new LockOwner() }, new LockOptions { Owner = new LockOwner() });
@@ -172,7 +171,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         await using var got = await waiting;
     }
 
-    [Fact(DisplayName = "A lock should be lost when it has been held for as long as it may be, and be given to the next")]
+    [Fact(DisplayName = "A lock should be lost after its maximum hold time, and be granted to the next waiter")]
     public async Task A_lock_should_be_lost_after_its_maximum_hold()
     {
         await using var held = await First.Get("brief", new LockOptions { MaxHold = TimeSpan.FromMilliseconds(300) }).AcquireAsync();
@@ -184,7 +183,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         Assert.True(next.Token > held.Token);
     }
 
-    [Fact(DisplayName = "A lock that was held for as long as it may be should be kept back as after any loss, before the next gets it")]
+    [Fact(DisplayName = "A lock that exceeded its maximum hold time should be withheld for its delay, as after any loss")]
     public async Task A_lock_that_was_held_too_long_should_be_kept_back()
     {
         var hold = new LockOptions { MaxHold = TimeSpan.FromMilliseconds(300), Delay = TimeSpan.FromDays(1) };
@@ -203,8 +202,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         await using var got = await next;
     }
 
-    [Fact(DisplayName = "What was requested for a part of a lock should be so for all of it too: its longest hold, the delay after a loss, "
-        + "its value")]
+    [Fact(DisplayName = "An upgrade should inherit the maximum hold time, the delay and the value of the original request")]
     public async Task What_was_requested_for_a_part_should_be_so_for_all_of_it()
     {
         var requested = new LockOptions
@@ -224,7 +222,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         Assert.Equal([(part.Token, requested.Delay), (all.Token, requested.Delay)], keptBack.Select(k => (k.Token, k.Delay)));
     }
 
-    [Fact(DisplayName = "An owner that loses its part of a lock while it waits for all of it should not get it, and those in line should")]
+    [Fact(DisplayName = "An owner that loses its lock during an upgrade should not get the upgrade, and the waiters should proceed")]
     public async Task An_owner_that_loses_its_part_should_not_get_all_of_it()
     {
         await using var reader = await Second.Get("parted", Shared).AcquireAsync();
@@ -242,7 +240,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         await using var writer = await writing;
     }
 
-    [Fact(DisplayName = "A lock that an operator takes away should be lost, with his name, and go to the next in line")]
+    [Fact(DisplayName = "A lock that an operator revokes should be lost with the operator's name, and go to the next waiter")]
     public async Task A_lock_that_is_taken_away_should_be_lost()
     {
         await using var held = await First.Get("taken").AcquireAsync();
@@ -264,7 +262,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         Assert.Contains((await First.ListEventsAsync(name: "taken")).Events, e => e is { Kind: LockEventKind.Revoked, Text: "ops" });
     }
 
-    [Fact(DisplayName = "An owner that has lost a lock should get none any more: what it did under that lock may not be what it believes")]
+    [Fact(DisplayName = "An owner that has lost a lock should be refused further acquires, because its work may be invalid")]
     public async Task An_owner_that_has_lost_a_lock_should_get_none()
     {
         var mine = new LockOptions { Owner = new LockOwner() };
@@ -279,7 +277,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         Assert.NotNull(other);
     }
 
-    [Fact(DisplayName = "A message should go to the next holder with the lock")]
+    [Fact(DisplayName = "A release message should be passed to the next holder")]
     public async Task A_message_should_go_to_the_next_holder()
     {
         var held = await First.Get("told", new LockOptions { Value = "one" }).AcquireAsync();
@@ -295,7 +293,7 @@ public sealed class LockModesSpec(TestCluster cluster) : IClassFixture<TestClust
         Assert.Equal("up to 17", next.Message);
     }
 
-    [Fact(DisplayName = "What became of a request should be told while its session is open and after it has ended")]
+    [Fact(DisplayName = "The outcome of a request should be reported both while its session is open and after it has ended")]
     public async Task What_became_of_a_request_should_be_told()
     {
         var process = cluster.Client();

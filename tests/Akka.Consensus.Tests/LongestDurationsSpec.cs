@@ -12,10 +12,10 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>What one call says must not cost the others of its process what they hold: the session is shared by all.</summary>
+/// <summary>The arguments of one call must not make other callers in the process lose their locks. They all share the session.</summary>
 public sealed class LongestDurationsSpec(TestCluster cluster) : IClassFixture<TestCluster>
 {
-    [Fact(DisplayName = "The longest durations should mean that there is no limit, and cost nobody a lock")]
+    [Fact(DisplayName = "The longest durations should mean no limit, and should not cause the loss of any lock")]
     public async Task The_longest_durations_should_mean_no_limit()
     {
         var locks = cluster.Client();
@@ -36,7 +36,7 @@ public sealed class LongestDurationsSpec(TestCluster cluster) : IClassFixture<Te
         Assert.True(await kept.ConfirmAsync());
     }
 
-    [Fact(DisplayName = "A duration that makes no sense should be refused at the call")]
+    [Fact(DisplayName = "An invalid duration should be rejected at the call")]
     public async Task A_duration_that_makes_no_sense_should_be_refused()
     {
         var locks = cluster.Client();
@@ -51,7 +51,7 @@ public sealed class LongestDurationsSpec(TestCluster cluster) : IClassFixture<Te
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => locks.GetElection("refused").CampaignAsync("me", negative));
     }
 
-    [Fact(DisplayName = "A call that the client's actor cannot carry out should fail alone")]
+    [Fact(DisplayName = "A call that the client actor cannot execute should fail without affecting other calls")]
     public async Task A_call_that_cannot_be_carried_out_should_fail_alone()
     {
         var system = cluster.Outsider();
@@ -68,12 +68,13 @@ public sealed class LongestDurationsSpec(TestCluster cluster) : IClassFixture<Te
         await using var granted = (await first.Result.Task.WaitAsync(Patience)).Handle;
         Assert.Equal(LockState.Held, granted?.State);
 
-        // Two acquires of one number: no application can ask so. The first waits for the lock, so it is pending when the second arrives.
+        // Two acquires with the same number, which the public API cannot produce. The first waits for the lock, so it is pending when the
+        // second arrives.
         static AcquireCall Asked() => new(1L << 50, new Acquire("alone/kept", Waits: true), new AcquireTerms(), new LockOwner(),
             Queued: null, new(TaskCreationOptions.RunContinuationsAsynchronously));
     }
 
-    [Fact(DisplayName = "A transaction may be waited for as long as anybody likes")]
+    [Fact(DisplayName = "A commit should accept TimeSpan.MaxValue as its timeout, and reject a negative one")]
     public async Task A_transaction_may_be_waited_for_as_long_as_anybody_likes()
     {
         var nobody = AtomicCommit.Get(cluster.Node(0)).Begin();
@@ -82,8 +83,7 @@ public sealed class LongestDurationsSpec(TestCluster cluster) : IClassFixture<Te
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => nobody.CommitAsync(TimeSpan.FromSeconds(-2)));
     }
 
-    [Fact(DisplayName = "A request that cannot be made should fail alone, and one that nobody answers should end in time, however many "
-        + "more are asked meanwhile")]
+    [Fact(DisplayName = "A request that cannot be built should fail alone, and an unanswered one should time out while more arrive")]
     public async Task A_request_that_cannot_be_made_should_fail_alone()
     {
         var settings = Consensus.Get(cluster.Node(0)).Settings;
@@ -126,7 +126,7 @@ public sealed class LongestDurationsSpec(TestCluster cluster) : IClassFixture<Te
 
         public void Send(RoleAddress target, Packet packet, IActorRef sender)
         {
-            // whatever is sent is lost
+            // drops every message
         }
     }
 }

@@ -11,12 +11,12 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>An owner that has lost a lock by the clock, of which the client's core, which looks now and then, does not know yet.</summary>
+/// <summary>An owner has lost a lock by the clock, but the client core, which checks periodically, has not noticed yet.</summary>
 public sealed class LostOwnerSpec : IDisposable
 {
     private readonly ActorSystem _system = ActorSystem.Create("client");
 
-    [Fact(DisplayName = "What an owner is granted after it has lost another lock should be given back, and not be handed out")]
+    [Fact(DisplayName = "A lock that is granted to an owner that has lost another lock should be released, not returned")]
     public async Task What_an_owner_is_granted_after_a_loss_should_be_given_back()
     {
         var settings = ConsensusSettings.Create(Configuration.ConfigurationFactory.ParseString(
@@ -54,7 +54,7 @@ public sealed class LostOwnerSpec : IDisposable
             yield return handle.State;
     }
 
-    /// <summary>Opens a session, grants the first lock, and lets others wait.</summary>
+    /// <summary>Opens a session, grants the first lock, and leaves later acquires waiting.</summary>
     private sealed class Group : IClientTransport
     {
         public static readonly SessionId Session = new(5);

@@ -10,26 +10,26 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 namespace Akka.Consensus.Tests;
 
 /// <summary>
-/// A client outside a group of five, two of which reach no majority, in virtual time: what it asks soon comes to one of the other three.
+/// A client outside a group of five nodes, two of which are cut off from the majority. Its requests soon reach one of the other three. Runs
+/// in virtual time.
 /// </summary>
-/// <param name="firstContacts">The nodes with which the client may begin.</param>
+/// <param name="firstContacts">The nodes that the client may contact first.</param>
 public abstract class MinorityContactsSpec(int[] firstContacts)
 {
     private static readonly NodeId[] Nodes = [.. Enumerable.Range(1, 5).Select(i => new NodeId($"node-{i}"))];
     private static readonly TimeSpan Run = TimeSpan.FromSeconds(20);
 
-    /// <summary>What a node of the minority does.</summary>
+    /// <summary>How a minority node behaves.</summary>
     public enum Minority
     {
-        /// <summary>It says nothing.</summary>
+        /// <summary>It does not respond.</summary>
         IsSilent,
 
-        /// <summary>It says that it knows of no leader.</summary>
+        /// <summary>It responds that it knows of no leader.</summary>
         KnowsNoLeader,
     }
 
-    [Theory(DisplayName = "An acquire should reach a node of the majority within a second, and no client be without a grant for more than "
-        + "three, whichever two nodes are cut off")]
+    [Theory(DisplayName = "With any two nodes cut off, an acquire should reach the majority within 1 s, and grants be at most 3 s apart")]
     [InlineData(Minority.IsSilent, 0, true)]
     [InlineData(Minority.KnowsNoLeader, 0, true)]
     [InlineData(Minority.IsSilent, 5, true)]
@@ -65,7 +65,7 @@ public abstract class MinorityContactsSpec(int[] firstContacts)
     public sealed class FromTheOtherNodes() : MinorityContactsSpec([1, 2, 3, 4]);
 
     /// <summary>
-    /// One client, which takes a lock again and again while it asks questions; and a group of which only the answers are there.
+    /// One client that repeatedly acquires a lock while it sends queries, and a group of which only the responses are simulated.
     /// </summary>
     private sealed class Scene
     {
@@ -98,7 +98,7 @@ public abstract class MinorityContactsSpec(int[] firstContacts)
                 Ask();
         }
 
-        /// <summary>The longest time from a call until what it asks for came to the majority.</summary>
+        /// <summary>The longest time from a call until its request reached the majority.</summary>
         public TimeSpan LongestWay { get; private set; }
 
         /// <summary>The longest time without a grant.</summary>
@@ -224,7 +224,9 @@ public abstract class MinorityContactsSpec(int[] firstContacts)
             _client.Flush(_now, _effects);
         });
 
-        /// <summary>As the process looks for voters besides: all while none answers, and now and then those that are silent.</summary>
+        /// <summary>
+        /// Mimics the process's background search for voters: it probes all while none responds, and the silent ones periodically.
+        /// </summary>
         private void Seek()
         {
             foreach (var node in _contacts.IsInTouch(_now) ? _contacts.Try(_now) : [.. _contacts.All])

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>Clients outside that reach all voters, while one voter reaches no other.</summary>
+/// <summary>Outside clients that reach all voters, while one voter is cut off from the other voters.</summary>
 public sealed class MinoritySpec : IAsyncLifetime
 {
     private readonly TestCluster _cluster = TestCluster.ThatCanBeCut();
@@ -13,7 +13,7 @@ public sealed class MinoritySpec : IAsyncLifetime
 
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
-    [Fact(DisplayName = "A client should leave its contact when that is cut off from the others, and go on in its session")]
+    [Fact(DisplayName = "A client should switch away from a contact that is cut off from the other voters, and keep its session")]
     public async Task A_client_should_leave_a_contact_that_is_cut_off()
     {
         var contact = _cluster.ContactOf(0);

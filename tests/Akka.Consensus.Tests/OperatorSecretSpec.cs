@@ -3,11 +3,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>Where the voters have a secret for operators, nobody else takes anything away from others.</summary>
+/// <summary>When the voters have an operator secret, only operators can revoke locks and end the sessions of others.</summary>
 public sealed class OperatorSecretSpec
 {
-    [Fact(DisplayName = "Without the operators' secret a client should neither take a lock away nor end a session, and be told what it "
-        + "lacks; with it it should")]
+    [Fact(DisplayName = "Revoking a lock or ending a session should require the operator secret, and the error should name the setting")]
     public async Task Only_operators_should_take_things_away()
     {
         await using var cluster = TestCluster.With("operator-secret = \"only operators know it\"");

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>The requests of one process come in one message: of fifty a queue of eight refuses most.</summary>
+/// <summary>The requests of one process arrive in one message, so a queue of eight refuses most of fifty.</summary>
 public sealed class BusyLeader : IAsyncLifetime
 {
     public TestCluster Cluster { get; } = TestCluster.With("max-pending = 8");
@@ -12,12 +12,12 @@ public sealed class BusyLeader : IAsyncLifetime
     public Task DisposeAsync() => Cluster.DisposeAsync();
 }
 
-/// <summary>More than there is room for: in the process that asks, and in the cluster.</summary>
+/// <summary>Overload, both in the client process and in the cluster.</summary>
 public sealed class OverloadSpec(BusyLeader queue) : IClassFixture<BusyLeader>
 {
     private readonly TestCluster _cluster = queue.Cluster;
 
-    [Fact(DisplayName = "What an overloaded leader refuses should be asked again, until everybody has had a turn")]
+    [Fact(DisplayName = "Requests that an overloaded leader refuses should be retried until all succeed")]
     public async Task What_an_overloaded_leader_refuses_should_be_asked_again()
     {
         var clients = new[] { _cluster.Client(), _cluster.Client(), _cluster.Client() };
@@ -32,7 +32,7 @@ public sealed class OverloadSpec(BusyLeader queue) : IClassFixture<BusyLeader>
         Assert.Equal(150, turns);
     }
 
-    [Fact(DisplayName = "More acquires than a process may have should be refused at once, with what to do, until one ends")]
+    [Fact(DisplayName = "Acquires beyond max-operations should be refused immediately, with the remedy, until one ends")]
     public async Task More_acquires_than_a_process_may_have_should_be_refused()
     {
         var locks = _cluster.Client("max-operations = 2");
@@ -46,7 +46,7 @@ public sealed class OverloadSpec(BusyLeader queue) : IClassFixture<BusyLeader>
         await using var third = await locks.Get("third").AcquireAsync(Patience);
     }
 
-    [Fact(DisplayName = "More calls than a process may have should be refused, though none has come to the client yet")]
+    [Fact(DisplayName = "Calls beyond the process's limits should be refused, even before any has reached the client actor")]
     public async Task More_calls_than_a_process_may_have_should_be_refused()
     {
         var nobody = _cluster.Client("contact-points = [\"akka.tcp://consensus@127.0.0.1:1\"], max-operations = 2, max-queries = 2");

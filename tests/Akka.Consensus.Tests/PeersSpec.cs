@@ -39,7 +39,7 @@ public sealed class PeersSpec : IAsyncLifetime
 
     public Task DisposeAsync() => _system.Terminate();
 
-    [Fact(DisplayName = "A voter should count as let in only when gossip shows that it knows so itself")]
+    [Fact(DisplayName = "A voter should count as a cluster member only when gossip shows that it has seen its own admission")]
     public void A_voter_should_count_as_let_in_when_it_knows_so_itself()
     {
         var peers = Peers();
@@ -54,8 +54,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.False(IsMember(peers, Other));
     }
 
-    [Fact(DisplayName = "A voter that was seen to know that it was let in should count so until it is out, whoever has seen the gossip "
-        + "since")]
+    [Fact(DisplayName = "A voter that has seen its admission should count as a member until it is removed, regardless of later gossip")]
     public void A_voter_that_was_let_in_should_count_so_until_it_is_out()
     {
         var peers = Peers();
@@ -73,7 +72,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.False(IsMember(peers, Self));
     }
 
-    [Fact(DisplayName = "A role of a voter should speak only from where the cluster's membership has the voter")]
+    [Fact(DisplayName = "A voter's role should be accepted only from the voter's address in the cluster membership")]
     public void A_role_of_a_voter_should_speak_only_from_where_the_voter_is()
     {
         var peers = Peers();
@@ -84,8 +83,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Elsewhere, peers.Find(Other));
     }
 
-    [Fact(DisplayName = "A voter that was started again at another port should be believed there when membership tells, or no longer has "
-        + "it where it was")]
+    [Fact(DisplayName = "A voter restarted on another port should be accepted once membership lists it, or it is removed and silent")]
     public void A_voter_that_was_started_again_at_another_port_should_be_believed_there()
     {
         var peers = Peers("akka.consensus { election-timeout = 1m }");
@@ -108,7 +106,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Origin.ItsVoter, OriginOf(peers, Elsewhere.WithPort(3)));
     }
 
-    [Fact(DisplayName = "While no cluster tells where a voter is, its first word should, and membership should have the last")]
+    [Fact(DisplayName = "A voter's address should be taken from its first message, until the cluster membership overrides it")]
     public void While_no_cluster_tells_where_a_voter_is_its_first_word_should()
     {
         var peers = Peers();
@@ -120,7 +118,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Origin.Elsewhere, OriginOf(peers, Elsewhere));
     }
 
-    [Fact(DisplayName = "Nobody outside should speak as a role of this node, as one who does not vote, or as a client")]
+    [Fact(DisplayName = "A remote sender should not be accepted as a role of this node, as a non-voter or as a client")]
     public void Nobody_outside_should_speak_as_a_role_of_this_node()
     {
         var peers = Peers("akka.consensus.node-id = node-1");
@@ -133,7 +131,7 @@ public sealed class PeersSpec : IAsyncLifetime
             peers.OriginOf(new Packet(Core.RoleAddress.Acceptor(Self), new Heartbeat()).Local(), ActorRefs.Nobody, Receiver));
     }
 
-    [Fact(DisplayName = "A participant should speak only as the actor that it is, and from where a member of the cluster lives")]
+    [Fact(DisplayName = "A participant should be accepted only under its own actor path, and from the address of a cluster member")]
     public void A_participant_should_speak_only_as_the_actor_that_it_is()
     {
         var peers = Peers();
@@ -148,8 +146,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Origin.Elsewhere, OriginOf(peers, Elsewhere, name with { Name = "no path" }));
     }
 
-    [Fact(DisplayName = "With a key only what was sealed, for whoever got it, should come from a voter, a participant or a member, "
-        + "wherever that is")]
+    [Fact(DisplayName = "With a key, only a message sealed for its receiver should be accepted as a member's, from any address")]
     public void With_a_key_only_what_was_sealed_should_come_from_a_member()
     {
         var peers = Peers("akka.consensus.group-key = \"a text that only members know\"");
@@ -165,7 +162,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Elsewhere.WithPort(2), peers.Find(Other));
     }
 
-    [Fact(DisplayName = "A request that a voter forwards should not move the voter to the client's address")]
+    [Fact(DisplayName = "A request that a voter forwards should not change the voter's address to the client's")]
     public void A_forwarded_request_should_not_move_the_voter()
     {
         var peers = Peers("akka.consensus.group-key = \"a text that only members know\"");
@@ -177,7 +174,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Elsewhere, peers.Find(Other));
     }
 
-    [Fact(DisplayName = "A client that sends a sealed answer again should not move the voter to its own address")]
+    [Fact(DisplayName = "A client that replays a sealed response should not change the voter's address to its own")]
     public void A_replayed_answer_should_not_move_the_voter()
     {
         var peers = Peers("akka.consensus.group-key = \"a text that only members know\"");
@@ -188,7 +185,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Elsewhere, peers.Find(Other));
     }
 
-    [Fact(DisplayName = "With a key, clients should be told only of an address at which the voter has sealed a message")]
+    [Fact(DisplayName = "With a key, clients should be given only an address at which the voter has sealed a message")]
     public void Clients_should_be_told_only_of_a_proven_address()
     {
         var (peers, impostor) = (Peers("akka.consensus.group-key = \"a text that only members know\""), Elsewhere.WithPort(2));
@@ -201,7 +198,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal($"{Elsewhere}", peers.Describe(new VoterStatus(Other, IsHeard: true, Location: null, IsMember: false)).Location);
     }
 
-    [Fact(DisplayName = "Without a key, a node should refuse what is meant for the node that had its address before")]
+    [Fact(DisplayName = "Without a key, a node should refuse a message meant for the previous node at its address")]
     public void A_node_should_refuse_what_is_meant_for_its_predecessor()
     {
         var peers = Peers("akka.consensus.node-id = node-1");
@@ -213,7 +210,7 @@ public sealed class PeersSpec : IAsyncLifetime
             MessageCodec.ReadPacket(MessageCodec.Write(Said(null).For(Core.RoleAddress.Acceptor(node)))), ActorAt(Elsewhere), Receiver);
     }
 
-    [Fact(DisplayName = "A closed connection should raise a suspicion of the voter, not of those that had its address before")]
+    [Fact(DisplayName = "A closed connection should make the current voter suspect, not earlier nodes at its address")]
     public void A_closed_connection_should_name_the_present_voter()
     {
         var peers = Peers();
@@ -223,7 +220,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Other, peers.Disconnected(Elsewhere));
     }
 
-    [Fact(DisplayName = "A node that was removed should also ask the voters that came after its time")]
+    [Fact(DisplayName = "A removed node should also query voters that joined after its removal")]
     public void A_removed_node_should_ask_later_voters()
     {
         var (peers, later) = (Peers("akka.consensus.node-id = node-1"), new NodeId("node-5"));
@@ -247,7 +244,7 @@ public sealed class PeersSpec : IAsyncLifetime
 
     private static Packet Said(Core.RoleAddress? from) => new(from ?? Core.RoleAddress.Proposer(Other), new Heartbeat());
 
-    /// <summary>Of a message that came from an actor of another process: to the receiver, or sealed for somebody.</summary>
+    /// <summary>Returns the origin of a message from an actor of another process, optionally sealed for a recipient.</summary>
     private Origin OriginOf(Peers peers, NodeAddress at, Core.RoleAddress? from = null, Core.RoleAddress? to = null) => peers.OriginOf(
         to is { } receiver ? Said(from).Sealed(receiver) : Said(from), ActorAt(at), Receiver);
 

@@ -13,8 +13,8 @@ using Recording = Akka.Consensus.Checkers.Operation<Akka.Consensus.Checkers.Acce
 namespace Akka.Consensus.Tests;
 
 /// <summary>
-/// Reads at each level from a voter that is cut off from the other voters, and so behind: what it answers, and what checkers of histories
-/// say of that.
+/// Reads at each consistency level from a voter that lags because it is cut off from the other voters. The history checkers verify the
+/// results.
 /// </summary>
 public sealed class ReadLevelsSpec : IAsyncLifetime
 {
@@ -29,7 +29,7 @@ public sealed class ReadLevelsSpec : IAsyncLifetime
 
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
-    [Fact(DisplayName = "Each level should pass its own checker, and a weaker one not the next")]
+    [Fact(DisplayName = "Each consistency level should pass its own checker, and a weaker level should fail the next stronger one")]
     public async Task Each_level_should_pass_its_own_checker()
     {
         var (writer, reader) = (Process(1), Process(2));
@@ -39,13 +39,13 @@ public sealed class ReadLevelsSpec : IAsyncLifetime
         await CutOffAsync(behind);
         Recording[] writes = [first, await writer.WriteAsync()];
 
-        // The reader has not seen the second write, the writer has.
+        // The writer has seen the second write, but the reader has not.
         var eventual = await writer.ReadAsync(Consistency.Eventual, behind);
         var old = await reader.ReadAsync(Consistency.Sequential, behind);
         await AssertRefusedAsync(() => writer.ReadAsync(Consistency.Sequential, behind, TimeSpan.FromSeconds(2)));
         var own = await writer.ReadAsync(Consistency.Sequential);
 
-        // Now the writer tells the reader what it has seen.
+        // The writer now passes its causal token to the reader.
         var told = Consistency.Causal(CausalToken.Parse(writer.Locks.Seen.ToString()));
         await AssertRefusedAsync(() => reader.ReadAsync(told, behind, TimeSpan.FromSeconds(2)));
         var causal = await reader.ReadAsync(told);
@@ -57,13 +57,12 @@ public sealed class ReadLevelsSpec : IAsyncLifetime
         Assert.Equal(Verdict.Illegal, SequentialChecker.Check([.. writes, eventual], 0L).Verdict);
         Assert.Equal(Verdict.Illegal, CausalChecker.Check([.. writes, eventual], 0L).Verdict);
 
-        // To a checker, who has been told goes on where the other was.
+        // For the checker, a process that received a token continues the history of the sender.
         Assert.Equal(Verdict.Legal, CausalChecker.Check([.. writes, causal with { Process = 1 }], 0L).Verdict);
         Assert.Equal(Verdict.Illegal, CausalChecker.Check([.. writes, old with { Process = 1 }], 0L).Verdict);
     }
 
-    [Fact(DisplayName = "A voter that is behind should not show a client a state of the locks before what the client has seen, or was told "
-        + "of")]
+    [Fact(DisplayName = "A lagging voter should not return a lock state older than the client has seen or its causal token requires")]
     public async Task A_voter_that_is_behind_should_not_show_old_locks()
     {
         var (owner, other) = (Process(1).Locks, Process(2).Locks);
@@ -109,7 +108,7 @@ public sealed class ReadLevelsSpec : IAsyncLifetime
     private Task SetAsync(NodeId node, ThrottleMode mode) =>
         _cluster.SetThrottleAsync(_cluster.Node(node.Value[^1] - '1'), ThrottleTransportAdapter.Direction.Both, mode);
 
-    /// <summary>A process that notes what it does. An increment is a write of the number that it makes.</summary>
+    /// <summary>A process that records its operations. An increment is recorded as a write of the resulting number.</summary>
     private sealed class Recorder(int number, ActorSystem system, Func<long> tick)
     {
         public ReplicatedLocks Locks { get; } = (ReplicatedLocks)ReplicatedLocks.Get(system);

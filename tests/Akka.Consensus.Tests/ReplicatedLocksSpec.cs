@@ -6,7 +6,7 @@ namespace Akka.Consensus.Tests;
 /// <summary>The API, on three voters with journals on disk.</summary>
 public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<TestCluster>
 {
-    [Fact(DisplayName = "A lock should have one owner at a time, and each a higher token")]
+    [Fact(DisplayName = "A lock should have one owner at a time, each with a higher token")]
     public async Task A_lock_should_have_one_owner_at_a_time()
     {
         var clients = new[] { cluster.Client(), cluster.Client(), ReplicatedLocks.Get(cluster.Node(0)) };
@@ -31,7 +31,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
         Assert.Equal(tokens.Order().Distinct(), tokens);
     }
 
-    [Fact(DisplayName = "Trying a lock that is held should give null at once, and not disturb the holder")]
+    [Fact(DisplayName = "TryAcquire on a held lock should return null and not affect the holder")]
     public async Task Trying_a_lock_that_is_held_should_give_null()
     {
         var locks = cluster.Client();
@@ -42,7 +42,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
         Assert.Equal(LockState.Held, held.State);
     }
 
-    [Fact(DisplayName = "Waiting too long should be a TimeoutException that is not about the cluster")]
+    [Fact(DisplayName = "A wait that times out should throw a plain TimeoutException, not a cluster error")]
     public async Task Waiting_too_long_should_time_out()
     {
         var locks = cluster.Client();
@@ -53,15 +53,14 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
         Assert.Contains("timeout", timeout.Message, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "However short a wait is, a lock that somebody has should be said to be held, and never that the cluster does not "
-        + "answer")]
+    [Fact(DisplayName = "However short the wait, a held lock should be reported as held, and never as an unavailable cluster")]
     [Trait("Campaign", "yes")]
     public async Task However_short_a_wait_is_a_held_lock_should_be_held()
     {
         await using var held = await cluster.Client().Get("short").AcquireAsync(Patience);
         for (var clients = 0; clients < 3; clients++)
         {
-            // On a busy machine an answer takes its time; and the first of a new process waits for its session.
+            // Responses are slow on a busy machine, and the first one in a new process also waits for the session.
             var locks = cluster.Client("request-timeout = 1m");
             for (var i = 0; i < 50; i++)
                 Assert.Null(await locks.Get("short").TryAcquireAsync(TimeSpan.FromMilliseconds(i % 5)));
@@ -90,7 +89,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
         Assert.True(next.Token > held.Token);
     }
 
-    [Fact(DisplayName = "Waiters should be served in the order in which they came")]
+    [Fact(DisplayName = "Waiters should be served in arrival order")]
     public async Task Waiters_should_be_served_in_order()
     {
         var locks = cluster.Client();
@@ -115,7 +114,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
         }
     }
 
-    [Fact(DisplayName = "A released handle should say so, and releasing again should do nothing to the next holder")]
+    [Fact(DisplayName = "A released handle should report Released, and releasing it again should not affect the next holder")]
     public async Task Releasing_again_should_do_nothing()
     {
         var locks = cluster.Client();
@@ -131,7 +130,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
         Assert.False(first.Lost.IsCancellationRequested);
     }
 
-    [Fact(DisplayName = "Closing should free all that the process holds")]
+    [Fact(DisplayName = "Closing should release all locks that the process holds")]
     public async Task Closing_should_free_everything()
     {
         var leaving = cluster.Client("session-ttl = 60s");
@@ -145,7 +144,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
         Assert.NotNull(await locks.Get("closed/b").TryAcquireAsync());
     }
 
-    [Fact(DisplayName = "The list should show holders and waiters, at both levels of consistency")]
+    [Fact(DisplayName = "The list should show the holder and the number of waiters, at both consistency levels")]
     public async Task The_list_should_show_holders_and_waiters()
     {
         var locks = cluster.Client();
@@ -155,7 +154,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
         Assert.Equal((held.Token, 0), (one.Token, one.Waiting));
         Assert.Empty(await locks.ListAsync("not-listed"));
 
-        // The node that answers may be a little behind: it shows the lock in the end.
+        // The responding node may lag slightly, but it eventually shows the lock.
         using var patience = new CancellationTokenSource(Patience);
         LockStatus? shown;
         while ((shown = (await locks.ListAsync("listed", Consistency.Eventual)).SingleOrDefault()) is null)
@@ -163,8 +162,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
         Assert.Equal((one.Token, one.Holder), (shown.Token, shown.Holder));
     }
 
-    [Fact(DisplayName = "The list of sessions should show a process with its time to live and how much it holds and awaits, and no more "
-        + "when it has closed")]
+    [Fact(DisplayName = "The session list should show a process with its TTL and its number of requests, until it closes")]
     public async Task The_list_of_sessions_should_show_a_process()
     {
         var (locks, watcher) = (cluster.Client("session-ttl = 47m"), cluster.Client());
@@ -179,7 +177,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
         Assert.DoesNotContain(await watcher.ListSessionsAsync(Patience), s => s.Session == shown.Session);
     }
 
-    [Theory(DisplayName = "A name that no lock may have should be refused before anything is asked")]
+    [Theory(DisplayName = "An invalid lock name should be rejected before any request is sent")]
     [InlineData("")]
     [InlineData(null)]
     public void A_bad_name_should_be_refused(string? name) => Assert.ThrowsAny<ArgumentException>(() => cluster.Client().Get(name!));
@@ -187,7 +185,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
     [Fact(DisplayName = "A name of more than 512 bytes should be refused")]
     public void A_long_name_should_be_refused() => Assert.Throws<ArgumentException>(() => cluster.Client().Get(new string('ä', 257)));
 
-    [Fact(DisplayName = "Without a cluster to reach, an acquire should say that, and not that somebody has the lock")]
+    [Fact(DisplayName = "With an unreachable cluster, an acquire should report unavailability, not a held lock")]
     public async Task Without_a_cluster_an_acquire_should_say_so()
     {
         var locks = cluster.Client("contact-points = [\"akka.tcp://consensus@127.0.0.1:1\"], request-timeout = 1s");
@@ -195,10 +193,10 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
         await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.Get("x").AcquireAsync(TimeSpan.FromMilliseconds(500)));
     }
 
-    [Fact(DisplayName = "A name that is no text should be refused: it would come back from the journal as another")]
+    [Fact(DisplayName = "A name that is not valid UTF-16 should be rejected, because it would be read back from the journal changed")]
     public void A_name_that_is_no_text_should_be_refused() => Assert.Throws<ArgumentException>(() => cluster.Client().Get("a\ud800"));
 
-    [Fact(DisplayName = "A free lock should be acquired even by one who does not want to wait, and a held one refused")]
+    [Fact(DisplayName = "With a zero timeout, a free lock should be acquired and a held one refused")]
     public async Task A_free_lock_should_be_acquired_without_waiting()
     {
         var locks = cluster.Client();
@@ -208,7 +206,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
         await Assert.ThrowsAsync<TimeoutException>(() => locks.Get("no-wait").AcquireAsync(TimeSpan.Zero));
     }
 
-    [Fact(DisplayName = "A wait without end should be one, however it is written")]
+    [Fact(DisplayName = "Both TimeSpan.MaxValue and Timeout.InfiniteTimeSpan should be accepted as an infinite timeout")]
     public async Task A_wait_without_end_should_be_one()
     {
         var locks = cluster.Client();
@@ -219,7 +217,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
         }
     }
 
-    [Fact(DisplayName = "After closing, an acquire should fail rather than wait for ever")]
+    [Fact(DisplayName = "After closing, an acquire should fail instead of waiting forever")]
     public async Task After_closing_an_acquire_should_fail()
     {
         var locks = cluster.Client();

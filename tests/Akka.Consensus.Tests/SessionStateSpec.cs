@@ -7,12 +7,12 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>What a process is told of its session.</summary>
+/// <summary>The session state that a process sees.</summary>
 public sealed class SessionStateSpec
 {
     private static readonly TimeSpan Long = TimeSpan.FromHours(1);
 
-    [Fact(DisplayName = "A session should be held, suspended, or none, by its deadlines")]
+    [Fact(DisplayName = "A session should be Held, Suspended or None according to its deadlines")]
     public void A_session_should_be_judged_by_its_deadlines()
     {
         var session = new CurrentSession();

@@ -5,10 +5,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>A client and a voter whose connections fall silent, and new ones work: as after a long cut of the network.</summary>
+/// <summary>A client and a voter whose open connections go silent while new ones work, as after a long network outage.</summary>
 public sealed class SilentConnectionsSpec
 {
-    [Theory(DisplayName = "A connection that has fallen silent should be given up for a new one, by Akka's own transport and by ours")]
+    [Theory(DisplayName = "A silent connection should be replaced with a new one, by both Akka's transport and ours")]
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Campaign", "yes")]

@@ -7,13 +7,12 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>Who waits for a lock while an outage takes longer than its session lives.</summary>
+/// <summary>Clients that wait for a lock during an outage that outlasts their session.</summary>
 public sealed class StandbySpec(OwnersCluster owners) : IClassFixture<OwnersCluster>
 {
     private readonly TestCluster _cluster = owners.Cluster;
 
-    [Fact(DisplayName = "Who waits should go on waiting after an outage that took longer than its session lived, in a new place in line, "
-        + "and get the lock")]
+    [Fact(DisplayName = "A waiter should rejoin the queue after an outage that outlasted its session, and get the lock")]
     public async Task Who_waits_should_go_on_waiting_after_an_outage()
     {
         var holder = _cluster.Client("session-ttl = 60s");
@@ -29,7 +28,7 @@ public sealed class StandbySpec(OwnersCluster owners) : IClassFixture<OwnersClus
 
         await OutageAsync(process, standby, held: null);
 
-        // They stand in line again, in a session of its own.
+        // They are queued again, in a new session.
         await UntilAsync(async () => await WaitingAsync(holder) is { Count: 2 } waiting && waiting.All(w => !first.Contains(w)));
         Assert.False(endless.IsCompleted || limited.IsCompleted || campaign.IsCompleted);
         await held.ReleaseAsync();
@@ -37,10 +36,10 @@ public sealed class StandbySpec(OwnersCluster owners) : IClassFixture<OwnersClus
         var one = await Task.WhenAny(endless, limited!).WaitAsync(Patience);
         await (await one)!.ReleaseAsync();
         await Task.WhenAll(endless, limited, campaign).WaitAsync(Patience);
-        await standby.CloseAsync(); // another test wants the same lock
+        await standby.CloseAsync(); // another test uses the same lock
     }
 
-    [Fact(DisplayName = "Who was granted the lock during an outage, and lost it without knowing, should go on waiting, and get it")]
+    [Fact(DisplayName = "A waiter that was granted the lock during an outage and lost it unknowingly should keep waiting and get it")]
     public async Task Who_was_granted_the_lock_during_an_outage_should_go_on_waiting()
     {
         var holder = _cluster.Client("session-ttl = 60s");
@@ -57,7 +56,7 @@ public sealed class StandbySpec(OwnersCluster owners) : IClassFixture<OwnersClus
         Assert.Contains(events, e => e.Kind == LockEventKind.Lost && e.Token > held.Token && e.Token < got.Token);
     }
 
-    [Fact(DisplayName = "Who waits should go on waiting when an operator has ended the session, in a new place in line, and get the lock")]
+    [Fact(DisplayName = "A waiter should rejoin the queue after an operator has ended its session, and get the lock")]
     public async Task Who_waits_should_go_on_waiting_when_an_operator_has_ended_the_session()
     {
         var holder = _cluster.Client();
@@ -73,7 +72,7 @@ public sealed class StandbySpec(OwnersCluster owners) : IClassFixture<OwnersClus
         await using var got = await endless.WaitAsync(Patience);
     }
 
-    [Fact(DisplayName = "An acquire that does not wait, and whose session ends, should have an unknown outcome that can be resolved")]
+    [Fact(DisplayName = "A non-waiting acquire whose session ends should have an unknown outcome that can be resolved")]
     public async Task An_unknown_outcome_should_be_resolved()
     {
         var process = _cluster.Outsider("akka.consensus.client { session-ttl = 5s, request-timeout = 5m }");
@@ -88,8 +87,8 @@ public sealed class StandbySpec(OwnersCluster owners) : IClassFixture<OwnersClus
     }
 
     /// <summary>
-    /// The process is cut off until it knows that its session is over, and the cluster has ended it too; a lock that is given meanwhile is
-    /// given back first.
+    /// Cuts the process off until both it and the cluster consider its session ended. If a handle is passed, it is released at the start of
+    /// the outage.
     /// </summary>
     private async Task OutageAsync(ActorSystem process, IReplicatedLocks standby, LockHandle? held)
     {

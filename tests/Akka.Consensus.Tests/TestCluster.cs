@@ -19,11 +19,12 @@ namespace Akka.Consensus.Tests;
 public sealed class TestCluster : IAsyncLifetime
 {
     /// <summary>
-    /// Below <c>akka</c>: a call that names no timeout outlasts a stall and an election. A test that waits for one to expire sets its own.
+    /// Settings under <c>akka</c> that let a call without a timeout outlast a stall and an election. A test that expects a timeout sets its
+    /// own.
     /// </summary>
     public const string LongTimeouts = "consensus.client.request-timeout = 30s, coordination.lease.consensus.lease-operation-timeout = 30s";
 
-    // Members have it, and processes outside do not: as with a cluster that `up` starts.
+    // Members have the key and outside processes do not, as in a cluster that `up` starts.
     private const string Key = "group-key = \"what only members know\"";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
@@ -53,12 +54,10 @@ public sealed class TestCluster : IAsyncLifetime
             Start(i, settings);
     }
 
-    /// <summary>
-    /// Waits until the first election is over. It may have several candidates, and the first one to lead need not be the last.
-    /// </summary>
+    /// <summary>Waits until the first election is over. It may have several candidates, and the first leader may be replaced.</summary>
     public Task InitializeAsync() => AgreedBallotAsync();
 
-    /// <summary>Waits until all nodes are content with the same leader.</summary>
+    /// <summary>Waits until all nodes agree on the leader.</summary>
     internal async Task<Ballot> AgreedBallotAsync()
     {
         using var patience = new CancellationTokenSource(Patience);
@@ -70,7 +69,9 @@ public sealed class TestCluster : IAsyncLifetime
         }
     }
 
-    /// <summary>Waits until one node has applied what somebody has seen. An ordinary read may be answered by any other node.</summary>
+    /// <summary>
+    /// Waits until one node has applied the log up to a causal token. An ordinary read may be answered by any other node.
+    /// </summary>
     public async Task UntilAppliedAsync(int index, CausalToken seen)
     {
         var locks = (ReplicatedLocks)ReplicatedLocks.Get(_nodes[index]);
@@ -101,27 +102,28 @@ public sealed class TestCluster : IAsyncLifetime
         }
     }
 
-    /// <summary>A cluster with further settings below <c>akka.consensus</c>, below <c>akka.cluster</c>, and elsewhere.</summary>
+    /// <summary>A cluster with additional settings under <c>akka.consensus</c>, under <c>akka.cluster</c>, and elsewhere.</summary>
     public static TestCluster With(string settings, string membership = "", int voters = 3, Config? further = null) =>
         new(settings, membership, voters: voters, further: further);
 
     /// <summary>
-    /// A cluster with further settings below <c>akka.consensus</c> whose processes, all of them, can be cut off: by Akka.Remote's throttle.
+    /// A cluster with additional settings under <c>akka.consensus</c>. Akka.Remote's throttle can cut off any of its processes.
     /// </summary>
     public static TestCluster ThatCanBeCut(string settings = "") => new(settings, adapters: "trttl");
 
     /// <summary>
-    /// Below <c>akka.cluster</c>: members are let in, and let go, at once. Akka's own values, for large clusters, make seconds of it.
+    /// Settings under <c>akka.cluster</c> that make members join and leave immediately. With Akka's defaults, which suit large clusters,
+    /// that takes seconds.
     /// </summary>
     public const string Swift = "gossip-interval = 100ms, leader-actions-interval = 100ms, periodic-tasks-initial-delay = 50ms";
 
     /// <summary>The ActorSystem of a node.</summary>
     public ActorSystem Node(int index) => _nodes[index];
 
-    /// <summary>What a client is told to reach the cluster by one node.</summary>
+    /// <summary>The contact point of one node.</summary>
     public string ContactOf(int index) => $"{Scheme}://consensus@127.0.0.1:{_ports[index]}";
 
-    /// <summary>Cuts a process off from all nodes, or ends that. Only in a cluster <see cref="ThatCanBeCut"/>.</summary>
+    /// <summary>Cuts a process off from all nodes, or heals the cut. Works only in a cluster <see cref="ThatCanBeCut"/>.</summary>
     public async Task SetThrottleAsync(ActorSystem process, ThrottleTransportAdapter.Direction direction, ThrottleMode mode)
     {
         var transport = ProviderOf(process).Transport;
@@ -175,27 +177,27 @@ public sealed class TestCluster : IAsyncLifetime
         _nodes[index] = system;
     }
 
-    /// <summary>Ends a node without a word to the others, and starts another with its journal.</summary>
-    /// <param name="index">Which.</param>
-    /// <param name="settings">What it is started with in place of the further settings; then its roles may fail.</param>
+    /// <summary>Stops a node without notifying the others, and restarts it with its journal.</summary>
+    /// <param name="index">The index of the node.</param>
+    /// <param name="settings">Replaces the additional settings. If given, the node's roles are allowed to fail.</param>
     public async Task CrashAsync(int index, string? settings = null)
     {
         await StopAsync(index);
         StartAgain(index, settings);
     }
 
-    /// <summary>Ends a node without a word to the others.</summary>
+    /// <summary>Stops a node without notifying the others.</summary>
     public async Task StopAsync(int index)
     {
-        // What its roles say from here on is no fault.
+        // Errors that its roles log after this point are not test failures.
         _restarts[index].AssertNone();
         ((ExtendedActorSystem)_nodes[index]).Abort();
         await _nodes[index].WhenTerminated;
     }
 
     /// <summary>Starts a node that was stopped, with its journal.</summary>
-    /// <param name="index">Which.</param>
-    /// <param name="settings">What it is started with in place of the further settings; then its roles may fail.</param>
+    /// <param name="index">The index of the node.</param>
+    /// <param name="settings">Replaces the additional settings. If given, the node's roles are allowed to fail.</param>
     public void StartAgain(int index, string? settings = null)
     {
         Start(index, settings ?? _settings);
@@ -206,8 +208,8 @@ public sealed class TestCluster : IAsyncLifetime
     public IReplicatedLocks Client(string settings = "") => ReplicatedLocks.Get(Outsider($"akka.consensus.client {{ {settings} }}"));
 
     /// <summary>A new process outside the cluster.</summary>
-    /// <param name="config">Further configuration.</param>
-    /// <param name="hasThreadsOfItsOwn">Whether Akka does without the .NET thread pool there.</param>
+    /// <param name="config">Additional configuration.</param>
+    /// <param name="hasThreadsOfItsOwn">Whether Akka uses dedicated threads instead of the .NET thread pool.</param>
     public ActorSystem Outsider(string config = "", bool hasThreadsOfItsOwn = true)
     {
         var system = ActorSystem.Create("client", ConfigurationFactory.ParseString($$"""

@@ -10,21 +10,20 @@ using Xunit;
 namespace Akka.Consensus.Tests;
 
 /// <summary>
-/// Every call that takes a text says at once when it is none: half of a surrogate pair, as <c>text[..1024]</c> is enough to make one.
+/// Every call that takes a string immediately rejects invalid UTF-16, such as the unpaired surrogate that <c>text[..1024]</c> can produce.
 /// </summary>
 public sealed class TextSpec : IDisposable
 {
     private const string Half = "a\ud83d";
 
-    // Nothing is asked of anybody: what is wrong with a call is seen before.
+    // No request is sent, because the arguments are validated first.
     private readonly ActorSystem _system = ActorSystem.Create("texts", ConfigurationFactory.ParseString("""
         akka.actor.provider = cluster
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
         akka.loglevel = off
         """).WithFallback(Consensus.DefaultConfig()));
 
-    [Fact(DisplayName = "A text that is not valid UTF-16 should be an ArgumentException at each call of locks and elections that takes "
-        + "one")]
+    [Fact(DisplayName = "Invalid UTF-16 should cause an ArgumentException in each lock and election call that takes a string")]
     public async Task What_is_no_text_should_be_refused_by_locks()
     {
         var locks = ReplicatedLocks.Get(_system);
@@ -46,7 +45,7 @@ public sealed class TextSpec : IDisposable
         await Assert.ThrowsAsync<ArgumentException>(() => locks.EndSessionAsync(1, Half));
     }
 
-    [Fact(DisplayName = "A text that is not valid UTF-16 should be refused by what is held, and it should stay held")]
+    [Fact(DisplayName = "Invalid UTF-16 should be rejected on release and on resign, and the lock should stay held")]
     public async Task What_is_no_text_should_be_refused_by_what_is_held()
     {
         var session = new SessionLease(new(1), TimeSpan.MaxValue, TimeSpan.MaxValue);
@@ -59,7 +58,7 @@ public sealed class TextSpec : IDisposable
         Assert.Equal(LockState.Held, handle.State);
     }
 
-    [Fact(DisplayName = "A text that is not valid UTF-16 should be refused by the broker of actors, which says what is wrong")]
+    [Fact(DisplayName = "Invalid UTF-16 should be rejected by the lock broker, with the reason")]
     public async Task What_is_no_text_should_be_refused_by_the_broker()
     {
         var owner = new OwnerProbe(_system);
@@ -71,8 +70,7 @@ public sealed class TextSpec : IDisposable
         Assert.Contains("UTF-16", (await owner.ToldAsync<LockBroker.Failed>()).Reason, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A text that is not valid UTF-16 should be an ArgumentException at each call of registers and transactions that "
-        + "takes one")]
+    [Fact(DisplayName = "Invalid UTF-16 should cause an ArgumentException in each register and transaction call that takes a string")]
     public async Task What_is_no_text_should_be_refused_by_registers_and_transactions()
     {
         var registers = ConsensusRegister.Get(_system);

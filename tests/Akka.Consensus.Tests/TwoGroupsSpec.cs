@@ -4,7 +4,7 @@ using AkkaCluster = Akka.Cluster.Cluster;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>Two groups with voters of their own, on the nodes of one Akka cluster.</summary>
+/// <summary>Two groups with separate voters, on the nodes of one Akka cluster.</summary>
 public sealed class TwoGroupsSpec : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;

@@ -15,7 +15,7 @@ using Xunit;
 namespace Akka.Consensus.Tests;
 
 /// <summary>
-/// What Akka leaves open to a process outside the cluster, on a voter as Akka is and on one with the configuration of `node`.
+/// What Akka allows a process outside the cluster to do, on a voter with Akka's defaults and on one with the configuration of `node`.
 /// </summary>
 public sealed class UntrustedModeSpec : IDisposable
 {
@@ -24,8 +24,7 @@ public sealed class UntrustedModeSpec : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly List<ActorSystem> _systems = [];
 
-    [Theory(DisplayName = "A PoisonPill from outside should end a supervisor as Akka is, which is noticed and mended, and none in "
-        + "untrusted mode")]
+    [Theory(DisplayName = "A remote PoisonPill should stop no supervisor in untrusted mode; by default the stopped one is restarted")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_poison_pill_from_outside_should_end_no_supervisor_in_untrusted_mode(bool isUntrusted)
@@ -60,7 +59,7 @@ public sealed class UntrustedModeSpec : IDisposable
         watcher.SendSystemMessage(new Suspend());
         watcher.SendSystemMessage(new DeathWatchNotification(Remote(attacker, node, "/user/holder"), true, false));
 
-        // Death watch between processes still works. Its notice follows the forged ones.
+        // Remote death watch still works. Its notification arrives after the forged ones.
         attacker.Stop(mortal);
         using var patience = new CancellationTokenSource(Patience);
         var dead = "";
@@ -95,7 +94,7 @@ public sealed class UntrustedModeSpec : IDisposable
             StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "In untrusted mode a PoisonPill should not get in inside a fenced message")]
+    [Fact(DisplayName = "In untrusted mode a PoisonPill inside a fenced message should be rejected")]
     public void A_fenced_poison_pill_should_be_refused_in_untrusted_mode()
     {
         var serializer = new Serialization.ConsensusSerializer(
@@ -105,7 +104,7 @@ public sealed class UntrustedModeSpec : IDisposable
         Assert.Throws<SerializationException>(() => serializer.FromBinary(serializer.ToBinary(fenced), serializer.Manifest(fenced)));
     }
 
-    [Fact(DisplayName = "A process that joins the cluster in a voter's role should not change where that voter says it is")]
+    [Fact(DisplayName = "A process that joins the cluster with a voter's role should not change the address that the voter reports")]
     public async Task A_member_in_a_voters_role_should_not_move_the_voter()
     {
         var voter = await VoterAsync(isUntrusted: true);
@@ -130,7 +129,7 @@ public sealed class UntrustedModeSpec : IDisposable
         Assert.Equal(present, Consensus.Get(voter).Peers.Find(new Core.NodeId("moved")));
     }
 
-    [Theory(DisplayName = "A process outside should deploy an actor as Akka is, and none in untrusted mode")]
+    [Theory(DisplayName = "An outside process should be able to deploy an actor by default, but not in untrusted mode")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_process_outside_should_deploy_no_actor_in_untrusted_mode(bool isUntrusted)
@@ -148,8 +147,7 @@ public sealed class UntrustedModeSpec : IDisposable
             await UntilAsync(() => Deployed.Names.ContainsKey(name));
     }
 
-    [Fact(DisplayName = "In untrusted mode members should join, publish to one another and take locks, and clients outside find the "
-        + "cluster")]
+    [Fact(DisplayName = "In untrusted mode members should join, publish and acquire locks, and outside clients should find the cluster")]
     public async Task In_untrusted_mode_a_cluster_should_work()
     {
         var voter = await VoterAsync(isUntrusted: true);
@@ -191,8 +189,7 @@ public sealed class UntrustedModeSpec : IDisposable
         Assert.Equal("hello", await client.Ask<string>(new ClusterClient.Send("/user/echo", "hello", localAffinity: true), Patience));
     }
 
-    [Fact(DisplayName = "A group that somebody stopped should be started again; a node whose guardian was stopped should say so and vote "
-        + "no more")]
+    [Fact(DisplayName = "A stopped group should be restarted, and a node whose guardian was stopped should report it and stop voting")]
     public async Task What_was_stopped_and_must_not_be_should_be_noticed()
     {
         var voter = await VoterAsync(isUntrusted: false);
@@ -210,7 +207,7 @@ public sealed class UntrustedModeSpec : IDisposable
             StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "The files that a node is started with should say the same as the profile of an application")]
+    [Fact(DisplayName = "The configuration files of a node should match the profile for applications")]
     public async Task The_files_should_say_the_same_as_the_profile()
     {
         var files = ConfigurationFactory.ParseString(await ShippedAsync("remote"));
@@ -238,7 +235,7 @@ public sealed class UntrustedModeSpec : IDisposable
     private static IActorRef Remote(ActorSystem from, ActorSystem to, string path) =>
         ((ExtendedActorSystem)from).Provider.ResolveActorRef(AddressOf(to) + path);
 
-    /// <summary>What a process logs as an error from now on.</summary>
+    /// <summary>Collects the errors that a process logs from now on.</summary>
     private static ConcurrentQueue<string> Errors(ActorSystem system)
     {
         var errors = new ConcurrentQueue<string>();
@@ -279,7 +276,7 @@ public sealed class UntrustedModeSpec : IDisposable
         return system;
     }
 
-    /// <summary>Another process joins the cluster in the role of a voter.</summary>
+    /// <summary>Joins another process to the cluster with the role of a voter.</summary>
     private async Task<Address> JoinAsync(ActorSystem voter, string id)
     {
         var member = Start(voter.Name,
@@ -290,7 +287,7 @@ public sealed class UntrustedModeSpec : IDisposable
         return AddressOf(member);
     }
 
-    // The voter handles the events of the cluster in their order.
+    // The voter handles cluster events in order.
     private async Task UntilEventsAreHandledAsync(ActorSystem voter)
     {
         await JoinAsync(voter, "last");
@@ -339,7 +336,7 @@ public sealed class UntrustedModeSpec : IDisposable
         protected override void OnReceive(object message) => errors.Enqueue($"{((Error)message).Message}");
     }
 
-    /// <summary>Remembers where it came to life.</summary>
+    /// <summary>Records the name with which it was created.</summary>
     public sealed class Deployed : UntypedActor
     {
         public Deployed(string name) => Names[name] = true;

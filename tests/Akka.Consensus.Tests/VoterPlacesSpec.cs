@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>Where voters are and were, in whatever order it is told.</summary>
+/// <summary>The current and former addresses of voters, in whatever order they are reported.</summary>
 public sealed class VoterPlacesSpec
 {
     private static readonly NodeId Voter = new("node-3");
@@ -16,7 +16,7 @@ public sealed class VoterPlacesSpec
 
     public static TheoryData<int> Orders => [.. Enumerable.Range(0, 6)];
 
-    [Theory(DisplayName = "A voter that has come back elsewhere should be known to have, whatever is told first")]
+    [Theory(DisplayName = "A voter that has returned at another address should be detected, in any order of the reports")]
     [MemberData(nameof(Orders))]
     public void A_voter_that_has_come_back_elsewhere_should_be_known_to_have(int order)
     {
@@ -33,7 +33,7 @@ public sealed class VoterPlacesSpec
         Assert.Equal(Voter, _places.VoterAt(Former));
     }
 
-    [Fact(DisplayName = "A voter that is reached at both places, at neither, or only where it was should not be replaced")]
+    [Fact(DisplayName = "A voter should count as replaced only while one of its addresses is reachable and the other is not")]
     public void A_voter_that_is_not_reached_elsewhere_should_not_be_replaced()
     {
         _places.Seen(Voter, Former);
@@ -51,7 +51,7 @@ public sealed class VoterPlacesSpec
         Assert.Empty(_places.Replaced);
     }
 
-    [Fact(DisplayName = "Another voter, or the next process at the same address, should replace nobody")]
+    [Fact(DisplayName = "Another voter, or a new process at the same address, should not count as a replacement")]
     public void Another_voter_should_replace_nobody()
     {
         _places.Seen(Voter, Former);

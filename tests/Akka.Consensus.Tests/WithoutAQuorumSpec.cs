@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests;
 
-/// <summary>One voter that is left of three.</summary>
+/// <summary>Only one of three voters is left.</summary>
 public sealed class WithoutAQuorumSpec : IAsyncLifetime
 {
     private readonly TestCluster _cluster = new();
@@ -12,10 +12,10 @@ public sealed class WithoutAQuorumSpec : IAsyncLifetime
 
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
-    [Fact(DisplayName = "Without a quorum an eventual read should be answered with what was there, and a linearizable one not")]
+    [Fact(DisplayName = "Without a quorum an eventual read should return the last state, and a linearizable read should fail")]
     public async Task An_eventual_read_should_be_answered()
     {
-        // The time to live counts by the log: without a quorum no session ends.
+        // Sessions expire through the log, so none ends without a quorum.
         var locks = _cluster.Client($"contact-points = [\"{_cluster.ContactOf(0)}\"], session-ttl = 1h");
         var held = await locks.Get("left").AcquireAsync(Patience);
         await _cluster.UntilAppliedAsync(0, locks.Seen);

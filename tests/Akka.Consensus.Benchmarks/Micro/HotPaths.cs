@@ -7,7 +7,7 @@ using BenchmarkDotNet.Attributes;
 
 namespace Akka.Consensus.Benchmarks.Micro;
 
-/// <summary>What each voter does for each command.</summary>
+/// <summary>The work that every voter does for each command.</summary>
 [MemoryDiagnoser]
 public class HotPaths
 {

@@ -17,7 +17,7 @@ public class JournalWrites
     private byte[] _row = [];
     private long _number;
 
-    /// <summary>About one command, and about 128.</summary>
+    /// <summary>The size of about one command, and of about 128 commands.</summary>
     [Params(128, 8192)]
     public int Bytes { get; set; }
 

@@ -2,10 +2,10 @@ using Akka.Consensus.Cli;
 
 namespace Akka.Consensus.Benchmarks.Peers;
 
-/// <summary>Nodes as <c>akka-consensus up</c> starts them, and <c>akka-consensus bench locks</c> as their client.</summary>
+/// <summary>Nodes started as by <c>akka-consensus up</c>, with <c>akka-consensus bench locks</c> as the client.</summary>
 internal sealed class AkkaConsensus : LockService
 {
-    // Not the copy beside this program: only the original is compiled ahead of time.
+    // Use the original, not the copy next to this program: only the original is compiled ahead of time.
     private static readonly string Tool =
         Path.GetFullPath("../../../../../src/Akka.Consensus.Cli/bin/Release/net10.0/akka-consensus", AppContext.BaseDirectory);
 

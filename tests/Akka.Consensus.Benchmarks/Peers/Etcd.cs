@@ -8,7 +8,7 @@ using V3Lockpb;
 
 namespace Akka.Consensus.Benchmarks.Peers;
 
-/// <summary>Three members of etcd with its defaults, and its lock service over gRPC, with a lease for each client.</summary>
+/// <summary>Three etcd members with default settings. Clients use the gRPC lock service, with one lease each.</summary>
 internal sealed class Etcd : LockService
 {
     public const string Packages = "etcd-server etcd-client";
@@ -26,7 +26,7 @@ internal sealed class Etcd : LockService
         using var etcd = new EtcdClient(Endpoints);
         var run = Guid.NewGuid();
 
-        // A single client measures failover, and repeats a request as soon as ours does. Many clients wait for each other.
+        // A single client measures failover, so it retries as soon as our client does. Many clients have to wait for each other.
         var timeout = TimeSpan.FromSeconds(clients == 1 ? 0.4 : 30);
         var pairs = await Task.WhenAll(Enumerable.Range(0, clients).Select(async Task<Func<Task>> (client) =>
         {

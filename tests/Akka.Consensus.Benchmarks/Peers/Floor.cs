@@ -5,7 +5,7 @@ using Akka.Consensus.Cli;
 
 namespace Akka.Consensus.Benchmarks.Peers;
 
-/// <summary>What no replicated log can do without on this machine: a sync of the disk, and a round trip between two threads.</summary>
+/// <summary>The minimum cost of any replicated log on this machine: one disk sync and one round trip between two threads.</summary>
 internal static class Floor
 {
     private const int Repeats = 500;

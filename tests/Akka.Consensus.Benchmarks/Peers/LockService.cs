@@ -25,13 +25,13 @@ internal abstract class LockService : IDisposable
         await MeasureAsync(clients: 16, hot: false, seconds: 4 * _members.Count, stop);
     }
 
-    /// <summary>Repeats pairs of acquire and release: for two seconds to warm up, and then for the measured time.</summary>
+    /// <summary>Repeats acquire/release pairs: for two seconds of warm-up, then for the measured time.</summary>
     public abstract Task<BenchJson> MeasureAsync(int clients, bool hot, int seconds, CancellationToken stop);
 
     /// <summary>The command that runs <c>true</c> under a lock; null if the service has none.</summary>
     public virtual string[]? LockCommand => null;
 
-    /// <summary>Waits until a member leads.</summary>
+    /// <summary>Waits until a leader is elected.</summary>
     public async Task<Process> LeaderAsync(CancellationToken stop)
     {
         for (var clock = Stopwatch.StartNew(); clock.Elapsed < Patience; await Task.Delay(200, stop))
@@ -43,7 +43,7 @@ internal abstract class LockService : IDisposable
         throw new TimeoutException($"{GetType().Name} has elected no leader");
     }
 
-    /// <summary>What all members use while something is done.</summary>
+    /// <summary>Measures the CPU time and context switches of all members while a task runs.</summary>
     public async Task<(double CpuMs, double Switches)> CostOfAsync(Task work)
     {
         var (cpu, switches) = (CpuMs(), Switches());
@@ -63,9 +63,9 @@ internal abstract class LockService : IDisposable
         Directory.Delete(Folder, recursive: true);
     }
 
-    /// <summary>Runs a command to its end.</summary>
+    /// <summary>Runs a command to completion.</summary>
     /// <returns>Its output.</returns>
-    /// <exception cref="InvalidOperationException">It has failed.</exception>
+    /// <exception cref="InvalidOperationException">The command failed.</exception>
     public static async Task<string> RunAsync(string[] command, CancellationToken stop)
     {
         using var process = Process.Start(
@@ -83,12 +83,12 @@ internal abstract class LockService : IDisposable
     /// <returns>The command of each member.</returns>
     protected abstract IEnumerable<string[]> Configure();
 
-    /// <summary>The index of the member that leads; null if none does yet.</summary>
+    /// <summary>The index of the leader; null if there is none yet.</summary>
     protected abstract Task<int?> FindLeaderAsync(CancellationToken stop);
 
     private double CpuMs() => _members.Sum(m => m.TotalProcessorTime.TotalMilliseconds);
 
-    // By thread, because the count of a thread is gone when it ends.
+    // Counted per thread, because a thread's counter disappears when the thread ends.
     private Dictionary<string, long> Switches()
     {
         var threads = new Dictionary<string, long>();

@@ -3,7 +3,7 @@ using Akka.Consensus.Cli;
 
 namespace Akka.Consensus.Benchmarks.Peers;
 
-/// <summary>Measures the systems in turn, several times. A machine's speed changes, so ratios are taken within a round.</summary>
+/// <summary>Measures the systems in turn, for several rounds. Machine speed varies, so ratios are computed per round.</summary>
 internal static class PeerComparison
 {
     private const string Ours = "Akka.Consensus";
@@ -86,7 +86,7 @@ internal static class PeerComparison
 
     private static async Task<double> FailoverAsync(LockService service, int signal, CancellationToken stop)
     {
-        // The client may take up to three seconds to start: the signal then still falls into the measured time.
+        // The client can take up to three seconds to start. The signal must still arrive within the measured time.
         var (load, due) = (service.MeasureAsync(clients: 1, hot: false, seconds: 4, stop), Task.Delay(TimeSpan.FromSeconds(5), stop));
         await Task.Delay(TimeSpan.FromSeconds(WarmUpSeconds), stop);
         var leader = await service.LeaderAsync(stop);

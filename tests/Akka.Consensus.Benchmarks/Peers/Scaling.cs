@@ -3,7 +3,7 @@ using ScottPlot;
 
 namespace Akka.Consensus.Benchmarks.Peers;
 
-/// <summary>Draws the throughput of three voters by the number of clients, and the latency of one client by the number of voters.</summary>
+/// <summary>Plots three-voter throughput against the number of clients, and single-client latency against the number of voters.</summary>
 internal static class Scaling
 {
     private static readonly int[] Clients = [1, 4, 16, 64, 256, 1024];

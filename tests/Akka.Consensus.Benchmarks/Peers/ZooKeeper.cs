@@ -4,7 +4,7 @@ using Akka.Consensus.Tests;
 
 namespace Akka.Consensus.Benchmarks.Peers;
 
-/// <summary>Three servers of ZooKeeper with the timeouts of its sample configuration, and Curator's mutex as their client.</summary>
+/// <summary>Three ZooKeeper servers with the timeouts of the sample configuration. Clients use Curator's mutex.</summary>
 internal sealed class ZooKeeper : LockService
 {
     public const string Packages = "zookeeper libcurator-recipes-java default-jdk-headless";

@@ -11,8 +11,8 @@ using Vote = Akka.Consensus.Core.AtomicCommit.Vote;
 namespace Akka.Consensus.Core.Tests.AtomicCommit;
 
 /// <summary>
-/// One participant does not come back. Transactions between the others go on: there is room for two, and what waits for the one that is
-/// away does not fill it.
+/// One participant is permanently down. Transactions between the others continue: the limit is two active transactions, and those that wait
+/// for the missing participant do not count against it.
 /// </summary>
 public sealed class AwayForEverSpec
 {
@@ -27,7 +27,7 @@ public sealed class AwayForEverSpec
 
     public static TheoryData<CommitProtocol> Protocols => [.. Enum.GetValues<CommitProtocol>()];
 
-    [Theory(DisplayName = "Aborts because of a participant that is away should leave nothing behind, and the others go on: ")]
+    [Theory(DisplayName = "Aborts caused by a participant that is down should leave no state and not block other transactions: ")]
     [MemberData(nameof(Protocols))]
     public void Aborts_should_leave_nothing_behind(CommitProtocol protocol)
     {
@@ -50,8 +50,7 @@ public sealed class AwayForEverSpec
         Assert.All(scene.Bank.Plan.Acceptors, node => Assert.Empty(((AcceptorRole)scene.Bank.Acceptor(node).Core!).Votes.Open));
     }
 
-    [Theory(DisplayName = "Commits that wait for one that is away should leave room at the coordinator, and be repeated less and less "
-        + "often: ")]
+    [Theory(DisplayName = "Commits that wait for a participant that is down should not fill the coordinator, and should back off: ")]
     [InlineData(CommitProtocol.TwoPhase)]
     [InlineData(CommitProtocol.ThreePhase)]
     [InlineData(CommitProtocol.PaxosCommit)]
@@ -67,12 +66,11 @@ public sealed class AwayForEverSpec
         for (var now = TimeSpan.Zero; now <= TimeSpan.FromMinutes(1); now += Settings.RetryInterval)
             role.Tick(now, _effects);
 
-        Assert.InRange(_effects.Items.Count(e => e.Message is Decide), 3, 3 * 15); // each of 240 times before
+        Assert.InRange(_effects.Items.Count(e => e.Message is Decide), 3, 3 * 15); // 240 times each without backoff
         TakeSerial(role);
     }
 
-    [Theory(DisplayName = "Commits that wait for one that is away should leave room at a participant that has done them, which says so "
-        + "less and less often: ")]
+    [Theory(DisplayName = "Finished commits should not fill a participant, and their acknowledgements should back off: ")]
     [MemberData(nameof(Protocols))]
     public void Commits_should_leave_room_at_a_participant(CommitProtocol protocol)
     {
@@ -94,7 +92,7 @@ public sealed class AwayForEverSpec
         Assert.IsType<PrepareBranch>(_effects.Items[^1].Outcome);
     }
 
-    [Fact(DisplayName = "A participant should keep no abort that it carried out in the time when that was acknowledged")]
+    [Fact(DisplayName = "A participant should drop finished aborts when it recovers an older checkpoint")]
     public void A_participant_should_keep_no_abort()
     {
         var role = new ParticipantRole("a", Settings, isOneJournal: true);
@@ -106,8 +104,7 @@ public sealed class AwayForEverSpec
         Assert.Empty(role.Branches);
     }
 
-    [Fact(DisplayName = "An acceptor should tell a participant that votes late of an abort, and one whose vote it has forgotten that it "
-        + "knows nothing: both abort")]
+    [Fact(DisplayName = "An acceptor should answer a late vote with the abort, or with Unknown if it has forgotten the transaction")]
     public void An_acceptor_should_tell_of_an_abort()
     {
         var role = new AcceptorRole(Node, Settings with { MaxOutcomes = 1 });
@@ -123,7 +120,7 @@ public sealed class AwayForEverSpec
             _effects.Items.Select(e => e.Message));
     }
 
-    [Theory(DisplayName = "The search for what all who answer have forgotten should end: ")]
+    [Theory(DisplayName = "Resolving a transaction should stop when all nodes that answer have forgotten it: ")]
     [InlineData(CommitProtocol.TwoPhase)]
     [InlineData(CommitProtocol.PaxosCommit)]
     public void The_search_for_what_is_forgotten_should_end(CommitProtocol protocol)
@@ -143,7 +140,7 @@ public sealed class AwayForEverSpec
         Assert.Empty(role.Active);
     }
 
-    [Theory(DisplayName = "A coordinator should take up what an acceptor asks for, also with room for few")]
+    [Theory(DisplayName = "A coordinator should resolve a transaction at an acceptor's request, even with a low MaxActive")]
     [InlineData(1)]
     [InlineData(2)]
     public void A_coordinator_should_take_up_what_an_acceptor_asks_for(int room)
@@ -156,7 +153,7 @@ public sealed class AwayForEverSpec
         Assert.Equal([left], role.Active.Select(c => c.Transaction));
     }
 
-    [Fact(DisplayName = "A participant in doubt should keep a transaction whose coordinator and fellows are silent, and count it")]
+    [Fact(DisplayName = "In-doubt transactions should stay at a participant and count against its limit while nobody answers")]
     public void A_participant_in_doubt_should_keep_a_transaction()
     {
         var role = new ParticipantRole("a", Settings, isOneJournal: true);

@@ -6,14 +6,15 @@ using Accepted = Akka.Consensus.Core.SinglePaxos.Voted;
 namespace Akka.Consensus.Core.Tests.AtomicCommit;
 
 /// <summary>
-/// What a commit costs, counted, next to Gray and Lamport, "Consensus on Transaction Commit" (TODS 2006), §3.3 and §5. They count 3N - 1
-/// messages and N + 1 stable writes for two-phase commit, (N + 1)(F + 3) - 4 and N + F + 1 for Paxos Commit, which is the same for F = 0.
-/// Here a client that has no part in the transaction begins it, so the coordinator asks all N participants, not all but the one who began:
-/// one message more. And a participant sends its vote to all 2F + 1 acceptors at once, not to the F + 1 that are needed while nobody fails.
+/// Counts the cost of a commit and compares it with Gray and Lamport, "Consensus on Transaction Commit" (TODS 2006), §3.3 and §5. They
+/// count 3N - 1 messages and N + 1 stable writes for two-phase commit, and (N + 1)(F + 3) - 4 and N + F + 1 for Paxos Commit, which is the
+/// same for F = 0. There are two differences here. The client that begins the transaction is not a participant, so the coordinator asks all
+/// N participants instead of N - 1: one more message. A participant sends its vote to all 2F + 1 acceptors at once, not only to the F + 1
+/// that are needed when nothing fails.
 /// </summary>
 public sealed class CostSpec
 {
-    [Theory(DisplayName = "Two-phase commit should cost 3N messages and N + 1 writes before the client knows: ")]
+    [Theory(DisplayName = "Two-phase commit should cost 3N messages and N + 1 writes before the client gets the outcome: ")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(5)]
@@ -39,7 +40,7 @@ public sealed class CostSpec
         Assert.Equal(participants + 2 * failures + 1, Writes(scene));
     }
 
-    [Fact(DisplayName = "Paxos Commit with F = 0 should cost what two-phase commit does")]
+    [Fact(DisplayName = "Paxos Commit with F = 0 should cost the same as two-phase commit")]
     public void Paxos_Commit_without_failures_should_cost_what_two_phase_commit_does()
     {
         var (two, paxos) = (Run(CommitProtocol.TwoPhase, 4, 0), Run(CommitProtocol.PaxosCommit, 4, 0));
@@ -56,8 +57,7 @@ public sealed class CostSpec
         Assert.Equal(2 * 4 + 2, Writes(scene));
     }
 
-    [Theory(DisplayName = "An acknowledgement and a leave to forget should come to it for each participant, and a leave for each acceptor "
-        + "elsewhere: ")]
+    [Theory(DisplayName = "Cleanup should cost an Acknowledged and a Forget per participant, and a ForgetVotes per remote acceptor: ")]
     [InlineData(CommitProtocol.TwoPhase, 0, 8)]
     [InlineData(CommitProtocol.ThreePhase, 0, 8)]
     [InlineData(CommitProtocol.PaxosCommit, 1, 10)]
@@ -80,11 +80,11 @@ public sealed class CostSpec
     private static int MessagesOfPhases(Scene scene) => Count(scene, m => m is Prepare or Voted or ProposeVote or Collected or Decide
         or Core.AtomicCommit.ThreePhase.PreCommit or Core.AtomicCommit.ThreePhase.PreCommitAcknowledged);
 
-    /// <summary>Between nodes: what an acceptor says to the leader of its own node costs nothing.</summary>
+    /// <summary>Counts messages between nodes only: a message from an acceptor to the leader on the same node is free.</summary>
     private static int Count(Scene scene, Func<IMessage, bool> which) =>
         scene.Sent.Count(s => which(s.Message) && s.From.Node != scene.Bank.Group.Role(s.To).Node);
 
-    /// <summary>Those that a message of the protocol has waited for.</summary>
+    /// <summary>Counts the writes that a protocol message had to wait for.</summary>
     private static int Writes(Scene scene) =>
         scene.Durable.Count(d => d.Change is Prepared or PreCommitted or TransactionBegun or CommitDecided or AbortDecided or Accepted);
 }

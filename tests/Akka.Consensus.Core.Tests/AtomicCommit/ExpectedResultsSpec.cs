@@ -7,13 +7,13 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.AtomicCommit;
 
-/// <summary>What each protocol keeps, and what it cannot.</summary>
+/// <summary>The properties that each protocol guarantees, and those that it does not.</summary>
 public sealed class ExpectedResultsSpec
 {
     private const ulong Seeds = 50;
 
-    // AC5 after the faults is among what a campaign demands, and AC1 to AC4, P8 and the money are watched at every step.
-    [Theory(DisplayName = "A campaign under faults should keep AC1 to AC5, all money, and what was told: ")]
+    // A campaign checks AC5 after the faults end. It checks AC1 to AC4, P8 and the total balance at every step.
+    [Theory(DisplayName = "A campaign with faults should preserve AC1 to AC5, the total balance and the reported outcomes: ")]
     [InlineData(CommitProtocol.TwoPhase)]
     [InlineData(CommitProtocol.ThreePhase)]
     [InlineData(CommitProtocol.PaxosCommit)]
@@ -26,12 +26,12 @@ public sealed class ExpectedResultsSpec
         Assert.Empty(campaign.Missed);
     }
 
-    [Theory(DisplayName = "The simulator should not blame the protocol for a fenced vote, or for an abort whose reason is not passed on")]
+    [Theory(DisplayName = "The simulator should not report a violation for a fenced vote, or for an abort without its reason")]
     [InlineData(5202)]
     [InlineData(2629)]
     public void The_simulator_should_raise_no_false_alarm(ulong seed) => Assert.Null(new TransactionsSubject(null).Run(seed).Failure);
 
-    [Fact(DisplayName = "2PC AC5 should fail in the crash of the coordinator with participants in doubt, and heal when it is back")]
+    [Fact(DisplayName = "2PC should violate AC5 when the coordinator crashes with participants in doubt, until it restarts")]
     public void AC5_should_fail_in_two_phase_commit_and_heal()
     {
         var scene = WithACrashInDoubt(CommitProtocol.TwoPhase);
@@ -44,7 +44,7 @@ public sealed class ExpectedResultsSpec
         Assert.Equal(Decision.Commit, scene.Answer);
     }
 
-    [Fact(DisplayName = "3PC AC5 should hold in the same crash")]
+    [Fact(DisplayName = "3PC should satisfy AC5 in the crash that blocks 2PC")]
     public void AC5_should_hold_in_three_phase_commit()
     {
         var scene = WithACrashInDoubt(CommitProtocol.ThreePhase);
@@ -54,7 +54,7 @@ public sealed class ExpectedResultsSpec
         Assert.Equal("Commit, Commit, Commit", scene.States);
     }
 
-    [Theory(DisplayName = "3PC AC5 should hold when the coordinator crashes before or after all know that all have voted yes: ")]
+    [Theory(DisplayName = "3PC should satisfy AC5 when the coordinator crashes before or after the pre-commit: ")]
     [InlineData(typeof(Voted), "Abort, Abort, Abort")]
     [InlineData(typeof(PreCommitAcknowledged), "Commit, Commit, Commit")]
     public void AC5_should_hold_in_three_phase_commit_at_each_point(Type received, string expected)
@@ -69,7 +69,7 @@ public sealed class ExpectedResultsSpec
         Assert.Equal(expected.Split(',')[0], scene.Answer.ToString());
     }
 
-    [Fact(DisplayName = "3PC participants that have all crashed in doubt should decide when all are back")]
+    [Fact(DisplayName = "3PC participants that all crashed in doubt should decide once all have restarted")]
     public void All_who_crashed_in_doubt_should_decide_when_all_are_back()
     {
         var scene = new Scene(CommitProtocol.ThreePhase);
@@ -87,8 +87,7 @@ public sealed class ExpectedResultsSpec
         Assert.Equal("Commit, Commit, Commit", scene.States);
     }
 
-    [Fact(DisplayName = "3PC AC1 should fail when the network is divided between those who know that all have voted yes and those who do "
-        + "not")]
+    [Fact(DisplayName = "3PC should violate AC1 when a partition separates pre-committed participants from the others")]
     public void AC1_should_fail_in_three_phase_commit_when_the_network_is_divided()
     {
         var scene = Divided();
@@ -98,7 +97,7 @@ public sealed class ExpectedResultsSpec
         Assert.Equal("AC1", violation.Id);
     }
 
-    [Fact(DisplayName = "3PC participants that have decided differently should keep what they did when the network is whole again")]
+    [Fact(DisplayName = "3PC participants that decided differently should keep their decisions after the partition heals")]
     public void Participants_that_have_decided_differently_should_keep_what_they_did()
     {
         var scene = Divided("AC1", "P8");
@@ -108,7 +107,7 @@ public sealed class ExpectedResultsSpec
         Assert.Equal("Commit, Abort, Abort", scene.States);
     }
 
-    [Fact(DisplayName = "Paxos Commit AC5 should hold in the crash that blocks 2PC")]
+    [Fact(DisplayName = "Paxos Commit should satisfy AC5 in the crash that blocks 2PC")]
     public void AC5_should_hold_in_Paxos_Commit()
     {
         var scene = new Scene(CommitProtocol.PaxosCommit);
@@ -135,7 +134,7 @@ public sealed class ExpectedResultsSpec
         Assert.Equal(expected, scene.States);
     }
 
-    [Theory(DisplayName = "AC3 without faults all that everybody agrees to should be committed, and what one refuses aborted: ")]
+    [Theory(DisplayName = "Without faults, a transaction should commit if all vote yes and abort if one votes no (AC3): ")]
     [InlineData(CommitProtocol.TwoPhase)]
     [InlineData(CommitProtocol.ThreePhase)]
     [InlineData(CommitProtocol.PaxosCommit)]
@@ -148,11 +147,11 @@ public sealed class ExpectedResultsSpec
         Assert.Equal((Decision.Abort, "Abort, Abort, Abort"), (refused.Answer!.Value, refused.States));
     }
 
-    /// <summary>The coordinator crashes when it has stored a commit, and has told nobody.</summary>
+    /// <summary>The coordinator crashes after it stores a commit and before it sends the decision.</summary>
     private static Scene WithACrashInDoubt(CommitProtocol protocol) =>
         new Scene(protocol).CrashAt("n1", (does, _, what) => does == "stored" && what is CommitDecided);
 
-    /// <summary>p2 and p3 are cut off for a time when the coordinator tells the first participant that all have voted yes.</summary>
+    /// <summary>p2 and p3 are partitioned for 30 s when the coordinator sends the first pre-commit.</summary>
     private static Scene Divided(params string[] ignored)
     {
         var scene = new Scene(CommitProtocol.ThreePhase, change: null, ignored);

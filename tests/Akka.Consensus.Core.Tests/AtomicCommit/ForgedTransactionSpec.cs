@@ -10,7 +10,8 @@ using Vote = Akka.Consensus.Core.AtomicCommit.Vote;
 namespace Akka.Consensus.Core.Tests.AtomicCommit;
 
 /// <summary>
-/// Who knows the id and the number of a transaction has put himself into it: of a transaction only who takes part in it speaks.
+/// An attacker who knows the id and nonce of a transaction adds itself to the participant list. Only the real participants may send
+/// messages about a transaction.
 /// </summary>
 public sealed class ForgedTransactionSpec
 {
@@ -24,7 +25,7 @@ public sealed class ForgedTransactionSpec
 
     public static TheoryData<CommitProtocol> Protocols => [.. Enum.GetValues<CommitProtocol>()];
 
-    [Theory(DisplayName = "A participant in doubt should believe nobody who has put himself into its transaction: ")]
+    [Theory(DisplayName = "A participant in doubt should ignore messages with a forged participant list: ")]
     [MemberData(nameof(Protocols))]
     public void A_participant_should_believe_nobody_who_has_put_himself_in(CommitProtocol protocol)
     {
@@ -42,7 +43,7 @@ public sealed class ForgedTransactionSpec
         Assert.Empty(_effects.Items);
     }
 
-    [Theory(DisplayName = "A coordinator should believe nobody who has put himself into its transaction: ")]
+    [Theory(DisplayName = "A coordinator should ignore messages with a forged participant list: ")]
     [MemberData(nameof(Protocols))]
     public void A_coordinator_should_believe_nobody_who_has_put_himself_in(CommitProtocol protocol)
     {
@@ -61,7 +62,7 @@ public sealed class ForgedTransactionSpec
         Assert.Empty(_effects.Items);
     }
 
-    [Fact(DisplayName = "An acceptor should count no votes of a transaction into which somebody has put himself")]
+    [Fact(DisplayName = "An acceptor should not count votes with a forged participant list")]
     public void An_acceptor_should_count_no_votes_of_a_forged_transaction()
     {
         var role = new AcceptorRole(Node, Settings);
@@ -76,8 +77,7 @@ public sealed class ForgedTransactionSpec
         Assert.Equal(New(CommitProtocol.PaxosCommit), Assert.Single(role.Votes.Open));
     }
 
-    [Theory(DisplayName = "Whoever tells a coordinator of transactions with numbers that it never gave out should change nothing for "
-        + "those that it begins: ")]
+    [Theory(DisplayName = "Serial numbers that a coordinator never issued should not affect the transactions that it begins: ")]
     [MemberData(nameof(Protocols))]
     public void Invented_numbers_should_change_nothing(CommitProtocol protocol)
     {
@@ -100,8 +100,7 @@ public sealed class ForgedTransactionSpec
         Assert.Equal(2, _effects.Items.Count(e => e.Message is Prepare));
     }
 
-    [Fact(DisplayName = "An acceptor that has votes of a transaction which its coordinator never numbered should drop them, and count "
-        + "nothing as forgotten")]
+    [Fact(DisplayName = "An acceptor should drop votes with a serial number that was never issued, and mark nothing as forgotten")]
     public void An_acceptor_should_drop_votes_of_an_invented_transaction()
     {
         var role = new AcceptorRole(Node, Settings);
@@ -123,7 +122,7 @@ public sealed class ForgedTransactionSpec
         Assert.False(role.Votes.MayHaveForgotten(New(CommitProtocol.PaxosCommit)));
     }
 
-    [Theory(DisplayName = "An acknowledgement of an unknown transaction should not be answered with a decision to acknowledge: ")]
+    [Theory(DisplayName = "An acknowledgement of an unknown transaction should not be answered with a decision: ")]
     [InlineData(Decision.Commit, 1)]
     [InlineData(Decision.Abort, 0)]
     public void An_acknowledgement_should_not_cause_the_next(Decision decision, int othersTold)

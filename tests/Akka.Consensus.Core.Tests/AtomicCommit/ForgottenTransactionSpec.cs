@@ -10,7 +10,7 @@ using Vote = Akka.Consensus.Core.AtomicCommit.Vote;
 
 namespace Akka.Consensus.Core.Tests.AtomicCommit;
 
-/// <summary>What may have been forgotten nobody guesses at. Here two outcomes are remembered.</summary>
+/// <summary>No role guesses the outcome of a transaction that it may have forgotten. These tests retain two outcomes.</summary>
 public sealed class ForgottenTransactionSpec
 {
     private static readonly NodeId Node = new("n1");
@@ -21,7 +21,7 @@ public sealed class ForgottenTransactionSpec
     private readonly Effects _effects = new();
     private long _requests;
 
-    [Theory(DisplayName = "A participant should not carry out, or refuse, what it may have forgotten: ")]
+    [Theory(DisplayName = "A participant should neither execute nor refuse a transaction that it may have forgotten: ")]
     [InlineData(Vote.Yes)]
     [InlineData(Vote.No)]
     [InlineData(Vote.ReadOnly)]
@@ -42,7 +42,7 @@ public sealed class ForgottenTransactionSpec
         Assert.DoesNotContain(_effects.Items, e => e.Kind is EffectKind.Persist or EffectKind.Tell);
     }
 
-    [Fact(DisplayName = "A participant that has left, with nothing to commit, should not be taken for one in doubt")]
+    [Fact(DisplayName = "A participant that voted read-only should answer Unknown, so that it does not appear to be in doubt")]
     public void A_participant_that_has_left_should_not_be_taken_for_one_in_doubt()
     {
         var role = new ParticipantRole("a", Settings, isOneJournal: true);
@@ -51,7 +51,7 @@ public sealed class ForgottenTransactionSpec
         Assert.IsType<Unknown>(AnswerTo(role, new NeedDecision(New(1))));
     }
 
-    [Fact(DisplayName = "A participant should take a transaction that is younger than all that it has forgotten")]
+    [Fact(DisplayName = "A participant should accept a transaction that is newer than all forgotten ones")]
     public void A_participant_should_take_a_younger_transaction()
     {
         var role = new ParticipantRole("a", Settings, isOneJournal: true);
@@ -63,7 +63,8 @@ public sealed class ForgottenTransactionSpec
         Assert.IsType<PrepareBranch>(Assert.Single(_effects.Items).Outcome);
     }
 
-    [Theory(DisplayName = "A coordinator should neither begin, nor call aborted, what it may have forgotten; if all have, it says so: ")]
+    [Theory(DisplayName =
+        "A coordinator should not begin or abort a possibly forgotten transaction, but report it forgotten if all forgot it: ")]
     [InlineData(true)]
     [InlineData(false)]
     public void A_coordinator_should_neither_begin_nor_call_aborted_what_it_may_have_forgotten(bool runs)
@@ -89,7 +90,7 @@ public sealed class ForgottenTransactionSpec
         Assert.Equal(99, Assert.Single(_effects.Items.Select(e => e.Message).OfType<OutcomeForgotten>()).Number);
     }
 
-    [Fact(DisplayName = "A coordinator should keep, with all else, what it may have forgotten")]
+    [Fact(DisplayName = "A coordinator's checkpoint should record which transactions may have been forgotten")]
     public void A_coordinator_should_keep_what_it_may_have_forgotten()
     {
         var memory = new CoordinatorState(Node, Settings);
@@ -103,7 +104,7 @@ public sealed class ForgottenTransactionSpec
         Assert.False(again.MayHaveForgotten(New(21)));
     }
 
-    [Fact(DisplayName = "An acceptor should keep, with all else, what it may have forgotten")]
+    [Fact(DisplayName = "An acceptor's checkpoint should record which transactions may have been forgotten")]
     public void An_acceptor_should_keep_what_it_may_have_forgotten()
     {
         var memory = new VoteState(Settings);
@@ -123,8 +124,7 @@ public sealed class ForgottenTransactionSpec
         Assert.False(again.MayHaveForgotten(NewPaxos(2001)));
     }
 
-    [Fact(DisplayName = "Of many coordinators the marks should be as few as there is room for, and no transaction that was forgotten be "
-        + "taken for a new one")]
+    [Fact(DisplayName = "Forgotten serial numbers of many coordinators should use bounded space and never appear new")]
     public void Marks_of_many_coordinators_should_be_few()
     {
         var forgotten = new ForgottenSerials();
@@ -137,7 +137,7 @@ public sealed class ForgottenTransactionSpec
         Assert.False(forgotten.MayInclude(new SerialNumber(new NodeId("x1"), 2)));
     }
 
-    [Fact(DisplayName = "Two leaders of Paxos Commit that refuse each other at every turn should give way for a random time")]
+    [Fact(DisplayName = "Two Paxos Commit leaders that preempt each other should back off for a random time")]
     public void Two_leaders_that_refuse_each_other_should_give_way()
     {
         var waits = Enumerable.Range(1, 2).Select(seed => WaitAfterRefusal((ulong)seed)).ToList();
@@ -146,7 +146,7 @@ public sealed class ForgottenTransactionSpec
         Assert.NotEqual(waits[0], waits[1]);
     }
 
-    /// <summary>How long a leader that was refused asks for no further promise, to the millisecond.</summary>
+    /// <summary>The time, to the millisecond, that a rejected leader waits before its next prepare.</summary>
     private TimeSpan WaitAfterRefusal(ulong seed)
     {
         var role = new CoordinatorRole(Node, [Node], Settings, new CoordinatorState(Node, Settings), seed);
@@ -166,7 +166,7 @@ public sealed class ForgottenTransactionSpec
         }
     }
 
-    [Fact(DisplayName = "What was never begun should be called aborted at once")]
+    [Fact(DisplayName = "A transaction that was never begun should be reported as aborted at once")]
     public void What_was_never_begun_should_be_called_aborted_at_once()
     {
         var role = NewCoordinators();
@@ -175,7 +175,7 @@ public sealed class ForgottenTransactionSpec
         Assert.Equal(Decision.Abort, Assert.Single(_effects.Items.Select(e => e.Message).OfType<Outcome>()).Decision);
     }
 
-    [Fact(DisplayName = "A coordinator should keep no more requests waiting than it has room for, and none for ever")]
+    [Fact(DisplayName = "A coordinator should limit the number of waiting requests and expire them")]
     public void A_coordinator_should_keep_no_more_requests_waiting_than_it_has_room_for()
     {
         var role = NewCoordinators();
@@ -190,7 +190,7 @@ public sealed class ForgottenTransactionSpec
         Assert.Equal(0, role.Waiting);
     }
 
-    [Fact(DisplayName = "An acceptor should take no part in what it may have forgotten")]
+    [Fact(DisplayName = "An acceptor should not take part in a transaction that it may have forgotten")]
     public void An_acceptor_should_take_no_part_in_what_it_may_have_forgotten()
     {
         var role = NewAcceptor();
@@ -205,7 +205,7 @@ public sealed class ForgottenTransactionSpec
         Assert.Equal(2, _effects.Items.Count);
     }
 
-    [Fact(DisplayName = "An acceptor that is never told that votes may be forgotten should have their transaction finished")]
+    [Fact(DisplayName = "An acceptor that never receives ForgetVotes should ask the coordinator to finish the transaction")]
     public void An_acceptor_that_is_never_told_should_have_the_transaction_finished()
     {
         var role = NewAcceptor();
@@ -219,8 +219,7 @@ public sealed class ForgottenTransactionSpec
             Assert.Single(_effects.Items.Select(e => (e.To, e.Message as NeedDecision))));
     }
 
-    [Fact(DisplayName = "A participant of Paxos Commit in doubt should abort when a majority of acceptors does not know its transaction, "
-        + "and not before")]
+    [Fact(DisplayName = "A Paxos Commit participant in doubt should abort only when a majority of acceptors answers Unknown")]
     public void A_participant_in_doubt_should_abort_when_a_majority_does_not_know()
     {
         var role = new ParticipantRole("a", Settings, isOneJournal: true);
@@ -236,7 +235,7 @@ public sealed class ForgottenTransactionSpec
         Assert.Equal(Decision.Abort, Assert.Single(_effects.Items.Select(e => e.Outcome).OfType<FinishBranch>()).Decision);
     }
 
-    [Fact(DisplayName = "A coordinator that has called a transaction unknown should not begin it after a crash")]
+    [Fact(DisplayName = "A coordinator that reported a transaction as unknown should not begin it after a crash")]
     public void What_was_called_unknown_should_not_be_begun_after_a_crash()
     {
         var role = NewCoordinators();
@@ -264,7 +263,7 @@ public sealed class ForgottenTransactionSpec
         Assert.Equal(serials[^1], Assert.IsType<CoordinatorCheckpoint>(_effects.Items[^1].Event).Round);
     }
 
-    [Fact(DisplayName = "A leader of Paxos Commit that cannot decide should stop telling others to wait")]
+    [Fact(DisplayName = "A Paxos Commit leader that cannot decide should stop sending Waiting")]
     public void A_leader_that_cannot_decide_should_stop_telling_others_to_wait()
     {
         var role = NewCoordinators();

@@ -10,7 +10,7 @@ public sealed class HeldKeysSpec
 
     private readonly HeldKeys _keys = new();
 
-    [Theory(DisplayName = "A key with two holders should be free when both have let go, whoever came first and whoever goes first")]
+    [Theory(DisplayName = "A key with two holders should be free after both release it, in any order")]
     [InlineData(true, true)]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -28,7 +28,7 @@ public sealed class HeldKeysSpec
         Assert.Null(_keys.HolderOf("b"));
     }
 
-    [Fact(DisplayName = "Readers should keep writers from a key, and not each other")]
+    [Fact(DisplayName = "Readers of a key should block writers, but not other readers")]
     public void Readers_should_keep_writers_from_a_key()
     {
         _keys.Hold(One, ["a"], isShared: true);

@@ -6,7 +6,7 @@ using Vote = Akka.Consensus.Core.AtomicCommit.Vote;
 
 namespace Akka.Consensus.Core.Tests.AtomicCommit;
 
-/// <summary>A commit or vote whose write seemed to fail can land after a restart, unless a new row takes its place.</summary>
+/// <summary>A commit or vote whose write appeared to fail can become durable after a restart, unless a new row replaces it.</summary>
 public sealed class LateCommitSpec
 {
     [Fact]

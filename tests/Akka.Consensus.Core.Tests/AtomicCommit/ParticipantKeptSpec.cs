@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.AtomicCommit;
 
-/// <summary>A participant that writes all it remembers in one event.</summary>
+/// <summary>A participant's checkpoint holds its whole state in one event.</summary>
 public sealed class ParticipantKeptSpec
 {
     private const string Name = "a";
@@ -15,7 +15,7 @@ public sealed class ParticipantKeptSpec
     private readonly Effects _effects = new();
     private readonly ParticipantRole _role = NewRole();
 
-    [Fact(DisplayName = "What is kept should be all that the events come to, whatever was recovered before")]
+    [Fact(DisplayName = "Recovering a checkpoint should give the same state as replaying the events, whatever was recovered before")]
     public void What_is_kept_should_be_all_that_the_events_come_to()
     {
         foreach (var protocol in Enum.GetValues<CommitProtocol>())
@@ -57,8 +57,7 @@ public sealed class ParticipantKeptSpec
         AssertSame(_role.Keep(), fromKept.Keep());
     }
 
-    [Fact(DisplayName = "A participant that was kept should answer as before: what it refused, what it left, and what it is in doubt "
-        + "about")]
+    [Fact(DisplayName = "A participant recovered from a checkpoint should repeat its no, read-only and yes votes")]
     public void A_participant_that_was_kept_should_answer_as_before()
     {
         var (refused, left, inDoubt) = (New("refused"), New("left"), New("in doubt"));

@@ -6,8 +6,8 @@ using Akka.Consensus.Simulation.Transactions;
 namespace Akka.Consensus.Core.Tests.AtomicCommit;
 
 /// <summary>
-/// A scripted run: nothing goes wrong but what the script says, of which AC3 does not know. One client, one transaction, coordinated on
-/// node n1.
+/// A scripted run with one client and one transaction, coordinated on node n1. Only scripted faults occur. The AC3 oracle does not know
+/// about them, so it is off.
 /// </summary>
 internal sealed class Scene
 {
@@ -20,14 +20,14 @@ internal sealed class Scene
         var plan = TransactionsPlan.None with { Protocol = protocol };
         plan = change?.Invoke(plan) ?? plan;
         var world = new World(seed: 1, plan.Faults, new Trace()) { Oracles = Oracles.AllBut([.. ignored, "AC3"]) };
-        Bank = new Bank(world, plan, TransactionCores.Sound);
+        Bank = new Bank(world, plan, TransactionCores.Correct);
         Bank.Group.Observers.Add(_script);
         foreach (var node in world.All)
             node.Start();
         Pass(0.3);
     }
 
-    /// <summary>Something has happened: a message was sent or taken, or an event is durable, of this role.</summary>
+    /// <summary>Matches a point in the run: a role sent or received a message, or one of its events became durable.</summary>
     public delegate bool Moment(string does, RoleHost role, object what);
 
     public Bank Bank { get; }
@@ -38,12 +38,12 @@ internal sealed class Scene
 
     public List<(RoleHost Role, IEvent Change)> Durable => _script.Durable;
 
-    /// <summary>What the client was told; null for nothing yet.</summary>
+    /// <summary>The decision that the client received; null if there is none yet.</summary>
     public Decision? Answer => Bank.Answers.Find(a => a.Request is Run)?.Decision;
 
     private TransactionFacts.Fact Fact => Bank.Facts.Of(Transaction);
 
-    /// <summary>The client asks for something in which everybody takes part.</summary>
+    /// <summary>The client starts a transaction that involves all participants.</summary>
     public Scene Begin(int refusals = 0, double timeout = 3)
     {
         var names = Bank.Plan.ParticipantNames;
@@ -73,7 +73,7 @@ internal sealed class Scene
         return this;
     }
 
-    /// <summary>Once, at a moment, a node crashes: nothing that it would say now leaves it.</summary>
+    /// <summary>Crashes a node the first time that a moment matches. Messages that it sends in that step are lost.</summary>
     public Scene CrashAt(string node, Moment moment) => At(moment, () =>
     {
         foreach (var other in Bank.World.All.Where(n => n.Name != node))
@@ -81,14 +81,14 @@ internal sealed class Scene
         Bank.World.Schedule.After(0, () => Node(node).Crash());
     });
 
-    /// <summary>Once, at a moment, something is done.</summary>
+    /// <summary>Runs an action the first time that a moment matches.</summary>
     public Scene At(Moment moment, Action action)
     {
         _script.Waiting.Add((moment, action));
         return this;
     }
 
-    /// <summary>For so many seconds nothing passes between two groups of nodes.</summary>
+    /// <summary>Partitions two groups of nodes for the given number of seconds.</summary>
     public void Divide(IEnumerable<string> left, IEnumerable<string> right, double seconds)
     {
         foreach (var (one, other) in left.SelectMany(l => right.Select(r => (Node(l).Number, Node(r).Number))))
@@ -98,7 +98,7 @@ internal sealed class Scene
         }
     }
 
-    /// <summary>How far a participant has come: <c>in doubt</c>, <c>Commit</c>, <c>Abort</c>, or <c>not asked</c>; <c>down</c>.</summary>
+    /// <summary>The state of a participant: <c>in doubt</c>, <c>Commit</c>, <c>Abort</c>, <c>not asked</c> or <c>down</c>.</summary>
     public string StateOf(string participant)
     {
         if (!Node(participant).IsUp)
@@ -108,7 +108,7 @@ internal sealed class Scene
         return Fact.Refused.Contains(participant) ? "Abort" : Fact.Prepared.Contains(participant) ? "in doubt" : "not asked";
     }
 
-    /// <summary>What all participants have come to, with commas between them.</summary>
+    /// <summary>The states of all participants, separated by commas.</summary>
     public string States => string.Join(", ", Transaction.Participants.Select(StateOf));
 
     private sealed class Script : Observer

@@ -4,11 +4,10 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.AtomicCommit;
 
-/// <summary>Clients ask the other voters what became of a transaction while its coordinator is silent, and only then.</summary>
+/// <summary>Clients ask the other voters for the outcome of a transaction only while its coordinator does not respond.</summary>
 public sealed class SilentCoordinatorSpec
 {
-    [Fact(DisplayName = "A client whose coordinator dies for good should hear from the others what became of its transaction, by Paxos "
-        + "Commit")]
+    [Fact(DisplayName = "With Paxos Commit, a client whose coordinator stays down should get the outcome from the other voters")]
     public void A_client_should_hear_from_the_others()
     {
         var scene = new Scene(CommitProtocol.PaxosCommit);
@@ -20,7 +19,7 @@ public sealed class SilentCoordinatorSpec
         Assert.Equal((Decision.Commit, "Commit, Commit, Commit"), (scene.Answer, scene.States));
     }
 
-    [Fact(DisplayName = "A transaction should be begun through another voter when the first is silent")]
+    [Fact(DisplayName = "A transaction should begin through another voter when the first does not respond")]
     public void A_transaction_should_be_begun_through_another_voter()
     {
         var scene = new Scene(CommitProtocol.TwoPhase).Crash("n1");
@@ -31,7 +30,7 @@ public sealed class SilentCoordinatorSpec
         Assert.Equal(new NodeId("n2"), Assert.IsType<Run>(scene.Bank.Answers[0].Request).Transaction.Coordinator);
     }
 
-    [Theory(DisplayName = "Who asks another voter about a transaction whose participants are slow should not be the end of it: ")]
+    [Theory(DisplayName = "Asking another voter for the outcome should not abort a transaction with slow participants: ")]
     [InlineData(CommitProtocol.TwoPhase)]
     [InlineData(CommitProtocol.ThreePhase)]
     [InlineData(CommitProtocol.PaxosCommit)]
@@ -48,7 +47,7 @@ public sealed class SilentCoordinatorSpec
         Assert.DoesNotContain(scene.Sent, s => s.Message is NeedDecision && s.To.Role == Role.Participant);
     }
 
-    [Fact(DisplayName = "A transaction that another voter began to finish before it died should end long before its timeout")]
+    [Fact(DisplayName = "A transaction should end long before its timeout when the voter that took it over crashes")]
     public void A_transaction_should_end_when_the_voter_that_took_over_dies()
     {
         var scene = new Scene(CommitProtocol.PaxosCommit, plan => plan with { WorkMax = 5 * Schedule.Second });

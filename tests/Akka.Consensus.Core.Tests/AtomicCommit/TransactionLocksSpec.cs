@@ -10,7 +10,7 @@ public sealed class TransactionLocksSpec
 
     private readonly TransactionLocks _locks = new();
 
-    [Fact(DisplayName = "Locks should be held from the vote until the decision, and the transaction end when they are released")]
+    [Fact(DisplayName = "Locks should be held from the vote until the decision, and their release should end the transaction")]
     public void Locks_should_be_held_from_the_vote_until_the_decision()
     {
         Assert.Equal([LocksTask.Acquire], Call(e => _locks.Prepare(Id, e)));
@@ -19,7 +19,7 @@ public sealed class TransactionLocksSpec
         Assert.Equal([LocksTask.Finish], Call(e => _locks.Released(Id, e)));
     }
 
-    [Fact(DisplayName = "Locks that cannot be had, or are lost at once, should be a no")]
+    [Fact(DisplayName = "Locks that are refused, or lost at once, should cause a no vote")]
     public void Locks_that_cannot_be_had_should_be_a_no()
     {
         Call(e => _locks.Prepare(Id, e));
@@ -28,7 +28,7 @@ public sealed class TransactionLocksSpec
         Assert.Equal([LocksTask.VoteNo, LocksTask.Release], Call(e => _locks.Acquired(Id, areHeld: false, e)));
     }
 
-    [Theory(DisplayName = "Locks that come after the abort should be released, and nobody vote")]
+    [Theory(DisplayName = "Locks granted after the abort should be released without a vote")]
     [InlineData(true)]
     [InlineData(false)]
     public void Locks_that_come_after_the_abort_should_be_released(bool areHeld)
@@ -47,7 +47,7 @@ public sealed class TransactionLocksSpec
         Assert.Equal([LocksTask.Finish], Call(e => _locks.Refused(Id, "cancelled", e)));
     }
 
-    [Fact(DisplayName = "A transaction of a former life should end at once, for its locks were lost with that")]
+    [Fact(DisplayName = "A transaction of an earlier incarnation should end at once, because its locks are already lost")]
     public void A_transaction_of_a_former_life_should_end_at_once() =>
         Assert.Equal([LocksTask.Finish], Call(e => _locks.Finish(Id, e)));
 

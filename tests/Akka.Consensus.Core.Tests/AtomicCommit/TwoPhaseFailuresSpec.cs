@@ -4,9 +4,8 @@ using Xunit;
 namespace Akka.Consensus.Core.Tests.AtomicCommit;
 
 /// <summary>
-/// What becomes of two-phase commit when the coordinator fails, a participant fails, both do, or neither, at each point where it makes a
-/// difference. Three participants; the one that fails is p1. Those that fail come back after 10 s; the client fails with the coordinator,
-/// and does not come back to ask again.
+/// The outcome of two-phase commit when the coordinator, a participant, both or neither fail, at each point that matters. There are three
+/// participants, and p1 is the one that fails. Failed nodes restart after 10 s. The client fails with the coordinator and never retries.
 /// </summary>
 public sealed class TwoPhaseFailuresSpec
 {
@@ -26,19 +25,19 @@ public sealed class TwoPhaseFailuresSpec
         ["acknowledges"] = (does, role, what) => does == "stored" && role.Address.Name == "p1" && what is BranchDecided,
     };
 
-    [Theory(DisplayName = "Two-phase commit with failures should end like this: ")]
+    [Theory(DisplayName = "Two-phase commit should reach the expected states during and after each failure: ")]
 
     // Neither fails.
     [InlineData("never", "never", "Commit, Commit, Commit", "Commit, Commit, Commit")]
 
-    // The coordinator fails. Before it has decided, participants that voted yes are blocked; it comes back, remembers nothing, and that is
-    // an abort.
+    // The coordinator fails. If it has not decided, participants that voted yes are blocked. It restarts without a record of the
+    // transaction, which means abort.
     [InlineData("before it asks", "never", "not asked, not asked, not asked", "not asked, not asked, not asked")]
     [InlineData("before it has all votes", "never", "in doubt, in doubt, in doubt", "Abort, Abort, Abort")]
     [InlineData("before it tells a commit", "never", "in doubt, in doubt, in doubt", "Commit, Commit, Commit")]
     [InlineData("before it is acknowledged", "never", "Commit, Commit, Commit", "Commit, Commit, Commit")]
 
-    // A participant fails. Without its vote the others are not committed; with it they are, and it hears so when it is back.
+    // A participant fails. Without its vote, the others abort. With its vote, they commit, and it learns that after its restart.
     [InlineData("never", "before it votes", "down, Abort, Abort", "not asked, Abort, Abort")]
     [InlineData("never", "before it tells its vote", "down, Abort, Abort", "Abort, Abort, Abort")]
     [InlineData("never", "before it hears the decision", "down, Commit, Commit", "Commit, Commit, Commit")]
@@ -67,7 +66,7 @@ public sealed class TwoPhaseFailuresSpec
         Assert.Equal((meanwhile, finally_), (states, scene.States));
     }
 
-    [Fact(DisplayName = "A participant in doubt should abort when a fellow has not voted, though the coordinator is away")]
+    [Fact(DisplayName = "A participant in doubt should abort when another has not voted, even if the coordinator is down")]
     public void A_participant_in_doubt_should_abort_when_a_fellow_has_not_voted()
     {
         var scene = new Scene(CommitProtocol.TwoPhase);
@@ -79,7 +78,7 @@ public sealed class TwoPhaseFailuresSpec
         Assert.Equal("Abort, Abort, Abort", scene.States);
     }
 
-    [Fact(DisplayName = "A client that asks again after a crash should not begin once more what was aborted")]
+    [Fact(DisplayName = "A client's retry after a coordinator crash should not begin an aborted transaction again")]
     public void A_client_that_asks_again_should_not_begin_once_more_what_was_aborted()
     {
         var scene = new Scene(CommitProtocol.TwoPhase);

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Authorization;
 
-/// <summary>What is let in from whom.</summary>
+/// <summary>Which messages are accepted from which senders.</summary>
 public sealed class SenderCheckSpec
 {
     private const string OtherParticipant = "akka.tcp://shop@10.0.0.1:4053/user/account";
@@ -16,7 +16,7 @@ public sealed class SenderCheckSpec
     private static readonly Transaction Transfer = new(new TransactionId("transfer"), 7, CommitProtocol.TwoPhase, Node, [OtherParticipant],
         [], Serial: 1);
 
-    /// <summary>Every message that a core can be sent, but what clients say.</summary>
+    /// <summary>Every message that a core can receive, except client messages.</summary>
     public static TheoryData<Type> MessagesOfVoters =>
         [.. typeof(IMessage).Assembly.GetTypes()
             .Where(t => t.IsAssignableTo(typeof(IMessage)) && t is { IsAbstract: false, IsInterface: false }

@@ -3,23 +3,25 @@ using Akka.Consensus.Checkers;
 
 namespace Akka.Consensus.Core.Tests.Checkers;
 
-/// <summary>Tries every order of a tiny history: too slow for anything else, and too simple to be wrong.</summary>
+/// <summary>Tries every order of a tiny history. Too slow for larger ones, but simple enough to trust.</summary>
 internal static class BruteForce
 {
     public static bool IsLinearizable<TState, TOp>(IModel<TState, TOp> model, IReadOnlyList<Operation<TOp>> operations)
         where TState : IEquatable<TState>? => IsLinearizable(model, operations, model.Initial);
 
-    /// <summary>Whether there is an order that begins in a state.</summary>
+    /// <summary>Whether a valid order exists from the given initial state.</summary>
     public static bool IsLinearizable<TState, TOp>(IModel<TState, TOp> model, IReadOnlyList<Operation<TOp>> operations, TState state)
         where TState : IEquatable<TState>? => Orders(model, operations, state, Operation.Never).Any();
 
     /// <summary>
-    /// The states in which the object can be at a time, when all that returned before has taken effect, and nothing called since.
+    /// The possible states at a given time: all operations that returned earlier have taken effect, and none called later has.
     /// </summary>
     public static IEnumerable<TState> StatesAt<TState, TOp>(IModel<TState, TOp> model, IReadOnlyList<Operation<TOp>> operations, long time)
         where TState : IEquatable<TState>? => Orders(model, operations, model.Initial, time).Distinct();
 
-    /// <summary>The last state of every order of the operations that returned before a time, and any of those called before it.</summary>
+    /// <summary>
+    /// The final state of every order of all operations that returned before a time, plus any subset of those pending then.
+    /// </summary>
     private static IEnumerable<TState> Orders<TState, TOp>(
         IModel<TState, TOp> model, IReadOnlyList<Operation<TOp>> operations, TState initial, long time)
         where TState : IEquatable<TState>?
@@ -55,7 +57,7 @@ internal static class BruteForce
     }
 }
 
-/// <summary>A model as it is to a checker that knows nothing of it: without whatever it knows of whole histories.</summary>
+/// <summary>Wraps a model and hides its whole-history analysis from the checker.</summary>
 internal sealed class Plain<TState, TOp>(IModel<TState, TOp> model) : IModel<TState, TOp>
     where TState : IEquatable<TState>?
 {

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Checkers;
 
-/// <summary>The <c>check</c> command, on recorded histories whose names tell what they are of, and what is to be found.</summary>
+/// <summary>The <c>check</c> command, run on recorded histories. Each file name gives the model and the expected verdict.</summary>
 public sealed class CheckCommandSpec
 {
     private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "testdata", "histories");
@@ -26,7 +26,7 @@ public sealed class CheckCommandSpec
         Assert.Equal(verdict == "illegal", output.Contains("the smallest window that shows it: lines ", StringComparison.Ordinal));
     }
 
-    [Fact(DisplayName = "An illegal history should be explained by the smallest window: what was possible before, and what is not")]
+    [Fact(DisplayName = "An illegal history should be explained by the smallest window, the possible states and the failing operation")]
     public void An_illegal_history_should_be_explained()
     {
         var (_, output, _) = Check(Path.Combine(Folder, "mutex.illegal.two-holders.jsonl"), "--model", "mutex");
@@ -36,10 +36,10 @@ public sealed class CheckCommandSpec
         Assert.Contains("<- possible in no state that can be reached", output, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A search that may take no time should end with exit code 2, and say why")]
+    [Fact(DisplayName = "A search that hits its time limit should exit with code 2 and report the reason")]
     public void A_search_without_time_should_be_unknown()
     {
-        // As many changes in one direction as in the other, and one more: the read is wrong, but to know it takes every order.
+        // The changes form whole cycles plus one step, so the read is wrong. The checker must try every order to prove that.
         var changes = Enumerable.Range(1, 61).Select(i => (Process: i, Value: i % 3 == 0 ? "[2,0]" : i % 3 == 1 ? "[0,1]" : "[1,2]"))
             .ToList();
         var file = Temporary(Line(0, "invoke", "write", "0") + Line(0, "ok", "write", "0")
@@ -85,7 +85,7 @@ public sealed class CheckCommandSpec
         Assert.Single(error.Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries));
     }
 
-    [Fact(DisplayName = "A file that is not there should be refused by its name")]
+    [Fact(DisplayName = "A missing file should be reported by name")]
     public void A_file_that_is_not_there_should_be_refused()
     {
         var (exitCode, _, error) = Check("no-such-history.jsonl", "--model", "mutex");

@@ -12,7 +12,7 @@ internal enum CounterRequest
 
 internal readonly record struct CounterOp(CounterRequest Request, long Amount);
 
-/// <summary>A counter that can be added to, taken from if it holds enough, set, and read: operations of every effect.</summary>
+/// <summary>A counter with add, take (if the value is large enough), set and read. It covers every kind of state effect.</summary>
 internal sealed class CounterModel : IModel<long, CounterOp>
 {
     public long Initial => 0;

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Checkers;
 
-/// <summary>The checker and its explanations against a judge that tries every order.</summary>
+/// <summary>Compares the checker and its counterexamples with a brute-force search of every order.</summary>
 public sealed class EveryOrderSpec
 {
     private const ulong Seeds = 3000;
@@ -61,7 +61,7 @@ public sealed class EveryOrderSpec
             BruteForce.IsLinearizable(model, Rest(why.Window, s.Done, end), s.State),
             $"{seed}: an order of the window begins in {s.State}"));
 
-        // What else is said holds for one order of what happens at one time; the judge knows none.
+        // The remaining checks depend on how simultaneous events are ordered, which the brute-force search does not define.
         if (history.Count(o => o.Call == why.Unexplained.Call || o.Return == why.Unexplained.Call || o.Call == end || o.Return == end) > 1)
             return;
         var before = history.Where(o => o.Call < end && o != why.Unexplained)
@@ -76,7 +76,7 @@ public sealed class EveryOrderSpec
     private static List<Operation<TOp>> OpenAt<TState, TOp>(Counterexample<TState, TOp> why) =>
         [.. why.Window.Where(o => o.Call < why.Unexplained.Call)];
 
-    /// <summary>The operations that are not done; those that return after a time need not take effect.</summary>
+    /// <summary>The operations that are not done yet. Those that return after the given time need not take effect.</summary>
     private static List<Operation<TOp>> Rest<TOp>(IReadOnlyList<Operation<TOp>> window, IReadOnlyList<Operation<TOp>> done, long time)
     {
         var rest = window.ToList();

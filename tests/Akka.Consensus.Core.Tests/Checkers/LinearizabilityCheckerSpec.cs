@@ -88,7 +88,7 @@ public sealed class LinearizabilityCheckerSpec
         var illegal = legal.ToList();
         illegal[late] = illegal[late] with { Content = RegisterOp.Read(-1) };
 
-        // However busy the machine is.
+        // A generous limit, so that a busy machine does not fail the test.
         var limits = CheckLimits.Default with { Time = TimeSpan.FromHours(1) };
         Assert.Equal(Verdict.Legal, LinearizabilityChecker.Check(Register, legal, limits).Verdict);
         var result = LinearizabilityChecker.Check(Register, illegal, limits);
@@ -138,7 +138,7 @@ public sealed class LinearizabilityCheckerSpec
     }
 
     /// <summary>
-    /// Forty concurrent additions with all sums different, and a read that none of them explains: more orders than anyone can try.
+    /// Forty concurrent additions whose sums all differ, and a read that matches none of the sums. There are too many orders to try.
     /// </summary>
     private static List<Operation<CounterOp>> Endless() =>
     [
@@ -146,7 +146,7 @@ public sealed class LinearizabilityCheckerSpec
         new(0, new CounterOp(CounterRequest.Read, 1), 0, 100),
     ];
 
-    /// <summary>Processes that each do one thing after another to a register; 0 values means that each write has its own.</summary>
+    /// <summary>A history of sequential processes on one register. With 0 values, every write has a unique value.</summary>
     private static List<Operation<RegisterOp<int>>> Run(int operations, int processes, int values)
     {
         var random = new Prng(1);

@@ -5,22 +5,22 @@ using Operations = System.Collections.Generic.List<Akka.Consensus.Checkers.Opera
 
 namespace Akka.Consensus.Core.Tests.Checkers;
 
-/// <summary>The sequential and the causal checker against judges that follow the definitions, order by order, on tiny histories.</summary>
+/// <summary>Compares the sequential and causal checkers with brute-force implementations of the definitions, on tiny histories.</summary>
 public sealed class OrderCheckerSpec
 {
     private const ulong Seeds = 4000;
     private const int LeastOfEither = 300;
     private const int Initial = 0;
 
-    [Fact(DisplayName = "The sequential checker should agree with a judge that tries every order")]
+    [Fact(DisplayName = "The sequential checker should agree with a brute-force search of every order")]
     public void The_sequential_checker_should_agree_with_every_order() =>
         Compare(history => SequentialChecker.Check(history, Initial).Verdict, HasOrder);
 
-    [Fact(DisplayName = "The causal checker should agree with a judge that tries every order of what each read knew of")]
+    [Fact(DisplayName = "The causal checker should agree with a brute-force search of every order of each read's causal past")]
     public void The_causal_checker_should_agree_with_the_definition() =>
         Compare(history => CausalChecker.Check(history, Initial).Verdict, IsCausal);
 
-    [Fact(DisplayName = "A history may be causal and not sequential: two processes see two concurrent writes in different orders")]
+    [Fact(DisplayName = "Two processes that see concurrent writes in different orders should be causal but not sequential")]
     public void Causal_should_be_weaker_than_sequential()
     {
         Operations history = [Of(0, Access.Write("x", 1), 0), Of(1, Access.Write("x", 2), 1),
@@ -30,7 +30,7 @@ public sealed class OrderCheckerSpec
         Assert.Equal(Verdict.Illegal, SequentialChecker.Check(history, Initial).Verdict);
     }
 
-    [Fact(DisplayName = "An effect that is seen without its cause should be named: the read, what it saw, what hides it")]
+    [Fact(DisplayName = "A read that sees an effect without its cause should be reported with the write that it missed")]
     public void An_effect_without_its_cause_should_be_named()
     {
         Operations history = [Of(0, Access.Write("x", 1), 0), Of(1, Access.Read("x", 1), 1), Of(1, Access.Write("y", 2), 2),
@@ -43,11 +43,11 @@ public sealed class OrderCheckerSpec
         Assert.Equal([history[4], history[0]], result.Anomaly.Operations);
     }
 
-    [Fact(DisplayName = "A history should be found illegal by search, where either order of two writes explains all that was read but for "
-        + "what follows from it")]
+    [Fact(DisplayName = "The search should find a history illegal when both orders of two writes lead to a contradiction")]
     public void What_no_read_alone_shows_should_be_found_by_search()
     {
-        // If 2 comes before 1, then 2 and 3 each overwrite what the other is yet to read: neither can be first. If after 1, so do 4 and 5.
+        // If x=2 is written before x=1, processes 2 and 3 each overwrite a value that the other has yet to read, so neither can go first.
+        // In the other order, the same is true of processes 4 and 5.
         (string Key, bool IsWrite, int Value)[][] lines =
         [
             [("a", true, 1), ("b", true, 1), ("x", true, 1)],
@@ -67,7 +67,7 @@ public sealed class OrderCheckerSpec
             Assert.Equal(Verdict.Legal, SequentialChecker.Check([.. history.Where(o => o.Process != silent)], Initial).Verdict));
     }
 
-    [Fact(DisplayName = "A value that nobody wrote should be found out of thin air")]
+    [Fact(DisplayName = "A read of a value that was never written should be reported as a thin-air read")]
     public void A_value_that_nobody_wrote_should_be_found()
     {
         Operations history = [Of(0, Access.Write("x", 1), 0), Of(1, Access.Read("x", 7), 1)];
@@ -76,7 +76,7 @@ public sealed class OrderCheckerSpec
         Assert.Equal(BadPattern.ThinAirRead, SequentialChecker.Check(history, Initial).Anomaly!.Pattern);
     }
 
-    [Fact(DisplayName = "A value that is written twice, or initial, and a process that does two things at once, should be refused")]
+    [Fact(DisplayName = "Duplicate values, writes of the initial value and overlapping operations of one process should be refused")]
     public void What_the_checkers_cannot_judge_should_be_refused()
     {
         Refused([Of(0, Access.Write("x", 1), 0), Of(1, Access.Write("x", 1), 1)]);
@@ -106,7 +106,7 @@ public sealed class OrderCheckerSpec
     }
 
     /// <summary>
-    /// Every read is explained by an order of what happened before it: its process's past, and the past of what that read.
+    /// Whether every read is explained by some order of its causal past: its process's earlier operations and the writes that they read.
     /// </summary>
     private static bool IsCausal(Operations history)
     {
@@ -116,7 +116,7 @@ public sealed class OrderCheckerSpec
                 .Any(order => Answers(history, order, only: read)));
     }
 
-    /// <summary>Process order and who read from whom, closed; null if it has a cycle, or if a value came from nowhere.</summary>
+    /// <summary>The transitive closure of program order and reads-from; null if it has a cycle or a read value was never written.</summary>
     private static bool[,]? CausalOrder(Operations history)
     {
         var count = history.Count;
@@ -154,7 +154,7 @@ public sealed class OrderCheckerSpec
             && history[a].Call < history[b].Call)
             .Any(order => order.All(read => Answers(history, order, read)));
 
-    /// <summary>Whether one read answers with what was written last before it in an order.</summary>
+    /// <summary>Whether one read returns the last value written before it in the given order.</summary>
     private static bool Answers(Operations history, List<int> order, int only)
     {
         var read = history[only].Content;

@@ -5,15 +5,15 @@ using Akka.Consensus.Simulation;
 namespace Akka.Consensus.Core.Tests.Checkers;
 
 /// <summary>
-/// Tiny histories: operations take effect on a real object at random moments, and here and there one is answered wrongly. About as many
-/// should be illegal as legal, and mostly for one small reason.
+/// Generates tiny histories: operations take effect on a real object at random times, and a few get a wrong answer. About half of the
+/// histories should be illegal, most of them for one small reason.
 /// </summary>
 internal static class RandomHistories
 {
     private const int MostOperations = 8;
     private const int Span = 14;
 
-    /// <param name="seed">The same gives the same history.</param>
+    /// <param name="seed">The same seed gives the same history.</param>
     /// <param name="areDistinct">Whether no value is set twice.</param>
     public static List<Operation<RegisterOp<int>>> OfRegister(ulong seed, bool areDistinct)
     {

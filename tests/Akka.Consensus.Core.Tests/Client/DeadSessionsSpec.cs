@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Client;
 
-/// <summary>What a client does about a session that it has lost and the cluster has not.</summary>
+/// <summary>How a client handles a session that it considers lost while the cluster still has it open.</summary>
 public sealed class DeadSessionsSpec
 {
     private static readonly ClientSettings Settings = new() { SessionTimeToLive = TimeSpan.FromSeconds(10) };

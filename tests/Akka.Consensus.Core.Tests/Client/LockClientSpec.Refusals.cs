@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Client;
 
-// What the client does when the group, or the client itself, refuses something.
+// How the client handles requests that the group, or the client itself, refuses.
 public sealed partial class LockClientSpec
 {
     [Fact]
@@ -92,7 +92,7 @@ public sealed partial class LockClientSpec
         Assert.Equal([new NotAcquired(1, AcquireFailure.TooManyInGroup) { Limit = TableLimit.BytesOfSession }], Told());
     }
 
-    [Fact(DisplayName = "Who waits for a session that the group has no room for should be told which limit was reached")]
+    [Fact(DisplayName = "An acquire that gets no session because of a limit should report which limit was reached")]
     public void Who_gets_no_session_should_be_told_the_limit()
     {
         _client.Acquire(_now, 1, new Acquire("x", true), new AcquireTerms { Timeout = TimeSpan.FromSeconds(1) }, _effects);
@@ -107,7 +107,7 @@ public sealed partial class LockClientSpec
         Assert.Equal([new NotAcquired(1, AcquireFailure.TooManySessions) { Limit = TableLimit.SessionsOfClient }], Told());
     }
 
-    [Fact(DisplayName = "Who is no operator should be told so, and what is asked next should not wait for what was refused")]
+    [Fact(DisplayName = "A request from a non-operator should fail with NotPermitted and not block later requests")]
     public void Who_is_no_operator_should_be_told_so()
     {
         Open();

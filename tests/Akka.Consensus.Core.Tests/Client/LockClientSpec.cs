@@ -142,7 +142,7 @@ public sealed partial class LockClientSpec
         Assert.IsType<CancelAcquire>(Assert.Single(Requests()).Body);
     }
 
-    [Fact(DisplayName = "Who does not want to wait long should hear whether somebody has the lock, though the answer takes longer")]
+    [Fact(DisplayName = "An acquire with a short timeout should wait for the group's first answer, even if that takes longer")]
     public void Who_does_not_want_to_wait_long_should_hear_whether_somebody_has_it()
     {
         Open();
@@ -164,8 +164,7 @@ public sealed partial class LockClientSpec
             ], Told());
     }
 
-    [Fact(DisplayName = "A group that does not answer for as long as an answer may take should be unavailable, however short the wait in "
-        + "line was to be")]
+    [Fact(DisplayName = "An acquire should fail as Unavailable after AnswerWithin, however short its wait timeout is")]
     public void A_group_that_does_not_answer_should_be_unavailable()
     {
         Acquire(1, waitFor: 0.05);
@@ -228,8 +227,7 @@ public sealed partial class LockClientSpec
         Assert.Equal(RoleAddress.Proposer(LockClient.AnyNode), Assert.Single(_effects.Items, e => e.Message is ClientCommands).To);
     }
 
-    [Fact(DisplayName = "Who loses a lock because an operator ended the session should be told by whom, and the next acquire should open "
-        + "another session")]
+    [Fact(DisplayName = "A session ended by an operator should report the operator, and the next acquire should open a new one")]
     public void Who_loses_a_session_to_an_operator_should_be_told()
     {
         Hold(1, sequence: 1, token: 30);
@@ -248,7 +246,7 @@ public sealed partial class LockClientSpec
         Assert.IsType<OpenSession>(Assert.Single(Commands()));
     }
 
-    [Fact(DisplayName = "Who takes something away should open a session as an operator, and nobody else")]
+    [Fact(DisplayName = "Only a revocation should open a session as an operator")]
     public void Who_takes_something_away_should_open_a_session_as_an_operator()
     {
         _client.Revoke(_now, 1, new EndSession(new SessionId(3), "me"), TimeSpan.FromSeconds(1), _effects);
@@ -262,7 +260,7 @@ public sealed partial class LockClientSpec
         Assert.False(Commands().OfType<OpenSession>().Single().IsOperators);
     }
 
-    [Fact(DisplayName = "Who ends a session should be told whether it was open")]
+    [Fact(DisplayName = "Ending a session should report whether it was open")]
     public void Who_ends_a_session_should_be_told_whether_it_was_open()
     {
         Open();
@@ -292,7 +290,7 @@ public sealed partial class LockClientSpec
             _effects.Items.Select(e => (e.To.Node, e.Message!.GetType().Name)));
     }
 
-    /// <summary>Operation 900 opens the session and is taken back, so that the sequence numbers of a test begin at 1.</summary>
+    /// <summary>Operation 900 opens the session and is cancelled, so that the sequence numbers of a test begin at 1.</summary>
     private void Open()
     {
         Acquire(900);

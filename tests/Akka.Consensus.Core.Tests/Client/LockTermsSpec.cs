@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Client;
 
-/// <summary>How long a client holds a lock, where, and what it does when one is taken from it.</summary>
+/// <summary>How long and in which session a client holds a lock, and how it handles a revocation.</summary>
 public sealed class LockTermsSpec
 {
     private static readonly ClientSettings Settings = new();
@@ -16,7 +16,7 @@ public sealed class LockTermsSpec
     private readonly Effects _effects = new();
     private TimeSpan _now = TimeSpan.FromSeconds(100);
 
-    [Fact(DisplayName = "A lock should be lost when it has been held for as long as it may be, and the group be told so at once")]
+    [Fact(DisplayName = "A lock should be lost at its maximum hold time, and the loss reported to the group at once")]
     public void A_lock_should_be_lost_after_its_maximum_hold()
     {
         Hold(new AcquireTerms { MaxHold = TimeSpan.FromSeconds(2) });
@@ -32,7 +32,7 @@ public sealed class LockTermsSpec
         Assert.Empty(Told());
     }
 
-    [Fact(DisplayName = "A lock that is given back after it was held for too long should be lost, though nobody has looked yet")]
+    [Fact(DisplayName = "A lock released after its maximum hold time should count as lost, even before the next tick")]
     public void A_lock_that_is_given_back_too_late_should_be_lost()
     {
         Hold(new AcquireTerms { MaxHold = TimeSpan.FromSeconds(2) });
@@ -45,8 +45,7 @@ public sealed class LockTermsSpec
         Assert.Equal(new Release("x", 1, new FencingToken(30)) { IsLost = true }, Assert.Single(Asked()));
     }
 
-    [Theory(DisplayName = "A session should not be closed before the group knows which of its locks were held for too long: they would be "
-        + "free at once")]
+    [Theory(DisplayName = "A session should report locks held too long before it closes, because closing would free them at once")]
     [InlineData(true)]
     [InlineData(false)]
     public void A_session_should_not_be_closed_before_its_losses_are_known(bool isNoticedBefore)
@@ -83,7 +82,7 @@ public sealed class LockTermsSpec
         Assert.DoesNotContain(Commands(), c => c is CloseSession);
     }
 
-    [Fact(DisplayName = "A lock should be lost when the part is of which it is more, however long it may be held by itself")]
+    [Fact(DisplayName = "A lock should be lost at the deadline of the lock that it upgrades, whatever its own maximum hold time")]
     public void A_lock_should_be_lost_when_its_part_is()
     {
         Hold(new AcquireTerms { MaxHold = TimeSpan.FromSeconds(5), HoldUntil = _now + TimeSpan.FromSeconds(2) });
@@ -95,7 +94,7 @@ public sealed class LockTermsSpec
         Assert.Equal([new Lost(1, LossReason.HeldTooLong)], Told());
     }
 
-    [Fact(DisplayName = "An owner that has lost a lock should wait for none any more, and leave the lines before the next is served")]
+    [Fact(DisplayName = "An owner that loses a lock should cancel its queued acquires before the lock is released")]
     public void An_owner_that_has_lost_a_lock_should_wait_for_none()
     {
         Hold(new AcquireTerms { MaxHold = TimeSpan.FromSeconds(2) });
@@ -120,7 +119,7 @@ public sealed class LockTermsSpec
         Assert.Equal(new Release("x", 2, new FencingToken(31)), Assert.Single(Asked()));
     }
 
-    [Fact(DisplayName = "The longest durations should be no limits: a lock be waited for, and held, for as long as anybody likes")]
+    [Fact(DisplayName = "TimeSpan.MaxValue should mean no limit, for both timeouts and hold times")]
     public void The_longest_durations_should_be_no_limits()
     {
         Hold(new AcquireTerms { Timeout = TimeSpan.MaxValue, MaxHold = TimeSpan.MaxValue });
@@ -134,7 +133,7 @@ public sealed class LockTermsSpec
         Assert.Equal(Session, _client.Session);
     }
 
-    [Fact(DisplayName = "Locks that are taken away while nothing is answered should count until they are: no more is asked than may be")]
+    [Fact(DisplayName = "Revocations should count against MaxOperations until they are answered, even after they time out")]
     public void What_is_taken_away_should_count_until_it_is_answered()
     {
         var settings = Settings with { MaxOperations = 3 };
@@ -157,7 +156,7 @@ public sealed class LockTermsSpec
         Assert.DoesNotContain(Told(), t => t is ForceReleaseEnded);
     }
 
-    [Fact(DisplayName = "A lock that was taken away should be lost once, with who did it, and the group be shown that the client knows")]
+    [Fact(DisplayName = "A revoked lock should be reported lost once, with the operator's name, and be released")]
     public void A_lock_that_was_taken_away_should_be_lost()
     {
         Hold(default);
@@ -171,7 +170,7 @@ public sealed class LockTermsSpec
         Assert.Empty(Told());
     }
 
-    [Fact(DisplayName = "A lock that was taken away before the client knew that it had it should be no lock")]
+    [Fact(DisplayName = "A lock revoked before its grant arrives should not be acquired")]
     public void A_lock_that_was_taken_away_before_the_grant_was_told_should_be_none()
     {
         Ask(default);
@@ -182,7 +181,7 @@ public sealed class LockTermsSpec
         Assert.Equal([new NotAcquired(1, AcquireFailure.Revoked) { Detail = "ops" }], Told());
     }
 
-    [Fact(DisplayName = "A re-entrant acquire after the session was lost should fail, and not begin in the next session")]
+    [Fact(DisplayName = "A re-entrant acquire after session loss should fail instead of opening a new session")]
     public void A_re_entrant_acquire_after_session_loss_should_fail()
     {
         Hold(default);
@@ -196,7 +195,7 @@ public sealed class LockTermsSpec
         Assert.Empty(_effects.Items.Select(e => e.Message).OfType<ClientCommands>());
     }
 
-    [Fact(DisplayName = "A place in line should be told")]
+    [Fact(DisplayName = "A queued acquire should report its position")]
     public void A_place_in_line_should_be_told()
     {
         Ask(default);

@@ -8,7 +8,7 @@ public sealed class QueriesSpec
     private static readonly ClientId Self = new("client");
     private static readonly RoleAddress Best = RoleAddress.Proposer(new NodeId("best"));
 
-    [Fact(DisplayName = "A question for one node should go to that node, again too, and not make the client look for another")]
+    [Fact(DisplayName = "A query for a specific node should be sent and retried only there, without causing a node switch")]
     public void A_question_for_one_node_should_go_to_that_node()
     {
         var queries = new Queries(new ClientSettings());
@@ -24,8 +24,7 @@ public sealed class QueriesSpec
         }
     }
 
-    [Fact(DisplayName = "A question for any node should go where it is best answered, and when it goes out again, the client looks for "
-        + "another")]
+    [Fact(DisplayName = "A query for any node should go to the preferred node, and its retry should cause a node switch")]
     public void A_question_for_any_node_should_go_where_it_is_best_answered()
     {
         var queries = new Queries(new ClientSettings());

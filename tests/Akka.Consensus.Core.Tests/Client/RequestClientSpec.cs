@@ -6,7 +6,7 @@ using Read = Akka.Consensus.Core.SinglePaxos.Read;
 
 namespace Akka.Consensus.Core.Tests.Client;
 
-/// <summary>Requests that may be sent any number of times.</summary>
+/// <summary>Requests that are safe to retry any number of times.</summary>
 public sealed class RequestClientSpec
 {
     private static readonly ClientSettings Settings = new() { RetryInterval = TimeSpan.FromMilliseconds(400) };
@@ -31,7 +31,7 @@ public sealed class RequestClientSpec
         Assert.Empty(Tick(800));
     }
 
-    [Fact(DisplayName = "A request with the longest timeout should wait for as long as it takes")]
+    [Fact(DisplayName = "A request with a timeout of TimeSpan.MaxValue should never time out")]
     public void A_request_with_the_longest_timeout_should_wait()
     {
         _client.Ask(Ms(5), [new(Learner, new Read(new ClientId("c"), 1, "colour"))], TimeSpan.MaxValue, _effects);
@@ -41,7 +41,7 @@ public sealed class RequestClientSpec
         Assert.Equal(1, _client.Count);
     }
 
-    [Fact(DisplayName = "An answer should count once, and one that nobody waits for not at all")]
+    [Fact(DisplayName = "Duplicate and unexpected answers should be ignored")]
     public void An_answer_should_count_once()
     {
         Ask(1, timeout: 1000);
@@ -53,7 +53,7 @@ public sealed class RequestClientSpec
         Assert.Single(Take());
     }
 
-    [Fact(DisplayName = "A request that is not answered in time should be given up, and not sent any more")]
+    [Fact(DisplayName = "A request that times out should fail and not be sent again")]
     public void A_request_that_is_not_answered_in_time_should_be_given_up()
     {
         Ask(1, timeout: 1000);
@@ -63,7 +63,7 @@ public sealed class RequestClientSpec
         Assert.Empty(Tick(2000));
     }
 
-    [Fact(DisplayName = "A request that was refused for want of room, and never answered, should say so; a later one not")]
+    [Fact(DisplayName = "A request that times out after an Overloaded reply should report the overload, and a later one should not")]
     public void A_request_that_was_refused_should_say_so()
     {
         Ask(1, timeout: 1000);
@@ -76,7 +76,7 @@ public sealed class RequestClientSpec
         Assert.Equal(new NotReplied(2, WasOverloaded: false), Assert.Single(Tick(3000)).Outcome);
     }
 
-    [Fact(DisplayName = "That one request was refused should not be told of another that is asked later, though the first still waits")]
+    [Fact(DisplayName = "An Overloaded reply should not be reported for a later request, even while the first is pending")]
     public void A_refusal_should_not_be_told_of_a_later_request()
     {
         _client.Ask(Ms(0), [new(Learner, new Read(new ClientId("c"), 1, "colour"))], TimeSpan.MaxValue, _effects);
@@ -87,8 +87,7 @@ public sealed class RequestClientSpec
         Assert.Contains(new NotReplied(2, WasOverloaded: false), Tick(1000).Select(e => e.Outcome));
     }
 
-    [Fact(DisplayName = "Whoever leaves two questions unanswered should be passed by: the others are asked in turn, and then the first "
-        + "again")]
+    [Fact(DisplayName = "A request should move to the next target, round-robin, after two unanswered attempts")]
     public void A_silent_one_should_be_passed_by()
     {
         var questions = AskThree();
@@ -99,7 +98,7 @@ public sealed class RequestClientSpec
         Assert.Equal([questions[0], questions[1], questions[1], questions[2], questions[2], questions[0], questions[0]], asked);
     }
 
-    [Theory(DisplayName = "Whoever says that a request is under way, or that there is too much to do, should be asked on, and nobody else")]
+    [Theory(DisplayName = "A request should stay with a target that answers UnderWay or Overloaded")]
     [InlineData(true)]
     [InlineData(false)]
     public void Who_is_not_silent_should_be_asked_on(bool isAtIt)
@@ -113,7 +112,7 @@ public sealed class RequestClientSpec
         }
     }
 
-    [Fact(DisplayName = "A request that was cancelled should not be sent any more, and its answer be nobody's")]
+    [Fact(DisplayName = "A cancelled request should not be sent again, and its answer should be ignored")]
     public void A_cancelled_request_should_not_be_sent_any_more()
     {
         _client.Ask(Ms(0), [new(Learner, new Read(new ClientId("c"), 1, "colour"))], TimeSpan.MaxValue, _effects);

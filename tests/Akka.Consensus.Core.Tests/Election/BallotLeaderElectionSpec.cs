@@ -103,7 +103,7 @@ public sealed class BallotLeaderElectionSpec
         Assert.Equal(leader, group.LeaderOf(leader, (leader + 1) % 3 + 1));
     }
 
-    /// <summary>OmniPaxos §2.1: the leader has lost the quorum but lives; one node is still linked to a quorum.</summary>
+    /// <summary>OmniPaxos §2.1: the leader is alive but has lost its quorum. One node is still connected to a quorum.</summary>
     [Fact]
     public void Under_quorum_loss_the_one_node_that_is_linked_to_a_quorum_should_take_over()
     {
@@ -125,7 +125,7 @@ public sealed class BallotLeaderElectionSpec
         Assert.Equal(hub, group.LeaderOf(1, 2, 3, 4, 5));
     }
 
-    /// <summary>OmniPaxos §2.2: the old leader is gone, and of the others only one hears a quorum.</summary>
+    /// <summary>OmniPaxos §2.2: the old leader is gone, and only one other node is connected to a quorum.</summary>
     [Fact]
     public void In_a_constrained_election_the_only_candidate_should_win()
     {
@@ -147,7 +147,7 @@ public sealed class BallotLeaderElectionSpec
         Assert.Equal(hub, group.LeaderOf([.. Enumerable.Range(1, 5).Where(m => m != leader)]));
     }
 
-    /// <summary>OmniPaxos §2.3: three nodes in a row, whose ends do not hear each other. Leadership must not go to and fro.</summary>
+    /// <summary>OmniPaxos §2.3: three nodes form a chain whose ends are not connected. Leadership must not flap.</summary>
     [Fact]
     public void In_a_chain_the_leader_should_stay()
     {

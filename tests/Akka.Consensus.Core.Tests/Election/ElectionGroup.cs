@@ -3,7 +3,7 @@ using Akka.Consensus.Core.Election;
 
 namespace Akka.Consensus.Core.Tests.Election;
 
-/// <summary>Elections without logs, linked by a network whose links can be cut. One tick is a tenth of the election timeout.</summary>
+/// <summary>Elections without logs, on a network whose links can be cut. One tick is a tenth of the election timeout.</summary>
 internal sealed class ElectionGroup
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
@@ -53,10 +53,10 @@ internal sealed class ElectionGroup
 
     public void Heal() => _cut.Clear();
 
-    /// <summary>The journal of a member hangs.</summary>
+    /// <summary>Makes the journal of a member hang.</summary>
     public void Stall(int member) => _stalled.Add(member);
 
-    /// <summary>The member that all of these follow contentedly; null if they do not agree.</summary>
+    /// <summary>The leader that all given members follow and are content with; null if they disagree.</summary>
     public int? LeaderOf(params int[] members)
     {
         var leaders = members.Select(m => this[m].IsContent ? this[m].Leader : Ballot.Zero).Distinct().ToList();

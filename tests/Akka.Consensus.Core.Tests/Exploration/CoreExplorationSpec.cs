@@ -9,7 +9,7 @@ public sealed class CoreExplorationSpec
 {
     private const int Empty = LogPaxosSpec.Empty;
 
-    /// <summary>The larger worlds are explored by the command.</summary>
+    /// <summary>Larger scopes are left to the <c>explore</c> command.</summary>
     private const int MostStates = 300_000;
 
     [Theory]
@@ -56,7 +56,7 @@ public sealed class CoreExplorationSpec
         Assert.Equal(result.Expected, result.Reached);
     }
 
-    /// <summary>What Paxos.tla does not know of: were it not lost, the cores would not keep to it.</summary>
+    /// <summary>Paxos.tla does not model this case. If the lower vote were not hidden, the cores would violate the specification.</summary>
     [Fact]
     public void A_vote_for_the_empty_log_should_hide_a_vote_of_a_lower_ballot()
     {

@@ -108,7 +108,7 @@ public sealed class ExploreCommandSpec
         return (ExploreReports.All(published, cores, output), output.ToString());
     }
 
-    /// <summary>Promises, and never votes.</summary>
+    /// <summary>An acceptor that promises but never votes.</summary>
     private sealed class Mute : LogCores
     {
         public override Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>

@@ -10,7 +10,7 @@ public sealed class ExplorerSpec
     {
         var explored = Explorer.Run(new Jugs(forbidden: -1));
 
-        // All the states but those in which both jugs are neither empty nor full.
+        // All states except those in which both jugs are partly full.
         Assert.Equal(16, explored.Distinct);
         Assert.Equal(16 * 6, explored.Steps);
         Assert.Null(explored.Counterexample);
@@ -89,7 +89,7 @@ public sealed class ExplorerSpec
             Assert.Equal(n == 11 ? 0 : n % 7 + 1, fields[n].Get(state));
     }
 
-    /// <summary>A jug of three litres and one of five, a well, and the question how to measure four.</summary>
+    /// <summary>The water jug puzzle: measure four litres with a three-litre jug and a five-litre jug.</summary>
     private sealed class Jugs(int forbidden, bool hasWrongStep = false) : ISpec
     {
         private static readonly string[] Names = ["fill small", "fill big", "empty small", "empty big", "small to big", "big to small"];

@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.Tests.Exploration;
 
 public sealed class RegisterExplorationSpec
 {
-    [Theory(DisplayName = "Every step of a register's cores should be one of Paxos.tla, and they should reach all its states")]
+    [Theory(DisplayName = "Every step of the register cores should be a step of Paxos.tla, and they should reach all its states")]
     [InlineData(1, 1, 41)]
     [InlineData(1, 2, 73)]
     [InlineData(2, 1, 1_681)]
@@ -21,7 +21,7 @@ public sealed class RegisterExplorationSpec
         Assert.Equal((states, states), (result.Reached, result.Expected));
     }
 
-    [Fact(DisplayName = "A proposer that uses one ballot after another, and restarts, should keep to Paxos.tla")]
+    [Fact(DisplayName = "A proposer that uses successive ballots and restarts should conform to Paxos.tla")]
     public void A_proposer_that_restarts_should_keep_to_the_specification()
     {
         var result = Run(new RegisterScope(new PaxosSpec(3, 2, 2)) { Leaders = 1 });
@@ -30,7 +30,7 @@ public sealed class RegisterExplorationSpec
         Assert.Equal(result.Expected, result.Reached);
     }
 
-    [Theory(DisplayName = "What leaves before it is durable should be found out")]
+    [Theory(DisplayName = "The explorer should detect a message that is sent before its state is durable")]
     [MemberData(nameof(WhatLeavesTooEarly))]
     public void What_leaves_before_it_is_durable_should_be_found_out(object wrong)
     {
@@ -39,7 +39,7 @@ public sealed class RegisterExplorationSpec
         Assert.StartsWith("P8", counterexample.Wrong, StringComparison.Ordinal);
     }
 
-    [Theory(DisplayName = "What is no step of Paxos should be found out")]
+    [Theory(DisplayName = "The explorer should detect a step that Paxos does not allow")]
     [MemberData(nameof(WhatIsNoStep))]
     public void What_is_no_step_of_Paxos_should_be_found_out(object wrong, int ballots, int values, int leaders, string expected)
     {
@@ -54,7 +54,7 @@ public sealed class RegisterExplorationSpec
         Assert.StartsWith(expected, counterexample.Wrong, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A proposer that calls chosen what too few have accepted should be found out")]
+    [Fact(DisplayName = "The explorer should detect a proposer that reports a value as chosen without a quorum")]
     public void A_proposer_that_calls_chosen_what_is_not_should_be_found_out()
     {
         var counterexample = Explore(new RegisterScope(new PaxosSpec(3, 1,

@@ -22,7 +22,7 @@ public sealed class SpecificationSpec
     }
 
     /// <summary>
-    /// The manifests of github.com/tlaplus/Examples give these as TLC does, which counts the first state among the steps.
+    /// The numbers come from the manifests of github.com/tlaplus/Examples. Like TLC, they count the initial state as a step.
     /// </summary>
     [Theory]
     [InlineData("Paxos.tla, 1 acceptor, 2 ballots, 1 value", 82, 9)]
@@ -72,8 +72,8 @@ public sealed class SpecificationSpec
         Assert.StartsWith("AC1", Explorer.Run(new Unreliable()).Counterexample!.Wrong, StringComparison.Ordinal);
 
     /// <summary>
-    /// Paxos on logs differs from Paxos.tla only where somebody votes for the empty log: without that the states are the same, but for
-    /// the proposals of the empty log, which are left out.
+    /// Paxos on logs differs from Paxos.tla only when an acceptor votes for the empty log. Otherwise the states are the same, except for
+    /// proposals of the empty log, which this test leaves out.
     /// </summary>
     [Theory]
     [InlineData(1, 2)]

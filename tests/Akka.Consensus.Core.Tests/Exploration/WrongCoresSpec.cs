@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Exploration;
 
-/// <summary>The explorer is itself tested: it must find out cores that are known to be wrong.</summary>
+/// <summary>Tests the explorer itself: it must detect cores with known bugs.</summary>
 public sealed class WrongCoresSpec
 {
     [Theory]

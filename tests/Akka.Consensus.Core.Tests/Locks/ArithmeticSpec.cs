@@ -4,12 +4,12 @@ using static Akka.Consensus.Core.Tests.Locks.TableOfLocks;
 
 namespace Akka.Consensus.Core.Tests.Locks;
 
-/// <summary>Numbers at the end of their range: permits, durations.</summary>
+/// <summary>Extreme values of permits and durations.</summary>
 public sealed class ArithmeticSpec
 {
     private readonly TableOfLocks _locks = new();
 
-    [Theory(DisplayName = "A semaphore should grant no more permits than it has, whatever the sum of what is asked for")]
+    [Theory(DisplayName = "A semaphore should never grant more permits than it has, even if the requested sum overflows")]
     [InlineData(2_000_000_000, 1_500_000_000, 1_500_000_000)]
     [InlineData(int.MaxValue, int.MaxValue, int.MaxValue)]
     [InlineData(int.MaxValue, int.MaxValue, 1)]
@@ -24,7 +24,7 @@ public sealed class ArithmeticSpec
         Assert.Equal([waiting], _locks.Served);
     }
 
-    [Fact(DisplayName = "Two who could never hold together should be found in a circle, however many permits they want")]
+    [Fact(DisplayName = "A deadlock over permits should be detected, however large the counts are")]
     public void A_deadlock_over_many_permits_should_be_found()
     {
         _locks.Hold(1, Permits(1_500_000_000, 2_000_000_000, party: 1));
@@ -34,7 +34,7 @@ public sealed class ArithmeticSpec
         Assert.IsType<Deadlock>(_locks.Ask(2, Permits(1_500_000_000, 2_000_000_000, party: 1)).Answer);
     }
 
-    [Fact(DisplayName = "A delay of more than a day should be refused, and nothing be held")]
+    [Fact(DisplayName = "A delay that is negative or longer than a day should be refused without granting the lock")]
     public void A_delay_of_more_than_a_day_should_be_refused()
     {
         Assert.IsType<BadName>(_locks.Ask(1, Whole() with { Delay = TimeSpan.FromDays(1) + TimeSpan.FromTicks(1) }).Answer);
@@ -45,7 +45,7 @@ public sealed class ArithmeticSpec
         _locks.Hold(1, Whole() with { Delay = TimeSpan.FromDays(1) });
     }
 
-    [Fact(DisplayName = "A leader should live with any delay that stands in the log, and keep the lock back for ever if it never ends")]
+    [Fact(DisplayName = "A leader should tolerate any delay in the log, and never end an infinite one")]
     public void A_leader_should_live_with_any_delay()
     {
         var monitor = new DelayMonitor();

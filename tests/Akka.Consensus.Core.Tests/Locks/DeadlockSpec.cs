@@ -4,12 +4,12 @@ using static Akka.Consensus.Core.Tests.Locks.TableOfLocks;
 
 namespace Akka.Consensus.Core.Tests.Locks;
 
-/// <summary>The request that closes a circle is refused; no other is.</summary>
+/// <summary>Only the request that closes a wait-for cycle is refused.</summary>
 public sealed class DeadlockSpec
 {
     private readonly TableOfLocks _locks = new();
 
-    [Fact(DisplayName = "Two owners who want each other's locks should be a deadlock, spelled out")]
+    [Fact(DisplayName = "Two owners that wait for each other's locks should get a deadlock that describes the cycle")]
     public void Two_owners_should_be_a_deadlock()
     {
         _locks.Hold(1, Whole("a", party: 1));
@@ -26,12 +26,12 @@ public sealed class DeadlockSpec
         Assert.Equal([waiting], _locks.Served);
     }
 
-    [Fact(DisplayName = "A circle of many owners, some of whom only stand in line, should be found")]
+    [Fact(DisplayName = "A cycle of many owners should be detected, even with other waiters queued between them")]
     public void A_circle_of_many_should_be_found()
     {
         for (var i = 1; i <= 5; i++)
             _locks.Hold(i, Whole($"lock {i}", party: 1));
-        _locks.Wait(9, Whole("lock 2")); // has no name of its own, holds nothing, and stands between owners 1 and 2
+        _locks.Wait(9, Whole("lock 2")); // has no owner, holds nothing, and is queued between owners 1 and 2
         for (var i = 1; i <= 4; i++)
             _locks.Wait(i, Whole($"lock {i + 1}", party: 1));
 
@@ -41,8 +41,7 @@ public sealed class DeadlockSpec
             Assert.Contains($"owner 1 of client {i} waits for 'lock {i % 5 + 1}'", deadlock.Cycle, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "Two who share a lock and want all of it should be a deadlock, and the first should get it when the second gives "
-        + "up its part")]
+    [Fact(DisplayName = "Two readers that both upgrade should deadlock, and the first should win when the second releases")]
     public void Two_upgrades_should_be_a_deadlock()
     {
         _locks.Hold(1, Part(party: 1));
@@ -55,7 +54,7 @@ public sealed class DeadlockSpec
         Assert.Equal([all], _locks.Served);
     }
 
-    [Fact(DisplayName = "An owner that waits for permits it holds itself should be a deadlock")]
+    [Fact(DisplayName = "An owner that waits for permits that it holds itself should get a deadlock")]
     public void Permits_of_ones_own_should_be_a_deadlock()
     {
         _locks.Hold(1, Permits(2, 2, party: 1));
@@ -63,7 +62,7 @@ public sealed class DeadlockSpec
         Assert.IsType<Deadlock>(_locks.Ask(1, Permits(1, 2, party: 1)).Answer);
     }
 
-    [Fact(DisplayName = "A semaphore that another may free should not be a deadlock")]
+    [Fact(DisplayName = "Waiting for a semaphore that a third party can release should not be a deadlock")]
     public void A_semaphore_that_another_may_free_should_be_none()
     {
         _locks.Hold(1, Permits(1, 2, party: 1));
@@ -74,7 +73,7 @@ public sealed class DeadlockSpec
         Assert.IsType<Queued>(_locks.Ask(1, Whole(party: 1)).Answer);
     }
 
-    [Fact(DisplayName = "Requests without an owner should never be refused: nobody knows who would wait for whom")]
+    [Fact(DisplayName = "Requests without an owner should never be refused as a deadlock")]
     public void Requests_without_an_owner_should_never_be_refused()
     {
         _locks.Hold(1, Whole("a"));
@@ -84,10 +83,11 @@ public sealed class DeadlockSpec
         Assert.IsType<Queued>(_locks.Ask(2, Whole("a")).Answer);
     }
 
-    [Fact(DisplayName = "A request that goes before another should be refused where that other would then wait for itself")]
+    [Fact(DisplayName = "A request that jumps the queue should be refused if that puts an overtaken request in a cycle")]
     public void A_request_that_closes_a_circle_behind_it_should_be_refused()
     {
-        // Owner 1 has a part of x, and waits for y of owner 2, which waits for x: fine, while all that 2 wants is the other's part.
+        // Owner 1 shares x and waits for y, which owner 2 holds. Owner 2 waits for x, but only for owner 3's upgradeable lock: no cycle
+        // yet.
         _locks.Hold(3, Part("x") with { Mode = LockMode.Upgradeable, OwnerId = 1 });
         _locks.Hold(1, Part("x", party: 1));
         _locks.Hold(2, Whole("y", party: 1));
@@ -97,7 +97,7 @@ public sealed class DeadlockSpec
         Assert.IsType<Deadlock>(_locks.Ask(1, Whole("x", party: 1)).Answer);
     }
 
-    [Fact(DisplayName = "What has been refused should leave no trace for those who come later")]
+    [Fact(DisplayName = "A request refused as a deadlock should not affect later requests")]
     public void What_has_been_refused_should_leave_no_trace()
     {
         var first = _locks.Hold(1, Whole("a", party: 1));

@@ -8,8 +8,8 @@ using Xunit;
 namespace Akka.Consensus.Core.Tests.Locks;
 
 /// <summary>
-/// What is chosen cannot be taken back, and stands in the log at every start again: a command that throws when it is carried out ends every
-/// voter, for good. So none may, whatever it says, in any order; nor may the leader's clocks that count what it says.
+/// A chosen command cannot be undone and is replayed at every restart. If applying it throws, every voter stops permanently. So no command
+/// may throw, whatever its values and order. The same holds for the leader's timers that use those values.
 /// </summary>
 public sealed class ExtremeCommandsSpec
 {
@@ -18,8 +18,7 @@ public sealed class ExtremeCommandsSpec
 
     private static readonly TableLimits Limits = new() { Sessions = 6, RequestsOfSession = 2, Requests = 4, Reentries = 2 };
 
-    [Fact(DisplayName = "Commands with any values should be carried out alike by all replicas, survive a snapshot, and leave the leader's "
-        + "clocks running")]
+    [Fact(DisplayName = "Commands with any values should apply identically on all replicas, survive a snapshot and not break timers")]
     public void Commands_with_any_values_should_be_carried_out()
     {
         var answers = new HashSet<Type>();
@@ -35,13 +34,13 @@ public sealed class ExtremeCommandsSpec
             }
         }
 
-        // The values are not so wild that nothing comes of them.
+        // The values must be ordinary often enough to produce all the usual answers.
         Type[] usual = [typeof(Granted), typeof(Queued), typeof(BadName), typeof(TooManyRequests), typeof(Released), typeof(NotHeld),
             typeof(Cancelled), typeof(Revoked)];
         Assert.Empty(usual.Except(answers));
     }
 
-    [Theory(DisplayName = "A leader should propose, or refuse, a command with any values, and go on")]
+    [Theory(DisplayName = "A leader should propose or refuse a command with any values, and keep working")]
     [MemberData(nameof(Kinds))]
     public void A_leader_should_live_with_any_command(string kind)
     {
@@ -52,7 +51,7 @@ public sealed class ExtremeCommandsSpec
 
         for (var i = 0; i < 300; i++)
         {
-            // After a stop-sign a leader must not go on.
+            // A leader must stop proposing after a stop-sign.
             var command = values.Command(type);
             leader.Role.Requests.Propose(command is Configuration.Reconfigure change ? change with { IsStopSign = false } : command);
             leader.Tick();
@@ -65,8 +64,7 @@ public sealed class ExtremeCommandsSpec
         Assert.Contains(leader.Ask(LeaderRoleOfThree.Request(1)), e => e.Message is Accept);
     }
 
-    [Fact(DisplayName = "What a voter lets in from its own process, without a serializer, should be read by the others from bytes: else "
-        + "the log would never go on")]
+    [Fact(DisplayName = "Any command that a voter accepts in-process should be deserializable by the others, or the log would stall")]
     public void What_is_let_in_should_be_read_by_others()
     {
         var values = new ExtremeValues(new Random(1));
@@ -102,7 +100,7 @@ public sealed class ExtremeCommandsSpec
         for (var at = 1; at <= Length; at++)
         {
             var command = random.Next(3) == 0 ? values.Command() : Likely(random, values, replica);
-            // Leaders alone install, and only what is registered with them; a node without it has to stop.
+            // Only leaders install state machines, and only registered ones. A node that lacks the state machine must stop.
             if (command is InstallStateMachine)
                 command = new InstallStateMachine(Chain.Name, Chain.Name);
             if (random.Next(40) == 0)
@@ -117,7 +115,7 @@ public sealed class ExtremeCommandsSpec
 
     private static string Text(IMessage message) => message is SessionAnswers answers ? string.Join(", ", answers.Items) : $"{message}";
 
-    /// <summary>A request of a session that may be open, about what may be held: else most would do nothing.</summary>
+    /// <summary>A request that is likely to refer to an open session and a held lock. Most random requests would have no effect.</summary>
     private static Command Likely(Random random, ExtremeValues values, Replica replica)
     {
         var (name, held) = (random.Next(2) == 0 ? "x" : "y", replica.HoldersOf(random.Next(2) == 0 ? "x" : "y"));
@@ -146,7 +144,7 @@ public sealed class ExtremeCommandsSpec
         };
     }
 
-    /// <summary>A replica, and what a leader beside it counts.</summary>
+    /// <summary>A replica, with the timers of a leader on the same node.</summary>
     private sealed class Replica
     {
         private readonly SessionTable _table = new(Chain.Beside(new LockTable(Limits)));

@@ -5,8 +5,8 @@ using Akka.Consensus.Core.StateMachines;
 namespace Akka.Consensus.Core.Tests.Locks;
 
 /// <summary>
-/// Values of any type that a command is made of, by reflection: numbers at the ends of their ranges and around what is there, texts of all
-/// lengths, enumerations that are none. A new field is tried out without a word here.
+/// Generates values for every type in a command, by reflection: extreme and small numbers, strings of all lengths, and undefined enum
+/// values. A new field is covered without a change here.
 /// </summary>
 internal sealed class ExtremeValues(Random random)
 {
@@ -22,7 +22,7 @@ internal sealed class ExtremeValues(Random random)
     /// <summary>A command of one kind.</summary>
     public Command Command(Type kind) => (Command)Any(kind, mayBeNull: false)!;
 
-    /// <summary>All kinds of commands.</summary>
+    /// <summary>All command types.</summary>
     public static IReadOnlyList<Type> Commands => Kinds[typeof(Command)];
 
     private object? Any(Type type, bool mayBeNull)
@@ -50,7 +50,7 @@ internal sealed class ExtremeValues(Random random)
         if (type == typeof(Value))
             return new Value(new byte[Pick([0, 1, StateMachineLimits.MaxBytes, StateMachineLimits.MaxBytes + 1])]);
         if (type == typeof(Configuration.Membership))
-            return Configuration.Membership.Founded([new NodeId("a")]); // only leaders make one, from the one before
+            return Configuration.Membership.Founded([new NodeId("a")]); // only leaders create one, from the previous one
         if (type.IsEnum)
             return Enum.ToObject(type, Pick([int.MinValue, -1, 0, 0, 1, 2, 3, 4, int.MaxValue]));
         if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReadOnlyList<>))
@@ -66,9 +66,7 @@ internal sealed class ExtremeValues(Random random)
         return items;
     }
 
-    /// <summary>
-    /// A record by its longest constructor; then each property that can be set, but for one half of them left as they are.
-    /// </summary>
+    /// <summary>Creates a record with its longest constructor, then sets a random half of its other settable properties.</summary>
     private object Record(Type type)
     {
         var constructor = type.GetConstructors().MaxBy(c => c.GetParameters().Length)!;

@@ -5,12 +5,12 @@ using static Akka.Consensus.Core.Tests.Locks.TableOfLocks;
 
 namespace Akka.Consensus.Core.Tests.Locks;
 
-/// <summary>Shared locks, semaphores, several at once, the same again, all of it after a part.</summary>
+/// <summary>Shared locks, semaphores, multi-lock acquires, re-entrancy and upgrades.</summary>
 public sealed class LockModesSpec
 {
     private readonly TableOfLocks _locks = new(new TableLimits { Reentries = 3 });
 
-    [Fact(DisplayName = "Readers should hold a lock together, and in the order of the line with writers: none is overtaken")]
+    [Fact(DisplayName = "Readers should share a lock, and readers and writers should be served in queue order")]
     public void Readers_should_hold_together_and_overtake_no_writer()
     {
         var (one, two) = (_locks.Hold(1, Part()), _locks.Hold(2, Part()));
@@ -25,7 +25,7 @@ public sealed class LockModesSpec
         Assert.Equal([writer, late, later], _locks.Served);
     }
 
-    [Fact(DisplayName = "A writer that leaves the line should let those in who stood behind it for its sake alone")]
+    [Fact(DisplayName = "A writer that leaves the queue should unblock the readers that waited only for it")]
     public void A_writer_that_leaves_the_line_should_let_readers_in()
     {
         _locks.Hold(1, Part());
@@ -37,8 +37,7 @@ public sealed class LockModesSpec
         Assert.Equal([reader], _locks.Served);
     }
 
-    [Fact(DisplayName = "A semaphore should never give out more permits than it has, nor serve a small request before a large one that "
-        + "came first")]
+    [Fact(DisplayName = "A semaphore should never exceed its permits or let a small request overtake a large one")]
     public void A_semaphore_should_serve_in_order()
     {
         var (two, one) = (_locks.Hold(1, Permits(2, 4)), _locks.Hold(2, Permits(1, 4)));
@@ -52,7 +51,7 @@ public sealed class LockModesSpec
         Assert.Equal([large, small], _locks.Served);
     }
 
-    [Fact(DisplayName = "The permits of a semaphore should be those of its first use while it is in use, and free to be others afterwards")]
+    [Fact(DisplayName = "The first acquire should fix a semaphore's permit count until the semaphore is idle again")]
     public void The_permits_should_be_those_of_the_first_use()
     {
         var first = _locks.Hold(1, Permits(1, 4));
@@ -66,7 +65,7 @@ public sealed class LockModesSpec
         _locks.Hold(2, Permits(1, 5));
     }
 
-    [Fact(DisplayName = "Several locks should be granted in one entry or not at all, and keep their places in all lines meanwhile")]
+    [Fact(DisplayName = "Several locks should be granted atomically, and the request should keep its place in every queue")]
     public void Several_locks_should_be_granted_in_one_entry()
     {
         var holder = _locks.Hold(1, Whole("b"));
@@ -86,7 +85,7 @@ public sealed class LockModesSpec
         Assert.Empty(_locks.Table.HoldersOf("b"));
     }
 
-    [Fact(DisplayName = "Those who ask for several locks in opposite orders should not wait for each other")]
+    [Fact(DisplayName = "Acquiring the same locks in opposite orders should not deadlock")]
     public void Opposite_orders_should_not_be_a_deadlock()
     {
         var first = _locks.Hold(1, Both("a", "b", party: 1));
@@ -126,7 +125,7 @@ public sealed class LockModesSpec
         Assert.Empty(_locks.Table.Names);
     }
 
-    [Fact(DisplayName = "An owner should get again what it has, with the same token and past all who wait, so often and no oftener")]
+    [Fact(DisplayName = "A re-entrant acquire should skip the queue and get the same token, up to the re-entry limit")]
     public void An_owner_should_get_again_what_it_has()
     {
         var outer = _locks.Hold(1, Whole(party: 7));
@@ -144,7 +143,7 @@ public sealed class LockModesSpec
         Assert.Equal([other], _locks.Served);
     }
 
-    [Fact(DisplayName = "The same number in another session should be another owner")]
+    [Fact(DisplayName = "The same owner id in another session should be a different owner")]
     public void The_same_number_in_another_session_should_be_another_owner()
     {
         _locks.Hold(1, Whole(party: 7));
@@ -152,7 +151,7 @@ public sealed class LockModesSpec
         Assert.IsType<Queued>(_locks.Ask(2, Whole(party: 7)).Answer);
     }
 
-    [Fact(DisplayName = "Who has a part and wants all should get it before all who wait, with a new token, when the others have left")]
+    [Fact(DisplayName = "An upgrade should be granted before all waiters, with a new token, once the other readers release")]
     public void A_part_should_become_all()
     {
         var mine = _locks.Hold(1, Part(party: 1) with { Mode = LockMode.Upgradeable });
@@ -172,7 +171,7 @@ public sealed class LockModesSpec
         Assert.Equal([all, writer], _locks.Served);
     }
 
-    [Fact(DisplayName = "A hundred thousand names that were used once and are idle should take no memory and no place in a snapshot")]
+    [Fact(DisplayName = "100,000 names that were used once and are idle should take no space in memory or in a snapshot")]
     public void Idle_names_should_be_forgotten()
     {
         var empty = Written();
@@ -185,7 +184,7 @@ public sealed class LockModesSpec
         Assert.InRange(Written(), empty, empty + 8); // the newest token has more digits
     }
 
-    [Fact(DisplayName = "What a holder wants to tell should go to the next with the grant, and only to that one")]
+    [Fact(DisplayName = "A release note should go only to the next holder, with its grant")]
     public void A_note_should_go_to_the_next()
     {
         var first = _locks.Hold(1, Whole());
@@ -197,7 +196,7 @@ public sealed class LockModesSpec
         Assert.Null(_locks.Table.GrantOf(third)!.Note);
     }
 
-    [Fact(DisplayName = "What a holder wants to tell should go to nobody who gets another lock in the same entry")]
+    [Fact(DisplayName = "A release note should not go to a request that is granted another lock in the same entry")]
     public void A_note_should_go_to_nobody_with_another_lock()
     {
         var first = _locks.Hold(1, Whole("a"));

@@ -4,14 +4,14 @@ using static Akka.Consensus.Core.Tests.Locks.TableOfLocks;
 
 namespace Akka.Consensus.Core.Tests.Locks;
 
-/// <summary>Locks that are lost, kept back, and taken away.</summary>
+/// <summary>Lost locks, lock delays and revocations.</summary>
 public sealed class LossSpec
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     private readonly TableOfLocks _locks = new();
 
-    [Fact(DisplayName = "A lock that is lost should be kept back until its time is over, whoever waits or comes")]
+    [Fact(DisplayName = "A lost lock should not be granted until its delay ends")]
     public void A_lost_lock_should_be_kept_back()
     {
         var lost = _locks.Hold(1, Whole() with { Delay = Minute });
@@ -30,7 +30,7 @@ public sealed class LossSpec
         Assert.Empty(_locks.Table.Delays);
     }
 
-    [Fact(DisplayName = "A lock that is given back, or whose client says goodbye, should not be kept back")]
+    [Fact(DisplayName = "A lock should have no delay after a normal release or a clean session close")]
     public void A_lock_that_is_given_back_should_not_be_kept_back()
     {
         _locks.Release(_locks.Hold(1, Whole() with { Delay = Minute }));
@@ -40,7 +40,7 @@ public sealed class LossSpec
         _locks.Hold(3, Whole());
     }
 
-    [Fact(DisplayName = "A lock that was held for too long should be lost, not given back, and kept back as after any loss")]
+    [Fact(DisplayName = "A lock held for too long should count as lost and be delayed like any lost lock")]
     public void A_lock_that_was_held_for_too_long_should_be_kept_back()
     {
         var held = _locks.Hold(1, Whole() with { Delay = Minute });
@@ -55,8 +55,7 @@ public sealed class LossSpec
         Assert.Equal(LockEventKind.Lost, _locks.Table.Events[^1].Kind);
     }
 
-    [Fact(DisplayName = "An owner from which a lock is taken should leave every line, also where it stood before others for its part of "
-        + "the lock")]
+    [Fact(DisplayName = "An owner whose lock is revoked should leave every queue, including as an upgrader")]
     public void An_owner_from_which_a_lock_is_taken_should_leave_every_line()
     {
         var part = _locks.Hold(1, Part(party: 3));
@@ -74,7 +73,7 @@ public sealed class LossSpec
         Assert.Equal([writer], _locks.Served);
     }
 
-    [Fact(DisplayName = "A name that is kept back should be forgotten when its time is over and nobody wants it")]
+    [Fact(DisplayName = "A delayed lock without waiters should be removed when its delay ends")]
     public void A_name_that_was_kept_back_should_be_forgotten()
     {
         var token = _locks.Table.GrantOf(_locks.Hold(1, Whole() with { Delay = Minute }))!.Token;
@@ -86,8 +85,7 @@ public sealed class LossSpec
         Assert.Empty(_locks.Table.Names);
     }
 
-    [Fact(DisplayName = "A lock should be taken from the owner with the given token, all of it and what it got with it, and the owner "
-        + "told by whom")]
+    [Fact(DisplayName = "Revoking by token should revoke re-entries and locks acquired together, and name the operator to the owner")]
     public void A_lock_should_be_taken_from_its_owner()
     {
         var both = _locks.Hold(1, Both("x", "y", party: 3));
@@ -104,7 +102,7 @@ public sealed class LossSpec
         Assert.IsType<NotHeld>(_locks.Release(both));
     }
 
-    [Theory(DisplayName = "A lock that its owner had several times should be kept back for the longest of the delays")]
+    [Theory(DisplayName = "A lock that was acquired several times should get the longest of its delays")]
     [InlineData(1, 10)]
     [InlineData(10, 1)]
     [InlineData(0, 10)]
@@ -118,8 +116,7 @@ public sealed class LossSpec
         Assert.Equal(10 * Minute, Assert.Single(_locks.Table.Delays).Duration);
     }
 
-    [Fact(DisplayName = "A lock that is lost a second time while it is kept back should be kept back from then on, and not be freed by "
-        + "the end of the first time")]
+    [Fact(DisplayName = "A second loss during a delay should restart the delay, and the end of the first should not free the lock")]
     public void A_second_loss_should_begin_the_delay_anew()
     {
         _locks.Hold(1, Whole("x", party: 1) with { Delay = Minute });
@@ -137,8 +134,7 @@ public sealed class LossSpec
         Assert.DoesNotContain(second, _locks.Table.Delays);
     }
 
-    [Fact(DisplayName = "An operator should end what a lock is kept back for with the token that was lost, and the first in line should "
-        + "get it")]
+    [Fact(DisplayName = "An operator should end a delay with the lost token, and the first waiter should get the lock")]
     public void An_operator_should_end_a_delay()
     {
         var token = _locks.Table.GrantOf(_locks.Hold(1, Whole() with { Delay = Minute }))!.Token;
@@ -157,8 +153,7 @@ public sealed class LossSpec
         Assert.Contains(_locks.Table.Events, e => e is { Kind: LockEventKind.DelayEnded, Name: "x", Text: "ops" } && e.Token == token);
     }
 
-    [Fact(DisplayName = "An operator who takes a lock from its holder should have it kept back as after any loss, and free it by saying "
-        + "so again")]
+    [Fact(DisplayName = "A revoked lock should be delayed like any lost lock, and a second revocation should free it")]
     public void An_operator_should_free_a_lock_by_saying_so_again()
     {
         var token = _locks.Table.GrantOf(_locks.Hold(1, Whole() with { Delay = Minute }))!.Token;

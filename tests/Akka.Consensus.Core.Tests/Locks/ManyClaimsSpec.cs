@@ -6,15 +6,14 @@ using static Akka.Consensus.Core.Tests.Locks.TableOfLocks;
 namespace Akka.Consensus.Core.Tests.Locks;
 
 /// <summary>
-/// What one entry of the log costs, however many hold and wait. Where a step took as long as there are holders, these would take hours.
+/// The cost of one log entry with many holders and waiters. If a step were linear in the number of holders, these tests would take hours.
 /// </summary>
 public sealed class ManyClaimsSpec
 {
     private const int Many = 200_000;
     private const int OfSession = 10_000;
 
-    [Fact(DisplayName = "Two hundred thousand readers, each an owner, should get the lock in the step in which the writer releases it, "
-        + "and leave it session by session")]
+    [Fact(DisplayName = "200,000 readers should be granted a lock in one step when the writer releases, and leave session by session")]
     public void Readers_should_be_served_in_one_step()
     {
         var locks = new TableOfLocks(new TableLimits { Bytes = long.MaxValue });
@@ -31,8 +30,7 @@ public sealed class ManyClaimsSpec
         Assert.Empty(locks.Table.Names);
     }
 
-    [Fact(DisplayName = "Of many who have a part and wait for more, so many as may should stand before the others, in the order in which "
-        + "they came")]
+    [Fact(DisplayName = "Upgraders should queue in arrival order, ahead of other waiters up to the upgrade limit")]
     [Trait("Campaign", "yes")]
     public void Those_who_have_a_part_should_stand_in_the_order_in_which_they_came()
     {
@@ -51,7 +49,7 @@ public sealed class ManyClaimsSpec
         Assert.Equal([upgrades[0]], locks.Served);
     }
 
-    [Fact(DisplayName = "A search for a deadlock should look at each holder and each who waits once, whoever waits for whom")]
+    [Fact(DisplayName = "A deadlock search should take time linear in the number of holders and waiters")]
     public void A_search_should_look_at_everything_once()
     {
         const int each = 3000;
@@ -64,7 +62,7 @@ public sealed class ManyClaimsSpec
         Assert.InRange(graph.Steps, each, 6 * each);
     }
 
-    [Fact(DisplayName = "So it should with permits, however different the numbers are that are wanted")]
+    [Fact(DisplayName = "A deadlock search should take linear time for semaphores too, with any permit counts")]
     public void A_search_should_look_at_everything_once_with_permits()
     {
         const int each = 3000;
@@ -76,17 +74,18 @@ public sealed class ManyClaimsSpec
         Assert.InRange(graph.Steps, each, 6 * each);
     }
 
-    [Fact(DisplayName = "A search should end after as many steps as may be: who closes a circle beyond waits")]
+    [Fact(DisplayName = "A deadlock search should stop at its step limit and queue the request")]
     public void A_search_should_end_after_as_many_steps_as_may_be()
     {
         Assert.IsType<Deadlock>(CloseCircle(new TableLimits { DeadlockSteps = 400 }));
         Assert.IsType<Queued>(CloseCircle(new TableLimits { DeadlockSteps = 40 }));
     }
 
-    [Fact(DisplayName = "An owner should be found to wait for itself by what it holds, although it does not wait for that itself")]
+    [Fact(DisplayName = "A cycle through an owner's own shared lock should be detected, although its upgrade skips that lock")]
     public void An_owner_should_be_found_by_what_it_holds()
     {
-        // Owner 1 looks at the readers of x first, and passes over its own part; owner 2, who has y, waits for just that part.
+        // The search visits the readers of x for owner 1 first and skips its own shared lock. Owner 2 holds y and waits for exactly that
+        // lock.
         var locks = new TableOfLocks();
         locks.Hold(1, Part("x", party: 1));
         locks.Hold(3, Part("x", party: 1));
@@ -97,7 +96,7 @@ public sealed class ManyClaimsSpec
         Assert.IsType<Deadlock>(locks.Ask(1, Whole("y", party: 1)).Answer);
     }
 
-    [Fact(DisplayName = "An owner that gives back the newest of what it has of a lock should have the rest with the token of the rest")]
+    [Fact(DisplayName = "An owner that releases its upgrade should keep the shared lock with the original token")]
     public void An_owner_should_have_the_rest_with_its_token()
     {
         var locks = new TableOfLocks();
@@ -110,7 +109,7 @@ public sealed class ManyClaimsSpec
         Assert.Equal(locks.Table.GrantOf(read), locks.Table.GrantOf(locks.Hold(1, Part(party: 1))));
     }
 
-    /// <summary>Each of fifty owners has a lock and waits for the next one's; the last wants the first's.</summary>
+    /// <summary>Each of fifty owners holds a lock and waits for the next owner's lock. The last requests the first owner's lock.</summary>
     private static Answer CloseCircle(TableLimits limits)
     {
         const int owners = 50;
@@ -122,7 +121,7 @@ public sealed class ManyClaimsSpec
         return locks.Ask(owners, Whole("lock 1", party: 1)).Answer;
     }
 
-    /// <summary>As many who hold as who wait.</summary>
+    /// <summary>A lock with equal numbers of holders and waiters.</summary>
     private static (NamedLock Named, ClaimIndex Claims) Crowd(NamedLock named, int each, LockMode held, LockMode wanted)
     {
         var claims = new ClaimIndex();

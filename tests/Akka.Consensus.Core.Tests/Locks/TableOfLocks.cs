@@ -3,7 +3,7 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Core.Tests.Locks;
 
-/// <summary>A lock table with a log of its own, whose requests are numbered: the first of session 1 is (1, 1).</summary>
+/// <summary>A lock table with its own log indexes and request numbers: the first request of session 1 is (1, 1).</summary>
 internal sealed class TableOfLocks(TableLimits? limits = null)
 {
     private readonly Dictionary<long, long> _sequences = [];
@@ -13,7 +13,7 @@ internal sealed class TableOfLocks(TableLimits? limits = null)
 
     public LogIndex Last => new(_index);
 
-    /// <summary>Those who were granted something for which they had waited, in order.</summary>
+    /// <summary>The queued requests that were granted, in order.</summary>
     public List<RequestId> Served => [.. Table.Notices.Where(n => n.Answer is Granted).Select(n => n.Owner)];
 
     public (Answer Answer, RequestId Owner) Ask(long session, Acquire request)

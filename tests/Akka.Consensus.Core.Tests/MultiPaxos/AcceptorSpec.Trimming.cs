@@ -21,8 +21,7 @@ public sealed partial class AcceptorSpec
         Assert.Equal(default, _acceptor.LogStart);
     }
 
-    [Fact(DisplayName = "A log that has grown too long for want of an own snapshot should be trimmed by those of a quorum, but not where "
-        + "there is no other node")]
+    [Fact(DisplayName = "An oversized log without a local snapshot should be trimmed to a quorum's snapshot, unless the node is alone")]
     public void A_log_that_is_too_long_should_be_trimmed_by_the_snapshots_of_a_quorum()
     {
         _settings = _settings with { MaxLogBytes = 4 * Entry(1).Size - 1 };
@@ -32,7 +31,7 @@ public sealed partial class AcceptorSpec
         Receive(new Commit(Ballot(1), new LogIndex(4), 0, new LogIndex(4)));
         Assert.Equal(new LogIndex(3), _acceptor.LogStart);
 
-        // The own snapshot that comes at last is of before.
+        // The local snapshot that finally arrives is older than the start of the log.
         Assert.Empty(Receive(new Snapshotted(new LogIndex(2), LogAt(2)), RoleAddress.Learner(Self)));
 
         _acceptor = new Acceptor(Self, Quorum.Majority([Self]), _settings, Incarnation);
@@ -59,8 +58,7 @@ public sealed partial class AcceptorSpec
             Receive(new Prepare(Ballot(1)))[^1].Message);
     }
 
-    [Fact(DisplayName = "Entries that are large should be dropped when they take as many bytes as may be, however few they are, and so "
-        + "many bytes of them be kept")]
+    [Fact(DisplayName = "A log of few large entries should be trimmed at TrimBytes and keep TailBytes")]
     public void Large_entries_should_be_dropped_by_their_bytes()
     {
         var size = Entry(1).Size;
@@ -88,7 +86,7 @@ public sealed partial class AcceptorSpec
                 Assert.Single(Receive(new Fetch(Ballot(1), new LogIndex(2), new LogIndex(4)), who)).Message);
     }
 
-    [Fact(DisplayName = "A snapshot beyond the log should stand for the entries before it, and leave no log of any ballot")]
+    [Fact(DisplayName = "A snapshot beyond the end of the log should replace the log and clear the accepted ballot")]
     public void A_snapshot_beyond_the_log_should_stand_for_the_entries_before_it()
     {
         Receive(new Prepare(Ballot(1)));
@@ -121,7 +119,7 @@ public sealed partial class AcceptorSpec
         Assert.Throws<InvariantException>(() => Receive(new Snapshotted(new LogIndex(3), LogAt(2)), RoleAddress.Learner(Self)));
     }
 
-    /// <summary>This node, and a quorum, has a snapshot.</summary>
+    /// <summary>Reports that this node and a quorum have a snapshot at the index.</summary>
     private List<Effect> Snapshotted(int index)
     {
         var own = Receive(new Snapshotted(new LogIndex(index), LogAt(index)), RoleAddress.Learner(Self));

@@ -5,12 +5,12 @@ using Log = Akka.Consensus.Core.MultiPaxos.Log;
 
 namespace Akka.Consensus.Core.Tests.MultiPaxos;
 
-/// <summary>What is kept of the log in memory is bounded in bytes.</summary>
+/// <summary>The in-memory part of the log is bounded in bytes.</summary>
 public sealed class LogSpec
 {
     private static readonly int Size = Entry(1).Size;
 
-    [Fact(DisplayName = "A log should know the bytes of each stretch, also after it was cut at either end")]
+    [Fact(DisplayName = "A log should report the byte size of any range, also after truncation at either end")]
     public void A_log_should_know_its_bytes()
     {
         var log = new Log(new LogIndex(10));
@@ -27,7 +27,7 @@ public sealed class LogSpec
         Assert.Equal(log.Start, log.StartOfLast(long.MaxValue, log.Last));
     }
 
-    [Fact(DisplayName = "A leader should keep no more bytes of what is chosen than it may, however few entries they are")]
+    [Fact(DisplayName = "A leader should limit the chosen entries that it keeps by bytes, however few they are")]
     public void A_leader_should_keep_no_more_bytes_than_it_may()
     {
         var settings = new GroupSettings { KeptBytes = 16 * Size };

@@ -64,8 +64,7 @@ public sealed class ProposerSpec
         Assert.Equal((RoleAddress.Acceptor(Members[1]), new Fetch(Own, default, new LogIndex(1))), (fetch.To, fetch.Message));
     }
 
-    [Fact(DisplayName = "What one acceptor knows to be chosen should not be said of another's log: a higher ballot may have chosen "
-        + "something else")]
+    [Fact(DisplayName = "One acceptor's commit index should not apply to another's log, where a higher ballot may have chosen")]
     public void What_is_known_to_be_chosen_should_be_known_by_whose_log_is_adopted()
     {
         Lead();
@@ -77,8 +76,7 @@ public sealed class ProposerSpec
         Assert.Equal(new LogIndex(2), _proposer.Committed);
     }
 
-    [Fact(DisplayName = "A proposer that hears of more chosen entries than it may adopt should ask all again, and give way to the ballot "
-        + "that chose them")]
+    [Fact(DisplayName = "A proposer that learns of chosen entries beyond the adopted log should prepare again and yield")]
     public void A_proposer_that_was_overtaken_should_ask_again_and_give_way()
     {
         var higher = new Ballot(9, Members[2]);

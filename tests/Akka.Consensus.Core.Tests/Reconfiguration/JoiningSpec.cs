@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Reconfiguration;
 
-/// <summary>The acceptor of a node that does not vote: what it stores, and what it reports to the leader.</summary>
+/// <summary>The acceptor of a non-voting node: what it stores, and what it reports to the leader.</summary>
 public sealed class JoiningSpec
 {
     private const long Journal = 7;

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Reconfiguration;
 
-/// <summary>The rules of a change of members, and of versions, one by one.</summary>
+/// <summary>The individual rules for membership changes and versions.</summary>
 public sealed class MembershipSpec
 {
     private static readonly NodeId A = new("a");

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Reconfiguration;
 
-/// <summary>When an operator is told that a node may be stopped, and what a node does before it is added.</summary>
+/// <summary>When a node is reported safe to stop, and how a node behaves before it is added.</summary>
 public sealed class OperatorSpec
 {
     private static readonly NodeId[] Members = LeaderRoleOfThree.Members;

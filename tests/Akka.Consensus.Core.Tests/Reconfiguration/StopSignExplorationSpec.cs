@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Reconfiguration;
 
-/// <summary>Every state of a small change: three acceptors, one replaced, two ballots before and two after.</summary>
+/// <summary>Explores every state of a small change: three acceptors, one replaced, two ballots before and two after.</summary>
 public sealed class StopSignExplorationSpec
 {
     [Fact]

@@ -5,14 +5,14 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Replica;
 
-/// <summary>The way of a chosen entry to the learner of each node: straight, and without being asked for.</summary>
+/// <summary>Chosen entries are pushed directly to the learner of each node.</summary>
 public sealed class ChosenEntriesSpec
 {
     private static readonly NodeId[] Members = LeaderRoleOfThree.Members;
 
     private readonly Effects _effects = new();
 
-    [Fact(DisplayName = "A leader should hand what a quorum has to its own learner at once, and not by way of its acceptor")]
+    [Fact(DisplayName = "A leader should send chosen entries directly to its own learner, not through its acceptor")]
     public void A_leader_should_hand_what_is_chosen_to_its_own_learner()
     {
         var node = new LeaderRoleOfThree();
@@ -41,7 +41,7 @@ public sealed class ChosenEntriesSpec
         Assert.Equal(3, Assert.Single(sent.Select(e => e.Message).OfType<Chosen>()).Entries.Count);
     }
 
-    [Fact(DisplayName = "A learner that has started again should be sent all that follows what it has, as far as the leader keeps it")]
+    [Fact(DisplayName = "A restarted learner should be sent the entries after its applied index that the leader still keeps")]
     public void A_learner_that_has_started_again_should_be_sent_what_follows()
     {
         var node = new LeaderRoleOfThree();
@@ -55,8 +55,7 @@ public sealed class ChosenEntriesSpec
         Assert.Equal(new LogIndex(1), Assert.IsType<Chosen>(Assert.Single(sent, e => e.Message is Chosen).Message).Previous);
     }
 
-    [Fact(DisplayName = "A follower's acceptor should send its learner what becomes chosen, asked once only; and no more than that may "
-        + "have on its hands")]
+    [Fact(DisplayName = "A follower's acceptor should push chosen entries to its learner after one fetch, up to the in-flight limit")]
     public void A_followers_acceptor_should_send_what_becomes_chosen()
     {
         var settings = new GroupSettings { MaxInFlightEntries = 4 };

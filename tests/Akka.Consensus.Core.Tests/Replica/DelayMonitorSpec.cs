@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Replica;
 
-/// <summary>When a lock is no longer kept back.</summary>
+/// <summary>When a lock delay ends.</summary>
 public sealed class DelayMonitorSpec
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
@@ -12,8 +12,7 @@ public sealed class DelayMonitorSpec
 
     private readonly DelayMonitor _monitor = new();
 
-    [Fact(DisplayName = "A leader should end a delay when its time has passed since this node learned of it, whoever was elected "
-        + "meanwhile, and once in a ballot")]
+    [Fact(DisplayName = "A leader should end a delay once per ballot, timed from when its node learned of it, across elections")]
     public void A_delay_should_end_when_its_time_has_passed()
     {
         Know(TimeSpan.Zero, 3, Delay);
@@ -26,7 +25,7 @@ public sealed class DelayMonitorSpec
         Assert.Equal([Delay], Ended(3 * Minute));
     }
 
-    [Fact(DisplayName = "A delay whose end was not taken on should be ended at the next opportunity")]
+    [Fact(DisplayName = "A delay whose end could not be proposed should be ended at the next opportunity")]
     public void A_delay_whose_end_was_not_taken_on_should_be_ended_later()
     {
         Know(TimeSpan.Zero, 3, Delay);
@@ -36,8 +35,7 @@ public sealed class DelayMonitorSpec
         Assert.Equal([Delay], Ended(Minute));
     }
 
-    [Fact(DisplayName = "A delay that began anew should be counted from when this node learned of that, and one that is over should not "
-        + "be ended")]
+    [Fact(DisplayName = "A restarted delay should be timed from its restart, and a finished one should not be ended")]
     public void A_delay_that_began_anew_should_be_counted_from_then()
     {
         var again = Delay with { At = new LogIndex(9) };
@@ -49,7 +47,7 @@ public sealed class DelayMonitorSpec
         Assert.Equal([again], Ended(3 * Minute / 2));
     }
 
-    [Fact(DisplayName = "A delay that became longer by the same entry should be counted as long as it became")]
+    [Fact(DisplayName = "A delay that the same entry extends should last for the longer duration")]
     public void A_delay_that_became_longer_by_the_same_entry_should_last_longer()
     {
         var longer = Delay with { Duration = 2 * Minute };
@@ -60,7 +58,7 @@ public sealed class DelayMonitorSpec
         Assert.Equal([longer], Ended(2 * Minute));
     }
 
-    [Fact(DisplayName = "A learner that has restarted and applies the log again should begin no delay anew, nor one that is over")]
+    [Fact(DisplayName = "A learner that replays the log after a restart should not restart or revive any delay")]
     public void A_learner_that_has_restarted_should_begin_nothing_anew()
     {
         Know(TimeSpan.Zero, 2);
@@ -73,7 +71,7 @@ public sealed class DelayMonitorSpec
         Assert.Equal([Delay], Ended(Minute));
     }
 
-    [Fact(DisplayName = "The whole should take the place of what was known: what is not in it is over, and what is goes on")]
+    [Fact(DisplayName = "A full report should drop the delays that it omits and keep the timers of the others")]
     public void The_whole_should_take_the_place_of_what_was_known()
     {
         Know(TimeSpan.Zero, 3, Delay, Lost(8, at: 3));
@@ -83,14 +81,13 @@ public sealed class DelayMonitorSpec
         Assert.Equal([Lost(9, at: 4)], Ended(3 * Minute / 2));
     }
 
-    [Fact(DisplayName = "A tick should look at the delays that are due and at no others, however many there are, those first that were "
-        + "due first")]
+    [Fact(DisplayName = "A tick should visit only the delays that are due, earliest first, however many there are")]
     public void A_tick_should_look_at_what_is_due()
     {
         const int many = 100_000;
         Know(TimeSpan.Zero, 3, [.. Enumerable.Range(1, many).Select(i => Lost(i, at: 3) with { Duration = Minute + i * Tick })]);
 
-        // Where a tick looked at all of them, this would be ten thousand million looks.
+        // If a tick visited every delay, this loop would take ten billion steps.
         for (var i = 1; i <= many; i++)
             Assert.Equal(new FencingToken(i), Assert.Single(Ended(Minute + i * Tick)).Token);
     }

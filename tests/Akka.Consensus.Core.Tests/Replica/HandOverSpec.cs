@@ -31,7 +31,7 @@ public sealed class HandOverSpec
         Assert.Equal(new Unavailable(null), Assert.Single(refused).Message);
         Assert.Null(TakeOverIn(_node.Accept(LeaderRoleOfThree.Members[0], 1)));
 
-        // The second has not voted for it: it would have to fetch it before it could lead.
+        // The second member has not accepted the entry, so it would have to fetch it before it could lead.
         Assert.Equal((RoleAddress.Proposer(Third), (IMessage)new TakeOver(_node.Ballot)), TakeOverIn(_node.Accept(Third, 1)));
     }
 

@@ -4,10 +4,10 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Replica;
 
-/// <summary>What a node remembers of what happened.</summary>
+/// <summary>A node's in-memory history of lock events.</summary>
 public sealed class HistorySpec
 {
-    [Theory(DisplayName = "Each place should be followed by all that came after it and is remembered, in order")]
+    [Theory(DisplayName = "Reading after any position should return all later retained events, in order")]
     [InlineData(1)]
     [InlineData(3)]
     [InlineData(700)]
@@ -30,7 +30,7 @@ public sealed class HistorySpec
         Assert.Equal(capacity < all.Count ? all[^(capacity + 1)].Position : default, history.Since);
     }
 
-    [Fact(DisplayName = "A history that begins anew from a snapshot should remember nothing from before, and say so")]
+    [Fact(DisplayName = "A history restarted from a snapshot should have no earlier events and report its new start")]
     public void A_history_that_begins_anew_should_say_so()
     {
         var history = new History(10);
@@ -45,7 +45,7 @@ public sealed class HistorySpec
         Assert.Equal([At(8, 1)], history.After(history.Since));
     }
 
-    [Fact(DisplayName = "A history should take no more bytes than it may, whatever the texts, and say since when it remembers all")]
+    [Fact(DisplayName = "A history should stay within its byte limit with any texts, and report from where it is complete")]
     public void A_history_should_take_no_more_bytes_than_it_may()
     {
         var history = new History(1000, mostBytes: 10_000);

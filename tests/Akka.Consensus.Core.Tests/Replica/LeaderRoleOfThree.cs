@@ -8,7 +8,7 @@ using Akka.Consensus.Core.Sessions;
 namespace Akka.Consensus.Core.Tests.Replica;
 
 /// <summary>
-/// The proposer of the first of three members, with all around it played by the test. One tick is a tenth of the election timeout.
+/// The proposer of the first of three members. The test plays all other roles. One tick is a tenth of the election timeout.
 /// </summary>
 internal sealed class LeaderRoleOfThree
 {
@@ -36,15 +36,15 @@ internal sealed class LeaderRoleOfThree
 
     public TimeSpan Now { get; private set; } = TimeSpan.FromSeconds(100);
 
-    /// <summary>The others answer heartbeats: what they know of a leader, and whether they are content with it.</summary>
+    /// <summary>The others reply to heartbeats with the leader that they know and whether they are content with it.</summary>
     public void Hear(Ballot leader, bool isContent = true)
     {
         foreach (var other in Members[1..])
             Receive(RoleAddress.Proposer(other), new HeartbeatReply(other == leader.Node ? leader : Ballot.Zero, leader, isContent));
     }
 
-    /// <summary>Time passes, and something in it.</summary>
-    /// <returns>What was sent after that.</returns>
+    /// <summary>Advances time by some ticks, and runs an optional action before each.</summary>
+    /// <returns>The effects of the last tick.</returns>
     public List<Effect> Tick(int ticks = 1, Action? meanwhile = null)
     {
         for (var i = 0; i < ticks; i++)
@@ -58,10 +58,10 @@ internal sealed class LeaderRoleOfThree
         return Take();
     }
 
-    /// <summary>The process stands still: time passes without it.</summary>
+    /// <summary>Pauses the process: time advances without ticks.</summary>
     public void StandStill(TimeSpan time) => Now += time;
 
-    /// <summary>Is elected, promised by all, and established on an empty log.</summary>
+    /// <summary>Gets the node elected, promised by all members and established on an empty log.</summary>
     public void Establish()
     {
         Hear(Ballot.Zero, isContent: false);
@@ -73,7 +73,7 @@ internal sealed class LeaderRoleOfThree
             Accept(member, 0);
     }
 
-    /// <summary>A member votes, and answers every quorum round.</summary>
+    /// <summary>A member accepts entries up to an index and answers the latest quorum round.</summary>
     public List<Effect> Accept(NodeId member, long upTo) =>
         Receive(RoleAddress.Acceptor(member), new Accepted(Ballot, new LogIndex(upTo), Role.Proposer.Rounds.Begun, default, default));
 
@@ -89,10 +89,10 @@ internal sealed class LeaderRoleOfThree
         return Take();
     }
 
-    /// <summary>A client asks.</summary>
+    /// <summary>A client sends commands.</summary>
     public List<Effect> Ask(params Command[] commands) => Receive(RoleAddress.Client(Client), new ClientCommands(Client, commands));
 
-    /// <summary>A client asks, and shows that it is an operator's.</summary>
+    /// <summary>A client sends commands with an operator secret.</summary>
     public List<Effect> AskAs(ClientSecret operators, params Command[] commands) =>
         Receive(RoleAddress.Client(Client), new ClientCommands(Client, commands) { Operator = operators });
 

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Replica;
 
-/// <summary>A list of more locks than an answer holds: each page is a read of its own, and that is what is promised.</summary>
+/// <summary>Listing more locks than fit in one answer. Each page is a separate read, and no more is guaranteed.</summary>
 public sealed class ListPagesSpec
 {
     private static readonly ClientId Client = new("c");
@@ -15,7 +15,7 @@ public sealed class ListPagesSpec
     private long _index;
     private long _sequence;
 
-    [Fact(DisplayName = "A lock that is held all the while should be in the list, once, whatever comes and goes between its pages")]
+    [Fact(DisplayName = "A lock held throughout a listing should appear exactly once, whatever is acquired between pages")]
     public void A_lock_that_is_held_all_the_while_should_be_in_the_list_once()
     {
         Apply(new OpenSession(Client, 1, TimeSpan.FromSeconds(10)));
@@ -26,7 +26,7 @@ public sealed class ListPagesSpec
         LockQueryAnswer? page = null;
         do
         {
-            // Some that stand before the page that has been read, and some that stand behind it.
+            // Add locks that sort before and after the pages read so far.
             Acquire($"a-{found.Count}");
             Acquire($"z-{found.Count}");
             page = (LockQueryAnswer)new QueryAnswers(_table.Locks, new History(1), new GroupSettings())

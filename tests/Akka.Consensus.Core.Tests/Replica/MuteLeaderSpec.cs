@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Replica;
 
-/// <summary>A leader answers by its learner: if that stands still, another should lead.</summary>
+/// <summary>A leader answers clients through its learner. If the learner stalls, another node should lead.</summary>
 public sealed class MuteLeaderSpec
 {
     private static readonly NodeId[] Members = LeaderRoleOfThree.Members;
@@ -18,8 +18,7 @@ public sealed class MuteLeaderSpec
         Learn(0);
     }
 
-    [Fact(DisplayName = "A leader whose learner applies nothing for three election timeouts, though entries are chosen, should be content "
-        + "no more")]
+    [Fact(DisplayName = "A leader should stop being content if its learner applies no chosen entry for three election timeouts")]
     public void A_leader_whose_learner_applies_nothing_should_not_be_content()
     {
         Choose(1);
@@ -34,7 +33,7 @@ public sealed class MuteLeaderSpec
         Assert.True(IsContent());
     }
 
-    [Fact(DisplayName = "A leader whose learner does not answer should be content no more, though nothing is chosen")]
+    [Fact(DisplayName = "A leader should stop being content if its learner does not answer, even when nothing is chosen")]
     public void A_leader_whose_learner_does_not_answer_should_not_be_content()
     {
         _node.Receive(RoleAddress.Client(LeaderRoleOfThree.Client),
@@ -45,7 +44,7 @@ public sealed class MuteLeaderSpec
         Assert.False(IsContent());
     }
 
-    [Fact(DisplayName = "A leader whose learner is behind, and gets on, should lead on")]
+    [Fact(DisplayName = "A leader whose learner lags but makes progress should keep leading")]
     public void A_leader_whose_learner_gets_on_should_lead_on()
     {
         Choose(9);
@@ -59,7 +58,7 @@ public sealed class MuteLeaderSpec
         Assert.True(IsContent());
     }
 
-    [Fact(DisplayName = "A leader whose learner stands still should not outbid its successor")]
+    [Fact(DisplayName = "A leader whose learner is stalled should not preempt its successor")]
     public void A_mute_leader_should_not_outbid_its_successor()
     {
         var own = _node.Ballot;

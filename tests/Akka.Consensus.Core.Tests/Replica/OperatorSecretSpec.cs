@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Replica;
 
-/// <summary>What takes something away from others is for operators, where they have a secret.</summary>
+/// <summary>If an operator secret is configured, only operators may revoke locks and end sessions.</summary>
 public sealed class OperatorSecretSpec
 {
     private static readonly ClientSecret Operators = ClientSecret.Of("only operators know it");
@@ -13,8 +13,7 @@ public sealed class OperatorSecretSpec
 
     public static TheoryData<string> Revocations => ["release", "end"];
 
-    [Theory(DisplayName = "A request that takes something away should be refused without the operators' secret, and what comes with it be "
-        + "proposed")]
+    [Theory(DisplayName = "A revocation without the operator secret should be refused, and the rest of its batch proposed")]
     [MemberData(nameof(Revocations))]
     public void A_request_that_takes_away_should_be_refused_without_the_secret(string what)
     {
@@ -26,7 +25,7 @@ public sealed class OperatorSecretSpec
         Assert.Equal([2], Proposed(effects));
     }
 
-    [Theory(DisplayName = "With the operators' secret, and where they have none, it should be proposed")]
+    [Theory(DisplayName = "A revocation should be proposed with the operator secret, or if none is configured")]
     [MemberData(nameof(Revocations))]
     public void With_the_secret_it_should_be_proposed(string what)
     {
@@ -37,7 +36,7 @@ public sealed class OperatorSecretSpec
         Assert.Equal([1], Proposed(without));
     }
 
-    [Fact(DisplayName = "A session should be an operator's only with their secret, where they have one")]
+    [Fact(DisplayName = "An operator session should require the operator secret if one is configured")]
     public void A_session_should_be_an_operators_only_with_the_secret()
     {
         var open = new OpenSession(LeaderRoleOfThree.Client, 1, TimeSpan.FromSeconds(1)) { IsOperators = true };

@@ -208,7 +208,7 @@ public sealed class OverloadSpec
 
     private static LockQuery Eventual(long id) => Query(id) with { IsLinearizable = false };
 
-    /// <summary>The numbers of the requests that the second member is asked to accept.</summary>
+    /// <summary>The sequence numbers of the requests that the second member is asked to accept.</summary>
     private static IEnumerable<int> Proposed(IEnumerable<Effect> effects) => effects.Where(e => e.To == RoleAddress.Acceptor(Second))
         .Select(e => e.Message).OfType<Accept>().SelectMany(a => a.Entries).OfType<SessionRequest>().Select(r => (int)r.Sequence);
 }

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Replica;
 
-/// <summary>What queries cost the learner, which has the log to apply.</summary>
+/// <summary>The cost of queries for the learner, which also has to apply the log.</summary>
 public sealed class QueryCostSpec
 {
     private static readonly NodeId Self = new("a");
@@ -18,7 +18,7 @@ public sealed class QueryCostSpec
     private readonly Effects _effects = new();
     private long _index;
 
-    [Fact(DisplayName = "An answer should look at so many events and no more, say how far it has come, and the next should find the rest")]
+    [Fact(DisplayName = "An event query should scan a limited number of events and return a position for the next page")]
     public void An_answer_should_look_at_so_many_events()
     {
         var history = new History(1000);
@@ -43,8 +43,7 @@ public sealed class QueryCostSpec
         Assert.Equal(10, pages);
     }
 
-    [Fact(DisplayName = "An answer should look at so many locks and no more, those that nobody holds too, and the next should find the "
-        + "rest")]
+    [Fact(DisplayName = "A lock query should scan a limited number of locks, including unheld ones, and continue on the next page")]
     public void An_answer_should_look_at_so_many_locks()
     {
         Apply(new OpenSession(Client, 1, TimeSpan.FromSeconds(10)));
@@ -74,7 +73,7 @@ public sealed class QueryCostSpec
         Assert.Equal(11, pages);
     }
 
-    [Fact(DisplayName = "The sessions after one should be found, whichever have ended, also in a table that was restored")]
+    [Fact(DisplayName = "Listing sessions after an id should work with ended sessions and in a restored table")]
     public void The_sessions_after_one_should_be_found()
     {
         for (var i = 1; i <= 50; i++)
@@ -94,7 +93,7 @@ public sealed class QueryCostSpec
         }
     }
 
-    [Fact(DisplayName = "How a request was decided should be remembered as long as the event is that says so")]
+    [Fact(DisplayName = "A request's outcome should be known for as long as its event is in the history")]
     public void How_a_request_was_decided_should_be_remembered()
     {
         var history = new History(3);
@@ -113,8 +112,7 @@ public sealed class QueryCostSpec
         Assert.Null(history.DecisionOn(owner));
     }
 
-    [Fact(DisplayName = "A learner should answer a few of many queries at once, apply what is chosen before the others, and answer all in "
-        + "the end")]
+    [Fact(DisplayName = "A learner should answer many queries in small batches, apply chosen entries first, and answer them all")]
     public void A_learner_should_apply_what_is_chosen_before_it_answers_all()
     {
         const int asked = 95;

@@ -4,14 +4,14 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Replica;
 
-/// <summary>Queries that say what their answer must include: who answers them.</summary>
+/// <summary>Which node answers a query that requires a minimum applied index.</summary>
 public sealed class ReplicaReadsSpec
 {
     private static readonly NodeId[] Members = LeaderRoleOfThree.Members;
 
     private readonly LeaderRoleOfThree _node = new();
 
-    [Fact(DisplayName = "A follower should answer what it has applied enough for, and refer the rest to the leader")]
+    [Fact(DisplayName = "A follower should answer a query if it has applied enough, and otherwise forward it to the leader")]
     public void A_follower_should_refer_what_it_is_behind_for()
     {
         Follow();
@@ -24,7 +24,7 @@ public sealed class ReplicaReadsSpec
         Assert.True(((LockQuery)referred.Message!).IsForwarded);
     }
 
-    [Fact(DisplayName = "A follower that hears no leader should not answer what it is behind for")]
+    [Fact(DisplayName = "A follower without a leader should answer Unavailable if it has not applied enough")]
     public void A_follower_without_a_leader_should_not_answer()
     {
         Learn(5);

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Replica;
 
-/// <summary>What a node can say of a request whose session has ended, when it has forgotten some of that time.</summary>
+/// <summary>What a node with a partial history can report about a request whose session has ended.</summary>
 public sealed class RequestOutcomeSpec
 {
     private static readonly ClientId Client = new("c");
@@ -15,14 +15,13 @@ public sealed class RequestOutcomeSpec
     private readonly Effects _effects = new();
     private long _index;
 
-    [Fact(DisplayName = "What was taken out of the line with its session should be known not to have been granted, though the node has "
-        + "been started since it was asked for")]
+    [Fact(DisplayName = "A request dequeued at session end should be reported as never granted, even if it predates the history")]
     public void What_was_taken_out_of_the_line_should_be_known()
     {
         Open();
         var (granted, waiting) = (Acquire(1), Acquire(2));
 
-        // A node that starts again remembers nothing of what came before its snapshot.
+        // A restarted node has no history from before its snapshot.
         _history.Restart(new LogIndex(_index));
         Apply(new CloseSession(Client, new SessionId(1)));
 
@@ -30,7 +29,7 @@ public sealed class RequestOutcomeSpec
         Assert.Equal(new RequestQueryAnswer(1, RequestState.Gone, null, false, null, IsRemembered: false), Ask(granted));
     }
 
-    [Fact(DisplayName = "What was granted should be known to have been, as long as it is remembered")]
+    [Fact(DisplayName = "A granted request should be reported as granted while it is in the history")]
     public void What_was_granted_should_be_known()
     {
         Open();

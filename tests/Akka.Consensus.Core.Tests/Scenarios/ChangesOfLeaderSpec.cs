@@ -6,31 +6,31 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Scenarios;
 
-/// <summary>Leaders that follow one another sooner than a session's time to live passes.</summary>
+/// <summary>Leader changes that come faster than a session's time to live.</summary>
 public sealed class ChangesOfLeaderSpec
 {
-    // Three nodes find a new leader within three election timeouts. A session that lives for less than that and its keep-alives would be no
-    // measure.
+    // Three nodes elect a new leader within three election timeouts. A time to live shorter than that plus the keep-alives would make the
+    // test meaningless.
     private const long LongestChange = 3 * Schedule.Second;
     private const long LeastTimeToLive = 4500 * Schedule.Millisecond;
 
     private static readonly PlanChanges Plan = new() { Nodes = 3, Without = Enum.GetValues<Fault>(), HasUsualLimits = true };
 
     private static readonly List<ulong> Seeds =
-        [.. Enumerable.Range(1, 100).Select(s => (ulong)s).Where(s => TimeToLive(Cluster(s, LogCores.Sound)) >= LeastTimeToLive).Take(10)];
+        [.. Enumerable.Range(1, 100).Select(s => (ulong)s).Where(s => TimeToLive(Cluster(s, LogCores.Correct)) >= LeastTimeToLive).Take(10)];
 
-    [Fact(DisplayName = "Changes of leader should not let a dead session live for ever: its lock goes to the next in line")]
-    public void Changes_of_leader_should_not_prolong_a_dead_session() => Assert.All(Outcomes(LogCores.Sound), Assert.True);
+    [Fact(DisplayName = "A dead session should expire despite repeated leader changes, and its lock go to the next waiter")]
+    public void Changes_of_leader_should_not_prolong_a_dead_session() => Assert.All(Outcomes(LogCores.Correct), Assert.True);
 
-    [Fact(DisplayName = "Without a word on silence in the log, changes of leader should let a dead session live for as long as they go on")]
+    [Fact(DisplayName = "Without idleness entries in the log, repeated leader changes should keep a dead session alive")]
     public void Without_a_word_in_the_log_they_should() => Assert.All(Outcomes(new IdlenessNotReported()), Assert.False);
 
-    [Fact(DisplayName = "Changes of leader should cost no living session: its holder keeps the lock")]
+    [Fact(DisplayName = "A live session should survive repeated leader changes and keep its lock")]
     public void Changes_of_leader_should_cost_no_living_session()
     {
         foreach (var seed in Seeds)
         {
-            var cluster = Cluster(seed, LogCores.Sound);
+            var cluster = Cluster(seed, LogCores.Correct);
             var holder = Holder(cluster);
             ChangeLeaders(cluster);
 
@@ -40,7 +40,7 @@ public sealed class ChangesOfLeaderSpec
         }
     }
 
-    /// <summary>Whether, seed by seed, the one who waits gets the lock of one who died while leaders change and change.</summary>
+    /// <summary>For each seed, whether the waiter gets the lock of a crashed holder while the leader keeps changing.</summary>
     private static List<bool> Outcomes(LogCores cores)
     {
         var outcomes = new List<bool>();
@@ -79,7 +79,7 @@ public sealed class ChangesOfLeaderSpec
         return holder;
     }
 
-    /// <summary>Each leader crashes when it has led for seven tenths of a time to live, and starts again when another leads.</summary>
+    /// <summary>Crashes each leader after it has led for 70% of a time to live, and restarts it 1.5 s later.</summary>
     private static void ChangeLeaders(LogCluster cluster)
     {
         var since = (Leader: default(Voter), Time: 0L);

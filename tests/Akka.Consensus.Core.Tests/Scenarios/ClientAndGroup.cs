@@ -5,8 +5,8 @@ using Akka.Consensus.Core.Sessions;
 namespace Akka.Consensus.Core.Tests.Scenarios;
 
 /// <summary>
-/// A client and the state machine of the group, with what goes between them in the hands of the test: what was asked lies in
-/// <see cref="Asked"/> until it is chosen, what was answered in <see cref="Answered"/> until it is delivered, or lost.
+/// A client and the group's state machine, with the messages between them controlled by the test. Commands wait in <see cref="Asked"/>
+/// until they are chosen. Answers wait in <see cref="Answered"/> until they are delivered or lost.
 /// </summary>
 internal sealed class ClientAndGroup
 {
@@ -23,23 +23,23 @@ internal sealed class ClientAndGroup
     /// <summary>The state machine.</summary>
     public SessionTable Table { get; } = new(new LockTable(new TableLimits()));
 
-    /// <summary>What the client has sent to be put into the log.</summary>
+    /// <summary>The commands that the client has sent for the log.</summary>
     public List<Command> Asked { get; } = [];
 
-    /// <summary>The keep-alives that it has sent.</summary>
+    /// <summary>The keep-alives that the client has sent.</summary>
     public List<KeepAlive> KeepAlives { get; } = [];
 
-    /// <summary>What the group has sent to the client.</summary>
+    /// <summary>The messages that the group has sent to the client.</summary>
     public List<IMessage> Answered { get; } = [];
 
-    /// <summary>What the client's application was told of the end of what it asked.</summary>
+    /// <summary>The final outcomes that were reported to the client's application.</summary>
     public List<IOutcome> Told { get; } = [];
 
     public SessionId? Session => _client.Session;
 
     public TimeSpan Now { get; private set; } = TimeSpan.FromSeconds(100);
 
-    /// <summary>Asks for the lock.</summary>
+    /// <summary>Requests the lock.</summary>
     public void Acquire(long operation, TimeSpan? timeout = null)
     {
         _client.Acquire(Now, operation, new Acquire(Name, Waits: true), new AcquireTerms { Timeout = timeout }, _effects);
@@ -58,7 +58,7 @@ internal sealed class ClientAndGroup
         Flush();
     }
 
-    /// <summary>Time passes, and the client looks at its clock at the end of it.</summary>
+    /// <summary>Advances time, then ticks the client.</summary>
     public void Pass(double seconds)
     {
         StandStill(seconds);
@@ -66,10 +66,10 @@ internal sealed class ClientAndGroup
         Take();
     }
 
-    /// <summary>Time passes, and the client does not run.</summary>
+    /// <summary>Advances time while the client is paused.</summary>
     public void StandStill(double seconds) => Now += TimeSpan.FromSeconds(seconds);
 
-    /// <summary>All that was asked is chosen, in this order, and answered.</summary>
+    /// <summary>Chooses and answers all pending commands, in order.</summary>
     public void Choose()
     {
         foreach (var command in Asked.ToList())
@@ -77,7 +77,7 @@ internal sealed class ClientAndGroup
         Asked.Clear();
     }
 
-    /// <summary>A command is chosen, whoever sent it.</summary>
+    /// <summary>Chooses one command from any client.</summary>
     public List<IMessage> Choose(Command command)
     {
         var effects = new Effects();
@@ -87,7 +87,7 @@ internal sealed class ClientAndGroup
         return [.. effects.Items.Where(e => e.To != RoleAddress.Client(Self)).Select(e => e.Message!)];
     }
 
-    /// <summary>All answers arrive.</summary>
+    /// <summary>Delivers all pending answers.</summary>
     public void Deliver()
     {
         foreach (var message in Answered.ToList())
@@ -95,14 +95,14 @@ internal sealed class ClientAndGroup
         Answered.Clear();
     }
 
-    /// <summary>A message arrives.</summary>
+    /// <summary>Delivers one message.</summary>
     public void Deliver(IMessage message)
     {
         _client.Receive(Now, Node, message, _effects);
         Flush();
     }
 
-    /// <summary>Everything arrives at once, until nothing more is sent.</summary>
+    /// <summary>Delivers everything without delay until no more messages are sent.</summary>
     public void Stabilize()
     {
         while (Asked.Count > 0 || Answered.Count > 0)
@@ -112,8 +112,8 @@ internal sealed class ClientAndGroup
         }
     }
 
-    /// <summary>Another process has the lock.</summary>
-    /// <returns>Its session, and its token.</returns>
+    /// <summary>Lets another client acquire the lock.</summary>
+    /// <returns>Its session and token.</returns>
     public (SessionId Session, FencingToken Token) HoldByAnother()
     {
         var opened = (SessionOpened)Choose(new OpenSession(new ClientId("other"), 1, TimeSpan.FromSeconds(10))).Single();

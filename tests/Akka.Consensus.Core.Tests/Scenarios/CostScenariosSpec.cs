@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Scenarios;
 
-/// <summary>What waiters and failed tries cost: a herd that is woken, or a memory that grows, has taken lock services down.</summary>
+/// <summary>The cost of waiters and failed attempts. Thundering herds and memory growth have caused outages of lock services.</summary>
 public sealed class CostScenariosSpec
 {
     private const int Waiters = 10_000;
@@ -16,7 +16,7 @@ public sealed class CostScenariosSpec
     private readonly Effects _effects = new();
     private long _index;
 
-    [Fact(DisplayName = "A release should wake one of ten thousand waiters, by one message, and tell nobody else but who gave it back")]
+    [Fact(DisplayName = "A release should wake one of 10,000 waiters with one message, and notify only the releaser besides")]
     public void A_release_should_wake_one_waiter()
     {
         var (holder, waiters) = (Open("holder"), Enumerable.Range(0, Waiters).Select(i => Open($"waiter-{i}")).ToList());
@@ -34,7 +34,7 @@ public sealed class CostScenariosSpec
         }
     }
 
-    [Fact(DisplayName = "The end of a holder should wake one of ten thousand waiters, by one message")]
+    [Fact(DisplayName = "The expiry of a holder should wake one of 10,000 waiters with one message")]
     public void The_end_of_a_holder_should_wake_one_waiter()
     {
         var holder = Open("holder");
@@ -47,8 +47,7 @@ public sealed class CostScenariosSpec
         Assert.Equal(["holder", "waiter-0"], told.Select(t => t.To.Name).Order());
     }
 
-    [Fact(DisplayName = "A hundred thousand failed tries should leave no more behind than those that were not acknowledged, here and at "
-        + "the client")]
+    [Fact(DisplayName = "100,000 failed attempts should leave only the unacknowledged ones in the table and at the client")]
     public void Failed_tries_should_leave_nothing_behind()
     {
         var (holder, session) = (Open("holder"), Open("client"));
@@ -58,7 +57,7 @@ public sealed class CostScenariosSpec
         var mostKept = 0;
         var samples = new List<WeakReference>();
 
-        // A hundred tries are under way at a time, as of a hundred tasks of one process that poll.
+        // A hundred attempts are in flight at a time, as if a hundred tasks of one process were polling.
         var body = new Acquire("x", Waits: false);
         for (var turn = 0; turn < Tries / Unacknowledged; turn++)
         {
@@ -75,12 +74,12 @@ public sealed class CostScenariosSpec
         Assert.InRange(mostKept, 1, Unacknowledged * 64);
         Assert.InRange(samples.Count, 2_000, int.MaxValue);
 
-        // The last ones are not acknowledged yet; of the others nothing is in memory any more, neither the requests nor their answers.
+        // The last attempts are not acknowledged yet. The requests and answers of all others have been garbage collected.
         Assert.InRange(samples.Count(s => s.IsAlive), 0, Unacknowledged);
         Assert.Equal(1, _table.Locks.Count);
     }
 
-    /// <summary>All that is under way is carried out and answered.</summary>
+    /// <summary>Applies and answers all pending requests.</summary>
     private void Try(RequestWindow window, List<WeakReference>? samples)
     {
         foreach (var request in window.TakeDue(TimeSpan.Zero, room: 512))
@@ -95,7 +94,7 @@ public sealed class CostScenariosSpec
             .Select(a => new WeakReference(a.Answer)));
     }
 
-    /// <summary>How many bytes a snapshot has: all that is kept is in it.</summary>
+    /// <summary>The size of a snapshot in bytes. A snapshot contains the whole state.</summary>
     private int StateSize()
     {
         var writer = new StateWriter();

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Scenarios;
 
-/// <summary>A leader that stood still, and goes on when another leads: by its clock every session is long dead.</summary>
+/// <summary>A paused leader resumes after another has taken over. By its clock, every session expired long ago.</summary>
 public sealed class DeposedLeaderSpec
 {
     private static readonly NodeId Self = LeaderRoleOfThree.Members[0];
@@ -21,14 +21,14 @@ public sealed class DeposedLeaderSpec
         _leader.Receive(RoleAddress.Learner(Self), new Applied(LogIndex.Zero, IsWhole: true, [new WatchedSession(view, default)]));
     }
 
-    [Fact(DisplayName = "A deposed leader that stood still should expire no session: what it proposes is not chosen, and it tells nobody")]
+    [Fact(DisplayName = "A deposed leader that resumes should get no session expiry chosen and notify no client")]
     public void A_deposed_leader_should_expire_no_session()
     {
         _leader.StandStill(TimeSpan.FromSeconds(60));
         var proposed = _leader.Tick();
         Assert.Contains(proposed, e => e.Message is Accept { Entries: [ExpireSession] });
 
-        // Its own acceptor stood still with it; the others have promised the new leader a higher ballot.
+        // Its own acceptor was paused with it. The others have promised the new leader's higher ballot.
         var own = _leader.Accept(Self, 1);
         var refused = _leader.Receive(RoleAddress.Acceptor(Other), new Reject(_leader.Ballot, new Ballot(_leader.Ballot.Round + 1, Other)));
         var after = _leader.Tick(20);
@@ -39,7 +39,7 @@ public sealed class DeposedLeaderSpec
             || e.Message is Commit { Committed.Value: > 0 });
     }
 
-    [Fact(DisplayName = "A deposed leader that stood still should acknowledge no keep-alive either: no quorum confirms it")]
+    [Fact(DisplayName = "A deposed leader that resumes should not acknowledge a keep-alive without a quorum")]
     public void A_deposed_leader_should_acknowledge_no_keep_alive()
     {
         _leader.StandStill(TimeSpan.FromSeconds(60));
@@ -48,7 +48,7 @@ public sealed class DeposedLeaderSpec
         var own = _leader.Accept(Self, 0);
         Assert.DoesNotContain(asked.Concat(own), e => e.Message is KeepAliveAnswer);
 
-        // The same word is an answer as soon as a second member stands behind it.
+        // The same keep-alive is answered as soon as a second member confirms the leader.
         Assert.Contains(_leader.Accept(Other, 0), e => e.Message is KeepAliveAnswer);
     }
 }

@@ -5,19 +5,19 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Scenarios;
 
-/// <summary>How a client loses what it holds or waits for, and how it does not.</summary>
+/// <summary>When a client loses a held or requested lock, and when it does not.</summary>
 public sealed class LossScenariosSpec
 {
     private readonly ClientAndGroup _scene = new();
 
-    [Fact(DisplayName = "A loss should be told before a keep-alive that is acknowledged too late can be taken for a renewal")]
+    [Fact(DisplayName = "A keep-alive acknowledged after the deadline should not renew the session or hide the loss")]
     public void A_loss_should_be_told_before_a_late_renewal()
     {
         Hold();
         _scene.Pass(1);
         var alive = _scene.KeepAlives.Last();
 
-        // The answer lies in the mailbox of a process that stands still: when it goes on, the answer comes before its clock has ticked.
+        // The answer waits in the mailbox of a paused process. On resume, it is handled before the next tick.
         _scene.StandStill(10);
         _scene.Deliver(new KeepAliveAnswer(alive.Session, alive.Number));
 
@@ -25,7 +25,7 @@ public sealed class LossScenariosSpec
         Assert.Null(_scene.Session);
     }
 
-    [Fact(DisplayName = "A keep-alive that got no answer should not be a loss: the next one keeps the session")]
+    [Fact(DisplayName = "An unanswered keep-alive should not lose the session if a later one is answered")]
     public void One_failed_keep_alive_should_not_be_a_loss()
     {
         Hold();
@@ -34,7 +34,7 @@ public sealed class LossScenariosSpec
 
         for (var second = 0; second < 30; second++)
         {
-            // Of each three only the third arrives.
+            // Only every third keep-alive is answered.
             _scene.Pass(0.4);
             _scene.Pass(0.4);
             var third = _scene.KeepAlives.Last();
@@ -46,8 +46,7 @@ public sealed class LossScenariosSpec
         Assert.NotNull(_scene.Session);
     }
 
-    [Theory(DisplayName = "A waiter whose session expired while it was in line should be told at once, by the group or by its clock, and "
-        + "never be granted")]
+    [Theory(DisplayName = "A waiter whose session expires should fail, by the group's notice or its own clock, and never be granted")]
     [InlineData(true)]
     [InlineData(false)]
     public void A_waiter_whose_session_expired_should_never_be_granted(bool isTold)

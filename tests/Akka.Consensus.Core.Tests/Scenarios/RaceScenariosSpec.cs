@@ -5,12 +5,12 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Scenarios;
 
-/// <summary>A grant that meets a caller who does not want it any more, and answers that are lost, late or doubled.</summary>
+/// <summary>Grants that race with a cancel or timeout, and answers that are lost, late or duplicated.</summary>
 public sealed class RaceScenariosSpec
 {
     private readonly ClientAndGroup _scene = new();
 
-    /// <summary>What becomes of the answers that are under way when the race is decided.</summary>
+    /// <summary>The fault applied to the answers in flight when the race is decided.</summary>
     public enum AnswerFault
     {
         Arrive,
@@ -37,7 +37,7 @@ public sealed class RaceScenariosSpec
         }
     }
 
-    [Theory(DisplayName = "A cancel or a timeout that races the grant should leave nobody with the lock, whatever becomes of the answers")]
+    [Theory(DisplayName = "A cancel or timeout that races with the grant should leave the lock free, whatever happens to the answers")]
     [MemberData(nameof(Races))]
     public void A_cancel_or_timeout_that_races_the_grant_should_leave_no_orphan(bool isTimeout, bool isGrantFirst, AnswerFault fault)
     {
@@ -57,7 +57,7 @@ public sealed class RaceScenariosSpec
             _scene.Choose(release);
         Inject(fault);
 
-        // What got no answer is asked again, and a keep-alive tells a client of what it holds.
+        // Unanswered requests are retried, and a keep-alive reminds the client of its grants.
         _scene.Stabilize();
         _scene.Pass(0.41);
         _scene.Stabilize();

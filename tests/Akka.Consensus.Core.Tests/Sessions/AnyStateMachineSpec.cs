@@ -3,15 +3,14 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Sessions;
 
-/// <summary>Sessions go round any state machine, not only round locks: here a number to which requests add.</summary>
+/// <summary>Sessions work with any state machine, not only with locks. These tests use a counter.</summary>
 public sealed class AnyStateMachineSpec
 {
     private static readonly ClientId Client = new("c");
 
     private readonly Effects _effects = new();
 
-    [Fact(DisplayName = "What a session asks of any state machine should be carried out once, however often it is in the log, also after "
-        + "a snapshot")]
+    [Fact(DisplayName = "A request to any state machine should be applied once, even if it is logged again or after a snapshot")]
     public void A_request_should_be_carried_out_once()
     {
         var (table, sum) = NewTable();

@@ -9,9 +9,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Sessions;
 
-/// <summary>
-/// Ids of sessions and names of clients are shown to anybody; what they may be used for takes a secret that nobody is shown.
-/// </summary>
+/// <summary>Session ids and client names are public. Using them requires a secret that is never disclosed.</summary>
 public sealed class ClientSecretSpec
 {
     private static readonly ClientSecret Own = new(0x1234567890ABCDEF, 0xFEDCBA0987654321);
@@ -154,7 +152,7 @@ public sealed class ClientSecretSpec
         }
     }
 
-    /// <summary>Looks at every type there is, so that a new answer or view is not left out.</summary>
+    /// <summary>Scans all types by reflection, so that a new answer or view is covered too.</summary>
     [Fact]
     public void Nothing_that_a_client_or_an_application_is_told_should_have_room_for_a_secret()
     {

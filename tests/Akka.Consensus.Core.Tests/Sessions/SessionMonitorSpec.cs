@@ -206,7 +206,7 @@ public sealed class SessionMonitorSpec
         return noted;
     }
 
-    /// <summary>The learner has applied an entry that says something of the session's silence.</summary>
+    /// <summary>The learner has applied an entry about the session's idleness.</summary>
     private void Learn(double seconds, long at, double silence) =>
         _monitor.Observe(At(seconds), new Applied(new LogIndex(at), IsWhole: false,
         [Watched(Session) with { View = View(Session) with { Idleness = new SessionIdleness(new LogIndex(at),

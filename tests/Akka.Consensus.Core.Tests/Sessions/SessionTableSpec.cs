@@ -209,8 +209,7 @@ public sealed class SessionTableSpec
         Assert.Equal([new SessionAnswer(holder, 1, new Granted(token))], told);
     }
 
-    [Fact(DisplayName = "A client that has locks taken away and never says that it knows should not make the tables grow beyond the "
-        + "limits")]
+    [Fact(DisplayName = "Revoked locks should count against the table limits until their client acknowledges the revocation")]
     public void Locks_that_were_taken_away_should_count_until_their_client_knows()
     {
         var table = new SessionTable(new LockTable(new TableLimits { RequestsOfSession = 5, Requests = 8 }));
@@ -228,7 +227,7 @@ public sealed class SessionTableSpec
         Assert.All(sessions, s => Assert.InRange(table.RequestsOf(s), 3, 5));
         Assert.IsType<TooManyRequests>(Apply(0, new Acquire("x", Waits: false)));
 
-        // The first acquire of a session is its first request; to give it back shows that the client knows.
+        // The session's first acquire has sequence number 1. Releasing it acknowledges the revocation.
         Assert.Equal(new NotHeld(), Apply(0, new Release("x", 1, default)));
         Assert.IsType<Granted>(Apply(0, new Acquire("x", Waits: false)));
 
@@ -249,7 +248,7 @@ public sealed class SessionTableSpec
         }
     }
 
-    [Theory(DisplayName = "A client that acknowledges what was never asked should harm nobody but itself")]
+    [Theory(DisplayName = "A client that acknowledges requests that it never sent should not affect other clients")]
     [InlineData(long.MaxValue)]
     [InlineData(long.MaxValue - 1)]
     [InlineData(long.MinValue)]

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Sessions;
 
-/// <summary>What clients take of the memory of every replica is limited in bytes: of a session, of a client, of all.</summary>
+/// <summary>The memory that clients use on each replica is limited in bytes: per session, per client and in total.</summary>
 public sealed class TableUsageSpec
 {
     private const int KiB = 1024;
@@ -25,8 +25,7 @@ public sealed class TableUsageSpec
 
     private SessionUsage Usage => _table.Locks.Usage;
 
-    [Fact(DisplayName = "A session should hold no more bytes than it may, whatever the number of its requests, and be told which limit it "
-        + "has reached")]
+    [Fact(DisplayName = "A session should stay within its byte limit, however few its requests, and learn which limit it reached")]
     public void A_session_should_hold_no_more_bytes_than_it_may()
     {
         var session = Open("c");
@@ -41,8 +40,7 @@ public sealed class TableUsageSpec
         Assert.True(Usage.LocksOf(session) > 100 * KiB);
     }
 
-    [Fact(DisplayName = "One session of 16,384 requests for 64 long names each should not be had: at most what 32 MiB hold, by the limits "
-        + "of every group")]
+    [Fact(DisplayName = "The default limits should cap a session at 32 MiB when each request has 64 long names")]
     public void The_limits_of_every_group_should_bound_a_session()
     {
         var table = new SessionTable(new LockTable(TableLimits.Standard));
@@ -56,7 +54,7 @@ public sealed class TableUsageSpec
         Assert.InRange(table.Locks.Count, 300, 500);
     }
 
-    [Fact(DisplayName = "The limits of every group should let a session hold as many locks as it may with names of the greatest length")]
+    [Fact(DisplayName = "The default limits should let a session hold 16,384 locks with names of maximum length")]
     public void The_limits_of_every_group_should_allow_plain_locks()
     {
         var table = new SessionTable(new LockTable(TableLimits.Standard));
@@ -70,7 +68,7 @@ public sealed class TableUsageSpec
         Assert.Equal(16_384, table.Locks.Count);
     }
 
-    [Fact(DisplayName = "The sessions of one client should take no more bytes together than a client may, and leave the others theirs")]
+    [Fact(DisplayName = "The sessions of one client should share its byte limit and not affect other clients")]
     public void The_sessions_of_one_client_should_share_a_limit()
     {
         var (first, second) = (Open("greedy"), Open("greedy"));
@@ -85,7 +83,7 @@ public sealed class TableUsageSpec
         Assert.IsType<Granted>(Wide(other, 1));
     }
 
-    [Fact(DisplayName = "All sessions together should take no more bytes than they may, and what ends should make room again")]
+    [Fact(DisplayName = "All sessions should share the total byte limit, and ended sessions should free their space")]
     public void All_sessions_should_share_a_limit()
     {
         var sessions = Enumerable.Range(1, 4).Select(i => Open($"c{i}")).ToList();
@@ -106,8 +104,7 @@ public sealed class TableUsageSpec
         Assert.Equal(0, Usage.Bytes);
     }
 
-    [Fact(DisplayName = "A client should have no more sessions than it may, and be told which limit it has reached; another client has "
-        + "its own")]
+    [Fact(DisplayName = "A client should be refused sessions beyond its own limit, with the reason, and not affect other clients")]
     public void A_client_should_have_no_more_sessions_than_it_may()
     {
         var first = Open("c");
@@ -121,7 +118,7 @@ public sealed class TableUsageSpec
         Open("c");
     }
 
-    [Fact(DisplayName = "Locks that are kept back after a loss should count for the client that lost them, until they are free again")]
+    [Fact(DisplayName = "Delayed locks should count against the client that lost them until the delay ends")]
     public void Locks_that_are_kept_back_should_count_for_their_client()
     {
         var client = new ClientId("greedy");
@@ -142,7 +139,7 @@ public sealed class TableUsageSpec
         Assert.Equal(0, Usage.BytesOf(client));
     }
 
-    [Fact(DisplayName = "Notes should fill no more than half of the room of the session that gets them, and leave it the rest")]
+    [Fact(DisplayName = "Release notes should use at most half of the byte limit of the receiving session")]
     public void Notes_should_leave_half_of_the_room_to_whoever_gets_them()
     {
         var (giver, taker) = (Open("giver"), Open("taker"));
@@ -161,8 +158,7 @@ public sealed class TableUsageSpec
         Assert.IsType<Granted>(Wide(taker, 61));
     }
 
-    [Fact(DisplayName = "A request should wait while there is no room for its answer, except the oldest that is not answered, and be "
-        + "carried out once others are acknowledged")]
+    [Fact(DisplayName = "A request should wait until acknowledgements free space for its answer, unless it is the oldest unanswered")]
     public void A_request_without_room_for_its_answer_should_wait()
     {
         var session = Open("c");
@@ -179,7 +175,7 @@ public sealed class TableUsageSpec
         Assert.IsType<Granted>(Ask(session, sequence + 1, new Acquire("y", true)));
     }
 
-    [Fact(DisplayName = "When all bytes are used up a session should still give back what it holds, one request after the other")]
+    [Fact(DisplayName = "A session should still be able to release locks, one request at a time, when the table is full")]
     public void What_is_held_should_be_given_back_when_there_is_no_room()
     {
         var honest = Open("honest");
@@ -192,8 +188,7 @@ public sealed class TableUsageSpec
         Assert.IsType<Released>(Ask(honest, 2, new Release("x", 1, token), acknowledged: 1));
     }
 
-    [Fact(DisplayName = "A session that an operator ends should lose all at once, its locks kept back as after a loss, and its client and "
-        + "the history should say by whom")]
+    [Fact(DisplayName = "A session ended by an operator should lose all locks, with their delays, and the operator should be named")]
     public void A_session_that_an_operator_ends_should_lose_all()
     {
         var (victim, operators) = (Open("victim"), Open("operator"));
@@ -215,8 +210,7 @@ public sealed class TableUsageSpec
         Assert.Contains(_table.Events, e => e is { Kind: LockEventKind.Lost, Name: "x" });
     }
 
-    [Fact(DisplayName = "An operator who ends a session that is not open should be told so, and the answer should be the same when it is "
-        + "asked again")]
+    [Fact(DisplayName = "Ending a session should report whether it was open, and a retry should get the same answer")]
     public void An_operator_should_be_told_of_a_session_that_is_not_open()
     {
         var (victim, operators) = (Open("victim"), Open("operator"));
@@ -227,7 +221,7 @@ public sealed class TableUsageSpec
         Assert.Equal(new EndSessionAnswer(false), Ask(operators, 3, new EndSession(victim, "on-call"), acknowledged: 0));
     }
 
-    [Fact(DisplayName = "An operator who ends the session in which he asks should be told that it has ended")]
+    [Fact(DisplayName = "An operator that ends its own session should receive SessionEnded")]
     public void An_operator_may_end_his_own_session()
     {
         var operators = Open("operator");
@@ -239,7 +233,7 @@ public sealed class TableUsageSpec
         Assert.Equal(0, Usage.Bytes);
     }
 
-    [Theory(DisplayName = "What is counted should be no less than what a snapshot takes, in whatever script texts are written")]
+    [Theory(DisplayName = "The counted bytes should be at least the snapshot size, for text in any script")]
     [InlineData('x')]
     [InlineData('ж')]
     [InlineData('鎖')]
@@ -261,7 +255,7 @@ public sealed class TableUsageSpec
         AssertCounted();
     }
 
-    [Fact(DisplayName = "With all that may come on top of the limit for all a snapshot should fit into one row of a database")]
+    [Fact(DisplayName = "A snapshot should fit in one database row, even with the largest possible excess over the total limit")]
     public void A_snapshot_should_fit_into_one_row()
     {
         var limits = TableLimits.Standard;
@@ -270,8 +264,7 @@ public sealed class TableUsageSpec
         Assert.InRange(limits.Bytes + limits.BytesOfSession + limits.Sessions * largestAnswer, 0, 900_000_000);
     }
 
-    [Fact(DisplayName = "By whom locks were taken away should be remembered as long as there is room, and that they were taken away in "
-        + "any case")]
+    [Fact(DisplayName = "Revocations should always be recorded, and the operator's name only while there is space")]
     public void What_an_operator_says_should_not_go_beyond_the_limit()
     {
         var (victim, operators) = (Open("victim"), Open("operator"));
@@ -286,8 +279,7 @@ public sealed class TableUsageSpec
         Assert.Equal(300, _table.Revoked);
     }
 
-    [Fact(DisplayName = "Locks that are kept back should have a limit of their own, held when they are acquired, and leave the room for "
-        + "others who request no delay")]
+    [Fact(DisplayName = "Lock delays should have their own limit, reserved at acquire, and not block requests without a delay")]
     public void Delays_should_have_a_limit_of_their_own()
     {
         var table = new SessionTable(new LockTable(new TableLimits { DelayBytesOfClient = 20 * KiB, DelayBytes = 50 * KiB }));
@@ -332,7 +324,7 @@ public sealed class TableUsageSpec
         Assert.InRange(writer.ToArray().Length, 0, Usage.Bytes);
     }
 
-    /// <summary>Holds as much as it may, and asks until there is no room for an answer.</summary>
+    /// <summary>Acquires locks up to the limit, then sends requests until there is no space for an answer.</summary>
     private void FillUp(SessionId session)
     {
         var sequence = 0L;
@@ -365,7 +357,7 @@ public sealed class TableUsageSpec
             body)), session, sequence)
             .LastOrDefault();
 
-    /// <summary>The answer that a request has had; null if it has none.</summary>
+    /// <summary>The stored answer of a request; null if it has none.</summary>
     private Answer? Answered(SessionId session, long sequence) => Ask(session, sequence, new CancelAcquire("", 0));
 
     private static IEnumerable<Answer> AnswersTo(IEnumerable<IMessage> told, SessionId session, long sequence) =>

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Simulations;
 
-/// <summary>A trace's hash must see what messages say, or two different runs would count as the same.</summary>
+/// <summary>A trace hash must cover the contents of messages, or different runs would look the same.</summary>
 public sealed class DigestSpec
 {
     private static readonly Ballot One = new(1, new NodeId("n1"));

@@ -5,19 +5,19 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Simulations;
 
-/// <summary>Clients that mean ill stop no voter, take nothing from others, and fill nobody's memory.</summary>
+/// <summary>Malicious clients cannot stop a voter, affect other clients or exhaust memory.</summary>
 public sealed class HostileSpec() : SubjectSpec(new HostileSubject(), seeds: 25)
 {
     public static TheoryData<string> Mutants => [.. new HostileSubject().Mutants.Select(m => m.Name)];
 
-    [Theory(DisplayName = "The oracle that each known-wrong variant names should catch it within its number of seeds")]
+    [Theory(DisplayName = "Each mutant should be caught by its designated oracle within its seed budget")]
     [MemberData(nameof(Mutants))]
     public void The_simulator_should_catch_each_known_wrong_variant(string name) => Catch(name);
 
-    [Fact(DisplayName = "The reference should expect that a command for a state machine with an unknown name is refused")]
+    [Fact(DisplayName = "The reference model should expect a command for an unknown state machine to be refused")]
     public void A_command_for_an_unknown_state_machine_should_be_no_violation() => Assert.Null(new HostileSubject().Run(39).Failure);
 
-    [Fact(DisplayName = "What clients that mean ill say should be written down")]
+    [Fact(DisplayName = "The messages of malicious clients should appear in the trace")]
     public void What_strangers_say_should_be_written_down()
     {
         var trace = new StringWriter(CultureInfo.InvariantCulture);
@@ -27,7 +27,7 @@ public sealed class HostileSpec() : SubjectSpec(new HostileSubject(), seeds: 25)
         Assert.Contains("stranger-0.0", trace.ToString(), StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "The size of an object should count all that it refers to, once")]
+    [Fact(DisplayName = "The size of an object should include every referenced object once")]
     public void The_size_of_an_object_should_count_all_that_it_refers_to()
     {
         var text = new string('x', 1000);

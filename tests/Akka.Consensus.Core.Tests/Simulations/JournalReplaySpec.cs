@@ -2,11 +2,10 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Simulations;
 
-/// <summary>Which rows of a journal a role takes back, and which are deleted.</summary>
+/// <summary>Which journal rows a role replays, and which are deleted.</summary>
 public sealed class JournalReplaySpec
 {
-    [Theory(DisplayName = "A role should take back the rows from the last that replaces all before it, and none that follows a missing "
-        + "one")]
+    [Theory(DisplayName = "Replay should skip a gap only up to a checkpoint, and otherwise stop and report the missing row")]
     [InlineData("1 2 3", "1 2 3", null)]
     [InlineData("1 2 3R 4", "1 2 3R 4", null)]
     [InlineData("3R 4", "3R 4", null)]
@@ -32,7 +31,7 @@ public sealed class JournalReplaySpec
         Assert.Equal(missing, replay.Missing);
     }
 
-    [Fact(DisplayName = "Rows should be deleted in steps, one at a time, up to the last that may go")]
+    [Fact(DisplayName = "Rows should be deleted one step at a time, up to the last obsolete row")]
     public void Rows_should_be_deleted_in_steps()
     {
         var asked = new List<long>();
@@ -50,8 +49,7 @@ public sealed class JournalReplaySpec
         Assert.Equal([3, 6, 9, 10], asked);
     }
 
-    [Fact(DisplayName = "A step that failed should be tried again with the next goal, and an interrupted deletion gone on with in the "
-        + "next life")]
+    [Fact(DisplayName = "A failed deletion step should be retried at the next sweep, and deletion should resume after a restart")]
     public void A_deletion_should_be_gone_on_with()
     {
         var asked = new List<long>();

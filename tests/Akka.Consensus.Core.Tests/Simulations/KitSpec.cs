@@ -5,7 +5,9 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Simulations;
 
-/// <summary>The kit itself, with a role that writes notes down, and says so to another when they are durable.</summary>
+/// <summary>
+/// Tests the simulation kit itself, with a role that persists notes and sends them to another role once they are durable.
+/// </summary>
 public sealed class KitSpec
 {
     private const long Ms = Schedule.Millisecond;
@@ -13,8 +15,7 @@ public sealed class KitSpec
     private static readonly RoleAddress Here = RoleAddress.Acceptor(new NodeId("here"));
     private static readonly RoleAddress There = RoleAddress.Acceptor(new NodeId("there"));
 
-    [Fact(DisplayName = "A message that waits for the disk should leave when all that was stored before it is durable, and one that does "
-        + "not, at once")]
+    [Fact(DisplayName = "SendWhenDurable should wait for all earlier writes, and Send should not wait")]
     public void A_message_should_wait_for_the_disk()
     {
         var scene = new Scene(FaultPlan.None with { DiskMax = 50 });
@@ -30,7 +31,7 @@ public sealed class KitSpec
         Assert.Equal([1, 2], scene.Core(There).Heard.Order());
     }
 
-    [Fact(DisplayName = "What comes while a write is under way should be gathered, and written together")]
+    [Fact(DisplayName = "Events that arrive during a write should be batched into the next write")]
     public void Writes_should_be_gathered()
     {
         var scene = new Scene(FaultPlan.None);
@@ -46,7 +47,7 @@ public sealed class KitSpec
         Assert.Equal([durableAt[2], durableAt[2]], [durableAt[3], durableAt[4]]);
     }
 
-    [Fact(DisplayName = "A crash should keep a prefix of what was not durable, any of them in some run, and no message that waited")]
+    [Fact(DisplayName = "A crash should keep any prefix of the pending writes, and drop the messages that waited for them")]
     public void A_crash_should_keep_a_prefix()
     {
         var kept = new SortedSet<int>();
@@ -69,7 +70,7 @@ public sealed class KitSpec
         Assert.Equal([0, 1, 2], kept);
     }
 
-    [Fact(DisplayName = "What an event replaces should be deleted in steps, and a crash may come between any two of them")]
+    [Fact(DisplayName = "Rows replaced by a checkpoint should be deleted in steps, and a crash between steps should be safe")]
     public void What_an_event_replaces_should_be_deleted_in_steps()
     {
         var left = new SortedSet<int>();
@@ -92,7 +93,7 @@ public sealed class KitSpec
         Assert.Equal([2, 8], [left.Min, left.Max]);
     }
 
-    [Theory(DisplayName = "A shell that reads or deletes rows in a wrong way should be found")]
+    [Theory(DisplayName = "A shell that reads or deletes rows incorrectly should be detected")]
     [InlineData(typeof(HalfDeletedRowsRefused))]
     [InlineData(typeof(ReplacingRowDeleted))]
     public void A_shell_that_reads_rows_in_a_wrong_way_should_be_found(Type shell)
@@ -113,8 +114,7 @@ public sealed class KitSpec
         Assert.True(found);
     }
 
-    [Fact(DisplayName = "A node whose disk is wiped should start with nothing, and one whose journals are older than their marks not at "
-        + "all")]
+    [Fact(DisplayName = "A node with a wiped disk should start empty, and one with a rolled-back journal should not start")]
     public void What_a_disk_has_lost_should_be_noticed()
     {
         var scene = Started();
@@ -137,7 +137,7 @@ public sealed class KitSpec
         Assert.Equal([true, false], [scene.Node(Here).HasForgotten, scene.Node(There).HasForgotten]);
     }
 
-    [Fact(DisplayName = "Faults should take the memory of so many nodes as a protocol bears, and leave so many broken")]
+    [Fact(DisplayName = "Faults should wipe, or leave broken, no more nodes than the protocol tolerates")]
     public void Faults_should_spare_what_a_protocol_needs()
     {
         var (forgetful, broken) = (new SortedSet<int>(), new SortedSet<int>());
@@ -163,7 +163,7 @@ public sealed class KitSpec
         Assert.Equal([0, 1], broken);
     }
 
-    [Fact(DisplayName = "The roles of a node should crash together, and a role whose disk fails should die alone and come back")]
+    [Fact(DisplayName = "A node's roles should crash together, and a role whose disk fails should crash alone and restart")]
     public void A_role_should_die_alone_and_a_node_with_all_its_roles()
     {
         var scene = new Scene(FaultPlan.None);
@@ -183,7 +183,7 @@ public sealed class KitSpec
         Assert.Null(sibling.Core);
     }
 
-    [Fact(DisplayName = "A message for a node that stands still should wait, and one on a cut link should be lost")]
+    [Fact(DisplayName = "A message to a paused node should wait, and one on a cut link should be lost")]
     public void Pauses_and_cuts_should_do_what_they_say()
     {
         var scene = new Scene(FaultPlan.None);
@@ -204,7 +204,7 @@ public sealed class KitSpec
         Assert.Equal(1, scene.World.Faults.Counts[Fault.CutMessage]);
     }
 
-    [Fact(DisplayName = "A demand that is not met in its time, and a message for nobody, should be violations")]
+    [Fact(DisplayName = "An unmet liveness demand and a message to an unknown address should be violations")]
     public void What_does_not_come_about_should_be_a_violation()
     {
         var scene = new Scene(FaultPlan.None);
@@ -212,7 +212,7 @@ public sealed class KitSpec
 
         scene.World.Liveness.Demand("peace within 1 s", Schedule.Second, () => false, missing: () => "none in sight");
 
-        var unmet = Assert.Throws<ViolationException>(scene.World.EndFaults);
+        var unmet = Assert.Throws<ViolationException>(scene.World.RunUntilLive);
         var lost = Assert.Throws<ViolationException>(() => scene.Role(Here).Call<RecordingRole>((_, _, effects) =>
             effects.Send(RoleAddress.Learner(new NodeId("nobody")), new Note(1))));
 
@@ -275,7 +275,7 @@ public sealed class KitSpec
         }
     }
 
-    /// <summary>A notebook as an application calls it.</summary>
+    /// <summary>The application's interface to a recording role.</summary>
     private sealed class Writer(RecordingRole core, Effects effects)
     {
         public void Write(int note) => core.Write(note, effects);
@@ -289,7 +289,7 @@ public sealed class KitSpec
     {
         public Scene(FaultPlan plan, ulong seed = 1, Shell? shell = null)
         {
-            World = new World(seed, plan, new Trace()) { Shell = shell ?? Shell.Sound };
+            World = new World(seed, plan, new Trace()) { Shell = shell ?? Shell.Correct };
             Group = new Group(World);
             Group.Observers.Add(this);
             Group.Add(World.AddNode("here"), Here, () => new RecordingRole(There));

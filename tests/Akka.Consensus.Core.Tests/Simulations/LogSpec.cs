@@ -8,7 +8,7 @@ public sealed class LogSpec() : SubjectSpec(new LogSubject(), seeds: 500)
 {
     public static TheoryData<string> Mutants => [.. LogMutants.All.Select(m => m.Name)];
 
-    [Theory(DisplayName = "The oracle that each known-wrong variant names should catch it within its number of seeds")]
+    [Theory(DisplayName = "Each mutant should be caught by its designated oracle within its seed budget")]
     [MemberData(nameof(Mutants))]
     public void The_simulator_should_catch_each_known_wrong_variant(string name) => Catch(name);
 }

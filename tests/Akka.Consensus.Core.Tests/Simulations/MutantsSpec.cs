@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Simulations;
 
-/// <summary>What it takes for a known-wrong variant to count as caught.</summary>
+/// <summary>The conditions for a mutant to count as caught.</summary>
 public sealed class MutantsSpec
 {
     [Theory]
@@ -35,7 +35,7 @@ public sealed class MutantsSpec
     [Fact]
     public void No_two_oracles_should_have_one_name()
     {
-        Assert.Distinct(LogChecks.All(LogCluster.New(new RunRequest(1), LogCores.Sound).Watch).Select(o => o.Id));
+        Assert.Distinct(LogChecks.All(LogCluster.New(new RunRequest(1), LogCores.Correct).Watch).Select(o => o.Id));
     }
 
     private sealed class Dying : LogCores

@@ -5,9 +5,7 @@ namespace Akka.Consensus.Core.Tests.Simulations;
 
 public sealed class PrngSpec
 {
-    /// <summary>
-    /// The first numbers of xoshiro256** with the state that splitmix64 gives for the seed: no change of ours may move them unnoticed.
-    /// </summary>
+    /// <summary>The first outputs of xoshiro256**, seeded with splitmix64. They must not change unnoticed.</summary>
     [Fact]
     public void The_random_numbers_should_be_the_published_ones()
     {

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Simulations;
 
-/// <summary>What a campaign of any subject of the simulator must show, and what its known-wrong variants show of it.</summary>
+/// <summary>The tests shared by all simulator subjects: campaigns, mutants and determinism.</summary>
 public abstract class SubjectSpec
 {
     private static readonly ConcurrentDictionary<Type, Lazy<CampaignResult>> Campaigns = [];
@@ -17,36 +17,36 @@ public abstract class SubjectSpec
     private readonly ulong _seeds;
 
     /// <param name="subject">The subject.</param>
-    /// <param name="seeds">How many seeds the whole campaign has: enough to hit every probe.</param>
+    /// <param name="seeds">The number of seeds in the full campaign: enough to hit every probe.</param>
     private protected SubjectSpec(Subject subject, ulong seeds) => (_subject, _seeds) = (subject, seeds);
 
     private CampaignResult Result => Campaigns.GetOrAdd(_subject.GetType(), _ => new Lazy<CampaignResult>(() => Run(_seeds))).Value;
 
-    [Fact(DisplayName = "Whatever goes wrong, every rule should be kept, and all that is demanded come about when the faults are over")]
+    [Fact(DisplayName = "Every safety property should hold under faults, and every liveness demand be met after they end")]
     public void Every_rule_should_be_kept() => AssertKept(Run(_seeds / 10), _seeds / 10);
 
-    [Fact(DisplayName = "Every rule should be kept in ten times as many runs")]
+    [Fact(DisplayName = "Every property should hold in ten times as many runs")]
     [Trait("Campaign", "yes")]
     public void Every_rule_should_be_kept_in_the_whole_campaign() => AssertKept(Result, _seeds);
 
-    [Fact(DisplayName = "The faults should be wild enough to reach every branch worth visiting")]
+    [Fact(DisplayName = "The faults should be severe enough to hit every probe")]
     [Trait("Campaign", "yes")]
     public void The_faults_should_reach_every_branch_worth_visiting() => Assert.Empty(Result.Missed);
 
-    [Fact(DisplayName = "One step in thirty at least should be a fault")]
+    [Fact(DisplayName = "At least one step in thirty should be a fault")]
     [Trait("Campaign", "yes")]
     public void One_step_in_thirty_at_least_should_be_a_fault() =>
         Assert.False(Result.HasTooFewFaults, $"{Result.Faults.Total} faults in {Result.Steps} steps");
 
-    [Fact(DisplayName = "Each oracle should be the only one that counts for some known-wrong variant")]
+    [Fact(DisplayName = "Each oracle should be the only designated oracle of at least one mutant")]
     public void Each_oracle_should_be_the_only_one_that_counts_for_some_variant() =>
         Assert.All(_subject.Oracles, oracle => Assert.Contains(_subject.Mutants, m => m.By is [var only] && only == oracle));
 
-    [Fact(DisplayName = "No known-wrong variant should wait for an oracle that is not there")]
+    [Fact(DisplayName = "No mutant should name an oracle that does not exist")]
     public void No_variant_should_wait_for_an_oracle_that_is_not_there() =>
         Assert.Empty(_subject.Mutants.SelectMany(m => m.By).Except(_subject.Oracles));
 
-    /// <summary>Each process hashes strings in its own way: what depends on that differs between two processes, not within one.</summary>
+    /// <summary>String hashes are randomized per process, so a dependency on them shows only when two processes are compared.</summary>
     [Theory(DisplayName = "The same seed should give the same trace, in another process too")]
     [Trait("Campaign", "yes")]
     [InlineData(5)]
@@ -60,7 +60,7 @@ public abstract class SubjectSpec
         Assert.Contains(here.ToString("x16", CultureInfo.InvariantCulture), await Replay(seed), StringComparison.Ordinal);
     }
 
-    /// <summary>A known-wrong variant should be caught, within its number of seeds, by the oracle that it names.</summary>
+    /// <summary>Asserts that a mutant is caught by its designated oracle within its seed budget.</summary>
     protected void Catch(string name)
     {
         var mutant = _subject.Mutants.Single(m => m.Name == name);

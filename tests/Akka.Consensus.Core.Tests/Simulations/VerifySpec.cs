@@ -5,7 +5,7 @@ namespace Akka.Consensus.Core.Tests.Simulations;
 
 public sealed class VerifySpec
 {
-    /// <summary>Each process hashes strings in its own way: what depends on that differs between two processes, not within one.</summary>
+    /// <summary>String hashes are randomized per process, so a dependency on them shows only when two processes are compared.</summary>
     [Fact]
     public void Each_seed_should_give_the_same_trace_in_two_processes()
     {

@@ -24,7 +24,7 @@ public sealed class AcceptorSpec
 
     public AcceptorSpec() => Admit();
 
-    [Fact(DisplayName = "An acceptor that has accepted nothing should promise, and say that it has accepted nothing")]
+    [Fact(DisplayName = "An acceptor that has accepted nothing should promise and report no vote")]
     public void An_acceptor_that_has_accepted_nothing_should_say_so()
     {
         var promise = Assert.IsType<Promise>(Receive(new Prepare(Ballot(3), [Colour]))[^1].Message);
@@ -33,7 +33,7 @@ public sealed class AcceptorSpec
         Assert.Equal([new AcceptedState(Colour, null)], promise.Instances);
     }
 
-    [Fact(DisplayName = "An acceptor that has accepted a value should answer with its number and the value, the last one only")]
+    [Fact(DisplayName = "A promise should report only the last accepted value, with its ballot")]
     public void An_acceptor_that_has_accepted_should_answer_with_number_and_value()
     {
         Receive(Accept(2, (Colour, "red")));
@@ -44,7 +44,7 @@ public sealed class AcceptorSpec
         Assert.Equal([new AcceptedState(Colour, new Vote(Ballot(3), Value.Of("blue")))], promise.Instances);
     }
 
-    [Fact(DisplayName = "A promise should be stored before it is told, once, and told again when it is asked for again")]
+    [Fact(DisplayName = "A promise should be stored once, before it is sent, and be sent again for a repeated prepare")]
     public void A_promise_should_be_stored_before_it_is_told()
     {
         Assert.Equal([EffectKind.Persist, EffectKind.SendWhenDurable], Receive(new Prepare(Ballot(3), [Colour])).Select(e => e.Kind));
@@ -53,7 +53,7 @@ public sealed class AcceptorSpec
         Assert.Equal(Ballot(3), Assert.IsType<Promised>(Assert.Single(_stored)).Ballot);
     }
 
-    [Fact(DisplayName = "A vote should be stored before it is told, all instances of a message as one event, once")]
+    [Fact(DisplayName = "A vote should be stored once, before it is sent, with all instances of a message in one event")]
     public void A_vote_should_be_stored_before_it_is_told()
     {
         var accept = Accept(3, (Colour, "red"), (Shape, "round"));
@@ -66,8 +66,7 @@ public sealed class AcceptorSpec
         Assert.Equal(accept.Proposals, Assert.IsType<Voted>(Assert.Single(_stored)).Proposals);
     }
 
-    [Fact(DisplayName = "A lower ballot should be refused, with the ballot that was promised, in either phase, and in the instances "
-        + "concerned only")]
+    [Fact(DisplayName = "A lower ballot should be rejected with the promised one, in both phases, only for the affected instances")]
     public void A_lower_ballot_should_be_refused()
     {
         Receive(new Prepare(Ballot(5), [Colour]));
@@ -82,7 +81,7 @@ public sealed class AcceptorSpec
         Assert.Null(_acceptor.State.AcceptedIn(Colour));
     }
 
-    [Fact(DisplayName = "A vote should be a promise, too, and a promise should not undo a vote")]
+    [Fact(DisplayName = "A vote should imply a promise, and a promise should not undo a vote")]
     public void A_vote_should_be_a_promise()
     {
         Receive(Accept(4, (Colour, "red")));
@@ -100,7 +99,7 @@ public sealed class AcceptorSpec
         Assert.Throws<InvariantException>(() => Receive(Accept(4, (Colour, "blue"))));
     }
 
-    [Fact(DisplayName = "The instances of one name should be as independent as those of different names")]
+    [Fact(DisplayName = "Instances with the same name should be as independent as those with different names")]
     public void Parts_should_be_independent()
     {
         var (first, second) = (new InstanceId("t1", "p1"), new InstanceId("t1", "p2"));
@@ -110,7 +109,7 @@ public sealed class AcceptorSpec
         Assert.Equal(Core.Ballot.Zero, _acceptor.State.PromisedIn(new InstanceId("t1")));
     }
 
-    [Fact(DisplayName = "A report should tell of votes only when they are durable, and store nothing")]
+    [Fact(DisplayName = "A report should be sent only when its votes are durable, and should store nothing")]
     public void A_report_should_wait_for_the_disk()
     {
         Receive(Accept(4, (Colour, "red")));
@@ -122,8 +121,7 @@ public sealed class AcceptorSpec
         Assert.Equal([new AcceptedState(Colour, new Vote(Ballot(4), Value.Of("red"))), new AcceptedState(Shape, null)], report.Instances);
     }
 
-    [Fact(DisplayName = "An acceptor should say nothing, and ask again, until the acceptor of its node's log says that its journals may "
-        + "vote")]
+    [Fact(DisplayName = "An acceptor should answer nothing, and keep polling, until its node's log acceptor admits it")]
     public void An_acceptor_should_not_vote_until_it_is_admitted()
     {
         _acceptor = new Acceptor(Self);
@@ -142,7 +140,7 @@ public sealed class AcceptorSpec
         Assert.Empty(Take());
     }
 
-    [Fact(DisplayName = "An acceptor that starts again should remember every promise and every vote")]
+    [Fact(DisplayName = "A restarted acceptor should remember every promise and every vote")]
     public void A_restart_should_lose_nothing()
     {
         Receive(new Prepare(Ballot(2), [Colour, Shape]));
@@ -156,7 +154,7 @@ public sealed class AcceptorSpec
         Assert.Equal((Ballot(2), null), (_acceptor.State.PromisedIn(Shape), _acceptor.State.AcceptedIn(Shape)));
     }
 
-    [Fact(DisplayName = "Instances that are forgotten should stay so, and their events be replaced when they outweigh the rest")]
+    [Fact(DisplayName = "Forgotten instances should stay forgotten, and a checkpoint should eventually replace their events")]
     public void What_is_forgotten_should_be_cleared_away_in_the_end()
     {
         Receive(Accept(3, (Colour, "red")));

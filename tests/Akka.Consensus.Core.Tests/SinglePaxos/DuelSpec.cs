@@ -4,15 +4,14 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.SinglePaxos;
 
-/// <summary>Several proposers at once, where the order of messages is what matters.</summary>
+/// <summary>Concurrent proposers, where the order of messages decides the outcome.</summary>
 public sealed class DuelSpec
 {
     private const string Name = "colour";
 
     private static readonly TimeSpan MessageTime = TimeSpan.FromMilliseconds(10);
 
-    [Fact(DisplayName = "Two proposers that go above one another at once should never get anything chosen, if messages come in the wrong "
-        + "order")]
+    [Fact(DisplayName = "Two proposers without backoff should livelock under an adversarial message order")]
     public void Two_proposers_without_a_backoff_should_be_able_to_go_on_for_ever()
     {
         var group = new RegisterGroup((id, quorum) => new Impatient(id, quorum));
@@ -23,7 +22,7 @@ public sealed class DuelSpec
         Assert.True(refused >= 400, $"{refused} accepts were refused");
     }
 
-    [Fact(DisplayName = "Two proposers that wait for a random time that doubles should get a value chosen in the same order of messages")]
+    [Fact(DisplayName = "Two proposers with random exponential backoff should get a value chosen under the same message order")]
     public void Two_proposers_with_a_backoff_should_come_to_an_end()
     {
         for (var seed = 1UL; seed <= 200; seed++)
@@ -37,7 +36,7 @@ public sealed class DuelSpec
         }
     }
 
-    [Fact(DisplayName = "A value that is chosen should never be replaced, whoever proposes what with a higher ballot")]
+    [Fact(DisplayName = "A chosen value should never be replaced by a proposal with a higher ballot")]
     public void A_chosen_value_should_stay()
     {
         var group = new RegisterGroup();
@@ -46,7 +45,7 @@ public sealed class DuelSpec
         Assert.Equal("red", group.Learned("n1", Name));
         group.Lose(_ => true);
 
-        // n3 has heard nothing of it. One of n1 and n2 is in every majority, and says so.
+        // n3 does not know the value. Every majority contains n1 or n2, which reports it.
         group.Decide("n3", Name, "blue");
         group.Stabilize(l => l.To.Name != "n1" && l.From.Name != "n1");
 
@@ -54,8 +53,7 @@ public sealed class DuelSpec
         Assert.All(group.Quorum.Members, n => Assert.Equal("red", group.Accepted(n.Value, Name)));
     }
 
-    [Fact(DisplayName = "A value that was proposed first, and accepted by a minority, should give way to a later one whose majority does "
-        + "not know it")]
+    [Fact(DisplayName = "A value accepted by a minority should lose to a later proposal whose majority has not seen it")]
     public void A_later_proposal_should_win_over_the_first_one()
     {
         var group = new RegisterGroup();
@@ -73,7 +71,7 @@ public sealed class DuelSpec
         Assert.Equal("red", group.Accepted("n1", Name));
     }
 
-    [Fact(DisplayName = "A value that a minority accepted should be chosen if the next majority hears of it")]
+    [Fact(DisplayName = "A value accepted by a minority should be chosen if the next majority sees it")]
     public void A_value_of_a_minority_should_be_carried_on()
     {
         var group = new RegisterGroup();
@@ -89,8 +87,8 @@ public sealed class DuelSpec
         Assert.Equal("red", group.Learned("n3", Name));
     }
 
-    /// <summary>n1 begins; n2 when n1 has its promises.</summary>
-    /// <returns>How often an accept was refused.</returns>
+    /// <summary>n1 proposes first; n2 proposes when n1 has its promises.</summary>
+    /// <returns>The number of rejections.</returns>
     private static int Duel(RegisterGroup group, int rounds)
     {
         var refused = 0;

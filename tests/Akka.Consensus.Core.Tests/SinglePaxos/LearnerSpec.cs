@@ -16,7 +16,7 @@ public sealed class LearnerSpec
     private Learner _learner = new(Self, RegisterLimits.Standard);
     private TimeSpan _now = TimeSpan.FromSeconds(100);
 
-    [Fact(DisplayName = "A proposal should be passed on to the proposer, and answered with what is chosen, whoever requested that")]
+    [Fact(DisplayName = "A proposal should be forwarded to the proposer and answered with the chosen value, whoever proposed it")]
     public void A_proposal_should_be_answered_with_what_is_chosen()
     {
         var passed = Assert.Single(Receive(Decide(1, "red")));
@@ -27,7 +27,7 @@ public sealed class LearnerSpec
         Assert.Equal((RoleAddress.Client(Client), new Decided(1, Value.Of("blue"))), (answer.To, answer.Message));
     }
 
-    [Fact(DisplayName = "What has been learned should be answered at once, after another start too")]
+    [Fact(DisplayName = "A learned value should be returned at once, also after a restart")]
     public void What_is_learned_should_stay()
     {
         Receive(Chosen("blue"));
@@ -40,7 +40,7 @@ public sealed class LearnerSpec
         Assert.Equal(new Decided(2, Value.Of("blue")), Assert.Single(Receive(Decide(2, "red"))).Message);
     }
 
-    [Fact(DisplayName = "A value that is learned again should be stored once, and another value should stop the learner")]
+    [Fact(DisplayName = "A value learned twice should be stored once, and a different value should stop the learner")]
     public void A_second_value_should_stop_the_learner()
     {
         Receive(Chosen("blue"));
@@ -50,7 +50,7 @@ public sealed class LearnerSpec
         Assert.Throws<InvariantException>(() => Receive(Chosen("red")));
     }
 
-    [Fact(DisplayName = "That nothing is chosen should be told to those who asked before that was found out, and to none that proposes")]
+    [Fact(DisplayName = "Undecided should be sent only to readers that asked before the lookup began, and never to proposers")]
     public void An_open_register_should_be_told_to_earlier_readers_only()
     {
         var question = Assert.IsType<Find>(Receive(Read(1))[0].Message).Number;
@@ -64,7 +64,7 @@ public sealed class LearnerSpec
         Assert.Equal(2, Receive(Chosen("red")).Count(e => e.Message is Decided));
     }
 
-    [Fact(DisplayName = "An answer to a question of an earlier life should answer nobody")]
+    [Fact(DisplayName = "An answer to a lookup of an earlier incarnation should be ignored")]
     public void An_answer_to_an_earlier_life_should_answer_nobody()
     {
         _learner.Start(_now, _effects);
@@ -86,7 +86,7 @@ public sealed class LearnerSpec
         Assert.Single(Receive(Chosen("red")), e => e.Message is Decided);
     }
 
-    [Fact(DisplayName = "The proposer should be reminded of what clients wait for, until they have waited for too long")]
+    [Fact(DisplayName = "Pending requests should be resent to the proposer until they time out")]
     public void The_proposer_should_be_reminded()
     {
         Receive(Read(1));
@@ -101,7 +101,7 @@ public sealed class LearnerSpec
         Assert.DoesNotContain(Receive(Chosen("red")), e => e.Message is Decided);
     }
 
-    [Fact(DisplayName = "There should be no more clients waiting, and no more registers, than the limits allow")]
+    [Fact(DisplayName = "The numbers of waiting clients and of registers should stay within their limits")]
     public void Limits_should_be_kept()
     {
         _learner = new Learner(Self, RegisterLimits.Standard with { Registers = 1, Waiting = 1 });
@@ -114,8 +114,7 @@ public sealed class LearnerSpec
         Assert.Equal(new Decided(4, Value.Of("red")), Assert.Single(Receive(Read(4))).Message);
     }
 
-    [Fact(DisplayName = "With as many registers as there may be, a proposal should be answered with what is chosen, or else refused; and a "
-        + "read as ever")]
+    [Fact(DisplayName = "At the register limit, a proposal should get the chosen value or be refused, and reads should still work")]
     public void Without_room_a_proposal_should_be_answered_with_what_is_chosen()
     {
         _learner = new Learner(Self, RegisterLimits.Standard with { Registers = 1 });
@@ -131,7 +130,7 @@ public sealed class LearnerSpec
             Assert.Single(Receive(new Chosen([new Proposal(size, Value.Of("small"))])), e => e.Message is Decided).Message);
     }
 
-    [Fact(DisplayName = "There should be room in bytes for what is known and what is on its way together, and for each register once")]
+    [Fact(DisplayName = "The byte limit should cover learned and pending values together, counting each register once")]
     public void There_should_be_room_in_bytes()
     {
         var large = new Value(new byte[1000]);
@@ -149,7 +148,7 @@ public sealed class LearnerSpec
         Assert.IsType<Propose>(Assert.Single(Receive(new Decide(Client, 5, "c", Value.Of("small")))).Message);
     }
 
-    [Fact(DisplayName = "A request that breaks the rules of names or sizes should be ignored")]
+    [Fact(DisplayName = "A request with an invalid name or an oversized value should be ignored")]
     public void An_unsound_request_should_be_ignored()
     {
         Assert.Empty(Receive(new Read(Client, 1, "")));

@@ -20,7 +20,7 @@ public sealed class ProposerSpec
 
     public ProposerSpec() => Restart(Limits);
 
-    [Fact(DisplayName = "A ballot should be reserved before anyone hears of it, and every acceptor should be asked")]
+    [Fact(DisplayName = "A ballot should be reserved durably before Prepare is sent to every acceptor")]
     public void A_ballot_should_be_reserved_before_it_is_used()
     {
         var effects = Propose(Colour, "red");
@@ -32,7 +32,7 @@ public sealed class ProposerSpec
         Assert.All(effects.Skip(1), e => Assert.Equal(Role.RegisterAcceptor, e.To.Role));
     }
 
-    [Fact(DisplayName = "A proposer that starts again should use no ballot again")]
+    [Fact(DisplayName = "A restarted proposer should not reuse a ballot")]
     public void A_restarted_proposer_should_go_above_its_ballots()
     {
         var before = Prepared(Propose(Colour, "red")).Ballot;
@@ -42,7 +42,7 @@ public sealed class ProposerSpec
         Assert.True(Prepared(Propose(Colour, "red")).Ballot > before);
     }
 
-    [Fact(DisplayName = "A proposer should propose its own value when a majority has accepted nothing, not before")]
+    [Fact(DisplayName = "A proposer should propose its own value only after a majority reports no accepted value")]
     public void An_open_instance_should_get_the_proposers_own_value()
     {
         var ballot = Prepared(Propose(Colour, "red")).Ballot;
@@ -54,8 +54,7 @@ public sealed class ProposerSpec
         Assert.Equal((ballot, Value.Of("red")), (accept.Ballot, Assert.Single(accept.Proposals).Value));
     }
 
-    [Fact(DisplayName = "A proposer should go on with the value of the highest ballot that any of a majority accepted, in whatever order "
-        + "they say so")]
+    [Fact(DisplayName = "A proposer should adopt the value of the highest accepted ballot in a majority, in any order of replies")]
     public void The_newest_value_should_go_on()
     {
         foreach (var order in new[] { (First: "b", Second: "c"), (First: "c", Second: "b") })
@@ -74,7 +73,7 @@ public sealed class ProposerSpec
         }
     }
 
-    [Fact(DisplayName = "A promise of another ballot should not count, and one that comes when values are proposed should change nothing")]
+    [Fact(DisplayName = "A promise for another ballot, or one that arrives in phase 2, should be ignored")]
     public void A_stale_promise_should_not_count()
     {
         var ballot = Prepared(Propose(Colour, "red")).Ballot;
@@ -89,7 +88,7 @@ public sealed class ProposerSpec
         Assert.Equal(Value.Of("red"), Assert.Single(chosen.Values).Value);
     }
 
-    [Fact(DisplayName = "A value should be called chosen when a majority has accepted it, each counted once, and every learner be told")]
+    [Fact(DisplayName = "A value should be chosen when a majority of distinct acceptors accepts it, and be sent to every learner")]
     public void A_value_should_be_chosen_by_a_majority()
     {
         var ballot = Lead(Colour, "red");
@@ -103,7 +102,7 @@ public sealed class ProposerSpec
         Assert.Empty(_proposer.Attempts);
     }
 
-    [Fact(DisplayName = "A proposer that is refused should wait, and then go above the ballot that it was refused for")]
+    [Fact(DisplayName = "A rejected proposer should wait and then use a ballot above the one in the rejection")]
     public void A_refused_proposer_should_go_above()
     {
         var ballot = Prepared(Propose(Colour, "red")).Ballot;
@@ -115,7 +114,7 @@ public sealed class ProposerSpec
         Assert.Equal(new Ballot(78, Self), Prepared(Tick()).Ballot);
     }
 
-    [Fact(DisplayName = "The waits after refusals should double up to a bound, be random, and differ between proposers")]
+    [Fact(DisplayName = "The backoff after rejections should double up to a limit, be random, and differ between proposers")]
     public void Waits_should_be_random_and_double()
     {
         var (one, other) = (new Waits(seed: 1), new Waits(seed: 2));
@@ -128,7 +127,7 @@ public sealed class ProposerSpec
         Assert.Contains(waits, w => w.One > Limits.MaxBackoff / 2);
     }
 
-    [Fact(DisplayName = "An instance that is refused should not hold up the others of its ballot")]
+    [Fact(DisplayName = "A rejected instance should not block the other instances of its ballot")]
     public void A_refusal_should_concern_its_instance_only()
     {
         Restart(Limits with { Attempts = 1 });
@@ -147,7 +146,7 @@ public sealed class ProposerSpec
         Assert.Equal(Shape, Assert.Single(accept.Proposals).Instance);
     }
 
-    [Fact(DisplayName = "What is not answered should be asked again, of everybody")]
+    [Fact(DisplayName = "An unanswered prepare should be resent to all acceptors")]
     public void What_is_lost_should_be_sent_again()
     {
         Propose(Colour, "red");
@@ -158,7 +157,7 @@ public sealed class ProposerSpec
         Assert.Equal(3, Tick().Count(e => e.Message is Prepare));
     }
 
-    [Fact(DisplayName = "A question should be answered without a ballot where a majority has accepted nothing, or the same in one ballot")]
+    [Fact(DisplayName = "A read should need no ballot if a majority has accepted nothing, or the same value in one ballot")]
     public void A_question_should_need_no_ballot_where_it_is_clear()
     {
         var get = Assert.IsType<GetVotes>(Ask(Colour, 5)[0].Message);
@@ -174,7 +173,7 @@ public sealed class ProposerSpec
         Assert.Empty(_stored);
     }
 
-    [Fact(DisplayName = "A question should bring what is unclear to an end with a ballot that proposes nothing of its own")]
+    [Fact(DisplayName = "An inconclusive read should be resolved by a ballot that proposes no value of its own")]
     public void A_question_should_bring_what_is_unclear_to_an_end()
     {
         var get = Assert.IsType<GetVotes>(Ask(Colour, 5)[0].Message);
@@ -189,7 +188,7 @@ public sealed class ProposerSpec
         Assert.Empty(_proposer.Attempts);
     }
 
-    [Fact(DisplayName = "A question should be answered by a read that began after it, not by one that is under way")]
+    [Fact(DisplayName = "A lookup should be answered by a quorum read that began after it, not by one in progress")]
     public void A_later_question_should_not_be_answered_by_an_earlier_inquiry()
     {
         var get = Assert.IsType<GetVotes>(Ask(Colour, 5)[0].Message);
@@ -202,7 +201,7 @@ public sealed class ProposerSpec
         Assert.True(Assert.IsType<GetVotes>(effects[1].Message).Number > get.Number);
     }
 
-    [Fact(DisplayName = "A refusal of a ballot should leave a new proposal alone that came when the old one was done")]
+    [Fact(DisplayName = "A late rejection of an old ballot should not delay a new proposal for the same instance")]
     public void A_late_refusal_should_leave_a_new_proposal_alone()
     {
         Restart(Limits with { Attempts = 1 });
@@ -219,7 +218,7 @@ public sealed class ProposerSpec
         Assert.Equal(new Ballot(10, Self), prepare.Ballot);
     }
 
-    [Fact(DisplayName = "What another node's learner asks should be nobody's business")]
+    [Fact(DisplayName = "Requests from another node's learner should be ignored")]
     public void Only_the_learner_of_the_node_should_be_served()
     {
         _proposer.Receive(_now, new RoleAddress(Role.RegisterLearner, "b"), new Propose(Colour, Value.Of("red")), _effects);
@@ -228,7 +227,7 @@ public sealed class ProposerSpec
         Assert.Empty(Take());
     }
 
-    [Fact(DisplayName = "A proposer should use no ballot, but answer what needs none, until its node's journals may vote")]
+    [Fact(DisplayName = "A proposer should use no ballot until its node is admitted, but should still start quorum reads")]
     public void A_proposer_should_use_no_ballot_until_it_is_admitted()
     {
         _proposer = new Proposer(Self, Group, Limits, seed: 1);
@@ -268,7 +267,7 @@ public sealed class ProposerSpec
         From(RoleAddress.Acceptor(Self), new VotingStatus(true));
     }
 
-    /// <summary>A ballot in which a majority has promised.</summary>
+    /// <summary>Starts a ballot and gets promises from a majority.</summary>
     private Ballot Lead(InstanceId instance, string value)
     {
         var ballot = Prepared(Propose(instance, value)).Ballot;

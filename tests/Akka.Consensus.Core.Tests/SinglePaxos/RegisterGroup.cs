@@ -8,8 +8,8 @@ using Proposer = Akka.Consensus.Core.SinglePaxos.Proposer;
 namespace Akka.Consensus.Core.Tests.SinglePaxos;
 
 /// <summary>
-/// The registers of three nodes, with disks that write at once. A message stays on its way until the test delivers it; those between a
-/// learner and the proposer of its node arrive at once.
+/// The registers of three nodes, with instant disk writes. A message stays in flight until the test delivers it. Only proposals from a
+/// learner to the proposer of its node arrive at once.
 /// </summary>
 internal sealed class RegisterGroup
 {
@@ -40,21 +40,21 @@ internal sealed class RegisterGroup
 
     public IReadOnlyList<Delivery> OnTheirWay => _onTheirWay;
 
-    /// <summary>A client asks the learner of a node to have a value chosen. The answers go nowhere.</summary>
+    /// <summary>A client asks the learner of a node to decide a value. The answers are discarded.</summary>
     public void Decide(string node, string name, string value) => Receive(
         new Delivery(RoleAddress.Client(new ClientId("c")), new RoleAddress(Role.RegisterLearner, node),
             new Decide(new ClientId("c"), 1, name, Value.Of(value))));
 
-    /// <summary>What the learner of a node knows.</summary>
+    /// <summary>The value that the learner of a node has learned.</summary>
     public string? Learned(string node, string name) =>
         ((Learner)_roles[new RoleAddress(Role.RegisterLearner, node)]).Find(new InstanceId(name))?.ToString();
 
-    /// <summary>What the acceptor of a node has accepted last.</summary>
+    /// <summary>The value that the acceptor of a node accepted last.</summary>
     public string? Accepted(string node, string name) =>
         ((Acceptor)_roles[new RoleAddress(Role.RegisterAcceptor, node)]).State.AcceptedIn(new InstanceId(name))?.Value.ToString();
 
-    /// <summary>Delivers what is on its way now and is wanted, in the order in which it was sent, but not what comes of it.</summary>
-    /// <returns>How many messages.</returns>
+    /// <summary>Delivers the matching messages now in flight, in send order, but not the messages that they cause.</summary>
+    /// <returns>The number of messages delivered.</returns>
     public int Deliver(Predicate<Delivery> wanted)
     {
         var due = _onTheirWay.FindAll(wanted);
@@ -67,10 +67,10 @@ internal sealed class RegisterGroup
         return due.Count;
     }
 
-    /// <summary>Loses what is on its way now and is wanted.</summary>
+    /// <summary>Drops the matching messages now in flight.</summary>
     public void Lose(Predicate<Delivery> wanted) => _onTheirWay.RemoveAll(wanted);
 
-    /// <summary>Delivers, and what comes of it, until nothing is left that is wanted.</summary>
+    /// <summary>Delivers matching messages, including those that they cause, until none is left.</summary>
     public void Stabilize(Predicate<Delivery> wanted)
     {
         while (Deliver(wanted) > 0)
@@ -80,8 +80,7 @@ internal sealed class RegisterGroup
     }
 
     /// <summary>
-    /// A while passes, in which everything that was on its way arrives: requests to promise first, whose senders are the quicker ones. That
-    /// is how proposers get into each other's way most.
+    /// Advances time and delivers all messages in flight, prepares first. This order makes proposers preempt each other the most.
     /// </summary>
     public void Round(TimeSpan time)
     {

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Snapshots;
 
-/// <summary>Catch-up: from the own acceptor, from another's, and by snapshot.</summary>
+/// <summary>Catch-up from the local acceptor, from another acceptor, and by snapshot.</summary>
 public sealed class LearnerSpec
 {
     private static readonly NodeId[] Members = [new("a"), new("b"), new("c")];
@@ -23,7 +23,7 @@ public sealed class LearnerSpec
 
     public LearnerSpec() => _learner = NewLearner(Members[0], _table);
 
-    [Fact(DisplayName = "A learner whose acceptor has had nothing new for an election timeout should ask the others, one after the other")]
+    [Fact(DisplayName = "A learner that gets nothing new from its acceptor for an election timeout should ask the others in turn")]
     public void A_learner_without_news_should_ask_the_others()
     {
         var asked = new List<RoleAddress>();
@@ -37,7 +37,7 @@ public sealed class LearnerSpec
         Assert.Equal([RoleAddress.Acceptor(Members[1]), RoleAddress.Acceptor(Members[2]), RoleAddress.Acceptor(Members[1])], asked);
     }
 
-    [Fact(DisplayName = "A transfer from a node that is silent should go on with the one that the acceptor has heard from")]
+    [Fact(DisplayName = "A transfer from an unresponsive node should switch to the node that the acceptor has heard from")]
     public void A_transfer_from_a_silent_node_should_go_on_with_another()
     {
         var need = new NeedSnapshot(new LogIndex(10), Members[2]);
@@ -60,13 +60,13 @@ public sealed class LearnerSpec
         Assert.Equal(LogIndex.Zero, _learner.Applied);
     }
 
-    [Fact(DisplayName = "A log with another past should stop the learner")]
+    [Fact(DisplayName = "A fingerprint mismatch with the local acceptor should stop the learner")]
     public void A_log_with_another_past_should_stop_the_learner() =>
         Assert.Throws<InvariantException>(() =>
             _learner.Receive(TimeSpan.Zero, Members[0], new Chosen(LogIndex.Zero, new Fingerprint(1), [Entry(1)]),
             _effects));
 
-    [Fact(DisplayName = "On another node's word that the log has another past a learner should neither stop nor apply it")]
+    [Fact(DisplayName = "Entries from another node with a mismatched fingerprint should be ignored without stopping the learner")]
     public void On_anothers_word_a_learner_should_not_stop()
     {
         _learner.Receive(TimeSpan.Zero, Members[1], new Chosen(LogIndex.Zero, new Fingerprint(1), [Entry(1)]), _effects);
@@ -90,7 +90,7 @@ public sealed class LearnerSpec
         Assert.Contains(_effects.Items, e => e.To == RoleAddress.Acceptor(Members[0]) && e.Message is Snapshotted { Index.Value: 10 });
     }
 
-    [Fact(DisplayName = "A snapshot that the disk refuses should be offered to others all the same, and not stand for entries here")]
+    [Fact(DisplayName = "A snapshot that could not be saved should still be served to others, but not allow local trimming")]
     public void A_snapshot_that_the_disk_refuses_should_be_offered_to_others()
     {
         Choose(_learner, 10);
@@ -106,7 +106,7 @@ public sealed class LearnerSpec
         Assert.Equal(EffectKind.Save, _effects.Items[^1].Kind);
     }
 
-    [Fact(DisplayName = "A snapshot should come over in pieces, whichever are lost, doubled or damaged on the way")]
+    [Fact(DisplayName = "A snapshot transfer should complete despite lost, duplicated and corrupted chunks")]
     public void A_snapshot_should_come_over_in_pieces()
     {
         var source = Saved(Members[1]);
@@ -144,7 +144,7 @@ public sealed class LearnerSpec
         Assert.Contains(_effects.Items, e => e.Kind == EffectKind.Save);
     }
 
-    [Fact(DisplayName = "A transfer should go on with another node that has the same snapshot")]
+    [Fact(DisplayName = "A transfer should resume with another node that has the same snapshot")]
     public void A_transfer_should_go_on_with_another_node()
     {
         var first = Saved(Members[1]);
@@ -154,7 +154,7 @@ public sealed class LearnerSpec
         Pass(first);
         var offset = ((FetchSnapshot)_effects.Items[^1].Message!).Offset;
 
-        // The first one falls silent.
+        // The first node stops responding.
         for (var time = 0; time <= 1200; time += 100)
             _learner.Tick(TimeSpan.FromMilliseconds(time), _effects);
         _effects.Clear();
@@ -168,8 +168,7 @@ public sealed class LearnerSpec
         Assert.Equal(second.Log, _learner.Log);
     }
 
-    [Fact(DisplayName = "A snapshot should be taken of a few large entries too, once they take as many bytes as may lie between two, and "
-        + "not before")]
+    [Fact(DisplayName = "A snapshot should be taken when the applied entries reach SnapshotBytes, however few they are")]
     public void A_snapshot_should_be_taken_of_a_few_large_entries()
     {
         var table = new SessionTable(new LockTable(TableLimits.Standard));
@@ -192,7 +191,7 @@ public sealed class LearnerSpec
         }
     }
 
-    [Theory(DisplayName = "A damaged snapshot should be forgotten, whatever of it is damaged")]
+    [Theory(DisplayName = "A corrupted snapshot should be discarded, whichever field is corrupted")]
     [MemberData(nameof(Damaged))]
     public void A_damaged_snapshot_should_be_forgotten(object damaged)
     {
@@ -201,7 +200,7 @@ public sealed class LearnerSpec
         Assert.Equal((LogIndex.Zero, null), (_learner.Applied, _learner.Snapshot));
     }
 
-    [Fact(DisplayName = "A lone node without the snapshot that its journal needs should stop and say so")]
+    [Fact(DisplayName = "A single node without the snapshot that its journal needs should stop with a clear error")]
     public void A_lone_node_without_its_snapshot_should_stop()
     {
         var alone = new Learner(Members[0], Quorum.Majority([Members[0]]), Settings, _table, new SnapshotTransfer());
@@ -236,7 +235,7 @@ public sealed class LearnerSpec
         Assert.Equal(new LogIndex(count), learner.Applied);
     }
 
-    /// <summary>One question of the learner, and its answer.</summary>
+    /// <summary>Exchanges one chunk request of the learner and its answer.</summary>
     private void Pass(Learner source)
     {
         var ask = (FetchSnapshot)_effects.Items.Last(e => e.Message is FetchSnapshot).Message!;

@@ -7,7 +7,7 @@ public sealed class SnapshotTransferSpec
 {
     private static readonly NodeId Source = new("n2");
 
-    [Fact(DisplayName = "A first piece that says that the whole has a gigabyte should take no more memory than has come")]
+    [Fact(DisplayName = "A first chunk that claims a 1 GiB snapshot should allocate memory only for the bytes received")]
     public void A_first_piece_should_take_no_more_memory_than_has_come()
     {
         var transfer = new SnapshotTransfer();
@@ -22,7 +22,7 @@ public sealed class SnapshotTransferSpec
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
     }
 
-    [Fact(DisplayName = "A snapshot that comes in pieces of different sizes should be whole in the end")]
+    [Fact(DisplayName = "A snapshot should be assembled from chunks of different sizes")]
     public void A_snapshot_in_pieces_should_be_whole()
     {
         var state = Enumerable.Range(0, 1000).Select(i => (byte)i).ToArray();
@@ -58,7 +58,7 @@ public sealed class SnapshotTransferSpec
         Assert.Equal(other.State, taken[^1]?.State);
     }
 
-    [Fact(DisplayName = "A node that has only an older snapshot should be believed when the one that had the newer is away")]
+    [Fact(DisplayName = "An older snapshot should be accepted when the node with the newer one is unavailable")]
     public void An_older_snapshot_should_do()
     {
         var newer = Snapshot.Of(new LogIndex(25), Fingerprint.Empty, [1, 2, 3, 4]);
@@ -70,7 +70,7 @@ public sealed class SnapshotTransferSpec
 
         transfer.AskOf(new NodeId("n3"), effects);
         Assert.Null(transfer.Take(Piece(older, 0, 1), effects));
-        Assert.Null(transfer.Take(Piece(newer, 2, 2), effects)); // a late one of the other
+        Assert.Null(transfer.Take(Piece(newer, 2, 2), effects)); // a late chunk from the first node
         Assert.Equal(new FetchSnapshot(older.Index, 1), effects.Items[^1].Message);
 
         Assert.Equal(older.State, transfer.Take(Piece(older, 1, 1), effects)!.State);

@@ -5,7 +5,7 @@ namespace Akka.Consensus.Core.Tests.Snapshots;
 
 public sealed class StateCodecSpec
 {
-    [Fact(DisplayName = "Numbers and texts should come back as they were written")]
+    [Fact(DisplayName = "Numbers and strings should round-trip")]
     public void What_was_written_should_come_back()
     {
         Gen.Select(Gen.Long.Array[0, 20], Gen.String.Where(IsText).Array[0, 10]).Sample((numbers, texts) =>
@@ -21,7 +21,7 @@ public sealed class StateCodecSpec
         });
     }
 
-    [Fact(DisplayName = "A snapshot that was cut should be refused, wherever it was cut")]
+    [Fact(DisplayName = "A truncated snapshot should be refused, wherever it is truncated")]
     public void What_was_cut_should_be_refused()
     {
         var writer = new StateWriter();
@@ -36,11 +36,11 @@ public sealed class StateCodecSpec
         }
     }
 
-    [Theory(DisplayName = "A number that no writer writes should be refused")]
+    [Theory(DisplayName = "An overlong number encoding should be refused")]
     [InlineData(new byte[] { 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x01 })]
     public void A_number_that_is_too_long_should_be_refused(byte[] bytes) =>
         Assert.Throws<InvariantException>(() => new StateReader(bytes).ReadNumber());
 
-    // A lone half of a surrogate pair is no text, and no name of anything here.
+    // An unpaired surrogate is not valid text, so no name contains one.
     private static bool IsText(string text) => !text.Any(char.IsSurrogate);
 }

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Snapshots;
 
-/// <summary>S1 and S4: a state machine that was restored goes on exactly as the one that was written.</summary>
+/// <summary>S1 and S4: a restored state machine behaves exactly like the original.</summary>
 public sealed class StateMachineSnapshotSpec
 {
     private static readonly string[] Names = ["a", "b", "ä/ü", ""];
@@ -22,7 +22,7 @@ public sealed class StateMachineSnapshotSpec
         (1, Gen.Select(Name, Gen.Long[4, 60], Request (name, token) => new ForceRelease(name, new FencingToken(token), "operator"))),
         (1, Gen.Long[1, 30].Select(Request (session) => new EndSession(new SessionId(session), "operator"))));
 
-    // Sessions that are there from the beginning: requests of others do nothing.
+    // Sessions that exist from the start. Requests of unknown sessions have no effect.
     private static readonly Command[] Opened =
         [.. Enumerable.Range(1, 3).Select(i => new OpenSession(new ClientId($"c{i}"), 1, TimeSpan.FromSeconds(5)))];
 
@@ -47,10 +47,10 @@ public sealed class StateMachineSnapshotSpec
         Others = isForTwo ? [new LockDemand(name == "a" ? "b" : "a", (LockMode)mode)] : [],
     };
 
-    [Fact(DisplayName = "A restored state machine should go on as the one that was written, answer for answer and byte for byte")]
+    [Fact(DisplayName = "A restored state machine should give the same answers and snapshot bytes as the original")]
     public void A_restored_state_machine_should_go_on_as_the_original()
     {
-        // Limits that are reached, now and then: what counts against them must be the same too.
+        // Limits low enough to be reached sometimes, because the usage counts must match too.
         var limits = new TableLimits
         {
             Sessions = 3,
@@ -91,7 +91,7 @@ public sealed class StateMachineSnapshotSpec
             new CommandResult(new Value([1, 2])), new CommandFailed(), new NoSuchStateMachine(),
         ];
 
-        // What comes unasked stands in no snapshot as an answer.
+        // Revoked is a notice and is never stored as an answer. The session table writes EndSessionAnswer itself.
         var kinds = typeof(Answer).Assembly.GetTypes()
             .Where(t => t.IsSubclassOf(typeof(Answer)) && t != typeof(Revoked) && t != typeof(EndSessionAnswer));
         Assert.Equal(kinds.ToHashSet(), answers.Select(a => a.GetType()).ToHashSet());

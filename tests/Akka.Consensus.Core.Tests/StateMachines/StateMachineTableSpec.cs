@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.StateMachines;
 
-/// <summary>State machines of the application, beside the locks.</summary>
+/// <summary>Application state machines, hosted next to the locks.</summary>
 public sealed class StateMachineTableSpec
 {
     private const string Name = "sum";
@@ -22,7 +22,7 @@ public sealed class StateMachineTableSpec
     private readonly HashSet<LogIndex> _skipped = [];
     private long _index;
 
-    [Fact(DisplayName = "A command that is in the log twice should be carried out once, also after a snapshot")]
+    [Fact(DisplayName = "A command that is in the log twice should be applied once, also after a snapshot")]
     public void A_command_should_be_carried_out_once()
     {
         var table = NewTable();
@@ -36,8 +36,7 @@ public sealed class StateMachineTableSpec
         Assert.Equal(ResultOf(5), Query(table));
     }
 
-    [Fact(DisplayName = "What a state machine throws should be an answer, the same when asked again, and the replica go on; so should an "
-        + "answer that is too long")]
+    [Fact(DisplayName = "An exception or an oversized result should give a repeatable CommandFailed and not stop the replica")]
     public void What_it_throws_should_be_an_answer()
     {
         var table = NewTable();
@@ -49,11 +48,10 @@ public sealed class StateMachineTableSpec
         Assert.Equal(2, _reported.Count);
     }
 
-    [Fact(DisplayName = "A state machine that says that it knows no such file should not be taken for one that lacks a library")]
+    [Fact(DisplayName = "An application's FileNotFoundException should not be mistaken for a missing assembly")]
     public void A_file_that_is_not_found_should_be_an_answer() => Assert.Equal(new CommandFailed(), Ask(NewTable(), 1, Sum.KnowsNoFile));
 
-    [Theory(DisplayName = "What one process alone may lack should be no answer, but stop the replica, until the operator has all skip the "
-        + "command")]
+    [Theory(DisplayName = "A process-local failure should stop the replica, unless the operator configures the command to be skipped")]
     [InlineData(Sum.RunsOutOfMemory)]
     [InlineData(Sum.LacksALibrary)]
     [InlineData(Sum.LacksALibraryOfAnyVersion)]
@@ -68,8 +66,7 @@ public sealed class StateMachineTableSpec
         Assert.Equal(ResultOf(4), Ask(table, 2, 4));
     }
 
-    [Fact(DisplayName = "A command for a state machine that is not in the log should be refused by every replica, whatever is registered "
-        + "there")]
+    [Fact(DisplayName = "A command for a state machine that is not installed in the log should be refused, even if it is registered")]
     public void An_unknown_state_machine_should_be_refused()
     {
         var table = NewTable(isInstalled: false);
@@ -79,8 +76,7 @@ public sealed class StateMachineTableSpec
         Assert.Equal(new NoSuchStateMachine(), Ask(Restored(table), 1, 1));
     }
 
-    [Theory(DisplayName = "A replica that lacks a state machine, or has another of that name, should say what to register, and apply no "
-        + "command for it")]
+    [Theory(DisplayName = "A replica with a missing or different state machine should not apply its commands, and name what to register")]
     [InlineData(null)]
     [InlineData("another kind")]
     public void A_replica_without_the_state_machine_should_stop(string? kind)
@@ -93,8 +89,7 @@ public sealed class StateMachineTableSpec
         Assert.Equal(new NoSuchStateMachine(), Query(NewTable(kind)));
     }
 
-    [Fact(DisplayName = "A snapshot with the state of a state machine that is not registered should be refused by a word on what to do; "
-        + "one that was never used should not matter")]
+    [Fact(DisplayName = "A snapshot of an unregistered state machine should be refused with advice, unless it was never used")]
     public void A_snapshot_of_an_unknown_state_machine_should_be_refused()
     {
         var used = NewTable();
@@ -107,7 +102,7 @@ public sealed class StateMachineTableSpec
         Assert.Contains($"register {Sum.Kind} as '{Name}'", refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A state machine that cannot be saved should cost a snapshot, and not its replica")]
+    [Fact(DisplayName = "A state machine that fails to save should skip one snapshot and not stop the replica")]
     public void What_cannot_be_saved_should_cost_a_snapshot()
     {
         var (self, settings, table) = (new NodeId("a"), new GroupSettings { SnapshotInterval = 2 }, NewTable());
@@ -122,7 +117,7 @@ public sealed class StateMachineTableSpec
                 entry.AddTo(ref log);
         }
 
-        // The indexes are the learner's own, and the session is opened already.
+        // The learner assigns its own indexes, and the session is already open.
         Learn(Entry(1, Sum.CannotBeSaved), Entry(2, 1));
         Assert.DoesNotContain(_effects.Items, e => e.Kind == EffectKind.Save);
 
@@ -131,8 +126,7 @@ public sealed class StateMachineTableSpec
         Assert.Equal(new LogIndex(4), learner.Applied);
     }
 
-    [Fact(DisplayName = "A replica that lacks a state machine should still store the snapshots that its node needs in order to vote, and "
-        + "answer nobody")]
+    [Fact(DisplayName = "A replica that lacks a state machine should store the snapshots needed for voting, but answer no queries")]
     public void A_replica_without_the_state_machine_should_store_snapshots()
     {
         var (self, other) = (new NodeId("a"), new NodeId("b"));
@@ -203,7 +197,7 @@ public sealed class StateMachineTableSpec
         return _effects.Items.Select(e => e.Message).OfType<StateMachineQueryAnswer>().Single().Answer;
     }
 
-    /// <summary>Adds numbers, and does with some of them what it should not.</summary>
+    /// <summary>Adds numbers. Some special numbers make it misbehave.</summary>
     private sealed class Sum : IApplicationStateMachine
     {
         public const string Kind = "a sum";

@@ -3,8 +3,8 @@ using Xunit;
 namespace Akka.Consensus.Core.Tests.Traces;
 
 /// <summary>
-/// Scripted scenarios whose whole output is checked in, in testdata. When a change of the protocol is meant to change them, run this spec
-/// with AKKA_CONSENSUS_REWRITE_TRACES=1, which writes what now comes out into the files; then read the difference before committing it.
+/// Scripted scenarios whose full output is checked in under testdata. If a protocol change is meant to alter them, run this spec with
+/// AKKA_CONSENSUS_REWRITE_TRACES=1 to rewrite the files, and review the diff before committing.
 /// </summary>
 public sealed class GoldenTraceSpec
 {
@@ -13,7 +13,7 @@ public sealed class GoldenTraceSpec
     public static TheoryData<string> Names =>
         new(Directory.GetFiles(Folder, "*.txt").Select(f => Path.GetFileName(f)).Order(StringComparer.Ordinal));
 
-    [Theory(DisplayName = "A trace should be as it is written down")]
+    [Theory(DisplayName = "A trace should match its golden file")]
     [MemberData(nameof(Names))]
     public void A_trace_should_be_as_it_is_written_down(string name)
     {
@@ -26,7 +26,7 @@ public sealed class GoldenTraceSpec
             Compare(name, written, replayed);
     }
 
-    [Theory(DisplayName = "A trace should explain itself before its first command")]
+    [Theory(DisplayName = "A trace should have an introduction before its first command")]
     [MemberData(nameof(Names))]
     public void A_trace_should_explain_itself_before_its_first_command(string name)
     {
@@ -35,7 +35,7 @@ public sealed class GoldenTraceSpec
         Assert.True(introduction.Count() >= 3, $"{name} begins with fewer than three lines of prose");
     }
 
-    [Fact(DisplayName = "A trace that is not as it is written down should fail with the lines that differ")]
+    [Fact(DisplayName = "A trace that differs from its golden file should fail with a line diff")]
     public void A_trace_that_is_not_as_it_is_written_down_should_fail()
     {
         const string written =
@@ -48,7 +48,7 @@ public sealed class GoldenTraceSpec
         Assert.DoesNotContain("Nobody leads", failure.Message, StringComparison.Ordinal);
     }
 
-    [Theory(DisplayName = "A command that is wrong should be refused, with its line")]
+    [Theory(DisplayName = "An invalid command should be refused with its line number")]
     [InlineData("cluster n1\nexplode n1\n----\n", "there is no command 'explode'")]
     [InlineData("cluster n1\ntick n2\n----\n", "there is no 'n2'")]
     [InlineData("cluster n1\nrestart n1 keep=1\n----\n", "n1 has not crashed")]

@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Akka.Consensus.Core.Tests.Traces;
 
-/// <summary>Where two texts differ, line by line.</summary>
+/// <summary>A line-by-line diff of two texts.</summary>
 internal static class LineDifference
 {
     private const int Context = 2;
 
     /// <summary>
-    /// The lines that only one of them has, each with its number in its text: those of the first after a minus, those of the second after
-    /// a plus; and the lines around them. Empty if the texts are equal.
+    /// The lines that only one text has, with their line numbers and context: minus for the first text, plus for the second. Empty if the
+    /// texts are equal.
     /// </summary>
     public static string Between(string first, string second)
     {
@@ -50,7 +50,7 @@ internal static class LineDifference
         return edits;
     }
 
-    /// <summary>How many lines the rests of the texts have in common, in order, from each pair of lines on.</summary>
+    /// <summary>The length of the longest common subsequence of the two texts, from each pair of start lines.</summary>
     private static int[,] CommonLines(string[] first, string[] second)
     {
         var common = new int[first.Length + 1, second.Length + 1];

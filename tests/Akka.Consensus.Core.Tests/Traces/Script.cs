@@ -4,8 +4,8 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Core.Tests.Traces;
 
 /// <summary>
-/// A schedule by script: nothing happens because its time has come. What goes on within a process, and what a disk writes, happens as soon
-/// as it is asked to; a disk that hangs writes when it is told to. Messages between processes are up to a <see cref="TraceNetwork"/>.
+/// A scripted schedule: no event fires because its time has come. Local messages and disk writes complete at once, but a hung disk writes
+/// only on command. A <see cref="TraceNetwork"/> handles messages between processes.
 /// </summary>
 internal sealed class Script(Action<Envelope> send) : Schedule
 {
@@ -14,22 +14,22 @@ internal sealed class Script(Action<Envelope> send) : Schedule
     private readonly List<DiskWrite> _hanging = [];
     private readonly HashSet<Node> _hungDisks = [];
 
-    /// <summary>Time passes.</summary>
+    /// <summary>Advances time.</summary>
     public void Pass(TimeSpan time) => Now += (long)time.TotalMicroseconds;
 
-    /// <summary>What happens next of all that needs no asking; null for nothing.</summary>
+    /// <summary>The next event that runs without a command; null if there is none.</summary>
     public (Node Node, ScheduledEvent ScheduledEvent)? Next() =>
         _writes.TryDequeue(out var write) ? (write.Node, write) : _local.TryDequeue(out var message) ? (message.Node, message) : null;
 
     public bool Hangs(Node node) => _hungDisks.Contains(node);
 
-    /// <summary>What this disk is asked to write waits from now on.</summary>
+    /// <summary>From now on, writes to this disk wait.</summary>
     public void Hang(Node node) => _hungDisks.Add(node);
 
-    /// <summary>This disk hangs no more.</summary>
+    /// <summary>Ends the hang of this disk.</summary>
     public void Heal(Node node) => _hungDisks.Remove(node);
 
-    /// <summary>This disk writes all that waits now. What that gives rise to waits again if it still hangs.</summary>
+    /// <summary>Completes all waiting writes of this disk. If it still hangs, any follow-up writes wait again.</summary>
     public void Write(Node node)
     {
         foreach (var role in node.Roles)

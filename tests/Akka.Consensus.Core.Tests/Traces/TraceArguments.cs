@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Akka.Consensus.Core.Tests.Traces;
 
-/// <summary>The words of one command after its name: plain ones, and those of the form key=value. All of them have to be used.</summary>
+/// <summary>The arguments of one command: positional words and key=value pairs. All of them must be consumed.</summary>
 internal sealed class TraceArguments
 {
     private readonly Queue<string> _plain = new();
@@ -21,7 +21,7 @@ internal sealed class TraceArguments
 
     public string Next() => _plain.TryDequeue(out var word) ? word : throw new TraceException("a word is missing");
 
-    /// <summary>The plain words that are left.</summary>
+    /// <summary>The remaining positional words.</summary>
     public IReadOnlyList<string> Rest()
     {
         var rest = _plain.ToList();
@@ -29,7 +29,7 @@ internal sealed class TraceArguments
         return rest;
     }
 
-    /// <summary>Takes the next plain word if it is this one.</summary>
+    /// <summary>Consumes the next positional word if it matches.</summary>
     public bool Has(string word) => _plain.TryPeek(out var next) && next == word && _plain.TryDequeue(out _);
 
     public string? Named(string key) => _named.Remove(key, out var value) ? value : null;
@@ -40,7 +40,7 @@ internal sealed class TraceArguments
 
     public TimeSpan NextTime() => Time(Next(), "time");
 
-    /// <exception cref="TraceException">Something is left: a word that the command does not know.</exception>
+    /// <exception cref="TraceException">An argument is left that the command does not know.</exception>
     public void Finish()
     {
         if (_plain.Concat(_named.Keys).FirstOrDefault() is { } left)

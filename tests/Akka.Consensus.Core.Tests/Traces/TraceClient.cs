@@ -5,7 +5,7 @@ using Akka.Consensus.Simulation.Log;
 
 namespace Akka.Consensus.Core.Tests.Traces;
 
-/// <summary>An application: says what it is told.</summary>
+/// <summary>A client application that prints the outcomes that it receives.</summary>
 internal sealed class TraceClient
 {
     private readonly TraceReport _report;
@@ -21,7 +21,7 @@ internal sealed class TraceClient
 
     public ClientProcess Process { get; }
 
-    /// <summary>What the application knows.</summary>
+    /// <summary>The application's view of its session and locks.</summary>
     public string State
     {
         get
@@ -57,16 +57,16 @@ internal sealed class TraceClient
         World.Act(Process, () => Process.Cancel(operation));
     }
 
-    /// <summary>Asks who holds a lock; the newest answer there is.</summary>
+    /// <summary>Queries the holder of a lock with a linearizable read.</summary>
     public void Read(string name) =>
         World.Act(Process, () => Process.Ask(new LockQuery(Process.Id, ++_last, name, "", IsLinearizable: true)));
 
     public void Close() => World.Act(Process, Process.Close);
 
-    /// <summary>Sends a release past the core, as a broken or hostile client might.</summary>
+    /// <summary>Sends a release that bypasses the client core, as a broken or hostile client might.</summary>
     public void Forge(string name, FencingToken token) => World.Act(Process, () => Process.Forge(name, default, token));
 
-    /// <summary>Says whether it has a session, if that has changed.</summary>
+    /// <summary>Prints the session state if it has changed.</summary>
     public void PrintSession()
     {
         if (Process.Session == _session)
@@ -80,7 +80,7 @@ internal sealed class TraceClient
         var what = outcome switch
         {
             Acquired acquired => $"holds {_names[acquired.Operation]}, token {acquired.Token}",
-            AcquireQueued => null, // the answer from which it knows stands in the trace
+            AcquireQueued => null, // the trace already shows the Queued answer
             NotAcquired refused => End(refused.Operation, "does not get", $": {refused.Reason}"),
             ReleaseConfirmed back => End(back.Operation, "has given back"),
             Lost lost => End(lost.Operation, "has lost"),
@@ -94,7 +94,7 @@ internal sealed class TraceClient
             _report.Note(Process.Name, what);
     }
 
-    /// <summary>Says what became of an acquire; nothing if that was said before, as of one that was cancelled.</summary>
+    /// <summary>Describes the outcome of an acquire; null if it was already reported, as for a cancelled one.</summary>
     private string? End(long operation, string what, string why = "") =>
         _names.Remove(operation, out var name) ? $"{what} {name}{why}" : null;
 }

@@ -8,12 +8,12 @@ using Akka.Consensus.Simulation.Log.Checks;
 
 namespace Akka.Consensus.Core.Tests.Traces;
 
-/// <summary>The product's own cores, without what is drawn at random in earnest: journals have the numbers 1, 2 and so on.</summary>
+/// <summary>The production cores without real randomness: journals are numbered 1, 2 and so on.</summary>
 internal sealed class TraceCores : LogCores
 {
     private long _lastJournal;
 
-    /// <summary>A log whose rules are judged as in any simulation.</summary>
+    /// <summary>A log cluster that is checked by the simulation's oracles.</summary>
     public static LogCluster NewCluster(World world, IReadOnlyList<Node> nodes, GroupSettings settings, bool isNew)
     {
         var plan = new LogPlan
@@ -30,12 +30,12 @@ internal sealed class TraceCores : LogCores
             HoldMax = 0,
             BurstMax = 0,
 
-            // Some open sessions that nobody answers.
+            // Some clients outside the trace open sessions and get no answer.
             Strangers = 1,
         };
         var cluster = new LogCluster(world, plan, new TraceCores(), nodes);
 
-        // Here each client has a time to live of its own, and a whole disk is set back with its mark, as no simulation does it.
+        // Unlike in a simulation, each client has its own time to live, and a disk is rolled back together with its mark.
         cluster.Watch.Add(LogChecks.All(cluster.Watch).Where(c => c.Id is not ("L5" or "amnesia")));
         return cluster;
     }

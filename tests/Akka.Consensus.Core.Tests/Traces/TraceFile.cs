@@ -3,16 +3,16 @@ using System.Text;
 namespace Akka.Consensus.Core.Tests.Traces;
 
 /// <summary>
-/// A golden trace: prose in lines that begin with #, and between them commands, a line <c>----</c>, and all that comes of the commands,
-/// up to the next empty line.
+/// A golden trace. Lines that begin with # are prose. Between them are commands, a line <c>----</c>, and the output of the commands up to
+/// the next empty line.
 /// </summary>
 internal static class TraceFile
 {
     private const string Separator = "----";
 
-    /// <summary>Carries out a trace from its beginning.</summary>
-    /// <returns>The file as it should be: its prose and its commands, with what came of them.</returns>
-    /// <exception cref="TraceException">A command is wrong; the message says in which line.</exception>
+    /// <summary>Runs a trace from the beginning.</summary>
+    /// <returns>The expected file: its prose and commands, with their actual output.</returns>
+    /// <exception cref="TraceException">A command is invalid; the message gives the line.</exception>
     public static string Replay(string text)
     {
         var interpreter = new TraceInterpreter();

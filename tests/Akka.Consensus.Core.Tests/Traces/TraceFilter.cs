@@ -6,29 +6,29 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Core.Tests.Traces;
 
-/// <summary>What became of a message.</summary>
+/// <summary>The delivery state of a message.</summary>
 internal enum DeliveryResult
 {
     /// <summary>It reached its target.</summary>
     Arrived,
 
-    /// <summary>It is on its way.</summary>
+    /// <summary>It is in flight.</summary>
     Sent,
 
-    /// <summary>It waits in its sender for the disk.</summary>
+    /// <summary>It waits at its sender for a disk write.</summary>
     Held,
 
     /// <summary>It will not arrive.</summary>
     Lost,
 }
 
-/// <summary>Which messages a trace shows. What goes to and fro all the time is left out unless a trace asks for it.</summary>
+/// <summary>Selects the messages that a trace shows. Routine traffic is hidden unless the trace asks for it.</summary>
 internal sealed class TraceFilter
 {
     /// <summary>Heartbeats and their replies.</summary>
     public const string Heartbeats = "heartbeats";
 
-    /// <summary>Commits and their answers that tell a node nothing new: a leader's question whether it still is one.</summary>
+    /// <summary>Commits and their answers that carry nothing new: a leader's check that it still leads.</summary>
     public const string Rounds = "rounds";
 
     /// <summary>Keep-alives of sessions and their answers.</summary>
@@ -37,10 +37,10 @@ internal sealed class TraceFilter
     /// <summary>Messages between the roles of one node.</summary>
     public const string Local = "local";
 
-    /// <summary>Questions of learners to other nodes' acceptors, of which nothing comes.</summary>
+    /// <summary>Polls from learners to other nodes' acceptors that return nothing.</summary>
     public const string Polls = "polls";
 
-    /// <summary>In promises and votes, the journals that they come from.</summary>
+    /// <summary>The journal marks in promises and votes.</summary>
     public const string Journals = "journals";
 
     private static readonly string[] Categories = [Heartbeats, Rounds, KeepAlives, Local, Polls, Journals];
@@ -49,8 +49,8 @@ internal sealed class TraceFilter
     private readonly Dictionary<(string From, string To, Type), string> _arrived = [];
     private readonly HashSet<(string From, string To, string Text)> _lost = [];
 
-    /// <summary>Begins to show what is left out otherwise, or leaves it out again.</summary>
-    /// <exception cref="TraceException">There is nothing of that name.</exception>
+    /// <summary>Shows or hides a category that is hidden by default.</summary>
+    /// <exception cref="TraceException">The category does not exist.</exception>
     public void Set(string category, bool isShown)
     {
         if (!Categories.Contains(category))
@@ -61,13 +61,13 @@ internal sealed class TraceFilter
             _shown.Remove(category);
     }
 
-    /// <summary>A new command begins: what is lost again is shown once more.</summary>
+    /// <summary>Starts a new command, so that repeated losses are shown once more.</summary>
     public void Begin() => _lost.Clear();
 
-    /// <summary>Whether this is shown.</summary>
+    /// <summary>Whether a category is shown.</summary>
     public bool Shows(string category) => _shown.Contains(category);
 
-    /// <summary>Whether a message is shown. To be asked once for each message and fate.</summary>
+    /// <summary>Whether a message is shown. Call it once per message and delivery result.</summary>
     public bool Shows(string from, string to, IMessage message, string text, DeliveryResult result) => message switch
     {
         _ when from == to && (!_shown.Contains(Local) || IsRoutine(message)) => false,
@@ -79,7 +79,7 @@ internal sealed class TraceFilter
         _ => IsToBeTold(from, to, text, result),
     };
 
-    /// <summary>What the roles of one node say to one another all the time.</summary>
+    /// <summary>Routine messages between the roles of one node.</summary>
     private static bool IsRoutine(IMessage message) =>
         message is Subscribe or LearnerStarted or LearnerDone or Applied or Chosen or VotingStatus or SnapshotSaved
             or Fetch { UpTo.Value: 0 };
@@ -94,7 +94,7 @@ internal sealed class TraceFilter
         return IsToBeTold(from, to, text, result);
     }
 
-    /// <summary>A message that does not get through is sent again and again: one line is enough.</summary>
+    /// <summary>A lost message is resent repeatedly, so it is shown only once.</summary>
     private bool IsToBeTold(string from, string to, string text, DeliveryResult result) =>
         result != DeliveryResult.Lost || _lost.Add((from, to, text));
 }

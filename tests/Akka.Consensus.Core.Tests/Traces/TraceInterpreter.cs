@@ -6,7 +6,7 @@ using Akka.Consensus.Simulation.Log;
 
 namespace Akka.Consensus.Core.Tests.Traces;
 
-/// <summary>Carries out the commands of one trace; testdata/README.md lists them.</summary>
+/// <summary>Executes the commands of one trace; testdata/README.md lists them.</summary>
 internal sealed class TraceInterpreter
 {
     private readonly TraceReport _report = new();
@@ -62,9 +62,9 @@ internal sealed class TraceInterpreter
 
     private TraceWorld World => _world ?? throw new TraceException("a trace begins with 'cluster' or 'registers'");
 
-    /// <summary>Carries out some commands.</summary>
-    /// <returns>All that came of them, and what they left on its way.</returns>
-    /// <exception cref="TraceException">A command is wrong.</exception>
+    /// <summary>Executes commands.</summary>
+    /// <returns>Their output, including the messages that they left in flight.</returns>
+    /// <exception cref="TraceException">A command is invalid.</exception>
     public IReadOnlyList<string> Run(IEnumerable<string> commands)
     {
         _world?.Filter.Begin();

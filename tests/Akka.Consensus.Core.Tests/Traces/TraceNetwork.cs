@@ -3,7 +3,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Core.Tests.Traces;
 
-/// <summary>What lies between the processes. A message stays on its way until it is delivered; on a cut link it is lost.</summary>
+/// <summary>The network between the processes. A message stays in flight until it is delivered; on a cut link it is lost.</summary>
 internal sealed class TraceNetwork(TraceWorld world)
 {
     private const int TooMany = 20_000;
@@ -13,10 +13,10 @@ internal sealed class TraceNetwork(TraceWorld world)
     private readonly HashSet<Envelope> _toldSent = [];
     private readonly HashSet<(string From, string To)> _cut = [];
 
-    /// <summary>Takes a message on its way.</summary>
+    /// <summary>Puts a message in flight.</summary>
     public void Send(Envelope message)
     {
-        // These answer a learner's question, which is told only if there is an answer.
+        // These answer a learner's poll, which is shown only if it is answered.
         if (message.Message is Chosen or Compacted)
             _report.TellCause();
         if (_cut.Contains(message.Names))
@@ -25,21 +25,21 @@ internal sealed class TraceNetwork(TraceWorld world)
             _underWay.Add(message);
     }
 
-    /// <summary>Delivers what is on its way now, as far as it is wanted, but not what comes of it.</summary>
+    /// <summary>Delivers the matching messages now in flight, but not the messages that they cause.</summary>
     public void Deliver(Predicate<Envelope> wanted)
     {
         foreach (var message in Find(m => !IsPaused(m) && wanted(m)))
             Deliver(message);
     }
 
-    /// <summary>Loses what is on its way now, as far as it is wanted.</summary>
+    /// <summary>Drops the matching messages now in flight.</summary>
     public void Drop(Predicate<Envelope> wanted)
     {
         foreach (var message in Find(wanted))
             Lose(message);
     }
 
-    /// <summary>Delivers what is wanted, and what comes of it, until nothing is left.</summary>
+    /// <summary>Delivers matching messages, including those that they cause, until none is left.</summary>
     public void Stabilise(Predicate<Envelope> wanted)
     {
         for (var count = 0; _underWay.Find(m => !IsPaused(m) && wanted(m)) is { } next; count++)
@@ -50,7 +50,7 @@ internal sealed class TraceNetwork(TraceWorld world)
         }
     }
 
-    /// <summary>From now on, nothing gets from the one to the other. What was on its way is lost.</summary>
+    /// <summary>Cuts a link in one direction. Messages in flight on it are lost.</summary>
     public void Cut(string from, string to)
     {
         _cut.Add((from, to));
@@ -58,17 +58,17 @@ internal sealed class TraceNetwork(TraceWorld world)
             Lose(message);
     }
 
-    /// <summary>Nothing is cut any more.</summary>
+    /// <summary>Heals all links.</summary>
     public void Heal() => _cut.Clear();
 
-    /// <summary>A command is over: tells of what it left on its way.</summary>
+    /// <summary>Reports the messages that a finished command left in flight.</summary>
     public void TellSent()
     {
         foreach (var message in _underWay.Where(_toldSent.Add))
             Tell(message, DeliveryResult.Sent);
     }
 
-    /// <summary>Tells what became of a message.</summary>
+    /// <summary>Reports the delivery state of a message.</summary>
     public void Tell(string from, string to, IMessage message, DeliveryResult result)
     {
         var (link, text) = ($"{from}>{to}", TraceText.Of(message));

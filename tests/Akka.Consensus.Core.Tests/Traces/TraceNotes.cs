@@ -5,7 +5,7 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Core.Tests.Traces;
 
-/// <summary>Says what no message says: how a node's view of the leader changes, and how it gets on as one.</summary>
+/// <summary>Reports state that no message shows: changes in a node's view of the leader, and its progress as leader.</summary>
 internal sealed class TraceNotes(TraceReport report, Node node, LeaderRole role)
 {
     private readonly Effects _effects = new();
@@ -15,7 +15,7 @@ internal sealed class TraceNotes(TraceReport report, Node node, LeaderRole role)
     private readonly record struct State(
         Phase Phase, Ballot Ballot, bool IsEstablished, LogIndex Committed, Ballot Leader, bool IsContent, bool MayVote);
 
-    /// <summary>How the node stands to the leader.</summary>
+    /// <summary>The node's leadership status.</summary>
     public string LeaderStatus => _before switch
     {
         { MayVote: false } => "may not vote",
@@ -27,7 +27,7 @@ internal sealed class TraceNotes(TraceReport report, Node node, LeaderRole role)
         _ => "knows no leader",
     };
 
-    /// <summary>The node's proposer has done something.</summary>
+    /// <summary>Reports the changes after a step of the node's proposer.</summary>
     public void Take()
     {
         var (proposer, view) = (role.Proposer, Ask());
@@ -59,7 +59,7 @@ internal sealed class TraceNotes(TraceReport report, Node node, LeaderRole role)
     }
 
     /// <summary>
-    /// Asks as another node would, with a heartbeat: that changes nothing in the role. A node that may not vote does not answer.
+    /// Queries the role with a heartbeat, as another node would. This does not change the role. A node that may not vote does not answer.
     /// </summary>
     private HeartbeatReply? Ask()
     {

@@ -3,14 +3,14 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Core.Tests.Traces;
 
-/// <summary>Tells what roles do, and what becomes of it on their disks.</summary>
+/// <summary>Reports the actions of roles and their disk writes.</summary>
 internal sealed class TracePrinter(TraceWorld world) : Observer
 {
     private readonly TraceReport _report = world.Report;
     private readonly Dictionary<RoleHost, TraceNotes> _notes = [];
     private readonly HashSet<object> _held = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>How a node stands to the leader.</summary>
+    /// <summary>The leadership status of a node.</summary>
     public string LeaderStatusOf(RoleHost proposer) => _notes[proposer].LeaderStatus;
 
     /// <inheritdoc/>

@@ -8,7 +8,7 @@ using Proposer = Akka.Consensus.Core.SinglePaxos.Proposer;
 
 namespace Akka.Consensus.Core.Tests.Traces;
 
-/// <summary>Nodes of registers, and a client that is not part of the trace.</summary>
+/// <summary>Register nodes, and a client that is not shown in the trace.</summary>
 internal sealed class TraceRegisters : Observer
 {
     private static readonly ClientId Client = new("client");
@@ -18,10 +18,10 @@ internal sealed class TraceRegisters : Observer
     private readonly Group _group;
     private readonly Dictionary<long, string> _asked = [];
 
-    /// <param name="world">Where they live.</param>
+    /// <param name="world">The world that hosts the nodes.</param>
     /// <param name="nodes">The nodes.</param>
-    /// <param name="group">How they find one another.</param>
-    /// <param name="waits">Whether a proposer waits after a refusal.</param>
+    /// <param name="group">Routes messages between their roles.</param>
+    /// <param name="waits">Whether a proposer backs off after a rejection.</param>
     public TraceRegisters(TraceWorld world, IReadOnlyList<Node> nodes, Group group, bool waits)
     {
         (_world, _nodes, _group) = (world, nodes, group);
@@ -43,10 +43,10 @@ internal sealed class TraceRegisters : Observer
     public void Decide(Node node, string name, string value) =>
         Ask(node, name, number => new Decide(Client, number, name, Value.Of(value)));
 
-    /// <summary>The client asks for the value.</summary>
+    /// <summary>The client reads the value.</summary>
     public void Read(Node node, string name) => Ask(node, name, number => new Read(Client, number, name));
 
-    /// <summary>What each node has of a register, a row for each.</summary>
+    /// <summary>Each node's state of a register, one row per node.</summary>
     public IEnumerable<string> Rows(string name) => _nodes.Select(n => $"{n.Name,-4}{(n.IsUp ? Row(n, new InstanceId(name)) : "is down")}");
 
     /// <inheritdoc/>
@@ -78,7 +78,7 @@ internal sealed class TraceRegisters : Observer
         _world.Act(node, () => learner.Receive(RoleAddress.Client(Client), request(_asked.Count)));
     }
 
-    /// <summary>Goes above the ballot that it was refused for at once.</summary>
+    /// <summary>Retries with a higher ballot immediately after a rejection.</summary>
     private sealed class Impatient(NodeId self, Quorum quorum) : Proposer(self, quorum, RegisterLimits.Standard, seed: 1)
     {
         protected override TimeSpan Wait(int refusals) => TimeSpan.Zero;

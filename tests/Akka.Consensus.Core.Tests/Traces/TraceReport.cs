@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Akka.Consensus.Core.Tests.Traces;
 
-/// <summary>The output of one command: aligned lines of who did what, with the time where it has moved on.</summary>
+/// <summary>The output of one command: aligned lines of actor and action, with the time whenever it has changed.</summary>
 internal sealed class TraceReport
 {
     private const int TimeWidth = 7;
@@ -15,13 +15,13 @@ internal sealed class TraceReport
     /// <summary>The time on every clock of the trace.</summary>
     public TimeSpan Now { get; set; }
 
-    /// <summary>Whether only notes are wanted: what became of things, not how.</summary>
+    /// <summary>Whether to show only notes, that is, outcomes without the steps.</summary>
     public bool IsQuiet { get; set; }
 
-    /// <summary>A message that is not shown for its own sake arrives. If anything comes of it, it is shown as the cause.</summary>
+    /// <summary>Records the arrival of a hidden message. If it has a visible effect, it is shown as the cause.</summary>
     public void Because(string who, string what) => _cause = (who, what);
 
-    /// <summary>What came of the message is another one: that is told, and so the cause is.</summary>
+    /// <summary>Shows the recorded cause, because it led to something that is shown.</summary>
     public void TellCause()
     {
         if (_cause is { } cause && !IsQuiet)
@@ -29,27 +29,27 @@ internal sealed class TraceReport
         _cause = null;
     }
 
-    /// <summary>The message has been dealt with.</summary>
+    /// <summary>Discards the recorded cause after its message has been handled.</summary>
     public void EndCause() => _cause = null;
 
-    /// <summary>A step on the way: a message, a write, an entry applied.</summary>
+    /// <summary>An intermediate step: a message, a write or an applied entry.</summary>
     public void Detail(string who, string what)
     {
         if (!IsQuiet)
             Note(who, what);
     }
 
-    /// <summary>Something that matters to whoever wants only the outcome.</summary>
+    /// <summary>An outcome. It is shown in quiet mode too.</summary>
     public void Note(string who, string what)
     {
         TellCause();
         Add(who, what);
     }
 
-    /// <summary>A line of a table, which has columns of its own.</summary>
+    /// <summary>A table row, which has its own columns.</summary>
     public void Row(string row) => _lines.Add(row.TrimEnd());
 
-    /// <summary>Takes the lines out.</summary>
+    /// <summary>Returns the lines and clears them.</summary>
     public IReadOnlyList<string> Take()
     {
         var taken = _lines.ToList();
@@ -64,6 +64,6 @@ internal sealed class TraceReport
         _lines.Add(time.PadRight(TimeWidth) + who.PadRight(WhoWidth) + what);
     }
 
-    /// <summary>A time as traces show it.</summary>
+    /// <summary>Formats a time as traces show it.</summary>
     public static string Seconds(TimeSpan time) => time.TotalSeconds.ToString("0.00's'", CultureInfo.InvariantCulture);
 }

@@ -4,10 +4,10 @@ using Akka.Consensus.Simulation.Log;
 
 namespace Akka.Consensus.Core.Tests.Traces;
 
-/// <summary>What a trace shows when it is asked how things stand.</summary>
+/// <summary>The tables that a trace prints for state commands.</summary>
 internal static class TraceStates
 {
-    /// <summary>Where each of some processes stands, a row for each.</summary>
+    /// <summary>The state of the given processes, one row each.</summary>
     public static IEnumerable<string> Processes(TraceWorld world, IEnumerable<Process> processes) => processes.Select(p => p switch
     {
         { IsUp: false } => $"{p.Name,-4}is down",
@@ -15,7 +15,7 @@ internal static class TraceStates
         _ => $"{p.Name,-4}{State(world.Voter(p.Name), world.Printer)}",
     });
 
-    /// <summary>What an acceptor remembers.</summary>
+    /// <summary>The state of an acceptor.</summary>
     public static string Memory(Acceptor acceptor) =>
         $"promised={TraceText.Of(acceptor.Promised)} accepted={TraceText.Of(acceptor.Accepted)} log={acceptor.Last} "
         + $"committed={acceptor.Committed}";
@@ -28,7 +28,7 @@ internal static class TraceStates
 
     private static string Snapshot(Acceptor acceptor) => acceptor.Snapshot > LogIndex.Zero ? $" snapshot={acceptor.Snapshot}" : "";
 
-    /// <summary>The logs of some acceptors side by side. A star marks what an acceptor knows to be chosen.</summary>
+    /// <summary>The logs of the given acceptors side by side. A star marks entries that the acceptor knows to be chosen.</summary>
     public static IEnumerable<string> Logs(IEnumerable<Voter> voters)
     {
         var columns = voters.Select(Column).ToList();
@@ -40,7 +40,7 @@ internal static class TraceStates
         }
     }
 
-    /// <summary>The locks as a node's replica has them.</summary>
+    /// <summary>The locks in a node's replica.</summary>
     public static IEnumerable<string> Locks(Voter voter)
     {
         var table = voter.LearnerCore!.Table;
@@ -53,7 +53,7 @@ internal static class TraceStates
         return rows.Count > 0 ? rows : ["no lock is held"];
     }
 
-    /// <summary>The sessions as a node's replica has them.</summary>
+    /// <summary>The sessions in a node's replica.</summary>
     public static IEnumerable<string> Sessions(Voter voter)
     {
         var rows = voter.LearnerCore!.Table.Sessions.Select(s => $"s{s.Session} of {s.Client}").ToList();

@@ -8,15 +8,15 @@ using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Core.Tests.Traces;
 
-/// <summary>The words in which a trace tells of messages, events and entries of the log: one short line each.</summary>
+/// <summary>Formats messages, events and log entries for a trace, as one short line each.</summary>
 internal static class TraceText
 {
-    /// <summary>A message, under its own name.</summary>
-    /// <exception cref="TraceException">There are no words for it yet.</exception>
+    /// <summary>Formats a message, starting with its type name.</summary>
+    /// <exception cref="TraceException">The type has no format yet.</exception>
     public static string Of(IMessage message) => $"{message.GetType().Name} {Content(message)}".TrimEnd();
 
-    /// <summary>An event, as what a node stores.</summary>
-    /// <exception cref="TraceException">There are no words for it yet.</exception>
+    /// <summary>Formats a stored event.</summary>
+    /// <exception cref="TraceException">The type has no format yet.</exception>
     public static string Of(IEvent stored) => stored switch
     {
         Genesis genesis => $"whose journal it is: {genesis.Node} of {string.Join(" ", genesis.Members)}, number {genesis.Incarnation}",
@@ -32,8 +32,8 @@ internal static class TraceText
         _ => RegisterTraceFormat.Of(stored) ?? throw Unknown(stored),
     };
 
-    /// <summary>An entry of the log.</summary>
-    /// <exception cref="TraceException">There are no words for it yet.</exception>
+    /// <summary>Formats a log entry.</summary>
+    /// <exception cref="TraceException">The type has no format yet.</exception>
     public static string Of(Command entry) => entry switch
     {
         OpenSession { Nonce: > 1 } open => $"open {open.Client} (attempt {open.Nonce})",
@@ -46,13 +46,13 @@ internal static class TraceText
         _ => throw Unknown(entry),
     };
 
-    /// <summary>A ballot; the one below all others is none.</summary>
+    /// <summary>Formats a ballot; the zero ballot is "none".</summary>
     public static string Of(Ballot ballot) => ballot == Ballot.Zero ? "none" : ballot.ToString();
 
-    /// <summary>Some entries.</summary>
+    /// <summary>Formats a list of entries.</summary>
     public static string Of(IReadOnlyList<Command> entries) => $"[{string.Join(", ", entries.Select(Of))}]";
 
-    /// <summary>The journal that a vote comes from; nothing for other messages.</summary>
+    /// <summary>The journal mark of a promise or vote; empty for other messages.</summary>
     public static string Journal(IMessage message) => message switch
     {
         Promise m => $" journal={Of(m.Journal)}",
@@ -135,11 +135,11 @@ internal static class TraceText
         _ => throw Unknown(answer),
     };
 
-    /// <summary>Held locks.</summary>
+    /// <summary>Formats held locks.</summary>
     public static string Of(IReadOnlyList<HeldLock> held) =>
         held.Count == 0 ? "nothing held" : string.Join(", ", held.Select(h => $"{h.Name} held by {h.Holder} token={h.Token}"));
 
-    /// <summary>What phase 1 adopted is taken on whole or not at all: of interest while it is being sent.</summary>
+    /// <summary>The log adopted in phase 1 is accepted atomically, so its end is shown while it is being sent.</summary>
     private static string Adopted(Accept accept) =>
         accept.Entries.Count == 0 || accept.Previous < accept.Adopted ? $" adopted={accept.Adopted}" : "";
 
@@ -152,5 +152,5 @@ internal static class TraceText
     private static TraceException Unknown(object thing) => new($"TraceText has no words for {thing.GetType().Name} yet");
 }
 
-/// <summary>A trace cannot be told: a wrong command, or a message that nobody has described.</summary>
+/// <summary>A trace cannot be run: a command is invalid, or a message has no format.</summary>
 internal sealed class TraceException(string message) : Exception(message);

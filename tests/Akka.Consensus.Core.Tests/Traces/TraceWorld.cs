@@ -9,7 +9,7 @@ using Akka.Consensus.Simulation.Log;
 
 namespace Akka.Consensus.Core.Tests.Traces;
 
-/// <summary>The nodes and the clients of one trace. Nothing is drawn at random, and nothing happens unasked.</summary>
+/// <summary>The nodes and clients of one trace. Nothing is random, and nothing happens without a command.</summary>
 internal sealed class TraceWorld
 {
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(10);
@@ -20,7 +20,7 @@ internal sealed class TraceWorld
     private readonly List<TraceClient> _clients = [];
     private readonly World _world;
 
-    /// <param name="report">What is told.</param>
+    /// <param name="report">Receives the output.</param>
     public TraceWorld(TraceReport report)
     {
         Report = report;
@@ -57,15 +57,15 @@ internal sealed class TraceWorld
         Log = TraceCores.NewCluster(_world, nodes, settings, isNew);
         Log.AnyNode = client => nodes[(contacts[client] = contacts.GetValueOrDefault(client, -1) + 1) % nodes.Count].Id;
 
-        // A turn that the script gives is taken.
+        // Never skip a tick that the script requests.
         Log.Group.SlowTickInterval = TimeSpan.Zero;
         Log.Group.Observers.Add(Printer);
         nodes.ForEach(n => Act(n, n.Start));
     }
 
-    /// <summary>Starts nodes of registers.</summary>
+    /// <summary>Starts register nodes.</summary>
     /// <param name="names">Their names.</param>
-    /// <param name="waits">Whether a proposer waits after a refusal.</param>
+    /// <param name="waits">Whether a proposer backs off after a rejection.</param>
     public void StartRegisters(IReadOnlyList<string> names, bool waits)
     {
         Registers = new TraceRegisters(this, [.. names.Select(_world.AddNode)], new Group(_world), waits);
@@ -92,7 +92,7 @@ internal sealed class TraceWorld
     public void AddClient(string name, ClientSettings settings) =>
         _clients.Add(new TraceClient(this, (Log ?? throw new TraceException("clients need a log")).AddClient(name, settings)));
 
-    /// <summary>A process does something, and all of it happens that goes on within processes. A node may end itself by it.</summary>
+    /// <summary>Runs an action in a process, then all local events that follow from it. This may stop a node.</summary>
     public void Act(Process process, Action act)
     {
         Do(process, act);
@@ -107,9 +107,9 @@ internal sealed class TraceWorld
             Act(process, process.TakeTurn);
     }
 
-    /// <summary>The process dies.</summary>
-    /// <param name="node">Which.</param>
-    /// <param name="kept">How many of the writes under way have reached the disk.</param>
+    /// <summary>Crashes a node.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="kept">How many of the pending writes reach the disk.</param>
     public static void Crash(Node node, int kept)
     {
         if (!node.IsUp)
@@ -123,7 +123,7 @@ internal sealed class TraceWorld
         node.Crash();
     }
 
-    /// <summary>The process starts again, with what its disk has.</summary>
+    /// <summary>Restarts a node from its disk.</summary>
     public void Restart(Node node) => Act(RequireDown(node), node.Start);
 
     public static void Wipe(Node node) => RequireDown(node).Wipe();
@@ -133,21 +133,21 @@ internal sealed class TraceWorld
     {
         _copies[node] = Script.Now;
 
-        // What is written from now on is not part of it.
+        // Later writes are not part of the copy.
         Script.Pass(TimeSpan.FromMicroseconds(1));
     }
 
-    /// <summary>The disk is again as it was copied.</summary>
+    /// <summary>Restores the disk of a node from its copy.</summary>
     public void Restore(Node node) => RequireDown(node).GoBack(
         _copies.TryGetValue(node, out var moment) ? moment : throw new TraceException($"there is no copy of the disk of {node.Name}"),
         withMarks: true);
 
-    /// <summary>Lets waiting writes through, and all that waited for them.</summary>
+    /// <summary>Completes the waiting writes, and everything that waited for them.</summary>
     public void Write(Node node) => Act(node, () => Script.Write(node));
 
     /// <summary>
-    /// A node stands for election. The failure detectors of those who take part say that the leader is gone, so nobody waits for a timeout,
-    /// and the candidate's turn comes first. Of the heartbeats, only an answer that makes it take over is told.
+    /// A node stands for election. The failure detectors of the given voters report the leader as gone, so no timeout is needed, and the
+    /// candidate goes first. The only heartbeat message shown is the reply that makes it take over.
     /// </summary>
     public void Stand(Voter candidate, IReadOnlyList<Voter> others)
     {
@@ -168,7 +168,7 @@ internal sealed class TraceWorld
             Quietly(() => Network.Stabilise(m => among(m) && m.Message is not HeartbeatReply));
         }
 
-        // A former leader may still believe in its followers, and would not ask them.
+        // A former leader may still consider its followers alive, and would not poll them.
         Quietly(() => candidate.Proposer.Call<LeaderRole>((core, _, effects) => core.Election.Ask(effects)));
         Quietly(() => Network.Stabilise(m => among(m) && m.Message is not HeartbeatReply));
         if (doubting.Exists(v => v != candidate))
@@ -178,7 +178,7 @@ internal sealed class TraceWorld
             TakeTurn(candidate.Node);
     }
 
-    /// <summary>A node stands for election, and wins if the others let it: they follow it then.</summary>
+    /// <summary>A node stands for election. If it wins, the others follow it.</summary>
     public void Elect(Voter candidate, IReadOnlyList<Voter> others)
     {
         Voter[] all = [candidate, .. others];
@@ -187,9 +187,7 @@ internal sealed class TraceWorld
         Quietly(() => TakeTurns([.. others, .. others, .. others, candidate], all));
     }
 
-    /// <summary>
-    /// Clients that are not part of the trace open sessions: the simplest entries there are. A leader takes them on as one batch.
-    /// </summary>
+    /// <summary>Clients outside the trace open sessions, which are the simplest log entries. A leader proposes them as one batch.</summary>
     public void Propose(Voter voter, IReadOnlyList<string> clients)
     {
         var openings = clients.Select(c => new OpenSession(new ClientId(c), 1, SessionTable.MaxTimeToLive)).ToList();
@@ -213,14 +211,14 @@ internal sealed class TraceWorld
         });
     }
 
-    /// <summary>What goes to and fro between some processes, and what is for one that is down, which nobody would get any more.</summary>
+    /// <summary>Matches messages among the given processes, and messages to processes that are down.</summary>
     public Predicate<Envelope> Among(IEnumerable<string> names)
     {
         var among = names.ToHashSet();
         return m => (among.Contains(m.Names.From) && among.Contains(m.Names.To)) || !Find(m.Names.To).IsUp;
     }
 
-    /// <summary>Time passes: each has its turns, no two at the same moment, and messages arrive at once.</summary>
+    /// <summary>Advances time. Processes tick at staggered times, and messages arrive at once.</summary>
     public void Advance(TimeSpan time)
     {
         var end = Report.Now + time;

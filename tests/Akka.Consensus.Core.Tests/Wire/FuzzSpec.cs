@@ -3,10 +3,10 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Wire;
 
-/// <summary>A short slice of <c>simulation fuzz</c>.</summary>
+/// <summary>A short run of <c>simulation fuzz</c>.</summary>
 public sealed class FuzzSpec
 {
-    [Fact(DisplayName = "Of many mutated messages each should be read or refused, and some of each")]
+    [Fact(DisplayName = "Every mutated message should be parsed or refused, and both results should occur")]
     public void Each_mutated_message_should_be_read_or_refused()
     {
         var result = new Fuzzer(seed: 7).Run(30_000);

@@ -3,10 +3,10 @@ using Proto = Akka.Consensus.Serialization.Proto;
 
 namespace Akka.Consensus.Core.Tests.Wire;
 
-/// <summary>What a field is, by the way to it from a packet.</summary>
+/// <summary>Finds the type of a field from its path in a packet.</summary>
 internal static class Kinds
 {
-    /// <summary>Such as <c>fixed64</c>, of <c>Packet: accept.before</c>.</summary>
+    /// <summary>For example, <c>fixed64</c> for <c>Packet: accept.before</c>.</summary>
     public static string Of(string path)
     {
         var at = Proto.Packet.Descriptor;

@@ -8,13 +8,14 @@ using Proto = Akka.Consensus.Serialization.Proto;
 namespace Akka.Consensus.Core.Tests.Wire;
 
 /// <summary>
-/// Every field of every message has a limit. The messages and the values are made from the descriptors: nobody has to think of a new field.
+/// Every field of every message has a limit. Messages and values are generated from the descriptors, so new fields are covered
+/// automatically.
 /// </summary>
 public sealed class LimitsSpec
 {
     private static readonly List<Extreme> All = [.. Samples.Of(Proto.Packet.Descriptor).SelectMany(Extremes.Of)];
 
-    [Fact(DisplayName = "An ordinary message of each kind should be read, and what was read be written and read as the same")]
+    [Fact(DisplayName = "An ordinary message of each kind should be parsed and should round-trip")]
     public void An_ordinary_message_of_each_kind_should_be_read()
     {
         foreach (var sample in Samples.Of(Proto.Packet.Descriptor))
@@ -24,22 +25,21 @@ public sealed class LimitsSpec
         }
     }
 
-    [Fact(DisplayName = "A message with an extreme value should be read, or be refused as what cannot be read; nothing else should come "
-        + "of it")]
+    [Fact(DisplayName = "A message with an extreme value should be parsed or refused with SerializationException, and nothing else")]
     public void A_message_with_an_extreme_value_should_be_read_or_refused()
     {
         var read = 0;
         foreach (var (what, message) in All)
             read += IsRead(what, message) ? 1 : 0;
 
-        // Were all refused, or none, this would say nothing.
+        // The test would be meaningless if all messages, or none, were refused.
         Assert.InRange(read, All.Count / 10, All.Count * 9 / 10);
     }
 
-    [Fact(DisplayName = "Each field should have an extreme value that is refused, unless any value will do for it")]
+    [Fact(DisplayName = "Each field should refuse some extreme value, unless all its values are valid")]
     public void Each_field_should_have_a_value_that_is_refused()
     {
-        // Drawn at random, or a fingerprint; or a number that an application's serializer may choose as it likes; or yes and no.
+        // Any value is valid for random numbers, fingerprints, booleans and the ids of application serializers.
         string[] free = ["fixed64", "bool", "Operation.serializer"];
         var refused = new HashSet<string>();
         var seen = new HashSet<string>();
@@ -57,13 +57,13 @@ public sealed class LimitsSpec
         Assert.DoesNotContain(unbounded, f => Kinds.Of(f) is not "optional message");
     }
 
-    [Fact(DisplayName = "What a voter lets into its log without having read it from bytes should be what others read from bytes")]
+    [Fact(DisplayName = "A client message that a voter accepts without deserializing it should be deserializable by other nodes")]
     public void What_is_let_in_without_bytes_should_be_read_from_bytes()
     {
         var sound = 0;
         foreach (var (what, message) in All)
         {
-            // As a client on the leader's own node hands it over: no serializer, and so no limits of fields.
+            // As from a client on the leader's node: there is no serializer, so no field limits apply.
             if (Unlimited((Proto.Packet)message) is not ClientMessage { IsSound: true } asked)
                 continue;
             sound++;

@@ -9,12 +9,12 @@ using Proto = Akka.Consensus.Serialization.Proto;
 namespace Akka.Consensus.Core.Tests.Wire;
 
 /// <summary>
-/// What is not refused where it comes in ends no voter: messages with extreme values, made from the descriptors, given to a group.
+/// No message that passes input validation may crash a voter. A group receives messages with extreme values, generated from the
+/// descriptors.
 /// </summary>
 public sealed class PoisonSpec
 {
-    [Fact(DisplayName = "No message of a client, however extreme its values, should make a role of a voter throw; the group should go on "
-        + "leading, applying and restarting")]
+    [Fact(DisplayName = "Client messages with extreme values should not make any role throw, and the group should stay healthy")]
     public void No_message_of_a_client_should_end_a_voter()
     {
         var group = new WireGroup();
@@ -34,8 +34,7 @@ public sealed class PoisonSpec
         Assert.True(applied > 500, $"{applied} were applied");
     }
 
-    [Fact(DisplayName = "A message of a voter, however extreme its values, should be applied, or stop a role by an invariant; nothing "
-        + "else should be thrown")]
+    [Fact(DisplayName = "A voter message with extreme values should be applied or fail an invariant, and throw nothing else")]
     [Trait("Campaign", "yes")]
     public void A_message_of_a_voter_should_be_applied_or_stop_a_role_by_an_invariant()
     {
@@ -76,7 +75,7 @@ public sealed class PoisonSpec
 
     private static Serialization.Packet? Read(Google.Protobuf.IMessage message, ref int applied)
     {
-        // What is larger than a frame never arrives.
+        // A message larger than a frame never arrives.
         if (message.CalculateSize() > OnTheWire.Frame)
             return null;
         try

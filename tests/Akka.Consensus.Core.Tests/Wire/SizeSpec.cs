@@ -18,18 +18,18 @@ using Vote = Akka.Consensus.Core.AtomicCommit.Vote;
 namespace Akka.Consensus.Core.Tests.Wire;
 
 /// <summary>
-/// No message is larger than a frame of Akka.Remote: the sizes by which messages are filled are true upper bounds, for extreme values too.
+/// No message is larger than an Akka.Remote frame. The sizes used to fill messages are true upper bounds, even for extreme values.
 /// </summary>
 public sealed class SizeSpec
 {
     private const int Frame = 128_000;
 
-    // What Akka puts around a message: the paths of sender and receiver, the manifest.
+    // Akka's envelope around a message: the sender and recipient paths, and the manifest.
     private const int Envelope = 1024;
 
     private static readonly RoleAddress From = RoleAddress.Proposer(new NodeId(new string('語', NodeId.MaxLength)));
 
-    [Fact(DisplayName = "No command should take more bytes than its size says, whatever its values")]
+    [Fact(DisplayName = "No command should serialize to more bytes than its Size, whatever its values")]
     public void No_command_should_take_more_than_its_size()
     {
         var commands = Commands();
@@ -37,7 +37,7 @@ public sealed class SizeSpec
         Assert.True(commands.Count > 100);
     }
 
-    [Fact(DisplayName = "No answer to a request should take more bytes than its size says, whatever its values")]
+    [Fact(DisplayName = "No answer should serialize to more bytes than its Size, whatever its values")]
     public void No_answer_should_take_more_than_its_size()
     {
         var answers = Read<SessionAnswers>(Proto.Packet.BodyOneofCase.SessionAnswers).Where(a => a.Items.Count == 1).ToList();
@@ -67,7 +67,7 @@ public sealed class SizeSpec
         }
     }
 
-    [Fact(DisplayName = "431 commands of clients with the longest names should make more than one batch: they are 174 kB")]
+    [Fact(DisplayName = "431 commands with the longest client names (174 kB) should be split into several batches")]
     public void Commands_of_clients_with_long_names_should_make_more_than_one_batch()
     {
         var settings = new GroupSettings();
@@ -83,7 +83,7 @@ public sealed class SizeSpec
         Assert.True(pending.Count > 0);
     }
 
-    [Fact(DisplayName = "The answers of a thousand requests that are as long as they may be should come in messages that fit into a frame")]
+    [Fact(DisplayName = "1,000 answers of maximum length should be split into messages that fit into a frame")]
     public void Long_answers_should_come_in_pieces()
     {
         var longest = new Core.Locks.Deadlock(new string('語', Core.Locks.LockRequest.MaxTextLength));
@@ -128,8 +128,7 @@ public sealed class SizeSpec
         return all;
     }
 
-    [Theory(DisplayName = "The largest message about a transaction of 64 participants, all of which refuse at length, should be read, and "
-        + "fit into a frame")]
+    [Theory(DisplayName = "The largest messages of a transaction with 64 long no votes should be parsed and fit into a frame")]
     [MemberData(nameof(LargestOfTransactions))]
     public void The_largest_messages_of_transactions_should_fit(string what, object largest)
     {
@@ -139,8 +138,7 @@ public sealed class SizeSpec
         Assert.Equal(message.GetType(), MessageCodec.ReadPacket(MessageCodec.Write(new Packet(From, message))).Message.GetType());
     }
 
-    [Fact(DisplayName = "The messages about as many registers as go into a ballot, with the longest names and values, should be read, and "
-        + "fit into a frame")]
+    [Fact(DisplayName = "Messages for a full batch of registers with the longest names and values should be parsed and fit into a frame")]
     public void The_largest_messages_of_registers_should_fit()
     {
         var ballot = new Ballot(1L << 60, From.Node);
@@ -169,7 +167,7 @@ public sealed class SizeSpec
         });
     }
 
-    /// <summary>As many participants as there may be, with names as long as there is room for, and each character of three bytes.</summary>
+    /// <summary>The maximum number of participants, with the longest names that fit, in three-byte characters.</summary>
     private static Transaction LargestTransaction()
     {
         Transaction Of(int length) => new(new TransactionId(Wide(TransactionId.MaxLength)), long.MaxValue, CommitProtocol.PaxosCommit,
@@ -198,14 +196,14 @@ public sealed class SizeSpec
             }
             catch (System.Runtime.Serialization.SerializationException)
             {
-                // refused: it is let in nowhere
+                // refused, so no node accepts it
             }
         }
 
         return read;
     }
 
-    /// <summary>In a list, with its tag.</summary>
+    /// <summary>The size as a list element, including its tag.</summary>
     private static int LengthOf(Command command) =>
         Length(new Chosen(LogIndex.Zero, default, [command])) - Length(new Chosen(LogIndex.Zero, default, []));
 

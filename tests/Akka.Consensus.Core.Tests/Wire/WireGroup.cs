@@ -16,8 +16,8 @@ using Proposer = Akka.Consensus.Core.MultiPaxos.Proposer;
 namespace Akka.Consensus.Core.Tests.Wire;
 
 /// <summary>
-/// Three voters with all their roles, and a participant: disks write at once, messages arrive in turn, as bytes where they go from one node
-/// to another. Whatever a core throws is thrown here.
+/// Three voters with all their roles, and a participant. Disk writes are instant. Messages arrive in order and are serialized between
+/// nodes. Exceptions from the cores propagate to the caller.
 /// </summary>
 internal sealed class WireGroup
 {
@@ -76,7 +76,7 @@ internal sealed class WireGroup
         Stabilize();
     }
 
-    /// <summary>A message arrives at every role of every node.</summary>
+    /// <summary>Delivers a message to every role of every node.</summary>
     public void Receive(RoleAddress from, IMessage message)
     {
         foreach (var to in _hosts.Keys)
@@ -85,8 +85,8 @@ internal sealed class WireGroup
     }
 
     /// <summary>
-    /// The group leads, applies, takes snapshots, decides registers, commits transactions, and goes on after a restart of each of its
-    /// nodes.
+    /// Checks that the group has a leader, applies entries, takes snapshots, decides registers, commits transactions, and survives a
+    /// restart of each node.
     /// </summary>
     public void RequireHealthy()
     {
@@ -107,7 +107,7 @@ internal sealed class WireGroup
         Invariant.Require(Host(Role.Learner, Voters[0]).Snapshot is not null, "a snapshot is taken");
     }
 
-    /// <summary>Heartbeats go round until one node leads.</summary>
+    /// <summary>Runs heartbeats long enough for one node to lead.</summary>
     private void Stabilize()
     {
         for (var i = 0; i < 60; i++)
@@ -119,7 +119,7 @@ internal sealed class WireGroup
         }
     }
 
-    /// <summary>Somebody opens a session and gets a lock.</summary>
+    /// <summary>A client opens a session and acquires a lock.</summary>
     private void Lock()
     {
         _told.Clear();
@@ -131,7 +131,7 @@ internal sealed class WireGroup
         Ask(new CloseSession(Honest, session) { Secret = Secret });
     }
 
-    /// <summary>Somebody decides a register.</summary>
+    /// <summary>A client decides a register.</summary>
     private void Decide()
     {
         var value = new Value([1, 2, 3]);
@@ -139,7 +139,7 @@ internal sealed class WireGroup
         Invariant.Require(said is Decided decided && decided.Value.Equals(value), $"a new register gets the first value: {said}");
     }
 
-    /// <summary>Somebody has a transaction carried out by the participant, which can do it.</summary>
+    /// <summary>A client runs a transaction in which the participant votes yes.</summary>
     private void Commit(CommitProtocol protocol)
     {
         var serial = ((SerialTaken)Reply(Role.Coordinator, number => new TakeSerial(Honest, number))).Serial;

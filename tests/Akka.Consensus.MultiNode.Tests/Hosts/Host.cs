@@ -1,6 +1,6 @@
 namespace Akka.Consensus.MultiNode.Tests.Hosts;
 
-/// <summary>A process that is a node of the application.</summary>
+/// <summary>A process that runs one node of the test application.</summary>
 public sealed class Host : IAsyncDisposable
 {
     private readonly LoggedProcess _process;
@@ -17,19 +17,19 @@ public sealed class Host : IAsyncDisposable
 
     public static Host Start(HostSettings settings) => new(settings);
 
-    /// <summary>Cuts it off from others.</summary>
+    /// <summary>Partitions this node from the given nodes.</summary>
     public async Task CutAsync(IEnumerable<Host> others)
     {
         await _process.WriteLineAsync($"{HostApplication.Cut} {string.Join(' ', others.Select(o => o.Settings.Port))}");
         await _process.SaidAsync(HostApplication.Cut);
     }
 
-    /// <summary>Waits until what it said last of its members is that so many are up.</summary>
+    /// <summary>Waits until the node last reported the given number of members as up.</summary>
     public Task HasMembersAsync(int count) => UntilAsync(() => _process.Lines
         .LastOrDefault(l => l.StartsWith(HostApplication.Members, StringComparison.Ordinal)) == $"{HostApplication.Members} {count}",
         () => $"{this}");
 
-    /// <summary>Waits until it has ended.</summary>
+    /// <summary>Waits until the process has exited.</summary>
     /// <returns>Its exit code.</returns>
     public Task<int> EndAsync() => _process.EndAsync();
 

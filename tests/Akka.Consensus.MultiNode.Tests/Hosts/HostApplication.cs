@@ -12,31 +12,31 @@ using Akka.Remote.Transport;
 namespace Akka.Consensus.MultiNode.Tests.Hosts;
 
 /// <summary>
-/// A node of an application with a singleton and sharded entities, all of which use leases, and with the downing strategy lease-majority.
-/// It says on its standard output how many members are up, and obeys on its standard input.
+/// A node of an application with a singleton and sharded entities, which all use leases, and with the lease-majority downing strategy. It
+/// prints the number of up members to standard output and reads commands from standard input.
 /// </summary>
 public sealed class HostApplication(HostSettings settings)
 {
-    /// <summary>The first argument of a process that is a node.</summary>
+    /// <summary>The first argument of a node process.</summary>
     public const string Command = "host";
 
     public const string SystemName = "hosts";
 
-    /// <summary>Followed by ports: whoever listens there is cut off from this node, both ways. Answered by the same word.</summary>
+    /// <summary>Input command, followed by ports: partitions this node from them in both directions. The node echoes the word.</summary>
     public const string Cut = "cut";
 
-    /// <summary>Followed by a number: so many members are up.</summary>
+    /// <summary>Output line, followed by the number of members that are up.</summary>
     public const string Members = "members";
 
     public const string Singleton = "only-one";
 
     private const string TypeName = "counter";
 
-    /// <summary>The entities; each is a shard of its own.</summary>
+    /// <summary>The entities; each has its own shard.</summary>
     public static readonly IReadOnlyList<string> Entities = [.. Enumerable.Range(1,
         8).Select(i => string.Create(CultureInfo.InvariantCulture, $"entity-{i}"))];
 
-    /// <summary>Runs until the ActorSystem has ended: by itself, or because standard input has.</summary>
+    /// <summary>Runs until the ActorSystem terminates, by itself or because standard input is closed.</summary>
     public async Task RunAsync()
     {
         var system = ActorSystem.Create(SystemName, ConfigurationFactory.ParseString(settings.Hocon));
@@ -68,7 +68,7 @@ public sealed class HostApplication(HostSettings settings)
     private Props Owner(ActorSystem system, string resource, string lease) =>
         Props.Create(() => new Owner(settings, resource, TokenOf(system, lease)));
 
-    /// <summary>The token under which Akka's own use of the lease holds it: an instance is made once for a name and an owner.</summary>
+    /// <summary>The token of the lease that Akka holds. There is one lease instance per name and owner.</summary>
     private static Func<long> TokenOf(ActorSystem system, string lease)
     {
         var owner = Cluster.Cluster.Get(system).SelfAddress.HostPort();
@@ -95,7 +95,7 @@ public sealed class HostApplication(HostSettings settings)
         await system.Terminate();
     }
 
-    /// <summary>Each entity is addressed by its name, and has a shard for itself.</summary>
+    /// <summary>Addresses each entity by its name, and gives it its own shard.</summary>
     private sealed class ByName : IMessageExtractor
     {
         public string EntityId(object message) => (string)message;
@@ -107,7 +107,7 @@ public sealed class HostApplication(HostSettings settings)
         public string ShardId(string entityId, object? messageHint = null) => entityId;
     }
 
-    /// <summary>Sends every entity a message now and again: it lives wherever its shard is let.</summary>
+    /// <summary>Sends each entity a message periodically, so that it starts wherever its shard is allocated.</summary>
     private sealed class Caller(IActorRef region) : UntypedActor, IWithTimers
     {
         public ITimerScheduler Timers { get; set; } = null!;

@@ -2,27 +2,27 @@ using System.Globalization;
 
 namespace Akka.Consensus.MultiNode.Tests.Hosts;
 
-/// <summary>A node of the application that the tests start.</summary>
-/// <param name="Name">Its name; a voter's id as well.</param>
-/// <param name="Port">Where it listens.</param>
-/// <param name="SeedPort">Where the first node listens, which forms the cluster.</param>
-/// <param name="Voters">Who votes.</param>
-/// <param name="Folder">What all nodes write to, and a voter's journal.</param>
+/// <summary>The settings of one node of the test application.</summary>
+/// <param name="Name">The node's name, which is also a voter's id.</param>
+/// <param name="Port">The port that it listens on.</param>
+/// <param name="SeedPort">The port of the first node, which forms the cluster.</param>
+/// <param name="Voters">The ids of the voters.</param>
+/// <param name="Folder">The folder for the shared files and the voters' journals.</param>
 public sealed record HostSettings(string Name, int Port, int SeedPort, IReadOnlyList<string> Voters, string Folder)
 {
-    /// <summary>How long the cluster holds what a node holds that is cut off.</summary>
+    /// <summary>How long the cluster keeps the leases of a partitioned node.</summary>
     public static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(5);
 
     private const string Lease = "akka.coordination.lease.consensus";
 
-    /// <summary>What a node is told on its command line.</summary>
+    /// <summary>The node's command-line arguments.</summary>
     public IReadOnlyList<string> Arguments =>
         [Name, Port.ToString(CultureInfo.InvariantCulture), SeedPort.ToString(CultureInfo.InvariantCulture), string.Join(',', Voters),
             Folder];
 
     /// <summary>
-    /// Its configuration. The node lets go two seconds before the cluster takes away, by a wide bound on the drift of clocks: so much a
-    /// busy machine may take to stop what is no longer owned. And nobody is taken for dead who has only waited for a core.
+    /// The node's configuration. A large clock drift bound makes the node give up its leases two seconds before the cluster expires them,
+    /// which gives a busy machine time to stop their owners. The failure detector tolerates nodes that only wait for a CPU core.
     /// </summary>
     public string Hocon => $$"""
         akka {

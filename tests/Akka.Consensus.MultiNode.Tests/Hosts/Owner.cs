@@ -6,8 +6,8 @@ using Akka.Consensus.Cli;
 namespace Akka.Consensus.MultiNode.Tests.Hosts;
 
 /// <summary>
-/// Something of which there must be one at a time. It writes when it begins and when it ends, with the token of the lease under which it
-/// was started, into a file that all nodes append to; the demo's judge reads it.
+/// An actor that must run on only one node at a time. It appends its start and stop, with the token of its lease, to a file that all nodes
+/// share. The demo's judge checks that file.
 /// </summary>
 internal sealed class Owner : UntypedActor
 {
@@ -28,7 +28,7 @@ internal sealed class Owner : UntypedActor
 
     protected override void OnReceive(object message)
     {
-        // that it is reached is enough
+        // the message only serves to start the actor
     }
 
     private void Write(string what)

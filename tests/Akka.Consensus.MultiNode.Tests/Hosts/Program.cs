@@ -1,10 +1,10 @@
 namespace Akka.Consensus.MultiNode.Tests.Hosts;
 
-/// <summary>These tests are started by their runner; what they start as a process of its own is started here.</summary>
+/// <summary>The entry point of the processes that these tests start. The tests themselves are started by the test runner.</summary>
 public static class Program
 {
-    /// <summary>Runs one node of an application.</summary>
-    /// <returns>0 when its ActorSystem has ended by itself.</returns>
+    /// <summary>Runs one node of the test application.</summary>
+    /// <returns>0 when its ActorSystem has terminated.</returns>
     public static async Task<int> Main(string[] arguments)
     {
         if (arguments is not [HostApplication.Command, .. var settings])

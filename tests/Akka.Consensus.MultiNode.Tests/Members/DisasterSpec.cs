@@ -8,13 +8,13 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>The worst day: a backup is restored elsewhere, or one survivor begins a new group.</summary>
+/// <summary>Disaster recovery: a backup is restored elsewhere, or one survivor starts a new group.</summary>
 [Trait("Campaign", "yes")]
 public sealed class DisasterSpec
 {
     private const string Maps = "akka.consensus.maps.news.strategy = paxos";
 
-    // Together, several pieces of a snapshot and several pages of registers.
+    // Large enough for several snapshot chunks and several pages of registers.
     private static readonly Dictionary<string, byte[]> Values =
         Enumerable.Range(0, 20).ToDictionary(i => $"key-{i}", i => Enumerable.Repeat((byte)i, 10_000).ToArray());
 

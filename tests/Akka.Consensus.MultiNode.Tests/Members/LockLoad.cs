@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Clients that take turns on one lock, beside one that holds another all the time. Judged by their history.</summary>
+/// <summary>Clients that take turns on one lock, while another lock is held throughout. Their history is checked at the end.</summary>
 internal sealed class LockLoad
 {
     private const int Clients = 3;

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Voters come and go, on real processes.</summary>
+/// <summary>Membership changes on real processes.</summary>
 public sealed class MembersSpec
 {
     [Fact]

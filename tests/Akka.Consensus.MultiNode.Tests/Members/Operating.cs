@@ -3,16 +3,16 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>What an operator does with a cluster, and expects of it.</summary>
+/// <summary>Helpers that run operator commands on a cluster and check their results.</summary>
 internal static class Operating
 {
     /// <summary>
-    /// For nodes. A leader refuses a change while members seem silent, which must not depend on how busy the machine is.
+    /// Node settings. A leader refuses a change while members seem unresponsive, and that must not depend on the load of the machine.
     /// </summary>
     public const string LongTimeouts = "akka.consensus.election-timeout = 2s";
 
     /// <summary>Runs a command that must succeed.</summary>
-    /// <returns>What it has printed.</returns>
+    /// <returns>Its standard output.</returns>
     public static async Task<string> DoAsync(this RealCluster cluster, string command)
     {
         var ended = await cluster.RunAsync(command.Split(' '));
@@ -20,7 +20,7 @@ internal static class Operating
         return ended.Output.Trim();
     }
 
-    /// <summary>Runs a command that must fail with one line.</summary>
+    /// <summary>Runs a command that must fail with a one-line error.</summary>
     public static async Task RefuseAsync(this RealCluster cluster, string command, string words, int exitCode = ExitCodes.Failure) =>
         AssertRefused(await cluster.RunAsync(command.Split(' ')), words, exitCode);
 

@@ -9,7 +9,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 [Collection(Alone.Name)]
 public sealed class UpgradeSpec : IDisposable
 {
-    // Snapshots and checkpoints are written, and pass between the versions.
+    // Small intervals, so that snapshots and checkpoints are written and exchanged between the versions.
     private const string Settings = "akka.consensus { election-timeout = 2s, snapshot-interval = 20, log-tail = 5, trim-interval = 10 }";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-previous-");
@@ -22,7 +22,7 @@ public sealed class UpgradeSpec : IDisposable
         var load = await LockLoad.StartAsync(cluster);
         await cluster.DoAsync("decide colour red");
 
-        // Until the last node is upgraded, each may go back.
+        // Until the last node is upgraded, any node can be rolled back.
         await RestartAsync("node-1", Tool.Executable);
         await RestartAsync("node-1", previous);
         await RestartAsync("node-1", Tool.Executable);

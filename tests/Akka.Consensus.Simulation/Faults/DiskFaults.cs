@@ -11,7 +11,7 @@ internal sealed class DiskFaults(World world, FaultModel model, Prng random, Pro
     private readonly List<Node> _forgetful = [];
 
     /// <summary>The nodes that have lost data.</summary>
-    public IReadOnlyCollection<Node> Forgetful => _forgetful;
+    public IReadOnlyCollection<Node> NodesWithAmnesia => _forgetful;
 
     public void Fill()
     {

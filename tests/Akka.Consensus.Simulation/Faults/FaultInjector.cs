@@ -64,7 +64,7 @@ internal sealed class FaultInjector
 
         // The healthy nodes include a quorum that has kept its state. Otherwise some state might exist only on the broken nodes.
         var shuffled = _model.Voters.Where(n => !n.IsGone).Select(n => (Node: n, Order: _random.Next()))
-            .OrderBy(n => _disks.Forgetful.Contains(n.Node)).ThenBy(n => n.Order).Select(n => n.Node).ToList();
+            .OrderBy(n => _disks.NodesWithAmnesia.Contains(n.Node)).ThenBy(n => n.Order).Select(n => n.Node).ToList();
         var least = _model.IsFounded && _random.Chance(_world.Plan.Rates[Fault.LeftBroken]) ? _model.Quorum : shuffled.Count;
         var count = (int)_random.Between(least, shuffled.Count);
         var others = _world.Nodes.Except(_model.Voters).Where(n => !n.IsGone);

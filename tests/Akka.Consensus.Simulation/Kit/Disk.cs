@@ -57,7 +57,7 @@ internal sealed class Disk(RoleHost role)
     public bool IsHung { get; private set; }
 
     /// <summary>Whether the journal is shorter than its high-water mark.</summary>
-    public bool IsSetBack => _rows.All.Count < _mark;
+    public bool IsRolledBack => _rows.All.Count < _mark;
 
     /// <summary>Sets the content of the disk at the start of the run.</summary>
     public void Begin(params IEvent[] events)

@@ -31,7 +31,7 @@ internal sealed class Group(World world, string name = "")
     public ItemLimits ItemLimits { get; init; } = ItemLimits.Frame;
 
     /// <summary>Whether roles may learn of addresses that do not exist in the group. Messages to them are dropped.</summary>
-    public bool HasStrangers { get; init; }
+    public bool AllowsUnknownAddresses { get; init; }
 
     /// <summary>Adds a role to a node. Only before the node starts.</summary>
     /// <param name="node">The node.</param>
@@ -82,7 +82,7 @@ internal sealed class Group(World world, string name = "")
         world.Trace.Sent(from.Address, to, message, name);
         if (Find(to) is not { } target)
         {
-            if (!HasStrangers)
+            if (!AllowsUnknownAddresses)
                 throw new ViolationException("address", $"{from.Name} sends {TraceFormat.Of(message)} to {to}, which nobody has");
             return;
         }
@@ -109,7 +109,7 @@ internal sealed class Group(World world, string name = "")
     /// <summary>Sends a message between two processes. It is not serialized if both represent the same real process.</summary>
     public void Transmit(Process from, IRecipient to, RoleAddress sender, Origin origin, IMessage message, int hops = 0)
     {
-        if ((world.AreOne(from, to.Process) ? message : Pass(from, sender, message)) is { } read)
+        if ((world.AreColocated(from, to.Process) ? message : Pass(from, sender, message)) is { } read)
         {
             world.Network.Transmit(new Envelope(world.Network, (from.Number, from.Name), to, sender, origin, read)
             {

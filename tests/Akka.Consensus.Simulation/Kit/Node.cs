@@ -38,7 +38,7 @@ internal sealed class Node : Process
     public bool HasForgotten { get; internal set; }
 
     /// <summary>Whether a journal is shorter than its high-water mark. The node then does not start.</summary>
-    public bool IsSetBack => _roles.Exists(r => r.Disk.IsSetBack);
+    public bool IsRolledBack => _roles.Exists(r => r.Disk.IsRolledBack);
 
     /// <summary>Whether the shell has detected a flipped bit in a journal. The node then does not start.</summary>
     public bool IsDamaged { get; set; }
@@ -50,14 +50,14 @@ internal sealed class Node : Process
     public bool IsLost { get; private set; }
 
     /// <summary>Whether it never starts again.</summary>
-    public bool IsGone => IsLost || IsDamaged || IsSetBack;
+    public bool IsGone => IsLost || IsDamaged || IsRolledBack;
 
     /// <summary>Starts all roles from their journals. Does nothing if the node is up or gone.</summary>
     public void Start()
     {
         if (_isUp || IsLost)
             return;
-        if (IsSetBack)
+        if (IsRolledBack)
         {
             World.Probes.Hit(Probe.JournalThatWasSetBackWasRefused);
             return;

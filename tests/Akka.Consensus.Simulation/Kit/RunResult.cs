@@ -13,7 +13,7 @@ internal sealed record RunRequest(ulong Seed)
     public Oracles Oracles { get; init; } = Oracles.All;
 
     /// <summary>The shell that drives the roles.</summary>
-    public Shell Shell { get; init; } = Shell.Sound;
+    public Shell Shell { get; init; } = Shell.Correct;
 
     /// <summary>Where the trace is written; null for nowhere.</summary>
     public TextWriter? Output { get; init; }

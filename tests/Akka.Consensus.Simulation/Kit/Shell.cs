@@ -11,7 +11,7 @@ namespace Akka.Consensus.Simulation.Kit;
 internal class Shell
 {
     /// <summary>The product's behaviour.</summary>
-    public static Shell Sound { get; } = new();
+    public static Shell Correct { get; } = new();
 
     /// <summary>Whether a role ends when a write has failed.</summary>
     public virtual bool StopsWhenAWriteFails => true;

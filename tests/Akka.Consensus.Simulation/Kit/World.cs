@@ -18,7 +18,7 @@ namespace Akka.Consensus.Simulation.Kit;
 /// world.PassUntil(world.Plan.FaultyTime);                                       // the fault phase
 /// faults.Heal();                                                                // some nodes may stay broken
 /// world.Liveness.Demand("all is answered within 1 s", Schedule.Second, IsDone); // the liveness conditions
-/// world.EndFaults();
+/// world.RunUntilLive();
 /// </code>
 /// A scripted test uses <see cref="FaultPlan.None"/>. It starts, crashes and pauses nodes itself, cuts links through
 /// <see cref="Conditions"/>, and advances time with <see cref="Pass"/>.
@@ -88,7 +88,7 @@ internal sealed class World
     public Oracles Oracles { get; init; } = Oracles.All;
 
     /// <summary>The shell that drives the roles.</summary>
-    public Shell Shell { get; init; } = Shell.Sound;
+    public Shell Shell { get; init; } = Shell.Correct;
 
     public IReadOnlyList<Node> Nodes => _nodes;
 
@@ -102,10 +102,10 @@ internal sealed class World
     public int FirstClient { get; }
 
     /// <summary>The number of endpoints, before those of clients, that belong to attackers.</summary>
-    public int Strangers { get; init; }
+    public int Attackers { get; init; }
 
     /// <summary>The endpoint of the next client.</summary>
-    public int NextClient => FirstClient + Strangers + _clients.Count;
+    public int NextClient => FirstClient + Attackers + _clients.Count;
 
     public Node AddNode(string name)
     {
@@ -149,10 +149,10 @@ internal sealed class World
     /// Whether two simulated processes represent the same real process. Every second client is hosted in a voter's process, and its
     /// messages to and from the roles there are not serialized.
     /// </summary>
-    public bool AreOne(Process one, Process other)
+    public bool AreColocated(Process one, Process other)
     {
         var (node, client) = one.Number < other.Number ? (one.Number, other.Number) : (other.Number, one.Number);
-        var number = client - FirstClient - Strangers;
+        var number = client - FirstClient - Attackers;
         return node < FirstClient && number % 2 == 1 && number / 2 % _nodes.Count == node;
     }
 
@@ -176,7 +176,7 @@ internal sealed class World
     }
 
     /// <summary>Runs until all conditions in <see cref="Liveness"/> are met.</summary>
-    public void EndFaults()
+    public void RunUntilLive()
     {
         while (!Liveness.IsMet && Schedule.Step(long.MaxValue))
         {

@@ -30,7 +30,7 @@ internal sealed class LogCluster
         {
             SlowTickInterval = plan.Group.ElectionTimeout / 4,
             ItemLimits = new ItemLimits(plan.Group.MaxBatchBytes, plan.Limits.AnswerBytes),
-            HasStrangers = plan.Strangers > 0,
+            AllowsUnknownAddresses = plan.Attackers > 0,
         };
         Voters = [.. nodes.Select(n => new Voter(this, n))];
         Watch = new Watch(this);
@@ -69,7 +69,7 @@ internal sealed class LogCluster
         var random = new Prng(request.Seed, RandomStream.Plan);
         var plan = LogPlan.Draw(random).WithStateMachine(random).With(request.Changes);
         plan = change?.Invoke(plan) ?? plan;
-        var world = new World(request, plan.Faults, maxNodes: 8) { Strangers = plan.Strangers };
+        var world = new World(request, plan.Faults, maxNodes: 8) { Attackers = plan.Attackers };
         return new LogCluster(world, plan, cores, world.AddNodes(plan.Nodes));
     }
 

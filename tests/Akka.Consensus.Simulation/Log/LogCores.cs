@@ -14,15 +14,15 @@ namespace Akka.Consensus.Simulation.Log;
 /// <summary>Creates the cores of a run: the product's own, or, in a mutant, one that is known to be wrong.</summary>
 internal class LogCores
 {
-    public static LogCores Sound { get; } = new();
+    public static LogCores Correct { get; } = new();
 
     public virtual Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>
-        new(self, settings, NewAcceptorMemory(self, quorum, incarnation));
+        new(self, settings, NewAcceptorState(self, quorum, incarnation));
 
-    public virtual AcceptorState NewAcceptorMemory(NodeId self, Quorum quorum, long incarnation) => new(self, quorum, incarnation);
+    public virtual AcceptorState NewAcceptorState(NodeId self, Quorum quorum, long incarnation) => new(self, quorum, incarnation);
 
     public virtual Proposer NewProposer(NodeId self, Quorum quorum, GroupSettings settings) =>
-        new(self, quorum, settings, NewPhaseOne(self, quorum, settings), NewProposerMemory());
+        new(self, quorum, settings, NewPhaseOne(self, quorum, settings), NewProposerState());
 
     /// <summary>The proposer with the other parts of the leader role.</summary>
     public virtual LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
@@ -36,7 +36,7 @@ internal class LogCores
 
     public virtual PhaseOne NewPhaseOne(NodeId self, Quorum quorum, GroupSettings settings) => new(self, quorum, settings);
 
-    public virtual ProposerState NewProposerMemory() => new(new JournalRegistry());
+    public virtual ProposerState NewProposerState() => new(new JournalRegistry());
 
     public virtual BallotLeaderElection NewElection(NodeId self, Quorum quorum, GroupSettings settings) =>
         new(self, quorum, settings.ElectionTimeout);

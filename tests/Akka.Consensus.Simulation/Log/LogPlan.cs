@@ -56,7 +56,7 @@ internal sealed record LogPlan
     public bool HasStateMachine { get; init; }
 
     /// <summary>The number of malicious processes: see <see cref="Hostile.Attacker"/>.</summary>
-    public int Strangers { get; init; }
+    public int Attackers { get; init; }
 
     /// <summary>The maximum length of the values and notes that applications attach; 0 for none.</summary>
     public int LongestText { get; init; }
@@ -124,7 +124,7 @@ internal sealed record LogPlan
                 Bytes = strangers * MostNames * (ofClient + sessions * answers) + 256 * KiB,
                 Sessions = 256,
             },
-            Strangers = strangers,
+            Attackers = strangers,
             Faults = Faults with { FaultyTime = Math.Min(Faults.FaultyTime, 6 * Second) },
         };
     }

@@ -54,7 +54,7 @@ internal enum LogProbe
     SemaphoreWasShared,
     SeveralWereGrantedInOneEntry,
     OwnerGotALockAgain,
-    PartBecameAll,
+    LockWasUpgraded,
     DeadlockWasRefused,
     MismatchWasRefused,
     TooManyReentriesWereRefused,

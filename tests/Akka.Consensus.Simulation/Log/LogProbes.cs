@@ -207,7 +207,7 @@ internal sealed class LogProbes(Watch watch) : LogChecker(watch)
         else if (state.Holders.DistinctBy(h => h.Token).Count() == 1)
             _probes.Hit(LogProbe.OwnerGotALockAgain);
         else if (state.Holders[0].Mode != LockMode.Exclusive && state.Holders[^1].Mode == LockMode.Exclusive)
-            _probes.Hit(LogProbe.PartBecameAll);
+            _probes.Hit(LogProbe.LockWasUpgraded);
     }
 
     /// <summary>A ballot gets its leader: records the state of the previous leader.</summary>

@@ -54,7 +54,7 @@ internal sealed class Watch : Observer
     public LogIndex Acknowledged { get; private set; }
 
     /// <summary>The number of nodes that have lost durable state.</summary>
-    public int Forgetful => _forgetful.Count;
+    public int NodesWithAmnesia => _forgetful.Count;
 
     /// <summary>Records that an entry was reported to a client.</summary>
     public void Acknowledge(LogIndex index) => Acknowledged = LogIndex.Max(Acknowledged, index);

@@ -110,7 +110,7 @@ internal sealed class RemovedLeaderAnswers : MembersCores
 /// <summary>An acceptor forgets in a crash that its configuration is sealed.</summary>
 internal sealed class SealNotStored : MembersCores
 {
-    public override AcceptorState NewAcceptorMemory(NodeId self, Quorum quorum, long incarnation) =>
+    public override AcceptorState NewAcceptorState(NodeId self, Quorum quorum, long incarnation) =>
         new Wrong(self, quorum, incarnation);
 
     private sealed class Wrong(NodeId self, Quorum quorum, long incarnation) : AcceptorState(self, quorum, incarnation)
@@ -124,7 +124,7 @@ internal sealed class SealNotStored : MembersCores
 /// <summary>A node treats any journal that the log names as its own.</summary>
 internal sealed class WipedNodeAdmitted : MembersCores
 {
-    public override AcceptorState NewAcceptorMemory(NodeId self, Quorum quorum, long incarnation) =>
+    public override AcceptorState NewAcceptorState(NodeId self, Quorum quorum, long incarnation) =>
         new Wrong(self, quorum, incarnation);
 
     private sealed class Wrong(NodeId self, Quorum quorum, long incarnation) : AcceptorState(self, quorum, incarnation)

@@ -81,7 +81,7 @@ internal sealed class MembersRun
     {
         _world.Liveness.Demand(what, Limit, () => _faults.MayHaveLostMajority || condition(), missing: () => $"{Membership}; target "
             + $"[{string.Join(", ", Membership.Target)}], former [{string.Join(", ", Membership.Former)}], wiped {_faults.Wiped?.Name}");
-        _world.EndFaults();
+        _world.RunUntilLive();
     }
 
     private long? AppliedBy(NodeId id) => ((ReplicaRole?)_cluster.Group.Role(RoleAddress.Learner(id)).Core)?.Applied.Value;

@@ -63,7 +63,7 @@ internal sealed class PromisesNeverGoDown(RegisterFacts facts) : RegisterChecker
 /// <summary>
 /// Replaces P1 where it cannot hold: a node that has lost its journals does not vote, report that it accepted nothing, or use ballots.
 /// </summary>
-internal sealed class TheForgetfulDoNotVote(RegisterFacts facts) : RegisterChecker(facts)
+internal sealed class NoVoteAfterAmnesia(RegisterFacts facts) : RegisterChecker(facts)
 {
     public override string Id => "amnesia";
 
@@ -112,7 +112,7 @@ internal sealed class NoVoteBelowThePromise(RegisterFacts facts) : RegisterCheck
 }
 
 /// <summary>P8: every message that a node sends would still be true if it crashed now and recovered.</summary>
-internal sealed class WhatLeftWouldSurvive(RegisterFacts facts) : RegisterChecker(facts)
+internal sealed class SentStateIsDurable(RegisterFacts facts) : RegisterChecker(facts)
 {
     public override string Id => "P8";
 

@@ -45,7 +45,7 @@ internal sealed class OneValueForABallot(RegisterFacts facts) : RegisterChecker(
     {
         var owner = (from.Address.Name, from.Incarnation);
         if (ballot.Node != from.Address.Node || (!_owners.TryAdd(ballot, owner) && _owners[ballot] != owner))
-            throw Broken($"{ballot} is used again, by another life of its proposer");
+            throw Broken($"{ballot} is used again, by another incarnation of its proposer");
     }
 }
 

@@ -16,17 +16,17 @@ internal abstract class RegisterChecker(RegisterFacts facts) : Observer
     public static IReadOnlyList<RegisterChecker> All(RegisterLimits limits, RegisterFacts facts) =>
     [
         new PromisesNeverGoDown(facts),
-        new TheForgetfulDoNotVote(facts),
+        new NoVoteAfterAmnesia(facts),
         new NoVoteBelowThePromise(facts),
         new OneValueForABallot(facts),
         new AcceptsAreJustified(facts),
         new ChosenWasProposed(facts),
         new LearnedWasChosen(facts),
-        new WhatLeftWouldSurvive(facts),
+        new SentStateIsDurable(facts),
         new QuorumsMeet(facts),
         new ReadsAreCurrent(facts),
         new MemoryIsBounded(limits, facts),
-        new NoMoreThanThereMayBe(limits, facts),
+        new RegisterLimitIsEnforced(limits, facts),
     ];
 
     protected ViolationException Broken(string what) => new(Id, what);
@@ -54,7 +54,7 @@ internal sealed class MemoryIsBounded(RegisterLimits limits, RegisterFacts facts
 /// B4: a voter that knows the maximum number of registers or bytes starts no proposal for another register. Its knowledge is derived from
 /// what it has received and stored.
 /// </summary>
-internal sealed class NoMoreThanThereMayBe(RegisterLimits limits, RegisterFacts facts) : RegisterChecker(facts)
+internal sealed class RegisterLimitIsEnforced(RegisterLimits limits, RegisterFacts facts) : RegisterChecker(facts)
 {
     private readonly Dictionary<string, Dictionary<InstanceId, Value>> _known = [];
     private readonly HashSet<(string Name, int Incarnation, InstanceId Instance)> _passedOn = [];

@@ -53,7 +53,7 @@ internal sealed class RegisterCluster
             if (log is null)
             {
                 group.Add(node, RoleAddress.Acceptor(node.Id),
-                    () => new LogAcceptorStandIn(() => !node.HasForgotten || !cores.KeepsOutTheForgetful), hasJournal: false);
+                    () => new LogAcceptorStandIn(() => !node.HasForgotten || !cores.ExcludesNodesWithAmnesia), hasJournal: false);
             }
 
             AddRoles(group, node, cores);

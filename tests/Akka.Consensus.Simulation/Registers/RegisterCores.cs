@@ -7,10 +7,10 @@ namespace Akka.Consensus.Simulation.Registers;
 /// <summary>Creates the cores of a run: the product's own, or in a mutant one with a known bug.</summary>
 internal class RegisterCores
 {
-    public static RegisterCores Sound { get; } = new();
+    public static RegisterCores Correct { get; } = new();
 
     /// <summary>Whether a node that has lost its journals does not vote.</summary>
-    public virtual bool KeepsOutTheForgetful => true;
+    public virtual bool ExcludesNodesWithAmnesia => true;
 
     /// <summary>How many rounds a proposer reserves at a time.</summary>
     public long RoundsReserved { get; init; } = 1000;

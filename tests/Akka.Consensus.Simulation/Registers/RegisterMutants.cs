@@ -149,7 +149,7 @@ internal sealed class BallotReused : RegisterCores
 /// <summary>Lets nodes vote and propose after they have lost their journals.</summary>
 internal sealed class VoteAfterAmnesia : RegisterCores
 {
-    public override bool KeepsOutTheForgetful => false;
+    public override bool ExcludesNodesWithAmnesia => false;
 }
 
 /// <summary>Accepts any number of requests, even while none completes.</summary>

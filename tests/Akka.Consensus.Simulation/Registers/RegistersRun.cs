@@ -33,7 +33,7 @@ internal sealed class RegistersRun
         _world.PassUntil(_plan.Faults.FaultyTime);
         faults.Heal();
         _cluster.Demand();
-        _world.EndFaults();
+        _world.RunUntilLive();
     }
 
     /// <summary>Registers tolerate the loss of nodes as long as a quorum of each phase remains.</summary>

@@ -63,13 +63,13 @@ internal sealed class RegistersSubject : Subject
     ];
 
     /// <inheritdoc/>
-    public override RunResult Run(RunRequest request) => Run(request, RegisterCores.Sound);
+    public override RunResult Run(RunRequest request) => Run(request, RegisterCores.Correct);
 
     private static Mutant New(string name, RegisterCores cores, int seeds, string oracle) =>
         new(name, request => Run(request, cores), seeds, oracle);
 
     private static Mutant New(string name, Shell shell, int seeds, string oracle) =>
-        new(name, request => Run(request with { Shell = shell }, RegisterCores.Sound), seeds, oracle);
+        new(name, request => Run(request with { Shell = shell }, RegisterCores.Correct), seeds, oracle);
 
     private static RunResult Run(RunRequest request, RegisterCores cores) => new RegistersRun(request, cores).Run(request.Seed);
 }

@@ -10,7 +10,7 @@ namespace Akka.Consensus.Simulation.Together;
 internal sealed class OthersVoteAfterAmnesia : LogCores
 {
     public override Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>
-        new Wrong(self, settings, NewAcceptorMemory(self, quorum, incarnation));
+        new Wrong(self, settings, NewAcceptorState(self, quorum, incarnation));
 
     private sealed class Wrong(NodeId self, GroupSettings settings, AcceptorState memory) : Acceptor(self, settings, memory)
     {

@@ -37,8 +37,8 @@ internal sealed class TogetherRun
         var first = new LogCluster(_world, _plan.Log, cores.Log, nodes);
         LogCluster[] logs = _plan.Second is { } second ? [first, new LogCluster(_world, second, cores.Log, nodes, "second")] : [first];
         _logs = [.. logs.Select(l => new Workloads(l))];
-        _registers = new RegisterCluster(_world, _plan.Registers, RegisterCores.Sound, nodes, first.Group);
-        _bank = new Bank(_world, _plan.Transactions, TransactionCores.Sound, first.Group);
+        _registers = new RegisterCluster(_world, _plan.Registers, RegisterCores.Correct, nodes, first.Group);
+        _bank = new Bank(_world, _plan.Transactions, TransactionCores.Correct, first.Group);
         _transfers = new Transfers(_bank) { Others = DrawHolds };
         _locking = new LockingParticipants(_bank);
         for (var i = 0; i < _plan.LockingParticipants; i++)
@@ -81,16 +81,16 @@ internal sealed class TogetherRun
         _logs.ForEach(l => l.EndFaults());
         _registers.Demand();
         _transfers.Demand([.. healthy.Where(n => !n.HasForgotten)]);
-        _world.EndFaults();
+        _world.RunUntilLive();
         _locking.Demand(healthy);
-        _world.EndFaults();
+        _world.RunUntilLive();
 
         // A transaction that is never decided on a broken node would hold its locks forever.
         foreach (var broken in _world.Nodes.Except(healthy))
             broken.Crash();
         foreach (var log in _logs.Select(l => l.Cluster))
             _ = new Recovery(log, [.. log.Voters.Where(v => healthy.Contains(v.Node))]);
-        _world.EndFaults();
+        _world.RunUntilLive();
         _logs.ForEach(l => l.Cluster.Watch.Finish());
     }
 

@@ -32,7 +32,7 @@ internal sealed class TogetherSubject : Subject
     ];
 
     /// <inheritdoc/>
-    public override RunResult Run(RunRequest request) => Run(request, TogetherCores.Sound);
+    public override RunResult Run(RunRequest request) => Run(request, TogetherCores.Correct);
 
     private static Mutant New(string name, TogetherCores cores, int seeds, string oracle) =>
         new(name, request => Run(request, cores), seeds, oracle);

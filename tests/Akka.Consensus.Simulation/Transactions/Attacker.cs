@@ -25,7 +25,7 @@ internal sealed class Attacker(RoleAddress self, TransactionsPlan plan, Func<boo
     public Pace Pace => Pace.Busy;
 
     /// <inheritdoc/>
-    public void Recover(IEvent stored) => throw new InvariantException("a stranger stores nothing");
+    public void Recover(IEvent stored) => throw new InvariantException("an attacker stores nothing");
 
     /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)

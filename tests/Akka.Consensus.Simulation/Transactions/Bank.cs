@@ -148,7 +148,7 @@ internal sealed class Bank
     private Node AddNode(NodeId id, TransactionCores cores)
     {
         var node = World.AddNode(id.Value);
-        Group.Add(node, RoleAddress.Acceptor(id), () => new LogAcceptorStandIn(() => !node.HasForgotten || !cores.KeepsOutTheForgetful),
+        Group.Add(node, RoleAddress.Acceptor(id), () => new LogAcceptorStandIn(() => !node.HasForgotten || !cores.ExcludesNodesWithAmnesia),
             hasJournal: false);
         return node;
     }

@@ -142,7 +142,7 @@ internal sealed class CountsWhatIsDecided : TransactionCores
 }
 
 /// <summary>A coordinator that reserves its only slot for new transactions, so leftover transactions wait forever.</summary>
-internal sealed class HalfOfOnePlace : TransactionCores
+internal sealed class NoSlotForLeftovers : TransactionCores
 {
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
         new Wrong(self, plan, NewState(self, plan.Settings), seed);
@@ -159,7 +159,7 @@ internal sealed class HalfOfOnePlace : TransactionCores
 /// <summary>Nodes coordinate and vote after they have lost their journals.</summary>
 internal sealed class TakesPartAfterAmnesia : TransactionCores
 {
-    public override bool KeepsOutTheForgetful => false;
+    public override bool ExcludesNodesWithAmnesia => false;
 }
 
 /// <summary>

@@ -20,7 +20,7 @@ internal sealed class ForgottenNotTooSoon(Bank bank) : TransactionChecker(bank)
 }
 
 /// <summary>A node that has lost its journals, or a part of them, does nothing but ask whether it may take part.</summary>
-internal sealed class TheForgetfulSayNothing(Bank bank) : TransactionChecker(bank)
+internal sealed class NoAnswerAfterAmnesia(Bank bank) : TransactionChecker(bank)
 {
     public override string Id => "amnesia";
 

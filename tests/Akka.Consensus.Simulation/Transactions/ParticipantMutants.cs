@@ -34,7 +34,7 @@ internal sealed class VotesToldBeforeStored : TransactionCores
 }
 
 /// <summary>A participant that loses some state in a crash.</summary>
-internal abstract class Forgetful : TransactionCores
+internal abstract class ForgetfulCores : TransactionCores
 {
     public sealed override ParticipantRole NewParticipant(string name, CommitSettings settings, bool isOneJournal) =>
         new Wrong(this, name, settings, isOneJournal);
@@ -42,7 +42,7 @@ internal abstract class Forgetful : TransactionCores
     /// <summary>Whether an event is not stored.</summary>
     protected abstract bool Forgets(IEvent change);
 
-    private sealed class Wrong(Forgetful cores, string name, CommitSettings settings, bool isOneJournal)
+    private sealed class Wrong(ForgetfulCores cores, string name, CommitSettings settings, bool isOneJournal)
         : ParticipantRole(name, settings, isOneJournal)
     {
         protected override void Store(IEvent change, Effects effects)
@@ -54,25 +54,25 @@ internal abstract class Forgetful : TransactionCores
 }
 
 /// <summary>A yes vote is not stored.</summary>
-internal sealed class ForgottenYes : Forgetful
+internal sealed class ForgottenYes : ForgetfulCores
 {
     protected override bool Forgets(IEvent change) => change is Prepared;
 }
 
 /// <summary>A no vote is not stored.</summary>
-internal sealed class ForgottenNo : Forgetful
+internal sealed class ForgottenNo : ForgetfulCores
 {
     protected override bool Forgets(IEvent change) => change is Refused;
 }
 
 /// <summary>A participant does not store that it has left as read-only.</summary>
-internal sealed class ForgottenReadOnly : Forgetful
+internal sealed class ForgottenReadOnly : ForgetfulCores
 {
     protected override bool Forgets(IEvent change) => change is LeftReadOnly;
 }
 
 /// <summary>A decision is not stored.</summary>
-internal sealed class ForgottenDecision : Forgetful
+internal sealed class ForgottenDecision : ForgetfulCores
 {
     protected override bool Forgets(IEvent change) => change is BranchDecided;
 }
@@ -80,7 +80,7 @@ internal sealed class ForgottenDecision : Forgetful
 /// <summary>
 /// A decision is stored but not recovered: the participant's next incarnation is in doubt about a transaction that it has finished.
 /// </summary>
-internal sealed class DecisionNotTakenBack : TransactionCores
+internal sealed class DecisionNotRecovered : TransactionCores
 {
     public override ParticipantRole NewParticipant(string name, CommitSettings settings, bool isOneJournal) =>
         new Wrong(name, settings, isOneJournal);

@@ -23,8 +23,8 @@ internal abstract class TransactionChecker(Bank bank) : Observer
     /// <summary>Every checker of a run.</summary>
     public static IReadOnlyList<TransactionChecker> All(Bank bank) =>
     [
-        new AbortsHaveACause(bank), new WhatLeftWouldSurvive(bank), new VotesAreTheirs(bank), new ForgottenNotTooSoon(bank),
-        new MemoryIsBounded(bank), new TheForgetfulSayNothing(bank), new ExchangesEnd(bank),
+        new AbortsHaveACause(bank), new SentStateIsDurable(bank), new VotesAreTheirs(bank), new ForgottenNotTooSoon(bank),
+        new MemoryIsBounded(bank), new NoAnswerAfterAmnesia(bank), new ExchangesEnd(bank),
     ];
 
     protected ViolationException Broken(string what) => new(Id, what);
@@ -68,7 +68,7 @@ internal sealed class ExchangesEnd(Bank bank) : TransactionChecker(bank)
 }
 
 /// <summary>P8: every message that a process sends would still be true if it crashed now and recovered.</summary>
-internal sealed class WhatLeftWouldSurvive(Bank bank) : TransactionChecker(bank)
+internal sealed class SentStateIsDurable(Bank bank) : TransactionChecker(bank)
 {
     public override string Id => "P8";
 

@@ -8,10 +8,10 @@ namespace Akka.Consensus.Simulation.Transactions;
 /// <summary>Creates the cores of a run: the product's own, or in a mutant one with a known bug.</summary>
 internal class TransactionCores
 {
-    public static TransactionCores Sound { get; } = new();
+    public static TransactionCores Correct { get; } = new();
 
     /// <summary>Whether a node that has lost its journals, or a part of them, neither votes nor coordinates.</summary>
-    public virtual bool KeepsOutTheForgetful => true;
+    public virtual bool ExcludesNodesWithAmnesia => true;
 
     public virtual CoordinatorState NewState(NodeId self, CommitSettings settings) => new(self, settings);
 

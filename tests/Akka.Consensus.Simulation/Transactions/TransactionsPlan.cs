@@ -204,7 +204,7 @@ internal sealed record TransactionsPlan
             + $"refused, {ReadOnlyParticipants} % read only, {Questions} % questions, {Reuses} % of ids used again",
         $"votes take up to {Timeout.TotalMilliseconds} ms, work up to {WorkMax / Ms} ms; suspicion after "
             + $"{Settings.SuspicionTimeout.TotalMilliseconds} ms",
-        HasAttacker ? "a stranger makes up transactions" : "there is no stranger",
+        HasAttacker ? "an attacker makes up transactions" : "there is no attacker",
         Lost is null ? "no participant is lost for ever" : $"{Lost} is lost for ever, from {LossAt / Ms} ms on",
         $"of {Settings.MaxOutcomes} transactions the outcome is remembered; {Settings.MaxActive} may be under way, and "
             + $"{Settings.MaxWaiting} requests wait",

@@ -47,7 +47,7 @@ internal sealed class TransactionsRun
         _transfers.Begin();
         World.PassUntil(_plan.Faults.FaultyTime);
         _transfers.Demand([.. faults.Heal().Where(n => !n.HasForgotten)]);
-        World.EndFaults();
+        World.RunUntilLive();
     }
 
     /// <summary>

@@ -22,7 +22,7 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
     /// <inheritdoc/>
     public override IReadOnlyList<string> Oracles { get; } =
     [
-        .. TransactionChecker.All(new Bank(new World(1, FaultPlan.None, new Trace()), TransactionsPlan.None, TransactionCores.Sound))
+        .. TransactionChecker.All(new Bank(new World(1, FaultPlan.None, new Trace()), TransactionsPlan.None, TransactionCores.Correct))
             .Select(c => c.Id),
         "AC1", "AC2", "AC4", "P2", "P5", "once", "money", "isolation", "read-only", "journal", "D1",
         Liveness.Rule(Bank.Decided), Liveness.Rule(Bank.Answered), Liveness.Rule(Bank.Leftovers),
@@ -58,7 +58,7 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
         New("forgotten taken for no vote", CommitProtocol.PaxosCommit, new AcceptorGuesses(), 50, "P5"),
         New("one acceptor that has forgotten is enough", CommitProtocol.PaxosCommit, new AbortsForOneAcceptor(), 500, "AC1"),
         New("coordinates after amnesia", CommitProtocol.PaxosCommit, new TakesPartAfterAmnesia(), 500, "amnesia"),
-        New("half of one place", CommitProtocol.PaxosCommit, new HalfOfOnePlace(), 2000, Liveness.Rule(Bank.Leftovers)),
+        New("half of one place", CommitProtocol.PaxosCommit, new NoSlotForLeftovers(), 2000, Liveness.Rule(Bank.Leftovers)),
         New("votes left over", CommitProtocol.PaxosCommit, new VotesLeftOver(), 50, Liveness.Rule(Bank.Leftovers)),
         New("any number of requests wait", CommitProtocol.TwoPhase, new Boundless(), 50, "B1"),
         New("any number of transactions at a participant", CommitProtocol.TwoPhase, new ParticipantWithoutABound(), 50, "B1"),
@@ -84,7 +84,7 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
         New("what is forgotten not stored", CommitProtocol.TwoPhase, new ForgottenNotStored(), 200, "P8",
             plan => plan is { IsForgetful: true, Nodes: > 1, Questions: > 0 }),
         New("forgotten that it only reads", CommitProtocol.PaxosCommit, new ForgottenReading(), 50, "read-only"),
-        New("a decision not taken back", CommitProtocol.TwoPhase, new DecisionNotTakenBack(), 50, "once"),
+        New("a decision not taken back", CommitProtocol.TwoPhase, new DecisionNotRecovered(), 50, "once"),
         New("a forgotten no, seen when it votes otherwise", CommitProtocol.PaxosCommit, new ForgottenNo(), 100, "P3"),
         New("commits that a ledger does not hear of", CommitProtocol.TwoPhase, new CommitsNotTold(), 50, "money"),
         New("half-deleted rows refused", CommitProtocol.TwoPhase, new HalfDeletedRowsRefused(), 50, "journal"),
@@ -100,12 +100,12 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
     ];
 
     /// <inheritdoc/>
-    public override RunResult Run(RunRequest request) => new TransactionsRun(request, protocol, TransactionCores.Sound).Run(request.Seed);
+    public override RunResult Run(RunRequest request) => new TransactionsRun(request, protocol, TransactionCores.Correct).Run(request.Seed);
 
     private static Mutant New(string name, CommitProtocol protocol, TransactionCores cores, int seeds, string oracle,
         Predicate<TransactionsPlan>? suits = null) =>
         new(name, request => new TransactionsRun(request, protocol, cores, suits).Run(request.Seed), seeds, oracle);
 
     private static Mutant New(string name, CommitProtocol protocol, Shell shell, int seeds, string oracle) => new(name,
-        request => new TransactionsRun(request with { Shell = shell }, protocol, TransactionCores.Sound).Run(request.Seed), seeds, oracle);
+        request => new TransactionsRun(request with { Shell = shell }, protocol, TransactionCores.Correct).Run(request.Seed), seeds, oracle);
 }

@@ -4,10 +4,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.DistributedLock;
 
-/// <summary>Several at once: what DistributedLock acquires one after the other, and this provider in one entry of the log.</summary>
+/// <summary>Acquiring several locks at once. DistributedLock acquires them one by one; this provider uses one log entry.</summary>
 public sealed class AllAtOnceSpec(TestCluster cluster) : ProviderSpec(cluster)
 {
-    [Fact(DisplayName = "All should be had or none, each with a token, until the handle is disposed of")]
+    [Fact(DisplayName = "AcquireAll should acquire all locks or none, each with a token, and hold them until the handle is disposed")]
     public async Task All_should_be_had_or_none()
     {
         await using (await Second.CreateLock("all/b").AcquireAsync())
@@ -28,7 +28,7 @@ public sealed class AllAtOnceSpec(TestCluster cluster) : ProviderSpec(cluster)
         Assert.NotNull(again);
     }
 
-    [Fact(DisplayName = "Those who name the same locks in opposite orders should not wait for each other for ever")]
+    [Fact(DisplayName = "Callers that list the same locks in opposite orders should not deadlock")]
     public async Task Opposite_orders_should_not_be_a_deadlock()
     {
         await Task.WhenAll(Enumerable.Range(0, 4).Select(async worker =>
@@ -42,7 +42,7 @@ public sealed class AllAtOnceSpec(TestCluster cluster) : ProviderSpec(cluster)
         }));
     }
 
-    [Fact(DisplayName = "Several should be read or written at once")]
+    [Fact(DisplayName = "Several read locks or write locks should be acquired at once")]
     public async Task Several_should_be_read_or_written_at_once()
     {
         await using (var reading = await First.AcquireAllReadLocksAsync(["rw/a", "rw/b", "rw/a"]))
@@ -60,7 +60,7 @@ public sealed class AllAtOnceSpec(TestCluster cluster) : ProviderSpec(cluster)
         await Assert.ThrowsAsync<TimeoutException>(() => First.AcquireAllWriteLocksAsync(["rw/b"], TimeSpan.Zero).AsTask());
     }
 
-    [Fact(DisplayName = "One permit of each of several semaphores should be had at once, and two of one that is named twice")]
+    [Fact(DisplayName = "AcquireAllSemaphores should take one permit of each semaphore, and two of a semaphore that is listed twice")]
     public async Task Permits_of_several_semaphores_should_be_had_at_once()
     {
         await using var held = await First.AcquireAllSemaphoresAsync(["s/a", "s/b", "s/a"], 2);
@@ -73,7 +73,7 @@ public sealed class AllAtOnceSpec(TestCluster cluster) : ProviderSpec(cluster)
         Assert.Null(await Second.CreateSemaphore("s/b", 2).TryAcquireAsync());
     }
 
-    [Fact(DisplayName = "DistributedLock's own methods should do what they say: acquire one after the other, and give all back")]
+    [Fact(DisplayName = "DistributedLock's own AcquireAll methods should acquire the locks one by one and release them all")]
     public async Task DistributedLocks_own_methods_should_do_what_they_say()
     {
         IDistributedLockProvider provider = First;
@@ -87,7 +87,7 @@ public sealed class AllAtOnceSpec(TestCluster cluster) : ProviderSpec(cluster)
         Assert.NotNull(all);
     }
 
-    [Fact(DisplayName = "What can never be had at once should be refused by the call itself")]
+    [Fact(DisplayName = "An AcquireAll call that can never succeed should throw synchronously")]
     public void What_can_never_be_had_should_be_refused()
     {
         Assert.Throws<ArgumentNullException>("names", () => { _ = First.AcquireAllLocksAsync(null!).AsTask(); });

@@ -4,19 +4,18 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.DistributedLock;
 
-/// <summary>Alone in its process while it runs: it leaves nobody a thread of the pool.</summary>
+/// <summary>Runs alone in its process, because it occupies every thread of the thread pool.</summary>
 [CollectionDefinition(nameof(BoundedPoolSpec), DisableParallelization = true)]
 public sealed class BoundedPool;
 
-/// <summary>The methods that block, when all threads of the pool are blocked by them.</summary>
+/// <summary>The blocking methods, when they block every thread of the thread pool.</summary>
 [Collection(nameof(BoundedPoolSpec))]
 public sealed class BoundedPoolSpec(TestCluster cluster) : IClassFixture<TestCluster>
 {
     private const int Threads = 10;
     private const int Tasks = 2 * Threads;
 
-    [Theory(DisplayName = "Blocking acquires that take all threads of a pool that can have no more should all end, with the lock or at "
-        + "their timeouts")]
+    [Theory(DisplayName = "Blocking acquires that exhaust a bounded thread pool should all either get the lock or time out")]
     [InlineData(true)]
     [InlineData(false)]
     public void Blocking_acquires_on_a_bounded_pool_should_all_end(bool hasThreadsOfItsOwn)
@@ -25,10 +24,10 @@ public sealed class BoundedPoolSpec(TestCluster cluster) : IClassFixture<TestClu
         var locks = new ConsensusDistributedSynchronizationProvider(process);
         using (locks.CreateLock("first").Acquire(Patience))
         {
-            // there is a session now
+            // the session is now open
         }
 
-        var ended = new CountdownEvent(Tasks); // not disposed of: if this fails, some have not ended yet
+        var ended = new CountdownEvent(Tasks); // not disposed: if the test fails, some work items are still running
         var (granted, broken) = (0, new ConcurrentQueue<Exception>());
         ThreadPool.GetMaxThreads(out var workers, out var ports);
         Assert.True(ThreadPool.SetMaxThreads(Threads, Threads));
@@ -55,7 +54,7 @@ public sealed class BoundedPoolSpec(TestCluster cluster) : IClassFixture<TestClu
             }
             catch (Exception ended) when (ended is TimeoutException || (ended is OutcomeUnknownException && !hasThreadsOfItsOwn))
             {
-                // where nobody has a thread for the network, nobody gets the lock, and the session ends
+                // without a thread for the network, no caller gets the lock and the session ends
             }
             catch (Exception other)
             {

@@ -7,7 +7,7 @@ using Xunit;
 namespace Akka.Consensus.Tests.DistributedLock;
 
 /// <summary>
-/// What DistributedLock promises of a lock: of each way to have something alone, by the methods that block and by those that do not.
+/// DistributedLock's contract for a lock, checked for each exclusive primitive with both the blocking and the asynchronous methods.
 /// </summary>
 public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
 {
@@ -28,7 +28,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         }
     }
 
-    [Theory(DisplayName = "It should be had once at a time, in whichever process, and each time with a higher token")]
+    [Theory(DisplayName = "A lock should have one holder at a time across processes, each with a higher token")]
     [MemberData(nameof(EachByEach))]
     public async Task It_should_be_had_once_at_a_time(Way way, Call call)
     {
@@ -46,7 +46,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         Assert.True(next.GetFencingToken() > held.GetFencingToken());
     }
 
-    [Fact(DisplayName = "The methods that block should work in a test with a TestKit, whose threads look like those of an actor")]
+    [Fact(DisplayName = "The blocking methods should work in a TestKit test, whose thread looks like an actor's")]
     public async Task The_methods_that_block_should_work_with_a_TestKit()
     {
         await using var held = await Ways.OnThread(() =>
@@ -57,7 +57,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         });
     }
 
-    [Theory(DisplayName = "Many who want it at a time should each have it alone")]
+    [Theory(DisplayName = "Concurrent callers should each hold the lock exclusively")]
     [MemberData(nameof(EachByEach))]
     public async Task Many_should_each_have_it_alone(Way way, Call call)
     {
@@ -76,7 +76,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         }));
     }
 
-    [Theory(DisplayName = "Who waits should have it when it is given back, and not before")]
+    [Theory(DisplayName = "A waiter should get the lock when it is released, and not before")]
     [MemberData(nameof(EachByEach))]
     public async Task Who_waits_should_have_it_when_it_is_given_back(Way way, Call call)
     {
@@ -97,7 +97,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         await using var last = await acquiring;
     }
 
-    [Fact(DisplayName = "A wait that was too long should be a TimeoutException of an acquire, and null of a try")]
+    [Fact(DisplayName = "On timeout, Acquire should throw TimeoutException and TryAcquire should return null")]
     public async Task A_wait_that_was_too_long_should_end()
     {
         await Task.WhenAll(EachByEach.Select(async each =>
@@ -114,7 +114,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         }));
     }
 
-    [Theory(DisplayName = "A timeout that is none should be refused by the call itself, before anything is asked")]
+    [Theory(DisplayName = "An invalid timeout should throw synchronously, before any request is sent")]
     [MemberData(nameof(Each))]
     public async Task A_timeout_that_is_none_should_be_refused(Way way)
     {
@@ -132,7 +132,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         Assert.NotNull(held);
     }
 
-    [Theory(DisplayName = "A wait that is cancelled should end, and never be granted later")]
+    [Theory(DisplayName = "A cancelled wait should end and never be granted later")]
     [MemberData(nameof(EachByEach))]
     public async Task A_wait_that_is_cancelled_should_end(Way way, Call call)
     {
@@ -154,7 +154,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         Assert.NotNull(next);
     }
 
-    [Theory(DisplayName = "What was cancelled before should not be asked for: the call that blocks throws, the other's task is cancelled")]
+    [Theory(DisplayName = "An already cancelled token should make the blocking call throw and the async call return a cancelled task")]
     [MemberData(nameof(Each))]
     public async Task What_was_cancelled_before_should_not_be_asked_for(Way way)
     {
@@ -170,8 +170,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         Assert.NotNull(held);
     }
 
-    [Theory(DisplayName = "To dispose of a handle again should do nothing to the next holder; its token is not cancelled, and not to be "
-        + "had any more")]
+    [Theory(DisplayName = "Disposing a handle twice should not affect the next holder; HandleLostToken is not cancelled, and then throws")]
     [MemberData(nameof(EachByEach))]
     public async Task To_dispose_again_should_do_nothing(Way way, Call call)
     {
@@ -189,8 +188,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         Assert.Throws<ObjectDisposedException>(() => held.HandleLostToken);
     }
 
-    [Theory(DisplayName = "A handle should say that it is lost, to those who asked before and to those who ask after, and be disposed of "
-        + "without an error")]
+    [Theory(DisplayName = "A lost handle should cancel HandleLostToken, whether read before or after the loss, and dispose without error")]
     [MemberData(nameof(EachByEach))]
     public async Task A_handle_should_say_that_it_is_lost(Way way, Call call)
     {
@@ -210,7 +208,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         Assert.True(next.GetFencingToken() > held.GetFencingToken());
     }
 
-    [Theory(DisplayName = "What was acquired and then forgotten should be given back when the handle is collected")]
+    [Theory(DisplayName = "An abandoned lock should be released when its handle is garbage collected")]
     [MemberData(nameof(Each))]
     public async Task What_was_forgotten_should_be_given_back(Way way)
     {
@@ -224,7 +222,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         await using var next = await waiting;
     }
 
-    [Fact(DisplayName = "What was acquired and then forgotten should be kept for those who have what stands behind the handle")]
+    [Fact(DisplayName = "An abandoned handle should not release its lock while the underlying LockHandle is still referenced")]
     public async Task What_was_forgotten_should_be_kept_for_those_who_have_what_stands_behind()
     {
         LockHandle? behind = null;
@@ -243,7 +241,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         await behind.DisposeAsync();
     }
 
-    [Fact(DisplayName = "A cluster that cannot be reached should be an error, and not somebody else who has it")]
+    [Fact(DisplayName = "An unreachable cluster should cause an error, not look like a lock that another client holds")]
     public async Task A_cluster_that_cannot_be_reached_should_be_an_error()
     {
         var nobody = new ConsensusDistributedSynchronizationProvider(Cluster.Client("request-timeout = 1s, contact-points = "
@@ -256,7 +254,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
         }));
     }
 
-    /// <summary>On another thread, on whose stack nothing of it is left.</summary>
+    /// <summary>Acquires on another thread, so that no stack keeps a reference to the handle.</summary>
     private static WeakReference Forget(Func<IDistributedSynchronizationHandle> acquire)
     {
         WeakReference? handle = null;

@@ -8,10 +8,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.DistributedLock;
 
-/// <summary>Any text is a name; and how the provider holds what it makes.</summary>
+/// <summary>Any string can be used as a name. Also covers the options of the provider.</summary>
 public sealed class NamesAndOptionsSpec(TestCluster cluster) : ProviderSpec(cluster)
 {
-    [Theory(DisplayName = "What can be a name should be one as it is")]
+    [Theory(DisplayName = "A valid name should be used unchanged")]
     [InlineData("orders/42")]
     [InlineData("ORDERS/42")]
     [InlineData(@"\\\\ \0 Zürich 東京 🔒")]
@@ -21,7 +21,7 @@ public sealed class NamesAndOptionsSpec(TestCluster cluster) : ProviderSpec(clus
         Assert.Equal(name, First.CreateLock(name).Name);
     }
 
-    [Fact(DisplayName = "What cannot be a name should be made into one that can, another for each text, and the same in each process")]
+    [Fact(DisplayName = "An invalid name should be mapped to a valid name that is unique and the same in every process")]
     public async Task What_cannot_be_a_name_should_be_made_into_one()
     {
         string[] texts =
@@ -46,17 +46,17 @@ public sealed class NamesAndOptionsSpec(TestCluster cluster) : ProviderSpec(clus
         Assert.StartsWith("aaa", names[6], StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A long name should keep as much of its beginning as has room, and no half of a character")]
+    [Fact(DisplayName = "A long name should keep the longest prefix that fits, without splitting a character")]
     public void A_long_name_should_keep_its_beginning()
     {
-        // 447 bytes have room beside the hash: 111 characters of four bytes, and three bytes to spare
+        // 447 bytes fit next to the hash: 111 four-byte characters, with three bytes to spare
         var name = ConsensusDistributedSynchronizationProvider.GetSafeName(string.Concat(Enumerable.Repeat("🔒", 200)));
 
         Assert.Equal(string.Concat(Enumerable.Repeat("🔒", 111)), name.Split('#')[0]);
         Assert.Equal((4 * 111) + 1 + 64, Encoding.UTF8.GetByteCount(name));
     }
 
-    [Fact(DisplayName = "Null should not be a name")]
+    [Fact(DisplayName = "A null name should be rejected")]
     public void Null_should_not_be_a_name()
     {
         Assert.Throws<ArgumentNullException>("name", () => ConsensusDistributedSynchronizationProvider.GetSafeName(null!));
@@ -64,7 +64,7 @@ public sealed class NamesAndOptionsSpec(TestCluster cluster) : ProviderSpec(clus
         Assert.Throws<ArgumentNullException>("name", () => First.CreateSemaphore(null!, 1));
     }
 
-    [Fact(DisplayName = "Exact names should be those that can be, and no others")]
+    [Fact(DisplayName = "With ExactNames, an invalid name should be rejected")]
     public void Exact_names_should_be_those_that_can_be()
     {
         var exact = new ConsensusDistributedSynchronizationProvider(Locks,
@@ -77,7 +77,7 @@ public sealed class NamesAndOptionsSpec(TestCluster cluster) : ProviderSpec(clus
         Assert.ThrowsAny<ArgumentException>(() => { _ = exact.AcquireAllLocksAsync(["exact", ""]).AsTask(); });
     }
 
-    [Fact(DisplayName = "What is held should be shown with the value of the options")]
+    [Fact(DisplayName = "A holder should be listed with the value from the options")]
     public async Task What_is_held_should_be_shown_with_the_value()
     {
         var shown = new ConsensusDistributedSynchronizationProvider(Locks, new ConsensusDistributedSynchronizationOptions
@@ -91,7 +91,7 @@ public sealed class NamesAndOptionsSpec(TestCluster cluster) : ProviderSpec(clus
         }
     }
 
-    [Fact(DisplayName = "Everything should be lost after the maximum hold of the options")]
+    [Fact(DisplayName = "Every kind of handle should be lost after the MaxHold from the options")]
     public async Task Everything_should_be_lost_after_the_maximum_hold()
     {
         var brief = new ConsensusDistributedSynchronizationProvider(Locks, new ConsensusDistributedSynchronizationOptions

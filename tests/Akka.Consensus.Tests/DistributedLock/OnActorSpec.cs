@@ -3,10 +3,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.DistributedLock;
 
-/// <summary>Where an actor's message is processed nothing may block.</summary>
+/// <summary>No call may block while an actor processes a message.</summary>
 public sealed class OnActorSpec(TestCluster cluster) : ProviderSpec(cluster)
 {
-    [Fact(DisplayName = "A method that blocks should be refused within an actor, with what to do instead, and ask for nothing")]
+    [Fact(DisplayName = "A blocking method should throw inside an actor, name the async alternative and acquire nothing")]
     public async Task A_method_that_blocks_should_be_refused_within_an_actor()
     {
         var readers = First.CreateUpgradeableReaderWriterLock("actor/rw");
@@ -48,7 +48,7 @@ public sealed class OnActorSpec(TestCluster cluster) : ProviderSpec(cluster)
         Assert.True(await upgradeable.TryUpgradeToWriteLockAsync());
     }
 
-    [Theory(DisplayName = "To dispose of a handle should be possible within an actor: it is given back, and nobody waits for that")]
+    [Theory(DisplayName = "Disposing a handle inside an actor should release the lock without blocking")]
     [InlineData(Way.Lock)]
     [InlineData(Way.UpgradeableReadLock)]
     public async Task To_dispose_of_a_handle_should_be_possible_within_an_actor(Way way)
@@ -61,7 +61,7 @@ public sealed class OnActorSpec(TestCluster cluster) : ProviderSpec(cluster)
         Assert.NotNull(next);
     }
 
-    [Fact(DisplayName = "What does not block should work within an actor that awaits it")]
+    [Fact(DisplayName = "The async methods should work inside an actor that awaits them")]
     public async Task What_does_not_block_should_work_within_an_actor()
     {
         await WithinAnActor(async () =>
@@ -87,7 +87,7 @@ public sealed class OnActorSpec(TestCluster cluster) : ProviderSpec(cluster)
             throw thrown;
     }
 
-    /// <summary>Calls, and answers with what was thrown.</summary>
+    /// <summary>Runs a call and replies with the exception that it threw.</summary>
     private sealed class Caller : ReceiveActor
     {
         public Caller() => ReceiveAsync<Func<Task>>(async call =>

@@ -15,7 +15,7 @@ public abstract class ProviderSpec(TestCluster cluster)
 
     protected ConsensusDistributedSynchronizationProvider Second { get; } = new(cluster.Node(1));
 
-    /// <summary>Until so many wait for a lock.</summary>
+    /// <summary>Waits until a lock has the given number of waiters.</summary>
     protected Task WaitingAsync(string name, int count) => Locks.UntilWaitingAsync(name, count);
 }
 

@@ -4,10 +4,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.DistributedLock;
 
-/// <summary>Many who read, one who writes, and one who reads and may write later.</summary>
+/// <summary>Read locks, write locks and upgradeable read locks.</summary>
 public sealed class ReaderWriterSpec(TestCluster cluster) : ProviderSpec(cluster)
 {
-    [Fact(DisplayName = "Many should read at a time, and nobody while one writes")]
+    [Fact(DisplayName = "Several readers should hold the lock at a time, and none while a writer holds it")]
     public async Task Many_should_read_at_a_time()
     {
         var (here, there) = (First.CreateReaderWriterLock("read"), Second.CreateReaderWriterLock("read"));
@@ -29,7 +29,7 @@ public sealed class ReaderWriterSpec(TestCluster cluster) : ProviderSpec(cluster
         await Assert.ThrowsAsync<TimeoutException>(() => Ways.OnThread(() => here.AcquireReadLock(TimeSpan.Zero)));
     }
 
-    [Fact(DisplayName = "A writer that waits should not be overtaken by readers")]
+    [Fact(DisplayName = "A waiting writer should not be overtaken by readers")]
     public async Task A_writer_that_waits_should_not_be_overtaken()
     {
         var (here, there) = (First.CreateReaderWriterLock("overtaken"), Second.CreateReaderWriterLock("overtaken"));
@@ -43,7 +43,7 @@ public sealed class ReaderWriterSpec(TestCluster cluster) : ProviderSpec(cluster
         await using var writer = await writing;
     }
 
-    [Fact(DisplayName = "One of those who read should have the right to write later, and use it when the others have left")]
+    [Fact(DisplayName = "Only one reader should hold the upgradeable lock, and it should upgrade once the other readers have released")]
     public async Task One_should_have_the_right_to_write_later()
     {
         var (here, there) = (First.CreateUpgradeableReaderWriterLock("later"), Second.CreateUpgradeableReaderWriterLock("later"));
@@ -71,7 +71,7 @@ public sealed class ReaderWriterSpec(TestCluster cluster) : ProviderSpec(cluster
         await using var next = await waiting;
     }
 
-    [Fact(DisplayName = "An upgrade should be made once, and not of a handle that was given back")]
+    [Fact(DisplayName = "A handle should be upgraded only once, and not after it was disposed")]
     public async Task An_upgrade_should_be_made_once()
     {
         var readers = First.CreateUpgradeableReaderWriterLock("upgraded");
@@ -94,7 +94,7 @@ public sealed class ReaderWriterSpec(TestCluster cluster) : ProviderSpec(cluster
         Assert.NotNull(next);
     }
 
-    [Fact(DisplayName = "A timeout that is none should be refused by the upgrade itself")]
+    [Fact(DisplayName = "An upgrade with an invalid timeout should throw synchronously")]
     public async Task A_timeout_that_is_none_should_be_refused()
     {
         await using var handle = await First.CreateUpgradeableReaderWriterLock("refused").AcquireUpgradeableReadLockAsync();
@@ -109,7 +109,7 @@ public sealed class ReaderWriterSpec(TestCluster cluster) : ProviderSpec(cluster
         Assert.True(await handle.TryUpgradeToWriteLockAsync());
     }
 
-    [Fact(DisplayName = "An upgrade that is cancelled should end with what was held before, and can be asked for again")]
+    [Fact(DisplayName = "A cancelled upgrade should keep the upgradeable lock and allow another attempt")]
     public async Task An_upgrade_that_is_cancelled_should_end()
     {
         var reader = await Second.CreateReaderWriterLock("cancelled").AcquireReadLockAsync();
@@ -129,7 +129,7 @@ public sealed class ReaderWriterSpec(TestCluster cluster) : ProviderSpec(cluster
         Assert.True(await handle.TryUpgradeToWriteLockAsync());
     }
 
-    [Fact(DisplayName = "A handle that is disposed of while it is being upgraded should leave nothing behind")]
+    [Fact(DisplayName = "Disposing a handle during an upgrade should leave nothing held or queued")]
     public async Task A_handle_that_is_disposed_of_while_it_is_upgraded_should_leave_nothing()
     {
         var reader = await Second.CreateReaderWriterLock("left").AcquireReadLockAsync();
@@ -144,8 +144,7 @@ public sealed class ReaderWriterSpec(TestCluster cluster) : ProviderSpec(cluster
         await using var next = await Second.CreateLock("left").AcquireAsync(Patience);
     }
 
-    [Theory(DisplayName = "An upgraded handle should be lost as a whole with either of its locks, also to those who asked before the "
-        + "upgrade")]
+    [Theory(DisplayName = "An upgraded handle should be lost with either of its locks, and cancel a HandleLostToken read earlier")]
     [InlineData("read lock")]
     [InlineData("write lock")]
     public async Task An_upgraded_handle_should_be_lost_as_a_whole(string which)
@@ -164,7 +163,7 @@ public sealed class ReaderWriterSpec(TestCluster cluster) : ProviderSpec(cluster
         await using var next = await Second.CreateLock(name).AcquireAsync(Patience);
     }
 
-    [Fact(DisplayName = "A handle that is lost should not be upgraded, nor wait any longer to be")]
+    [Fact(DisplayName = "A lost handle should fail a pending upgrade and any later one")]
     public async Task A_handle_that_is_lost_should_not_be_upgraded()
     {
         await using var reader = await Second.CreateReaderWriterLock("too-late").AcquireReadLockAsync();
@@ -178,7 +177,7 @@ public sealed class ReaderWriterSpec(TestCluster cluster) : ProviderSpec(cluster
         await Assert.ThrowsAsync<LockLostException>(() => handle.TryUpgradeToWriteLockAsync().AsTask());
     }
 
-    [Fact(DisplayName = "Two who would wait for each other should be a DeadlockException of DistributedLock's, and nothing changed")]
+    [Fact(DisplayName = "Two upgrades that would wait for each other should cause DistributedLock's DeadlockException and keep the lock")]
     public async Task Two_who_would_wait_for_each_other_should_be_a_deadlock()
     {
         var reader = await Second.CreateReaderWriterLock("deadlock").AcquireReadLockAsync();

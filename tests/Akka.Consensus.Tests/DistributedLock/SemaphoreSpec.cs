@@ -3,10 +3,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.DistributedLock;
 
-/// <summary>As many as there are permits.</summary>
+/// <summary>A semaphore admits as many holders as it has permits.</summary>
 public sealed class SemaphoreSpec(TestCluster cluster) : ProviderSpec(cluster)
 {
-    [Theory(DisplayName = "As many should have a permit as there are, in all processes together")]
+    [Theory(DisplayName = "A semaphore should admit as many holders as it has permits, across all processes")]
     [InlineData(Call.Blocking)]
     [InlineData(Call.Async)]
     public async Task As_many_should_have_a_permit_as_there_are(Call call)
@@ -29,7 +29,7 @@ public sealed class SemaphoreSpec(TestCluster cluster) : ProviderSpec(cluster)
             await handle.DisposeAsync(call);
     }
 
-    [Fact(DisplayName = "Another number of permits should be refused while it is in use, and so should none at all")]
+    [Fact(DisplayName = "A permit count should be rejected if it is zero, or differs from that of a semaphore in use")]
     public async Task Another_number_of_permits_should_be_refused()
     {
         await using (await First.CreateSemaphore("number", 2).AcquireAsync())
@@ -39,7 +39,7 @@ public sealed class SemaphoreSpec(TestCluster cluster) : ProviderSpec(cluster)
         Assert.Throws<ArgumentOutOfRangeException>("maxCount", () => First.CreateSemaphore("number", 0));
     }
 
-    [Fact(DisplayName = "A semaphore should have as many permits as there are numbers")]
+    [Fact(DisplayName = "A semaphore should support int.MaxValue permits")]
     public async Task A_semaphore_should_have_many_permits()
     {
         var many = First.CreateSemaphore("many", int.MaxValue);

@@ -3,7 +3,7 @@ using Medallion.Threading;
 
 namespace Akka.Consensus.Tests.DistributedLock;
 
-/// <summary>The ways in which what one holds nobody else can hold: to each the whole contract of a lock applies.</summary>
+/// <summary>The exclusive primitives. The whole contract of a lock applies to each.</summary>
 public enum Way
 {
     Lock,
@@ -20,7 +20,7 @@ public enum Call
     Async,
 }
 
-/// <summary>Each way as a lock, and each call as a task.</summary>
+/// <summary>Adapts each primitive to a lock, and each call to a task.</summary>
 internal static class Ways
 {
     public static IDistributedLock As(this ConsensusDistributedSynchronizationProvider provider, Way way, string name)
@@ -70,7 +70,7 @@ internal static class Ways
             return true;
         });
 
-    /// <summary>A thread of its own, so that those who block do not wait for each other.</summary>
+    /// <summary>Runs the call on a dedicated thread, so that blocking calls do not wait for each other.</summary>
     public static Task<T> OnThread<T>(Func<T> call) =>
         Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 

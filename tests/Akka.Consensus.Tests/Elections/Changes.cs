@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Elections;
 
-/// <summary>What an observer is told, one by one.</summary>
+/// <summary>Reads the changes that an observer receives, one by one.</summary>
 internal sealed class Changes(IAsyncEnumerable<LeaderChange> observed) : IAsyncDisposable
 {
     private readonly IAsyncEnumerator<LeaderChange> _changes = observed.GetAsyncEnumerator();

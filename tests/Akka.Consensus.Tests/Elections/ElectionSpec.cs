@@ -13,8 +13,7 @@ namespace Akka.Consensus.Tests.Elections;
 [Collection(OwnersCluster.Name)]
 public sealed class ElectionSpec(OwnersCluster owners)
 {
-    [Fact(DisplayName = "Candidates should lead one at a time, in order, with ever higher terms, each with what the one before wanted it "
-        + "to know")]
+    [Fact(DisplayName = "Candidates should lead one at a time, in order, with increasing terms, each inheriting its predecessor's note")]
     public async Task Candidates_should_lead_one_at_a_time()
     {
         var (here, there) = (owners.First.GetElection("one"), owners.Second.GetElection("one"));
@@ -41,8 +40,7 @@ public sealed class ElectionSpec(OwnersCluster owners)
         Assert.Null(await there.GetLeaderAsync());
     }
 
-    [Fact(DisplayName = "Observers, wherever they are and whenever they begin, should see who leads, and then every change in order and "
-        + "once")]
+    [Fact(DisplayName = "Every observer should see the current leader, and then each change once and in order")]
     public async Task Observers_should_see_every_change()
     {
         await using var outside = new Changes(ReplicatedLocks.Get(owners.Cluster.Outsider()).GetElection("seen")
@@ -91,8 +89,7 @@ public sealed class ElectionSpec(OwnersCluster owners)
         await (await next).DisposeAsync();
     }
 
-    [Fact(DisplayName = "A leader that is cut off should know that it does not lead, by its own clock, before another is elected; an "
-        + "observer sees the loss")]
+    [Fact(DisplayName = "A partitioned leader should lose leadership by its own clock before another is elected; observers see the loss")]
     public async Task A_leader_that_is_cut_off_should_know_first()
     {
         var process = owners.Cluster.Outsider("akka.consensus.client.session-ttl = 10s");
@@ -113,7 +110,7 @@ public sealed class ElectionSpec(OwnersCluster owners)
         await changes.ExpectAsync((LeaderChangeKind.Lost, null), (Elected, LeaderOf(elected)));
     }
 
-    [Fact(DisplayName = "A lock should not be of the name of an election's, and names and values that cannot be used be refused")]
+    [Fact(DisplayName = "An election's lock name should be rejected for a lock, and so should invalid election names and values")]
     public async Task What_cannot_be_used_should_be_refused()
     {
         var refusal = Assert.Throws<ArgumentException>(() => owners.First.Get(ElectionName.ToLock("x")));
@@ -124,7 +121,7 @@ public sealed class ElectionSpec(OwnersCluster owners)
         await Assert.ThrowsAsync<ArgumentException>(() => owners.First.GetElection("x").CampaignAsync(new string('x', 1025)));
     }
 
-    [Fact(DisplayName = "An observer should end when it is cancelled, and when its ActorSystem has ended")]
+    [Fact(DisplayName = "An observer should end when it is cancelled or its ActorSystem terminates")]
     public async Task An_observer_should_end()
     {
         var process = owners.Cluster.Outsider();

@@ -3,11 +3,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Elections;
 
-/// <summary>No gap in what an observer sees, whatever the nodes that it asks have forgotten or not yet heard of.</summary>
+/// <summary>An observer sees no gaps, even if the nodes that it queries lag or have discarded events.</summary>
 public sealed class ObserverSpec
 {
-    [Fact(DisplayName = "While some node remembers, an observer should see each change once and in order, whichever node answers, lags or "
-        + "begins anew")]
+    [Fact(DisplayName = "An observer should see each change once and in order while some node retains it, even if others lag or restart")]
     public async Task While_some_node_remembers_an_observer_should_see_each_change()
     {
         var (lagging, forgetful) = (0, 0);
@@ -25,7 +24,7 @@ public sealed class ObserverSpec
                     Until(replicas, r => r.Changes.Count > known && r.Leader is not null);
                 replicas.CatchUp(random.Next(2), asked < 60 ? random.Next(1, 120) : long.MaxValue);
 
-                // The last node remembers all, and so will be asked in the end.
+                // The last node retains all events, so it can always answer in the end.
                 replicas.CatchUp(2);
                 if (random.Next(5) == 0 && asked < 60)
                 {
@@ -52,8 +51,7 @@ public sealed class ObserverSpec
         Assert.True(lagging > 1000 && forgetful > 1000, $"{lagging} answers lagged, {forgetful} nodes began anew");
     }
 
-    [Fact(DisplayName = "When no node remembers what came next, an observer should say that it missed changes, and who leads, and go on "
-        + "from there")]
+    [Fact(DisplayName = "When no node retains the next events, an observer should report Missed with the current leader and continue")]
     public async Task When_no_node_remembers_an_observer_should_say_so()
     {
         var replicas = new Replicas(new Random(1), count: 1);
@@ -72,7 +70,7 @@ public sealed class ObserverSpec
         await changes.ExpectAsync((replicas.Changes[known].Kind, replicas.Changes[known].Leader));
     }
 
-    [Fact(DisplayName = "When no node remembers, but the same leader leads in the same term, nothing was missed")]
+    [Fact(DisplayName = "When no node retains the events but leader and term are unchanged, an observer should not report Missed")]
     public async Task When_the_same_leader_leads_nothing_was_missed()
     {
         var replicas = new Replicas(new Random(2), count: 1);
@@ -82,7 +80,7 @@ public sealed class ObserverSpec
         await changes.ExpectAsync((LeaderChangeKind.Present, replicas.Leader));
         var next = changes.NextAsync();
 
-        // Another log entry, of another lock, and a snapshot after it.
+        // A log entry for another lock, followed by a snapshot.
         replicas.Pass();
         replicas.CatchUp(0);
         replicas.Forget(0);
@@ -103,7 +101,7 @@ public sealed class ObserverSpec
         Assert.Equal(replicas.Changes[known], await next);
     }
 
-    [Fact(DisplayName = "After a restore an observer should say that it missed changes, however long the new log is")]
+    [Fact(DisplayName = "After a restore an observer should report Missed, however long the new log is")]
     public async Task After_a_restore_an_observer_should_say_that_it_missed_changes()
     {
         var replicas = new Replicas(new Random(2), count: 1);
@@ -117,7 +115,7 @@ public sealed class ObserverSpec
         await changes.ExpectAsync((LeaderChangeKind.Missed, null));
     }
 
-    [Fact(DisplayName = "While nobody answers an observer should wait, and miss nothing by it")]
+    [Fact(DisplayName = "While no node answers, an observer should wait and miss no change")]
     public async Task While_nobody_answers_an_observer_should_wait()
     {
         var replicas = new Replicas(new Random(3), count: 1);

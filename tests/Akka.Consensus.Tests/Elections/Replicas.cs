@@ -5,7 +5,9 @@ using Akka.Consensus.Locks.Elections;
 
 namespace Akka.Consensus.Tests.Elections;
 
-/// <summary>Nodes that remember parts of one election, made up: each has come so far, and has forgotten so much. Thread-safe.</summary>
+/// <summary>
+/// Fake nodes that each retain part of the history of one election. Each may lag and may discard old events. Thread-safe.
+/// </summary>
 internal sealed class Replicas(Random random, int count) : IElectionLog
 {
     private readonly Lock _gate = new();
@@ -14,10 +16,10 @@ internal sealed class Replicas(Random random, int count) : IElectionLog
     private readonly EventPosition[] _upTo = new EventPosition[count];
     private long _index;
 
-    /// <summary>What an observer should see of all that happened.</summary>
+    /// <summary>The changes that an observer should see.</summary>
     public List<LeaderChange> Changes { get; } = [];
 
-    /// <summary>Who leads.</summary>
+    /// <summary>The current leader.</summary>
     public ElectedLeader? Leader { get; private set; }
 
     public int Epoch { get; private set; }
@@ -25,10 +27,10 @@ internal sealed class Replicas(Random random, int count) : IElectionLog
     /// <summary>Called before each answer.</summary>
     public Action OnAsked { get; set; } = () => { };
 
-    /// <summary>How often a node had come less far than the observer.</summary>
+    /// <summary>How often a node was behind the observer.</summary>
     public int Lagging { get; private set; }
 
-    /// <summary>Something happens: an entry of the log that is about another lock, or that makes, unmakes or replaces a leader.</summary>
+    /// <summary>Appends a random log entry, which concerns another lock, or elects, removes or replaces a leader.</summary>
     public void Happen()
     {
         using var scope = _gate.EnterScope();
@@ -57,28 +59,28 @@ internal sealed class Replicas(Random random, int count) : IElectionLog
         _all.Add(new LockEvent(index, LockEventKind.Queued, "x", default, default, null) { Part = ++part });
     }
 
-    /// <summary>Something happens to another lock.</summary>
+    /// <summary>Appends a log entry for another lock.</summary>
     public void Pass()
     {
         using var scope = _gate.EnterScope();
         _index++;
     }
 
-    /// <summary>A node comes as far as this, or all the way.</summary>
+    /// <summary>Advances a node to the given index, or to the end of the log.</summary>
     public void CatchUp(int node, long index = long.MaxValue)
     {
         using var scope = _gate.EnterScope();
         _upTo[node] = Later(_upTo[node], EventPosition.After(new LogIndex(Math.Min(index, _index))));
     }
 
-    /// <summary>A node begins anew from a snapshot of where it is.</summary>
+    /// <summary>Restarts a node from a snapshot at its current position, which discards its events.</summary>
     public void Forget(int node)
     {
         using var scope = _gate.EnterScope();
         _since[node] = _upTo[node];
     }
 
-    /// <summary>A restored group replaces this one. Its log is as long already, and nobody leads there.</summary>
+    /// <summary>Replaces the group with a restored one, whose log is equally long and which has no elected leader.</summary>
     public void Restore()
     {
         using var scope = _gate.EnterScope();
@@ -106,7 +108,7 @@ internal sealed class Replicas(Random random, int count) : IElectionLog
         return Task.FromResult(Leader);
     }
 
-    /// <summary>A long answer comes in pages: here of two events.</summary>
+    /// <summary>Returns one page of a response. A page has at most two events here.</summary>
     private EventPage Page(int node, EventPosition after)
     {
         using var scope = _gate.EnterScope();

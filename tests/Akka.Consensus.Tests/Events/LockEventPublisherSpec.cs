@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Events;
 
-/// <summary>What a node publishes of what its learner applies.</summary>
+/// <summary>How a node publishes the events that its learner applies.</summary>
 public sealed class LockEventPublisherSpec
 {
     private readonly List<PublishedLockEvents> _published = [];
@@ -17,7 +17,7 @@ public sealed class LockEventPublisherSpec
 
     public LockEventPublisherSpec() => _publisher = new LockEventPublisher("group", "node-1", () => _leads, _published.Add);
 
-    [Fact(DisplayName = "A node that leads should publish each event once, each message beginning where the last one ended")]
+    [Fact(DisplayName = "The leader should publish each event once, and each message should start where the previous one ended")]
     public void A_node_that_leads_should_publish_each_event_once()
     {
         _leads = true;
@@ -34,7 +34,7 @@ public sealed class LockEventPublisherSpec
         Assert.All(_published, p => Assert.Equal(("group", "node-1"), (p.Group, p.PublishedBy)));
     }
 
-    [Fact(DisplayName = "A node should pass over what it applies while it does not lead, and say from where on it tells")]
+    [Fact(DisplayName = "A node should skip the events that it applies while it is not the leader, and report where it resumes")]
     public void A_node_should_pass_over_what_it_applies_while_it_does_not_lead()
     {
         Apply(At(1, 1), At(1, 2));
@@ -49,7 +49,7 @@ public sealed class LockEventPublisherSpec
         Assert.Equal([At(1, 2).Position, At(3, 1).Position], _published.Select(p => p.After));
     }
 
-    [Fact(DisplayName = "What a learner reads back after a restart should not be published again")]
+    [Fact(DisplayName = "Events that a learner replays after a restart should not be published again")]
     public void What_a_learner_reads_back_should_not_be_published_again()
     {
         _leads = true;
@@ -65,7 +65,7 @@ public sealed class LockEventPublisherSpec
         Assert.Equal([At(1, 1), At(2, 1), At(3, 1)], _published.SelectMany(p => p.Events));
     }
 
-    [Fact(DisplayName = "After a snapshot that skips events, a message should begin after the snapshot, so that the gap shows")]
+    [Fact(DisplayName = "After a snapshot that skips events, the next message should start after the snapshot, which reveals the gap")]
     public void After_a_snapshot_the_gap_should_show()
     {
         _leads = true;

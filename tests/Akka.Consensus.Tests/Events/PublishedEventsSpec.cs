@@ -6,13 +6,13 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Events;
 
-/// <summary>Lock events as an application gets them by Distributed PubSub.</summary>
+/// <summary>Lock events as an application receives them through Distributed PubSub.</summary>
 public sealed class PublishedEventsSpec
 {
-    [Fact(DisplayName = "What happens to a lock should be published by the node that leads, to subscribers on every member of the cluster")]
+    [Fact(DisplayName = "The leader should publish lock events to subscribers on every cluster member")]
     public async Task What_happens_to_a_lock_should_be_published()
     {
-        // A busy machine should hardly make for a change of leader: then an event may be published twice, or not.
+        // The long timeout makes a leader change on a busy machine unlikely. A leader change can duplicate or drop an event.
         await using var cluster = TestCluster.With("publish-events = on, election-timeout = 5s");
         await cluster.InitializeAsync();
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
@@ -20,7 +20,7 @@ public sealed class PublishedEventsSpec
         var locks = ReplicatedLocks.Get(member);
         var subscribers = new[] { member, cluster.Node(0), cluster.Node(1), cluster.Node(2) }.Select(Subscribe).ToList();
 
-        // A subscription gets about by gossip: until it has, what is published does not come to every member.
+        // A subscription spreads by gossip. Until it has, published events do not reach every member.
         var first = Task.WhenAll(subscribers.Select(s => s.ReadAsync(patience.Token).AsTask()));
         while (!first.IsCompleted)
         {
@@ -37,8 +37,8 @@ public sealed class PublishedEventsSpec
             while (!messages[^1].Events.Any(e => e is { Kind: LockEventKind.Released, Name: "published" }))
                 messages.Add(await subscriber.ReadAsync(patience.Token));
 
-            // On a busy machine the leader may be another by now: each publishes without a gap, and what two publish of one moment is the
-            // same.
+            // On a busy machine the leader may have changed. Each leader publishes without gaps, and all publish the same event for a
+            // position.
             foreach (var (one, next) in messages.Zip(messages.Skip(1)).Where(m => m.Item1.PublishedBy == m.Item2.PublishedBy))
                 Assert.Equal(one.Events[^1].Position, next.After);
             var ours = messages.SelectMany(m => m.Events).Where(e => e.Name == "published").DistinctBy(e => e.Position).ToList();

@@ -10,7 +10,7 @@ public sealed class FencedReceiverSpec() : TestKit.Xunit2.TestKit("akka.test.sin
     private static readonly FencingToken Old = new(5);
     private static readonly FencingToken New = new(6);
 
-    [Fact(DisplayName = "A message with a token should come to the guarded actor as it is, from its sender")]
+    [Fact(DisplayName = "A message with a token should reach the guarded actor unwrapped, with its original sender")]
     public void A_message_with_a_token_should_come_from_its_sender()
     {
         var sender = CreateTestProbe();
@@ -21,7 +21,7 @@ public sealed class FencedReceiverSpec() : TestKit.Xunit2.TestKit("akka.test.sin
         Assert.Equal(sender.Ref, LastSender);
     }
 
-    [Fact(DisplayName = "An older message should be kept from the guarded actor, and its sender told which token is newer")]
+    [Fact(DisplayName = "A message with a stale token should not reach the guarded actor, and its sender should get the newer token")]
     public void An_older_message_should_be_kept_from_the_guarded_actor()
     {
         var receiver = Receiver();
@@ -36,7 +36,7 @@ public sealed class FencedReceiverSpec() : TestKit.Xunit2.TestKit("akka.test.sin
         ExpectMsg("new again");
     }
 
-    [Fact(DisplayName = "A message without a token, or with one that was never granted, should be refused with a word on why")]
+    [Fact(DisplayName = "A message without a token, or with one that was never granted, should be answered with TokenRequired")]
     public void A_message_without_a_token_should_be_refused()
     {
         var receiver = Receiver();
@@ -51,7 +51,7 @@ public sealed class FencedReceiverSpec() : TestKit.Xunit2.TestKit("akka.test.sin
         ExpectMsg("a");
     }
 
-    [Fact(DisplayName = "A refusal should not be answered: two receivers would never end")]
+    [Fact(DisplayName = "A refusal should not be answered, or two receivers would reply to each other forever")]
     public void A_refusal_should_not_be_answered()
     {
         var receiver = Receiver();
@@ -64,7 +64,7 @@ public sealed class FencedReceiverSpec() : TestKit.Xunit2.TestKit("akka.test.sin
         sender.ExpectMsg(new TokenRequired("System.String"));
     }
 
-    [Fact(DisplayName = "What was seen should outlive a restart of the guarded actor")]
+    [Fact(DisplayName = "The newest token should survive a restart of the guarded actor")]
     public void What_was_seen_should_outlive_a_restart_of_the_guarded_actor()
     {
         var receiver = Receiver();
@@ -79,7 +79,7 @@ public sealed class FencedReceiverSpec() : TestKit.Xunit2.TestKit("akka.test.sin
         ExpectMsg("new");
     }
 
-    [Fact(DisplayName = "What was seen should outlive a restart of the receiver")]
+    [Fact(DisplayName = "The newest token should survive a restart of the receiver")]
     public void What_was_seen_should_outlive_a_restart_of_the_receiver()
     {
         var parent = Sys.ActorOf(Props.Create(() => new Restarting(FencedReceiver.Props(Guarded.Props(TestActor)))));
@@ -95,7 +95,7 @@ public sealed class FencedReceiverSpec() : TestKit.Xunit2.TestKit("akka.test.sin
         ExpectMsg("new again");
     }
 
-    [Fact(DisplayName = "A receiver should stop with its guarded actor, and another with the same guard know what was seen")]
+    [Fact(DisplayName = "A receiver should stop with its guarded actor, and a new one with the same guard should keep the newest token")]
     public void A_receiver_should_stop_with_its_guarded_actor()
     {
         var guard = new FencingGuard();
@@ -109,7 +109,7 @@ public sealed class FencedReceiverSpec() : TestKit.Xunit2.TestKit("akka.test.sin
         ExpectMsg(new StaleToken(Old, New));
     }
 
-    [Fact(DisplayName = "Receivers should not know of one another")]
+    [Fact(DisplayName = "Receivers should be independent of each other")]
     public void Receivers_should_not_know_of_one_another()
     {
         Receiver().Tell(new Fenced(New, "new"));
@@ -120,12 +120,12 @@ public sealed class FencedReceiverSpec() : TestKit.Xunit2.TestKit("akka.test.sin
         ExpectMsg("old");
     }
 
-    [Fact(DisplayName = "A message that is none should be refused where it is made")]
+    [Fact(DisplayName = "The Fenced constructor should reject a null message")]
     public void A_message_that_is_none_should_be_refused() => Assert.Throws<ArgumentNullException>(() => new Fenced(New, null!));
 
     private IActorRef Receiver() => Sys.ActorOf(FencedReceiver.Props(Guarded.Props(TestActor)));
 
-    /// <summary>Makes the receiver anew, whatever it failed of.</summary>
+    /// <summary>Restarts the receiver after any failure.</summary>
     private sealed class Restarting : ReceiveActor
     {
         public Restarting(Props child)

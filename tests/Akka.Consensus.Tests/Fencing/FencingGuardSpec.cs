@@ -10,7 +10,7 @@ public sealed class FencingGuardSpec
     private static readonly FencingToken Old = new(5);
     private static readonly FencingToken New = new(6);
 
-    [Fact(DisplayName = "A guard should accept exactly the tokens that are as new as all before")]
+    [Fact(DisplayName = "A guard should accept exactly the tokens that are at least as new as all earlier ones")]
     public void A_guard_should_accept_what_is_as_new_as_all_before()
     {
         Gen.Long[1, 10].Array[0, 30].Sample(tokens =>
@@ -26,7 +26,7 @@ public sealed class FencingGuardSpec
         });
     }
 
-    [Fact(DisplayName = "Threads that bring their tokens at once should never see the newest go down")]
+    [Fact(DisplayName = "Concurrent threads should never see the newest token decrease")]
     public void Threads_should_never_see_the_newest_go_down()
     {
         const int Tokens = 500_000;
@@ -51,7 +51,7 @@ public sealed class FencingGuardSpec
         Assert.Equal(Tokens, guard.Newest?.Value);
     }
 
-    [Fact(DisplayName = "What is done within the guard should be done in the order of the tokens, whatever threads bring them")]
+    [Fact(DisplayName = "Guarded actions should run in token order across concurrent threads")]
     public void What_is_done_within_the_guard_should_be_in_order()
     {
         const int Tokens = 20_000;
@@ -80,7 +80,7 @@ public sealed class FencingGuardSpec
         Assert.Equal(Tokens, written.Count + refused);
     }
 
-    [Theory(DisplayName = "A newer owner should wait until what was accepted before is done")]
+    [Theory(DisplayName = "A newer owner should wait until the action that was accepted earlier has finished")]
     [InlineData(true)]
     [InlineData(false)]
     public void A_newer_owner_should_wait(bool tries)
@@ -99,7 +99,7 @@ public sealed class FencingGuardSpec
         guard.Accept(Old, () =>
         {
             newer.Start();
-            // it has come to the guard, and waits there; or it was let through
+            // the thread is now blocked in the guard, or has passed it
             SpinWait.SpinUntil(() => (newer.ThreadState & (ThreadState.WaitSleepJoin | ThreadState.Stopped)) != 0);
             done.Add(Old);
         });
@@ -108,7 +108,7 @@ public sealed class FencingGuardSpec
         Assert.Equal([Old, New], done);
     }
 
-    [Fact(DisplayName = "A refusal should say which token, and which is newer, and nothing should be done")]
+    [Fact(DisplayName = "A refusal should report the stale token and the newest one, and the action should not run")]
     public void A_refusal_should_say_which_token_is_newer()
     {
         var guard = new FencingGuard("orders/42");
@@ -122,7 +122,7 @@ public sealed class FencingGuardSpec
         Assert.Contains("6", refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "Work that fails should leave its token seen")]
+    [Fact(DisplayName = "A token should stay recorded when its action fails")]
     public void Work_that_fails_should_leave_its_token_seen()
     {
         var guard = new FencingGuard();
@@ -133,7 +133,7 @@ public sealed class FencingGuardSpec
         Assert.False(guard.TryAccept(Old));
     }
 
-    [Theory(DisplayName = "A token that was never granted should be a mistake, not an old token")]
+    [Theory(DisplayName = "A token that was never granted should be an argument error, not a stale token")]
     [InlineData(0)]
     [InlineData(-1)]
     public void A_token_that_was_never_granted_should_be_a_mistake(long value)
@@ -145,7 +145,7 @@ public sealed class FencingGuardSpec
         Assert.Null(guard.Newest);
     }
 
-    [Fact(DisplayName = "Resources should have a guard each, and always the same")]
+    [Fact(DisplayName = "Each resource should have its own guard, and always the same one")]
     public void Resources_should_have_a_guard_each()
     {
         var guards = new FencingGuards();
@@ -157,7 +157,7 @@ public sealed class FencingGuardSpec
         Assert.Equal("a", Assert.Throws<StaleTokenException>(() => guards.Accept("a", Old)).Resource);
     }
 
-    [Fact(DisplayName = "More resources than there may be should be refused, and none forgotten")]
+    [Fact(DisplayName = "A resource beyond the capacity should be rejected, and no existing one evicted")]
     public void More_resources_than_there_may_be_should_be_refused()
     {
         var guards = new FencingGuards(capacity: 1);

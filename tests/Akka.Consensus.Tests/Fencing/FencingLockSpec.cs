@@ -5,11 +5,11 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Fencing;
 
-/// <summary>The two halves together: a lock of three voters, and a resource that checks its tokens.</summary>
+/// <summary>Fencing end to end: a lock on three voters, and a resource that checks its tokens.</summary>
 [Collection(nameof(SharedCluster))]
 public sealed class FencingLockSpec(TestCluster cluster)
 {
-    [Fact(DisplayName = "A holder that expired should be refused by every guard once the next one has written")]
+    [Fact(DisplayName = "An expired holder should be refused by every guard once the next holder has written")]
     public async Task A_holder_that_expired_should_be_refused()
     {
         using var database = new SqlDatabase();
@@ -19,7 +19,7 @@ public sealed class FencingLockSpec(TestCluster cluster)
         guard.Accept(expired.Token);
         await database.WriteAsync("fenced", expired.Token);
 
-        // gone without a word: the lock is free when the session's time to live has passed
+        // terminates without releasing: the lock is free once the session's TTL has expired
         await process.Terminate();
         await using var next = await cluster.Client().Get("fenced").AcquireAsync(Patience);
         guard.Accept(next.Token);

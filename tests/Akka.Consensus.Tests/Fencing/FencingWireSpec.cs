@@ -9,13 +9,13 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Fencing;
 
-/// <summary>A receiver that is reached over the wire: one ActorSystem guards an actor, and another sends to it.</summary>
+/// <summary>A remote receiver: one ActorSystem guards an actor, and another sends to it.</summary>
 public sealed class FencingWireSpec : TestKit.Xunit2.TestKit
 {
     private static readonly FencingToken Old = new(5);
     private static readonly FencingToken New = new(6);
 
-    // the side that sends: it knows the format by its configuration, since it has no locks here
+    // The sender uses no locks, so it gets the serializer from its configuration.
     public FencingWireSpec()
         : base(Remote.WithFallback(Consensus.DefaultConfig()), "sender")
     {
@@ -30,7 +30,7 @@ public sealed class FencingWireSpec : TestKit.Xunit2.TestKit
         }
         """);
 
-    [Fact(DisplayName = "Messages and refusals should cross the wire, each payload by its own serializer")]
+    [Fact(DisplayName = "Messages and refusals should cross the network, each payload with its own serializer")]
     public async Task Messages_and_refusals_should_cross_the_wire()
     {
         using var other = ActorSystem.Create("guarding", Remote);
@@ -46,7 +46,7 @@ public sealed class FencingWireSpec : TestKit.Xunit2.TestKit
         ExpectMsg(new TokenRequired("System.String"), Patience);
     }
 
-    [Fact(DisplayName = "A receiver alone should make the format known to its ActorSystem")]
+    [Fact(DisplayName = "Starting a receiver should register the serializer in its ActorSystem")]
     public void A_receiver_alone_should_make_the_format_known()
     {
         using var other = ActorSystem.Create("guarding");
@@ -56,7 +56,7 @@ public sealed class FencingWireSpec : TestKit.Xunit2.TestKit
         Assert.IsType<ConsensusSerializer>(other.Serialization.FindSerializerFor(new StaleToken(Old, New)));
     }
 
-    [Fact(DisplayName = "What is sent should come back as it was sent")]
+    [Fact(DisplayName = "Fencing messages should round-trip unchanged")]
     public void What_is_sent_should_come_back()
     {
         foreach (var message in new object[]
@@ -74,7 +74,7 @@ public sealed class FencingWireSpec : TestKit.Xunit2.TestKit
         }
     }
 
-    [Fact(DisplayName = "What is not whole should be refused")]
+    [Fact(DisplayName = "An incomplete message should be rejected")]
     public void What_is_not_whole_should_be_refused()
     {
         var serializer = Assert.IsType<ConsensusSerializer>(Sys.Serialization.FindSerializerFor(new StaleToken(Old, New)));
@@ -95,10 +95,10 @@ public sealed class FencingWireSpec : TestKit.Xunit2.TestKit
         Assert.Equal(plain, serializer.FromBinary(serializer.ToBinary(plain), "F1"));
     }
 
-    /// <summary>A message of an application that has no serializer for it: it goes as JSON, with its type.</summary>
+    /// <summary>An application message without a serializer of its own. It is sent as JSON, with its type name.</summary>
     public sealed record Ship(int Order, string To);
 
-    /// <summary>Speaks to whom it hears of.</summary>
+    /// <summary>Sends a message to the actor reference that it receives.</summary>
     private sealed class Introducer : ReceiveActor
     {
         public Introducer() => Receive<ActorIdentity>(known => known.Subject.Tell("found"));

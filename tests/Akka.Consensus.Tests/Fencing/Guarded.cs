@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Akka.Consensus.Tests.Fencing;
 
-/// <summary>An application's actor: shows an observer all that it gets.</summary>
+/// <summary>An application actor that forwards every message to an observer.</summary>
 internal sealed class Guarded(IActorRef observer) : UntypedActor
 {
     public const string Fail = "fail";

@@ -10,17 +10,15 @@ using Xunit;
 namespace Akka.Consensus.Tests.Fencing;
 
 /// <summary>
-/// A counter that holders of a lock add to: they read, look at their handle, and write. Now and again one of them stands still right after
-/// the look, until its lock is lost and others have written. In virtual time, with lost messages and slow disks: each seed gives one
-/// outcome.
+/// Lock holders increment a counter: they read it, check their handle, and write. Occasionally a holder pauses right after the check, until
+/// its lock is lost and other holders have written. Runs in virtual time, with message loss and slow disks; each seed is deterministic.
 /// </summary>
 [Trait("Campaign", "yes")]
 public sealed class PausedHolderSpec
 {
     private const ulong Seeds = 12;
 
-    [Fact(DisplayName = "Without a look at tokens, holders that stand still between their look and their write should undo what others "
-        + "wrote")]
+    [Fact(DisplayName = "Without fencing, a holder that pauses between its check and its write should overwrite newer writes")]
     public void Without_a_guard_a_paused_holder_should_do_harm()
     {
         var runs = Runs(isGuarded: false);
@@ -30,7 +28,7 @@ public sealed class PausedHolderSpec
         Assert.Equal(0, runs.Sum(run => run.Refused));
     }
 
-    [Fact(DisplayName = "With a look at tokens, the same holders should undo nothing: the late write is refused")]
+    [Fact(DisplayName = "With fencing, the late write of a paused holder should be refused and no update lost")]
     public void With_a_guard_a_paused_holder_should_do_no_harm()
     {
         var runs = Runs(isGuarded: true);
@@ -45,9 +43,9 @@ public sealed class PausedHolderSpec
         var runs = new List<Counter>();
         for (ulong seed = 1; seed <= Seeds; seed++)
         {
-            // Beyond the bound on the drift of clocks two may hold the lock at a time, which is another matter.
+            // If clock drift exceeds its bound, two clients may hold the lock at once. That is not tested here.
             var plan = new PlanChanges { Nodes = 3, HasUsualLimits = true, Without = [Fault.ExcessiveDrift] };
-            var cluster = LogCluster.New(new RunRequest(seed) { Changes = plan, IsHashed = false }, LogCores.Sound);
+            var cluster = LogCluster.New(new RunRequest(seed) { Changes = plan, IsHashed = false }, LogCores.Correct);
             foreach (var node in cluster.World.Nodes)
                 node.Start();
             var counter = new Counter(isGuarded ? new FencingGuard() : null);
@@ -61,22 +59,22 @@ public sealed class PausedHolderSpec
         return runs;
     }
 
-    /// <summary>What the holders share.</summary>
+    /// <summary>The counter that the holders share.</summary>
     private sealed class Counter(FencingGuard? guard)
     {
         private int _value;
 
-        /// <summary>How often something was written.</summary>
+        /// <summary>The number of writes.</summary>
         public int Writes { get; private set; }
 
-        /// <summary>How often somebody with an old token was refused.</summary>
+        /// <summary>The number of accesses that were refused for a stale token.</summary>
         public int Refused { get; private set; }
 
-        /// <summary>How many additions are not there any more.</summary>
+        /// <summary>The number of lost increments.</summary>
         public int Undone => Writes - _value;
 
         /// <summary>
-        /// A read is shown the token as well: else an older owner could still write between a newer one's read and its write.
+        /// A read presents the token too. Otherwise an older owner could still write between a newer owner's read and write.
         /// </summary>
         public int? Read(FencingToken token) => IsAccepted(token) ? _value : null;
 
@@ -97,7 +95,7 @@ public sealed class PausedHolderSpec
         }
     }
 
-    /// <summary>Adds one to the counter each time it has the lock.</summary>
+    /// <summary>Increments the counter each time it holds the lock.</summary>
     private sealed class Adder(ClientProcess client, Counter counter)
     {
         private readonly Prng _random = new(client.World.RandomSeed + (ulong)client.Number, RandomStream.Applications);

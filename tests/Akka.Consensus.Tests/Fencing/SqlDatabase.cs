@@ -3,7 +3,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Akka.Consensus.Tests.Fencing;
 
-/// <summary>An application's database: a SQLite file with a table to write to, and that of the guard.</summary>
+/// <summary>An application database: a SQLite file with an application table and the guard's table.</summary>
 internal sealed class SqlDatabase : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
@@ -18,7 +18,7 @@ internal sealed class SqlDatabase : IDisposable
 
     public SqlFencingGuard Guard { get; } = new();
 
-    /// <summary>A connection of its own. One that may not write now waits for it at most the timeout, in seconds.</summary>
+    /// <summary>Opens a new connection. A blocked write waits at most for the timeout, in seconds.</summary>
     public SqliteConnection Open(int timeout = 30)
     {
         var connection = new SqliteConnection($"Data Source={Path.Combine(_folder, "shop.db")};Pooling=false;Default Timeout={timeout}");
@@ -26,7 +26,7 @@ internal sealed class SqlDatabase : IDisposable
         return connection;
     }
 
-    /// <summary>What an application does under a lock: asks the guard and writes, in one transaction.</summary>
+    /// <summary>Does what an application does under a lock: checks the token and writes, in one transaction.</summary>
     public async Task WriteAsync(string resource, Core.Locks.FencingToken token)
     {
         await using var connection = Open();
@@ -36,7 +36,7 @@ internal sealed class SqlDatabase : IDisposable
         await transaction.CommitAsync();
     }
 
-    /// <summary>The tokens of what was written, in the order of the commits.</summary>
+    /// <summary>The tokens of the writes, in commit order.</summary>
     public List<long> Written()
     {
         using var connection = Open();

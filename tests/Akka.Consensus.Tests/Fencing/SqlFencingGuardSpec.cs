@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Fencing;
 
-/// <summary>The guard in SQL, on SQLite files.</summary>
+/// <summary>The SQL fencing guard, on SQLite files.</summary>
 public sealed class SqlFencingGuardSpec : IDisposable
 {
     private const string Resource = "orders/42";
@@ -17,7 +17,7 @@ public sealed class SqlFencingGuardSpec : IDisposable
 
     private SqlFencingGuard Guard => _database.Guard;
 
-    [Fact(DisplayName = "The guard should accept exactly the tokens that are as new as all that were committed before")]
+    [Fact(DisplayName = "The guard should accept exactly the tokens that are at least as new as all committed ones")]
     public async Task The_guard_should_accept_what_is_as_new_as_all_committed_before()
     {
         using var connection = _database.Open();
@@ -41,7 +41,7 @@ public sealed class SqlFencingGuardSpec : IDisposable
         }, iter: 50, threads: 1);
     }
 
-    [Fact(DisplayName = "A refusal should say which token, and which is newer")]
+    [Fact(DisplayName = "A refusal should report the stale token and the newest one")]
     public async Task A_refusal_should_say_which_token_is_newer()
     {
         await _database.WriteAsync(Resource, New);
@@ -52,7 +52,7 @@ public sealed class SqlFencingGuardSpec : IDisposable
         Assert.Equal([New.Value], _database.Written());
     }
 
-    [Fact(DisplayName = "Resources should not know of one another")]
+    [Fact(DisplayName = "Resources should be independent of each other")]
     public async Task Resources_should_not_know_of_one_another()
     {
         await _database.WriteAsync(Resource, New);
@@ -62,7 +62,7 @@ public sealed class SqlFencingGuardSpec : IDisposable
         Assert.Equal([New.Value, Old.Value], _database.Written());
     }
 
-    [Theory(DisplayName = "An older token beside a newer one that has not ended should wait, and pass only if that is rolled back")]
+    [Theory(DisplayName = "An older token should wait for the open transaction of a newer one, and pass only if that rolls back")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task An_older_token_should_wait_for_a_newer_one(bool newerCommits)
@@ -84,7 +84,7 @@ public sealed class SqlFencingGuardSpec : IDisposable
         Assert.Equal(newerCommits ? [] : [Old.Value], _database.Written());
     }
 
-    [Fact(DisplayName = "An older token should not pass from a view of the database that was taken before the newer one")]
+    [Fact(DisplayName = "An older token should not pass in a database snapshot that predates the newer token")]
     public async Task An_older_token_should_not_pass_from_an_old_view()
     {
         await _database.WriteAsync(Resource, new FencingToken(1));
@@ -98,7 +98,7 @@ public sealed class SqlFencingGuardSpec : IDisposable
         await Assert.ThrowsAsync<SqliteException>(() => Guard.TryAcceptAsync(view, Resource, Old));
     }
 
-    [Fact(DisplayName = "Writers at once, each on its own connection, should write in the order of their tokens")]
+    [Fact(DisplayName = "Concurrent writers on separate connections should write in token order")]
     public async Task Writers_at_once_should_write_in_the_order_of_their_tokens()
     {
         const int Writers = 4;
@@ -127,7 +127,7 @@ public sealed class SqlFencingGuardSpec : IDisposable
         Assert.Equal(Tokens, written.Count + refused);
     }
 
-    [Fact(DisplayName = "Making the table again should keep what is in it")]
+    [Fact(DisplayName = "Creating the table again should keep its contents")]
     public async Task Making_the_table_again_should_keep_what_is_in_it()
     {
         await _database.WriteAsync(Resource, New);
@@ -138,7 +138,7 @@ public sealed class SqlFencingGuardSpec : IDisposable
         await Assert.ThrowsAsync<StaleTokenException>(() => _database.WriteAsync(Resource, Old));
     }
 
-    [Fact(DisplayName = "A table of another name should be used if it is asked for")]
+    [Fact(DisplayName = "The guard should use a custom table name")]
     public async Task A_table_of_another_name_should_be_used()
     {
         var guard = new SqlFencingGuard("main.tokens_2");
@@ -152,7 +152,7 @@ public sealed class SqlFencingGuardSpec : IDisposable
         Assert.Null(await Guard.FindNewestAsync(transaction, Resource));
     }
 
-    [Theory(DisplayName = "What is not the name of a table should be refused")]
+    [Theory(DisplayName = "An invalid table name should be rejected")]
     [InlineData("")]
     [InlineData("t; DROP TABLE writes")]
     [InlineData("1st")]
@@ -162,7 +162,7 @@ public sealed class SqlFencingGuardSpec : IDisposable
     public void What_is_not_the_name_of_a_table_should_be_refused(string table) =>
         Assert.Throws<ArgumentException>(() => new SqlFencingGuard(table));
 
-    [Fact(DisplayName = "A token that was never granted should be a mistake, not an old token")]
+    [Fact(DisplayName = "A token that was never granted should be an argument error, not a stale token")]
     public async Task A_token_that_was_never_granted_should_be_a_mistake()
     {
         using var connection = _database.Open();
@@ -171,7 +171,7 @@ public sealed class SqlFencingGuardSpec : IDisposable
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => Guard.TryAcceptAsync(transaction, Resource, default));
     }
 
-    [Fact(DisplayName = "A transaction that has ended should be a mistake")]
+    [Fact(DisplayName = "A completed transaction should be rejected")]
     public async Task A_transaction_that_has_ended_should_be_a_mistake()
     {
         using var connection = _database.Open();
@@ -181,7 +181,7 @@ public sealed class SqlFencingGuardSpec : IDisposable
         await Assert.ThrowsAsync<InvalidOperationException>(() => Guard.TryAcceptAsync(transaction, Resource, New));
     }
 
-    [Fact(DisplayName = "A row that keeps its own token should refuse an older one by its WHERE")]
+    [Fact(DisplayName = "A row that stores its own token should refuse an older one through its WHERE clause")]
     public void A_row_that_keeps_its_own_token_should_refuse_an_older_one()
     {
         using var connection = _database.Open();

@@ -5,10 +5,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Hosting;
 
-/// <summary>A node of three that has stopped to vote for good.</summary>
+/// <summary>One node of three has permanently stopped voting.</summary>
 public sealed class FailedVoterSpec(TestCluster cluster) : IClassFixture<TestCluster>
 {
-    [Fact(DisplayName = "A voter that has stopped for good should be degraded, with its reason, while the others are a quorum")]
+    [Fact(DisplayName = "A permanently stopped voter should report Degraded with its reason while the others form a quorum")]
     public async Task A_voter_that_has_stopped_should_be_degraded()
     {
         var node = cluster.Node(0);

@@ -47,7 +47,7 @@ public sealed class HostedVoter : IAsyncLifetime
 
     public IHost Host { get; }
 
-    /// <summary>Completes when the log says that there is a quorum.</summary>
+    /// <summary>Completes when the quorum is logged.</summary>
     public Task QuorumIsLogged => _logged.Task;
 
     /// <summary>Completes when the singleton runs.</summary>
@@ -62,7 +62,7 @@ public sealed class HostedVoter : IAsyncLifetime
         Directory.Delete(_folder, recursive: true);
     }
 
-    /// <summary>Answers what it is told, in a shard.</summary>
+    /// <summary>A sharded entity that echoes each message.</summary>
     public sealed class Entity : ReceiveActor
     {
         public Entity() => ReceiveAny(m => Sender.Tell(m));
@@ -74,7 +74,7 @@ public sealed class HostedVoter : IAsyncLifetime
     }
 }
 
-/// <summary>Waits for a line of the log.</summary>
+/// <summary>Waits for a log line.</summary>
 internal sealed class Reader : ReceiveActor
 {
     public Reader(string text, TaskCompletionSource found) => Receive<LogEvent>(e =>

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Akka.Consensus.Tests.Hosting;
 
-/// <summary>Generic hosts of these specs.</summary>
+/// <summary>Creates the generic hosts for these specs.</summary>
 internal static class TestHost
 {
     /// <summary>A host with one ActorSystem. Not started.</summary>
@@ -32,7 +32,7 @@ internal static class TestHost
         return builder.Build();
     }
 
-    /// <summary>What a host's ActorSystem would be configured with.</summary>
+    /// <summary>Returns the configuration that a host's ActorSystem would get.</summary>
     public static Akka.Configuration.Config ConfigurationOf(Action<AkkaConfigurationBuilder> configure)
     {
         using var host = Create(configure);

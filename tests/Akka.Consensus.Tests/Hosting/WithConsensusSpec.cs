@@ -14,7 +14,7 @@ namespace Akka.Consensus.Tests.Hosting;
 /// <summary>A voter in a host.</summary>
 public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedVoter>
 {
-    [Fact(DisplayName = "A host should hand the locks of its ActorSystem to constructors, and vote")]
+    [Fact(DisplayName = "A host should provide the locks of its ActorSystem through dependency injection, and vote")]
     public async Task A_host_should_hand_out_locks()
     {
         var locks = voter.Host.Services.GetRequiredService<IReplicatedLocks>();
@@ -26,11 +26,11 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
             Cluster.Cluster.Get(voter.Host.System()).SelfRoles.Order(StringComparer.Ordinal));
     }
 
-    [Fact(DisplayName = "A state machine that the options name should count")]
+    [Fact(DisplayName = "A state machine that is registered in the options should apply commands")]
     public async Task A_state_machine_of_the_options_should_count() =>
         Assert.Equal((1, 1), await ReadmeStateMachine.CountAsync(voter.Host.System(), CancellationToken.None));
 
-    [Fact(DisplayName = "The health checks should tell a quorum and a session")]
+    [Fact(DisplayName = "The health checks should report the quorum and the session")]
     public async Task The_health_checks_should_tell_a_quorum_and_a_session()
     {
         await using var held = await voter.Host.Services.GetRequiredService<IReplicatedLocks>().Get("b").AcquireAsync(Patience);
@@ -43,7 +43,7 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
         Assert.Contains("ready", report.Entries["akka.consensus.quorum"].Tags);
     }
 
-    [Fact(DisplayName = "A singleton should start with a lease, and the log say that there is a quorum")]
+    [Fact(DisplayName = "A singleton should start with a lease, and the quorum should be logged")]
     public async Task A_singleton_should_start_with_a_lease()
     {
         await voter.SingletonRuns.WaitAsync(Patience);
@@ -53,7 +53,7 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
         Assert.Contains(held, l => l.Name.StartsWith("akka.coordination.lease/", StringComparison.Ordinal));
     }
 
-    [Fact(DisplayName = "A shard should start with a lease, and its entities answer")]
+    [Fact(DisplayName = "A shard should start with a lease, and its entities should respond")]
     public async Task A_shard_should_start_with_a_lease()
     {
         var region = voter.Host.Services.GetRequiredService<IRequiredActor<HostedVoter.Entity>>().ActorRef;
@@ -64,7 +64,7 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
         Assert.Contains(held, l => l.Name.Contains("shard-orders", StringComparison.Ordinal));
     }
 
-    [Fact(DisplayName = "Without a quorum the host should start all the same, be unhealthy, and log an error")]
+    [Fact(DisplayName = "Without a quorum the host should still start, report Unhealthy and log an error")]
     public async Task Without_a_quorum_the_host_should_start()
     {
         var logged = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -85,7 +85,7 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
         await host.StopAsync();
     }
 
-    [Fact(DisplayName = "A voter that lost its roles, or has no cluster, should keep the host from starting")]
+    [Fact(DisplayName = "A host should fail to start if its voter's cluster roles were overwritten or it has no cluster")]
     public async Task A_voter_that_lost_its_roles_should_keep_the_host_from_starting()
     {
         var options = new ConsensusOptions { NodeId = "node-1", Members = ["node-1"] };
@@ -100,7 +100,7 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
         Assert.Contains("call WithClustering", noCluster.Message, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "Options should go before HOCON, and HOCON before the defaults")]
+    [Fact(DisplayName = "Options should take precedence over HOCON, and HOCON over the defaults")]
     public void Options_should_go_before_HOCON()
     {
         const string Hocon = "akka.consensus { group = theirs, node-id = theirs, client.session-ttl = 20s, election-timeout = 2s }";
@@ -128,18 +128,18 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
         Assert.Equal("akka.tcp://shop@10.0.0.1:4053", Assert.Single(settings.ContactPoints));
     }
 
-    [Theory(DisplayName = "A connection that has fallen silent should be given up soon, unless the application wants otherwise")]
+    [Theory(DisplayName = "A silent connection should be dropped quickly, unless the application overrides the setting")]
     [InlineData("", 4)]
     [InlineData("akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 7s", 7)]
     public void A_silent_connection_should_be_given_up_soon(string hocon, int seconds) => Assert.Equal(TimeSpan.FromSeconds(seconds),
         TestHost.ConfigurationOf(akka => akka.WithConsensus().AddHocon(hocon, HoconAddMode.Prepend))
             .GetTimeSpan("akka.remote.transport-failure-detector.acceptable-heartbeat-pause"));
 
-    [Fact(DisplayName = "A node without an id should get no roles of a voter")]
+    [Fact(DisplayName = "A node without an id should get no voter roles")]
     public void A_node_without_an_id_should_get_no_roles() =>
         Assert.False(TestHost.ConfigurationOf(akka => akka.WithConsensus(o => o.Members = ["node-1"])).HasPath("akka.cluster.roles"));
 
-    [Fact(DisplayName = "The journal on PostgreSQL should be one call, and its connection string kept as it is")]
+    [Fact(DisplayName = "One call should configure the PostgreSQL journal and keep its connection string unchanged")]
     public void The_journal_on_PostgreSQL_should_be_one_call()
     {
         const string Connection = "Host=db;Database=voter1;Password=\"a'b\\c;\"";
@@ -149,7 +149,7 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
         Assert.Equal(("postgresql", Connection), (journal.Store, journal.ConnectionString));
     }
 
-    [Theory(DisplayName = "A journal that is half configured should be refused")]
+    [Theory(DisplayName = "An incomplete journal configuration should be rejected")]
     [InlineData("journal.store = postgres", "postgresql")]
     [InlineData("journal.store = postgresql", "connection-string is empty")]
     [InlineData("journal.connection-string = \"Host=a\"", "store = postgresql")]
@@ -161,7 +161,7 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
             StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "The lease should be there for the downing strategy, with the times that were given")]
+    [Fact(DisplayName = "The lease should be available to the downing strategy, with the configured timeouts")]
     public void The_lease_should_be_there_for_the_downing_strategy()
     {
         var lease = new ConsensusLeaseOption { OperationTimeout = TimeSpan.FromSeconds(7), HeartbeatTimeout = TimeSpan.FromSeconds(60) };

@@ -14,8 +14,7 @@ public sealed class BackoffSpec : IDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
-    [Fact(DisplayName = "A role that fails again and again should be started again after a wait that doubles, and vote when its journal "
-        + "can be written")]
+    [Fact(DisplayName = "A role that keeps failing should restart with exponential backoff, and vote once its journal is writable")]
     public async Task A_role_that_fails_should_be_started_again_after_a_wait_that_doubles()
     {
         await using var voter = new SoleVoter(_folder,

@@ -5,10 +5,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>A snapshot that is damaged is no loss: its voter goes on without it, and gets another.</summary>
+/// <summary>A damaged snapshot loses no data: the voter continues without it and stores a new one.</summary>
 public sealed class DamagedSnapshotSpec : IAsyncLifetime
 {
-    // A lone voter can do without its snapshot as long as it has the whole log.
+    // A sole voter does not need its snapshot as long as it has the whole log.
     private const string Settings = "snapshot-interval = 1";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
@@ -20,7 +20,7 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
         await UntilStoredAsync();
     }
 
-    [Theory(DisplayName = "A voter should go on when what is stored beside its snapshot, or of it, was changed, and put that aside")]
+    [Theory(DisplayName = "A voter should set aside a snapshot whose metadata was altered, and continue")]
     [InlineData("serializer_id = 271")]
     [InlineData("serializer_id = 1")]
     [InlineData("manifest = 'S9'")]
@@ -43,13 +43,13 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
         Assert.Equal(1L, Execute("SELECT count(*) FROM snapshot WHERE serializer_id = 2711 AND manifest = 'S1' AND sequence_number = 0"));
     }
 
-    [Fact(DisplayName = "A voter whose file of snapshots is damaged while it runs should put it aside, and store its snapshots in another")]
+    [Fact(DisplayName = "A running voter should set aside a damaged snapshot file and store its snapshots in a new one")]
     public async Task A_voter_should_put_a_file_aside_that_is_damaged_while_it_runs()
     {
         await using var voter = new SoleVoter(_folder, Settings);
         await voter.LockOnceAsync();
 
-        // A snapshot that is stored just then may hide the damage: it stands in the write-ahead log, and is written over it.
+        // A snapshot stored at that moment may hide the damage: it is in the write-ahead log, and overwrites the damage.
         using var patience = new CancellationTokenSource(Patience);
         while (PutAside().Length == 0)
         {
@@ -68,8 +68,7 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
         Assert.False(voter.Consensus.Failed.IsCompleted);
     }
 
-    [Fact(DisplayName = "A snapshot that cannot be stored should leave the one before, though Akka.Persistence wants its number to be "
-        + "deleted")]
+    [Fact(DisplayName = "A failed snapshot save should keep the previous snapshot, although Akka.Persistence asks to delete its number")]
     public async Task A_snapshot_that_cannot_be_stored_should_leave_the_one_before()
     {
         await using var voter = new SoleVoter(_folder, Settings);
@@ -88,13 +87,13 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
         return Task.CompletedTask;
     }
 
-    /// <summary>A client is answered before the snapshot is stored, and a voter that ends does not wait for that.</summary>
+    /// <summary>Waits for a snapshot. The client's response precedes it, and a stopping voter does not wait for it.</summary>
     private Task UntilStoredAsync() => UntilAsync(() =>
         Execute("SELECT count(*) FROM sqlite_master WHERE name = 'snapshot'") is > 0L && Execute("SELECT count(*) FROM snapshot") is > 0L);
 
     private string[] PutAside() => Directory.GetFiles(_folder, "snapshots.db.damaged-*");
 
-    /// <summary>Writes over the whole file of snapshots.</summary>
+    /// <summary>Overwrites the whole snapshot file.</summary>
     private async Task DamageAsync()
     {
         try
@@ -106,7 +105,7 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
         }
         catch (Exception damaged) when (damaged is SqliteException or FileNotFoundException)
         {
-            // It is damaged already, or is just being put aside.
+            // The file is already damaged, or is being set aside.
         }
     }
 

@@ -4,10 +4,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>An exception that leaves a database's thread ends the process.</summary>
+/// <summary>An exception that escapes a database thread terminates the process.</summary>
 public sealed class DatabaseThreadSpec
 {
-    [Fact(DisplayName = "A connection that fails even to close should be replaced, and the first failure be reported")]
+    [Fact(DisplayName = "A connection that also fails to close should be replaced, and the first failure should be reported")]
     public void A_connection_that_fails_to_close_should_be_replaced()
     {
         var opened = 0;

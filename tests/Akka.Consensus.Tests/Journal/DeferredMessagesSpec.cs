@@ -13,14 +13,14 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 namespace Akka.Consensus.Tests.Journal;
 
 /// <summary>
-/// What waits for a write and writes nothing itself. A plugin may throw when it is called with nothing to write, and Akka's
-/// circuit breaker takes that for a failure of the disk.
+/// Deferred messages, which wait for a write but write nothing themselves. A plugin may throw when it is called with nothing to write, and
+/// Akka's circuit breaker counts that as a disk failure.
 /// </summary>
 public sealed class DeferredMessagesSpec : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
-    [Fact(DisplayName = "Batches with deferred messages only should not open the circuit breaker of the journal")]
+    [Fact(DisplayName = "Batches of only deferred messages should not open the journal's circuit breaker")]
     public async Task Batches_with_deferred_messages_only_should_not_open_the_breaker()
     {
         await using var voter = new SoleVoter(_folder);
@@ -40,7 +40,7 @@ public sealed class DeferredMessagesSpec : IDisposable
         Assert.IsType<WriteMessageSuccess>(Take(answers));
     }
 
-    [Fact(DisplayName = "A role should call the journal for what is to be written, and for nothing else; what waits leaves in its order")]
+    [Fact(DisplayName = "A role should call the journal only to write, and should send deferred messages in order")]
     public async Task A_role_should_call_the_journal_for_what_is_to_be_written()
     {
         using var system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
@@ -93,7 +93,7 @@ public sealed class DeferredMessagesSpec : IDisposable
 
     private static Packet Packet(IMessage message) => new Packet(RoleAddress.Proposer(new NodeId("node-1")), message).Local();
 
-    /// <summary>What Akka makes of a message that waits for a write.</summary>
+    /// <summary>The envelope that Akka uses for a deferred message.</summary>
     private sealed class Deferred : IPersistentEnvelope
     {
         public object Payload => "deferred";
@@ -103,7 +103,7 @@ public sealed class DeferredMessagesSpec : IDisposable
         public int Size => 1;
     }
 
-    /// <summary>To be stored first, or not, and then sent back.</summary>
+    /// <summary>A message that is sent back, optionally after a write.</summary>
     private sealed record Round : IMessage
     {
         public required Ballot Ballot { get; init; }
@@ -146,7 +146,7 @@ public sealed class DeferredMessagesSpec : IDisposable
     }
 }
 
-/// <summary>The journal of a voter; counts the writes of each batch.</summary>
+/// <summary>A voter's journal that counts the writes in each batch.</summary>
 internal sealed class CountingJournal : ConsensusJournal
 {
     /// <summary>How many writes each batch had.</summary>

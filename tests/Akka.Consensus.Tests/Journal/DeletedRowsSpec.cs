@@ -8,13 +8,14 @@ using Xunit;
 namespace Akka.Consensus.Tests.Journal;
 
 /// <summary>
-/// A role may delete the rows that an event replaces: the journal plugin keeps the numbers, and the chain is read from that event on.
+/// A role may delete the rows that an event replaces. The journal plugin keeps the sequence numbers, and the chain is read from that event
+/// on.
 /// </summary>
 public sealed class DeletedRowsSpec : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
-    [Fact(DisplayName = "Rows that were deleted should not be missed, and the numbers go on")]
+    [Fact(DisplayName = "Deleted rows should not be reported as missing, and sequence numbers should continue")]
     public async Task Rows_that_were_deleted_should_not_be_missed()
     {
         IEvent[] first = [new Happened("one"), new Happened("two"), new Replaced("both")];
@@ -30,7 +31,9 @@ public sealed class DeletedRowsSpec : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    /// <summary>One life of a process: what a role reads, before it stores these events and deletes what they replace.</summary>
+    /// <summary>
+    /// Runs one incarnation: returns the events that a role recovers, then stores the given events and deletes the rows that they replace.
+    /// </summary>
     private async Task<IReadOnlyList<IEvent>> LiveAsync(IEvent[] events)
     {
         await using var voter = new SoleVoter(_folder);

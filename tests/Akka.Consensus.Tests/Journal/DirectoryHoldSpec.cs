@@ -3,14 +3,14 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>The lock on a data directory belongs to a file, and the file may go while the process lives.</summary>
+/// <summary>A data directory is locked through a file, which may be deleted while the process runs.</summary>
 public sealed class DirectoryHoldSpec : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
     private string Lock => Path.Combine(_folder, "lock");
 
-    [Theory(DisplayName = "A process whose lock file is deleted, or replaced, should stop to vote")]
+    [Theory(DisplayName = "A process whose lock file is deleted or replaced should stop voting")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_process_whose_lock_file_is_deleted_should_stop(bool isReplaced)
@@ -27,7 +27,7 @@ public sealed class DirectoryHoldSpec : IDisposable
         Assert.False(directory.Hold.IsConfirmed);
     }
 
-    [Fact(DisplayName = "A lock file that somebody touches is the same file, and its process should go on")]
+    [Fact(DisplayName = "A process should keep its directory when its lock file is only touched")]
     public void A_lock_file_that_is_touched_should_change_nothing()
     {
         using var directory = JournalDirectory.Acquire(_folder);
@@ -39,8 +39,7 @@ public sealed class DirectoryHoldSpec : IDisposable
         Assert.False(directory.Hold.Taken.IsCompleted);
     }
 
-    [Fact(DisplayName = "A second process should not vote from a directory whose lock file was deleted before the first one has certainly "
-        + "stopped")]
+    [Fact(DisplayName = "After the lock file is deleted, a second process should not vote until the first has certainly stopped")]
     public void A_second_process_should_wait_for_the_first()
     {
         using var first = JournalDirectory.Acquire(_folder);
@@ -53,7 +52,7 @@ public sealed class DirectoryHoldSpec : IDisposable
         Assert.True(second.Hold.IsConfirmed);
     }
 
-    [Theory(DisplayName = "A process that finds the lock file of one that was killed while it waited for the first should wait itself")]
+    [Theory(DisplayName = "A third process should also wait if the second was killed while it waited for the first")]
     [InlineData(true)]
     [InlineData(false)]
     public void A_third_process_should_wait_for_the_first(bool hasWaited)
@@ -72,7 +71,7 @@ public sealed class DirectoryHoldSpec : IDisposable
         Assert.True(third.Hold.IsConfirmed);
     }
 
-    [Fact(DisplayName = "A process that comes after one that has waited, and had the directory for itself, should not wait")]
+    [Fact(DisplayName = "A process should not wait if its predecessor already waited and held the directory exclusively")]
     public void A_process_should_not_wait_when_another_has()
     {
         using (var first = JournalDirectory.Acquire(_folder))

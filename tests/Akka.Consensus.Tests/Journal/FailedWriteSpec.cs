@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>A role that wrote a row after one that failed would leave a gap, and its journal would be refused for good.</summary>
+/// <summary>A row written after a failed one would leave a gap, and the journal would be permanently rejected.</summary>
 public sealed class FailedWriteSpec : IDisposable
 {
     private readonly JournalFolder _folder = new();

@@ -11,16 +11,14 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>
-/// A voter that was stopped while old rows of its journal were being deleted: 256 at a time, below one that replaces them.
-/// </summary>
+/// <summary>A voter that was stopped while it deleted old journal rows. The rows before a checkpoint are deleted 256 at a time.</summary>
 public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : IClassFixture<StoppedVoter>, IDisposable
 {
     private const string Acceptor = "default-acceptor";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
-    [Fact(DisplayName = "A voter that was stopped between two steps should vote on, and delete the rest")]
+    [Fact(DisplayName = "A voter that was stopped between two deletion batches should keep voting and delete the rest")]
     public async Task A_voter_that_was_stopped_between_two_steps_should_vote_on()
     {
         var replacing = await TrimAsync();
@@ -33,7 +31,7 @@ public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : IClassFixture<St
         await UntilAsync(() => FirstRow() >= replacing);
     }
 
-    [Fact(DisplayName = "Rows that no later one replaces should be missed, and the node stop for good")]
+    [Fact(DisplayName = "Missing rows that no checkpoint replaces should be detected and stop the node permanently")]
     public async Task Rows_that_no_later_one_replaces_should_be_missed()
     {
         var replacing = await TrimAsync();
@@ -51,9 +49,9 @@ public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : IClassFixture<St
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     /// <summary>
-    /// What an acceptor does that makes many promises and then writes its memory anew, up to the moment when old rows begin to be deleted.
+    /// Simulates an acceptor that makes many promises and then writes a checkpoint, up to the point where it starts to delete old rows.
     /// </summary>
-    /// <returns>The number of the row that replaces the others.</returns>
+    /// <returns>The row number of the checkpoint.</returns>
     private async Task<long> TrimAsync()
     {
         foreach (var file in Directory.EnumerateFiles(stopped.Folder, "journal.*").Append(Path.Combine(stopped.Folder, "lock")))

@@ -3,14 +3,14 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>The mark comes back as it was raised; what happens to its file never makes it say more than it was told.</summary>
+/// <summary>The mark is read back as it was raised. Damage to its file never makes it higher.</summary>
 public sealed class HighWaterMarkSpec : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
     private string MarkFile => Path.Combine(_folder, HighWaterMark.FileName);
 
-    [Fact(DisplayName = "A mark that is absent should be made, and said to have been missing once")]
+    [Fact(DisplayName = "A missing mark should be created, and reported as missing once")]
     public void An_absent_mark_should_be_made()
     {
         using (var made = HighWaterMark.Open(_folder))
@@ -22,7 +22,7 @@ public sealed class HighWaterMarkSpec : IDisposable
         Assert.Empty(opened.Found);
     }
 
-    [Fact(DisplayName = "The last mark of each role should be found again")]
+    [Fact(DisplayName = "The last mark of each role should be read back")]
     public void The_last_mark_of_each_role_should_be_found_again()
     {
         Raise("one", 1, 2, 3);
@@ -37,7 +37,7 @@ public sealed class HighWaterMarkSpec : IDisposable
         Assert.Equal(2, mark.Found.Count);
     }
 
-    [Theory(DisplayName = "A write that is torn anywhere should leave the mark before it, or the new one")]
+    [Theory(DisplayName = "A write that is torn at any byte should leave either the old mark or the new one")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(7)]
@@ -60,14 +60,14 @@ public sealed class HighWaterMarkSpec : IDisposable
         }
     }
 
-    [Fact(DisplayName = "A flipped bit anywhere should be refused, or take the mark back by one row")]
+    [Fact(DisplayName = "A flipped bit anywhere should be rejected, or lower the mark by at most one row")]
     public void A_flipped_bit_should_never_raise_a_mark()
     {
         Raise("one", 1, 2, 3);
         Raise("two", 1, 2);
         var content = File.ReadAllBytes(MarkFile);
 
-        // The title, both records, and the beginning of what is free.
+        // The header, both records, and the start of the free space.
         for (var bit = 0; bit < MarkLayout.OffsetOf(2, 1) * 8; bit++)
         {
             var flipped = content.ToArray();
@@ -86,7 +86,7 @@ public sealed class HighWaterMarkSpec : IDisposable
         }
     }
 
-    [Fact(DisplayName = "A file that is cut off, or that is none of ours, should be refused")]
+    [Fact(DisplayName = "A truncated or foreign file should be rejected")]
     public void A_file_that_is_cut_off_should_be_refused()
     {
         Raise("one", 1, 2);
@@ -120,7 +120,7 @@ public sealed class HighWaterMarkSpec : IDisposable
         return File.ReadAllBytes(MarkFile);
     }
 
-    /// <summary>One life of a role.</summary>
+    /// <summary>Runs one incarnation of a role, which raises the mark.</summary>
     private void Raise(string role, params int[] numbers)
     {
         using var mark = HighWaterMark.Open(_folder);

@@ -5,13 +5,13 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>Whoever has awaited the end of an ActorSystem may start the next one on its data directory.</summary>
+/// <summary>Once the termination of an ActorSystem has been awaited, a new one may start on its data directory.</summary>
 public sealed class JournalClosingSpec : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly ManualResetEventSlim _gate = new();
 
-    [Fact(DisplayName = "A system that has been terminated should have closed its journal")]
+    [Fact(DisplayName = "A system should have closed its journal when Terminate completes")]
     public async Task A_terminated_system_should_have_closed_its_journal()
     {
         var system = Start(out var journal);
@@ -26,7 +26,7 @@ public sealed class JournalClosingSpec : IDisposable
         Assert.True(journal.Closed.IsCompletedSuccessfully);
     }
 
-    [Fact(DisplayName = "A system should wait for the journal of one that has ended already")]
+    [Fact(DisplayName = "A new system should wait for the journal of a terminated system to close")]
     public async Task A_system_should_wait_for_the_journal_of_one_that_has_ended()
     {
         var former = Start(out var journal);
@@ -50,7 +50,7 @@ public sealed class JournalClosingSpec : IDisposable
         await system.Terminate();
     }
 
-    [Fact(DisplayName = "The journal of a system that runs should not be waited for")]
+    [Fact(DisplayName = "A new system should not wait for the journal of a running system")]
     public async Task The_journal_of_a_running_system_should_not_be_waited_for()
     {
         var running = Start(out _);
@@ -69,7 +69,7 @@ public sealed class JournalClosingSpec : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    /// <summary>The callbacks run one after the other, the newest first, and who awaits the end awaits that one alone.</summary>
+    /// <summary>Termination callbacks run one by one, newest first, and WhenTerminated waits only for the newest.</summary>
     private void HoldUpClosing(ActorSystem system)
     {
         system.RegisterOnTermination(_gate.Wait);

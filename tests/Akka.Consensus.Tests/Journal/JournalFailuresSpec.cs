@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>What may pass is tried again; what says that the file is not what was written is not.</summary>
+/// <summary>Transient failures are retried. Failures that indicate a corrupt file are not.</summary>
 public sealed class JournalFailuresSpec
 {
     public static TheoryData<Exception> Passing =>
@@ -35,12 +35,12 @@ public sealed class JournalFailuresSpec
         new InvalidOperationException("the stream failed", new SqliteException("malformed", 11)),
     ];
 
-    [Theory(DisplayName = "A failure that may pass should not be taken for damage")]
+    [Theory(DisplayName = "A transient failure should not be classified as damage")]
     [MemberData(nameof(Passing))]
     public void A_failure_that_may_pass_should_not_be_taken_for_damage(Exception failure) =>
         Assert.Null(JournalFailures.FindDamage(failure, SqliteFailures.IsDamage));
 
-    [Theory(DisplayName = "A failure that says that the file is damaged should be taken for it")]
+    [Theory(DisplayName = "A failure that indicates a corrupt file should be classified as damage")]
     [MemberData(nameof(Damages))]
     public void A_failure_that_says_damage_should_be_taken_for_it(Exception failure) =>
         Assert.NotNull(JournalFailures.FindDamage(failure, SqliteFailures.IsDamage));

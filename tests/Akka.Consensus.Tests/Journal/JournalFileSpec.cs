@@ -6,16 +6,14 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>
-/// What becomes of a journal file is noticed when it is opened, or when its rows are read; what is whole is never refused.
-/// </summary>
+/// <summary>Damage to a journal file is detected when it is opened or when its rows are read. An intact file is never rejected.</summary>
 public sealed class JournalFileSpec : IDisposable
 {
     private const int Rows = 60;
 
     private readonly JournalFolder _folder = new();
 
-    [Fact(DisplayName = "A journal should be read back by life after life")]
+    [Fact(DisplayName = "A journal should be read back after each restart")]
     public void A_journal_should_be_read_back()
     {
         Assert.Empty(_folder.Live(2));
@@ -25,7 +23,7 @@ public sealed class JournalFileSpec : IDisposable
         Assert.Equal(Expected(5), _folder.Live(0));
     }
 
-    [Fact(DisplayName = "A journal of a process that was killed should be read back, with what was only in the write-ahead log")]
+    [Fact(DisplayName = "The journal of a killed process should be read back, including rows that are only in the write-ahead log")]
     public void A_journal_of_a_killed_process_should_be_read_back()
     {
         _folder.Live(2);
@@ -35,7 +33,7 @@ public sealed class JournalFileSpec : IDisposable
         Assert.Equal(Expected(5), killed.Live(0));
     }
 
-    [Fact(DisplayName = "A process that is killed before its first row should leave what the next one can use")]
+    [Fact(DisplayName = "A process that is killed before its first row should leave a usable journal")]
     public void A_process_that_is_killed_before_its_first_row()
     {
         using var killed = _folder.Killed(0);
@@ -44,7 +42,7 @@ public sealed class JournalFileSpec : IDisposable
         Assert.Equal(Expected(1), killed.Live(0));
     }
 
-    [Fact(DisplayName = "A row that never reached the disk should not be missed")]
+    [Fact(DisplayName = "A row that never reached the disk should not be reported as missing")]
     public void A_row_that_never_reached_the_disk_should_not_be_missed()
     {
         _folder.Live(2);
@@ -53,7 +51,7 @@ public sealed class JournalFileSpec : IDisposable
         Assert.Equal(Expected(2), _folder.Live(0));
     }
 
-    [Fact(DisplayName = "A missing mark should be made again, and the journal be used")]
+    [Fact(DisplayName = "A missing mark should be recreated, and the journal should be used")]
     public void A_missing_mark_should_be_made_again()
     {
         _folder.Live(3);
@@ -65,7 +63,7 @@ public sealed class JournalFileSpec : IDisposable
         Assert.Throws<JournalCorruptException>(() => _folder.Live(0));
     }
 
-    [Fact(DisplayName = "A mark that fell behind should be no reason to refuse")]
+    [Fact(DisplayName = "A mark that lags behind should not cause the journal to be rejected")]
     public void A_mark_that_fell_behind_should_be_no_reason_to_refuse()
     {
         _folder.Live(3);
@@ -86,7 +84,7 @@ public sealed class JournalFileSpec : IDisposable
         { "overwritten in its second page", f => Overwrite(f, 4096, 4096) },
     };
 
-    [Theory(DisplayName = "A journal file should be refused, by its name and with what to do, and left as it is, when it was")]
+    [Theory(DisplayName = "A damaged journal file should be left unchanged and rejected with its name and the remedy")]
     [MemberData(nameof(Damages))]
     public void A_damaged_file_should_be_refused(string how, Action<string> damage)
     {
@@ -96,7 +94,7 @@ public sealed class JournalFileSpec : IDisposable
         AssertRefused(_folder, how);
     }
 
-    [Fact(DisplayName = "A journal file that is gone or empty should be refused for its write-ahead log's sake, without a mark too")]
+    [Fact(DisplayName = "A missing or empty journal file should be rejected if its write-ahead log exists, even without a mark")]
     public void A_write_ahead_log_without_its_file_should_be_refused()
     {
         using var killed = _folder.Killed(Rows);
@@ -109,7 +107,7 @@ public sealed class JournalFileSpec : IDisposable
         AssertRefused(killed, "deleted");
     }
 
-    [Fact(DisplayName = "A write-ahead log that was deleted or cut should be noticed by the mark, which is named")]
+    [Fact(DisplayName = "A deleted or truncated write-ahead log should be detected by the mark, and the error should name the mark")]
     public void A_lost_write_ahead_log_should_be_noticed()
     {
         _folder.Live(2);
@@ -123,7 +121,7 @@ public sealed class JournalFileSpec : IDisposable
         Assert.Contains(HighWaterMark.FileName, AssertRefused(cut, "cut").Message, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A write-ahead log that was deleted with all tables in it should be noticed")]
+    [Fact(DisplayName = "The deletion of a write-ahead log that contains all tables should be detected")]
     public void A_write_ahead_log_with_everything_in_it_should_be_noticed()
     {
         using var killed = _folder.Killed(1);
@@ -132,7 +130,7 @@ public sealed class JournalFileSpec : IDisposable
         AssertRefused(killed, "deleted");
     }
 
-    [Fact(DisplayName = "An older copy of the journal should be noticed by the mark")]
+    [Fact(DisplayName = "An older copy of the journal should be detected by the mark")]
     public void An_older_copy_should_be_noticed()
     {
         _folder.Live(Rows);
@@ -146,7 +144,7 @@ public sealed class JournalFileSpec : IDisposable
         Assert.Contains($"row {Rows + 1} was on the disk", refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A row that is not the one of the mark should be noticed")]
+    [Fact(DisplayName = "A row that does not match the mark should be detected")]
     public void A_row_that_is_not_the_one_of_the_mark_should_be_noticed()
     {
         _folder.Live(3);
@@ -161,7 +159,7 @@ public sealed class JournalFileSpec : IDisposable
         Assert.Contains("row 2 of 'some-role' is not the one", refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A damaged mark should be refused, and both files be named")]
+    [Fact(DisplayName = "A damaged mark should be rejected with an error that names both files")]
     public void A_damaged_mark_should_be_refused()
     {
         _folder.Live(3);
@@ -170,7 +168,7 @@ public sealed class JournalFileSpec : IDisposable
         Assert.Contains($"'{_folder.Mark}'", AssertRefused(_folder, "cut").Message, StringComparison.Ordinal);
     }
 
-    [Theory(DisplayName = "A table that is not as it was made should be refused")]
+    [Theory(DisplayName = "An altered table schema should be rejected")]
     [InlineData("DROP INDEX journal_rows")]
     [InlineData("ALTER TABLE journal RENAME COLUMN manifest TO manifesto")]
     [InlineData("DROP TABLE journal")]
@@ -191,7 +189,7 @@ public sealed class JournalFileSpec : IDisposable
         Assert.Null(Record.Exception(() => _folder.Live(1)));
     }
 
-    [Fact(DisplayName = "Another program's database should be refused, and not be called damaged")]
+    [Fact(DisplayName = "Another program's database should be rejected, but not reported as damaged")]
     public void Another_programs_database_should_be_refused()
     {
         _folder.Execute("CREATE TABLE other (id INTEGER)");
@@ -200,7 +198,7 @@ public sealed class JournalFileSpec : IDisposable
             StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A second row of one number should not be stored")]
+    [Fact(DisplayName = "A second row with the same number should not be stored")]
     public void A_second_row_of_one_number_should_not_be_stored()
     {
         _folder.Live(3);
@@ -209,7 +207,7 @@ public sealed class JournalFileSpec : IDisposable
             + "sequence_number, message, tags, manifest, identifier, writer_uuid FROM journal WHERE sequence_number = 3"));
     }
 
-    [Theory(DisplayName = "A flipped byte anywhere should be refused, or change nothing that is read")]
+    [Theory(DisplayName = "A flipped byte anywhere should be rejected, or not affect what is read")]
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Campaign", "yes")]
@@ -218,7 +216,7 @@ public sealed class JournalFileSpec : IDisposable
         _folder.Live(inLog ? 1 : Rows);
         using var whole = _folder.Killed(inLog ? Rows : 0);
         if (!inLog)
-            whole.Live(0); // folds the log into the file
+            whole.Live(0); // checkpoints the write-ahead log into the file
         var rows = inLog ? Rows + 1 : Rows;
         using var flipped = new JournalFolder();
         var random = new Random(20261123);
@@ -245,7 +243,7 @@ public sealed class JournalFileSpec : IDisposable
 
     private static List<IEvent> Expected(int rows) => [.. Enumerable.Range(1, rows).Select(i => new Happened($"event {i}"))];
 
-    /// <summary>Asserts that an open is refused in one line, that it says what to do, and that all files are left as they were.</summary>
+    /// <summary>Asserts that opening fails with a one-line message that gives the remedy, and that all files are unchanged.</summary>
     private static JournalCorruptException AssertRefused(JournalFolder folder, string how)
     {
         var before = folder.Content();

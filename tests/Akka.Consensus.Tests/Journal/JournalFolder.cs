@@ -7,7 +7,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>A data directory whose journal is written and read without actors: the rows go in and come out as the plugin does it.</summary>
+/// <summary>A data directory whose journal is written and read without actors, in the same way as the plugin does it.</summary>
 internal sealed class JournalFolder : IDisposable
 {
     public const string Role = "some-role";
@@ -20,13 +20,13 @@ internal sealed class JournalFolder : IDisposable
 
     public string Mark => In(HighWaterMark.FileName);
 
-    /// <summary>The file of a name.</summary>
+    /// <summary>Returns the path of a file in this directory.</summary>
     public string In(string name) => System.IO.Path.Combine(Path, name);
 
-    /// <summary>One life of a role: reads what there is, and adds rows.</summary>
-    /// <param name="rows">How many rows.</param>
-    /// <param name="killed">Called while all is still open.</param>
-    /// <returns>What was read, before anything was added.</returns>
+    /// <summary>Runs one incarnation of a role: reads the existing rows and adds new ones.</summary>
+    /// <param name="rows">The number of rows to add.</param>
+    /// <param name="killed">Called while the files are still open.</param>
+    /// <returns>The events that were read before any were added.</returns>
     public List<IEvent> Live(int rows, Action<RoleJournal>? killed = null)
     {
         using var file = JournalFile.Open(Path);
@@ -44,7 +44,7 @@ internal sealed class JournalFolder : IDisposable
         return events;
     }
 
-    /// <summary>A copy of the directory as a process leaves it that is killed while it has the journal open.</summary>
+    /// <summary>Returns a copy of the directory as a process leaves it when it is killed with the journal open.</summary>
     public JournalFolder Killed(int rows)
     {
         var copy = new JournalFolder();
@@ -55,16 +55,16 @@ internal sealed class JournalFolder : IDisposable
     /// <summary>Copies the files.</summary>
     public void CopyTo(JournalFolder other)
     {
-        File.WriteAllText(other.In("lock"), "\n"); // as a process leaves it that had the directory for itself
+        File.WriteAllText(other.In("lock"), "\n"); // as left by a process that held the directory exclusively
         foreach (var file in new[] { Journal, WriteAheadLog, Mark }.Where(File.Exists))
             File.Copy(file, other.In(System.IO.Path.GetFileName(file)), overwrite: true);
     }
 
-    /// <summary>What the files hold, by name.</summary>
+    /// <summary>The contents of the files, by path.</summary>
     public Dictionary<string, byte[]> Content() =>
         new[] { Journal, WriteAheadLog, Mark }.Where(File.Exists).ToDictionary(f => f, File.ReadAllBytes);
 
-    /// <summary>Changes the database by SQL.</summary>
+    /// <summary>Runs a SQL statement on the database.</summary>
     public void Execute(string sql)
     {
         using var connection = new SqliteConnection($"Data Source={Journal};Pooling=false");

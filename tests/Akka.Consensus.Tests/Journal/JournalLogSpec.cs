@@ -38,7 +38,7 @@ public sealed class JournalLogSpec : IDisposable
         Assert.Equal(Expected(5), Live(0));
     }
 
-    [Theory(DisplayName = "A log file should be refused, by its name and with what to do, and left as it is, when it was")]
+    [Theory(DisplayName = "A damaged log file should be left unchanged and rejected with its name and the remedy")]
     [MemberData(nameof(Damages))]
     public void A_damaged_file_should_be_refused(string how, Action<string> damage, string found)
     {
@@ -92,7 +92,7 @@ public sealed class JournalLogSpec : IDisposable
         }
     }
 
-    [Theory(DisplayName = "A data directory should keep the format of its journal, whatever the setting says")]
+    [Theory(DisplayName = "A data directory should keep the format of its journal, regardless of the setting")]
     [InlineData(JournalSettings.File, JournalSettings.Sqlite, "journal.dat")]
     [InlineData(JournalSettings.Sqlite, JournalSettings.File, "journal.db")]
     public void A_directory_should_keep_its_format(string first, string later, string name)
@@ -133,8 +133,8 @@ public sealed class JournalLogSpec : IDisposable
 
     private EmbeddedStore Open(string store) => EmbeddedStore.Open(new JournalSettings(store, "", _folder.Path, "default/node-1"));
 
-    /// <summary>One incarnation of a role: reads what there is, and adds rows.</summary>
-    /// <returns>What was read.</returns>
+    /// <summary>Runs one incarnation of a role: reads the existing rows and adds new ones.</summary>
+    /// <returns>The events that were read.</returns>
     private List<IEvent> Live(int rows)
     {
         using var log = JournalLog.Open(_folder.Path);
@@ -151,7 +151,7 @@ public sealed class JournalLogSpec : IDisposable
         return events;
     }
 
-    /// <summary>Asserts that an open is refused in one line that says what to do, and that the file is left as it was.</summary>
+    /// <summary>Asserts that opening fails with a one-line message that gives the remedy, and that the file is unchanged.</summary>
     private string AssertRefused()
     {
         var before = Content();

@@ -6,10 +6,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>Sees which roles of an ActorSystem failed, whether or not they were started again: on a healthy disk none should.</summary>
+/// <summary>Records the role failures in an ActorSystem, with or without a restart. On a healthy disk there should be none.</summary>
 internal sealed class RestartWatch
 {
-    /// <summary>For the configuration below <c>akka.consensus</c>: a busy machine is no reason to give a write up.</summary>
+    /// <summary>A setting under <c>akka.consensus</c> that keeps writes from timing out on a busy machine.</summary>
     public const string Patient = "journal.circuit-breaker.call-timeout = 5m";
 
     private readonly ConcurrentQueue<string> _failures = new();
@@ -18,7 +18,7 @@ internal sealed class RestartWatch
         system.EventStream.Subscribe(((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new Listener(_failures)),
             "restart-watch"), typeof(Error));
 
-    /// <summary>Whether there are faults in the test that make roles fail.</summary>
+    /// <summary>Whether the test injects faults that make roles fail.</summary>
     public bool AreExpected { get; set; }
 
     /// <summary>Waits for the first error of a role, which is expected.</summary>

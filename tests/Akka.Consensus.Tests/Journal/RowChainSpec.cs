@@ -5,13 +5,13 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>A row that is not what was written, or not where it was written, is noticed when it is read.</summary>
+/// <summary>A row that was altered or moved is detected when it is read.</summary>
 public sealed class RowChainSpec
 {
     private static readonly IEvent[] Events = [new Happened("one"), new Happened("two, a longer one"), new Happened("three"),
         new Happened("four")];
 
-    [Fact(DisplayName = "Rows should come back as the events that were added")]
+    [Fact(DisplayName = "Rows should be read back as the events that were added")]
     public void Rows_should_come_back()
     {
         var writing = RowsSerializer.Chain();
@@ -25,7 +25,7 @@ public sealed class RowChainSpec
         Assert.Equal(4, reading.Last.Number);
     }
 
-    [Fact(DisplayName = "A chain that was read should go on where it ended")]
+    [Fact(DisplayName = "A chain that was read should continue where it ended")]
     public void A_chain_that_was_read_should_go_on()
     {
         var writing = RowsSerializer.Chain();
@@ -36,7 +36,7 @@ public sealed class RowChainSpec
         Assert.Equal(writing.Add(Events[1]).Bytes, reading.Add(Events[1]).Bytes);
     }
 
-    [Fact(DisplayName = "Every flipped bit of a row should be noticed, with the file and the row named")]
+    [Fact(DisplayName = "Every flipped bit in a row should be detected, and the error should name the file and the row")]
     public void Every_flipped_bit_should_be_noticed()
     {
         var rows = Rows();
@@ -52,7 +52,7 @@ public sealed class RowChainSpec
         }
     }
 
-    [Fact(DisplayName = "A row that is cut off anywhere should be noticed")]
+    [Fact(DisplayName = "A row that is truncated at any length should be detected")]
     public void A_row_that_is_cut_off_should_be_noticed()
     {
         var rows = Rows();
@@ -60,7 +60,7 @@ public sealed class RowChainSpec
             AssertCorrupt(rows[0], new StoredRow(rows[1].Bytes[..length]));
     }
 
-    [Fact(DisplayName = "A row that is missing in the middle should be noticed, by its number or by its neighbour")]
+    [Fact(DisplayName = "A row that is missing in the middle should be detected, by the numbering or by the next row's checksum")]
     public void A_missing_row_should_be_noticed()
     {
         var rows = Rows();
@@ -72,7 +72,7 @@ public sealed class RowChainSpec
         Assert.Contains("row 3 of 'some-role' stands where row 2 should be", Refusal(reading), StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A row that comes twice should be noticed")]
+    [Fact(DisplayName = "A duplicate row should be detected")]
     public void A_row_that_comes_twice_should_be_noticed()
     {
         var rows = Rows();
@@ -83,7 +83,7 @@ public sealed class RowChainSpec
         Assert.Throws<JournalCorruptException>(() => reading.Read(rows[0], 2));
     }
 
-    [Fact(DisplayName = "A journal that lacks its beginning should be noticed")]
+    [Fact(DisplayName = "A journal whose first rows are missing should be detected")]
     public void A_journal_that_lacks_its_beginning_should_be_noticed()
     {
         var reading = RowsSerializer.Chain();
@@ -94,8 +94,7 @@ public sealed class RowChainSpec
         Assert.Contains("row 2 of 'some-role' stands where row 1 should be", Refusal(reading), StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "Rows that are left of a deletion should be passed over until the event that replaces them, and must follow one "
-        + "another")]
+    [Fact(DisplayName = "Rows left by a partial deletion should be skipped up to the checkpoint, and must be consecutive")]
     public void Rows_that_are_left_of_a_deletion_should_be_passed_over()
     {
         var writing = RowsSerializer.Chain();
@@ -121,7 +120,7 @@ public sealed class RowChainSpec
         Assert.Throws<JournalCorruptException>(() => moved.Read(other.Add(Events[2]), 3));
     }
 
-    [Fact(DisplayName = "Rows may be deleted while they are read, if an event comes that replaces them")]
+    [Fact(DisplayName = "Rows may be deleted while they are read, if a checkpoint follows")]
     public void Rows_may_be_deleted_while_they_are_read()
     {
         var writing = RowsSerializer.Chain();
@@ -135,7 +134,7 @@ public sealed class RowChainSpec
         reading.Complete();
     }
 
-    [Fact(DisplayName = "A row of another role, or of another course of events, should be noticed")]
+    [Fact(DisplayName = "A row from another role or from a different history should be detected")]
     public void A_row_of_another_journal_should_be_noticed()
     {
         var other = RowsSerializer.Chain("other-role");
@@ -146,7 +145,7 @@ public sealed class RowChainSpec
         AssertCorrupt(Rows()[0], otherwise.Add(Events[1]));
     }
 
-    [Fact(DisplayName = "An event that replaces all before it may come first, or after rows that were deleted")]
+    [Fact(DisplayName = "A checkpoint should be accepted as the first row, or after deleted rows")]
     public void A_rebase_may_come_after_a_gap()
     {
         var writing = RowsSerializer.Chain();
@@ -165,7 +164,7 @@ public sealed class RowChainSpec
         Assert.Equal(writing.Last, afterDeletion.Last);
     }
 
-    [Fact(DisplayName = "After an event that replaces all before it, no row may be missing")]
+    [Fact(DisplayName = "A row that is missing after a checkpoint should be detected")]
     public void After_a_rebase_no_row_may_be_missing()
     {
         var writing = RowsSerializer.Chain();
@@ -178,7 +177,7 @@ public sealed class RowChainSpec
         Assert.Contains("row 3 of 'some-role' stands where row 2 should be", Refusal(reading), StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A row of a newer version should be refused, and not be called damaged")]
+    [Fact(DisplayName = "A row from a newer version should be rejected, but not reported as damaged")]
     public void A_row_of_a_newer_version_should_be_refused()
     {
         var row = RowsSerializer.Chain().Add(new Unheard());
@@ -188,7 +187,7 @@ public sealed class RowChainSpec
         Assert.Contains("newer version", refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A row from before there were checksums should be refused, and not be called damaged")]
+    [Fact(DisplayName = "A row that predates checksums should be rejected, but not reported as damaged")]
     public void A_row_without_a_checksum_should_be_refused()
     {
         var refusal = Assert.Throws<JournalException>(() => RowsSerializer.Chain().Read(Events[0], 1));

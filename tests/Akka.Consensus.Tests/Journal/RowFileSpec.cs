@@ -46,7 +46,7 @@ public sealed class RowFileSpec : IDisposable
         Assert.True(longest < written / 4, $"the file had {longest} bytes, of {written} that were written");
     }
 
-    [Fact(DisplayName = "Whichever sectors of a write survive a power failure, it should be there as a whole or not at all")]
+    [Fact(DisplayName = "A write should be either complete or absent, whichever of its sectors survive a power failure")]
     public void A_torn_write_should_be_there_as_a_whole_or_not_at_all()
     {
         List<LogRecord> rows = [Row("a", 1, 700), Row("a", 2, 900), Row("a", 3, 1_000)];
@@ -172,7 +172,7 @@ public sealed class RowFileSpec : IDisposable
         Assert.Throws<IOException>(() => RowFile.Open(_path));
     }
 
-    [Fact(DisplayName = "A file of version 1 should be read, and a batch be written as it was then")]
+    [Fact(DisplayName = "A version 1 file should be read, and a batch should still be written in that format")]
     public void The_format_should_not_change()
     {
         var stored = Convert.FromHexString(
@@ -210,7 +210,7 @@ public sealed class RowFileSpec : IDisposable
         return new LogRecord(role, number, bytes);
     }
 
-    /// <returns>The file's first bytes afterwards.</returns>
+    /// <returns>The first bytes of the file after the write.</returns>
     private byte[] Write(List<LogRecord> batch)
     {
         using (var file = RowFile.Open(_path))

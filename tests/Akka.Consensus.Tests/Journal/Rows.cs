@@ -6,16 +6,16 @@ using Akka.Serialization;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>An event of these specs.</summary>
+/// <summary>A test event.</summary>
 internal sealed record Happened(string Text) : IEvent;
 
-/// <summary>An event of these specs that replaces all before it.</summary>
+/// <summary>A test checkpoint, which replaces all earlier events.</summary>
 internal sealed record Replaced(string Text) : ICheckpoint;
 
-/// <summary>An event that nobody here can read back.</summary>
+/// <summary>An event that the serializer cannot deserialize.</summary>
 internal sealed record Unheard : IEvent;
 
-/// <summary>Stores the events above.</summary>
+/// <summary>Serializes the events above.</summary>
 internal sealed class RowsSerializer() : SerializerWithStringManifest(null!)
 {
     public static RowsSerializer Instance { get; } = new();
@@ -38,11 +38,11 @@ internal sealed class RowsSerializer() : SerializerWithStringManifest(null!)
         _ => throw new SerializationException($"{manifest} is unknown"),
     };
 
-    /// <summary>A chain of a role.</summary>
+    /// <summary>Creates the row chain of a role.</summary>
     public static RowChain Chain(string persistenceId = "some-role") => new("/data/journal.db", persistenceId, Instance);
 }
 
-/// <summary>A journal without the snapshots beside it.</summary>
+/// <summary>A journal without its snapshots.</summary>
 internal sealed class RowsOf(IEmbeddedJournal journal) : IJournalRows
 {
     public string Name => journal.Name;

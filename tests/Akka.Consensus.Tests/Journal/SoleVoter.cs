@@ -3,7 +3,7 @@ using Akka.Configuration;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>A cluster of one voter, in this process, perhaps with further settings below <c>akka.consensus</c>.</summary>
+/// <summary>A cluster of one voter in this process, with optional settings under <c>akka.consensus</c>.</summary>
 internal sealed class SoleVoter : IAsyncDisposable
 {
     public SoleVoter(string folder, string settings = "")
@@ -27,18 +27,18 @@ internal sealed class SoleVoter : IAsyncDisposable
 
     public Consensus Consensus { get; }
 
-    /// <summary>Fails the test, at the end, if a role was started again for no fault.</summary>
+    /// <summary>Fails the test on disposal if a role failed unexpectedly.</summary>
     public RestartWatch Restarts { get; }
 
-    /// <summary>Takes a lock and gives it back, which needs the journal.</summary>
+    /// <summary>Acquires and releases a lock, which requires the journal.</summary>
     public async Task LockOnceAsync()
     {
         Cluster.Cluster.Get(System).Join(Cluster.Cluster.Get(System).SelfAddress);
         await using var held = await ReplicatedLocks.Get(System).Get("a").AcquireAsync(Patience);
     }
 
-    /// <summary>Waits until the voter has stopped for good, as it should.</summary>
-    /// <returns>Why.</returns>
+    /// <summary>Waits until the voter has stopped permanently, which the test expects.</summary>
+    /// <returns>The reason.</returns>
     public Task<string> FailedAsync()
     {
         Restarts.AreExpected = true;

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
 
-/// <summary>A journal in SQLite with rows, as a voter left it when it was stopped.</summary>
+/// <summary>A SQLite journal with rows, as a stopped voter left it.</summary>
 public sealed class StoppedVoter : IAsyncLifetime
 {
     public string Folder { get; } = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
@@ -24,12 +24,12 @@ public sealed class StoppedVoter : IAsyncLifetime
     }
 }
 
-/// <summary>What the actors make of a journal in SQLite that was altered under them. The voters have the default store.</summary>
+/// <summary>How the actors react to a SQLite journal that was altered externally. The voters are set to the default store.</summary>
 public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<StoppedVoter>, IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
-    [Theory(DisplayName = "A voter should refuse, and name the file and what to do, when a row")]
+    [Theory(DisplayName = "A voter should stop, and report the file and the remedy, when a row")]
     [InlineData("has one byte altered", "UPDATE journal SET message = CAST(replace(message, 'node-1', 'node-7') AS BLOB) WHERE {0}")]
     [InlineData("is rubbish", "UPDATE journal SET message = randomblob(50) WHERE {0}")]
     [InlineData("is empty", "UPDATE journal SET message = x'' WHERE {0}")]
@@ -55,7 +55,7 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
         Assert.Contains("Do not delete", reason, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A voter whose configured founders are not those of its journal should stop, and say so")]
+    [Fact(DisplayName = "A voter whose configured founders differ from those in its journal should stop and report it")]
     public async Task A_voter_with_other_founders_should_stop()
     {
         Copy();
@@ -64,7 +64,7 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
         Assert.Contains("node-2", await voter.FailedAsync(), StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A journal that was not altered should be used, in life after life")]
+    [Fact(DisplayName = "An unaltered journal should be used across restarts")]
     public async Task A_journal_that_was_not_altered_should_be_used()
     {
         Copy();
@@ -76,7 +76,7 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
         }
     }
 
-    [Fact(DisplayName = "A journal that cannot be written for a while should be tried again, and used on")]
+    [Fact(DisplayName = "A temporarily unwritable journal should be retried and stay in use")]
     [Trait("Campaign", "yes")]
     public async Task A_journal_that_cannot_be_written_for_a_while_should_be_tried_again()
     {
@@ -104,7 +104,7 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
         Assert.False(next.Consensus.Failed.IsCompleted);
     }
 
-    [Fact(DisplayName = "A voter whose journal cannot be written should say in its status that it does not vote")]
+    [Fact(DisplayName = "A voter whose journal cannot be written should report in its status that it does not vote")]
     public async Task A_voter_that_cannot_write_should_say_that_it_does_not_vote()
     {
         Copy();

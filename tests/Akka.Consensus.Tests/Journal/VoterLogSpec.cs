@@ -90,7 +90,7 @@ public sealed class VoterLogSpec : IDisposable
             }))).Max();
         }
 
-        Assert.InRange(new FileInfo(Log).Length, 0, 4 << 20); // the values alone have 6 MB
+        Assert.InRange(new FileInfo(Log).Length, 0, 4 << 20); // the values alone take 6 MB
         await using var next = new SoleVoter(_folder.Path, Settings);
         await next.LockOnceAsync();
         await using var later = await ReplicatedLocks.Get(next.System).Get("0").AcquireAsync(Patience);

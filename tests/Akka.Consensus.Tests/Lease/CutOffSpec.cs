@@ -11,7 +11,7 @@ namespace Akka.Consensus.Tests.Lease;
 [Collection(OwnersCluster.Name)]
 public sealed class CutOffSpec(OwnersCluster owners)
 {
-    [Fact(DisplayName = "A process that is cut off should be told of the loss by its own clock, and later acquire anew")]
+    [Fact(DisplayName = "A partitioned process should detect the loss by its own clock, and later acquire the lease again")]
     public async Task A_process_that_is_cut_off_should_be_told_by_its_own_clock()
     {
         var process = Process("""
@@ -36,7 +36,7 @@ public sealed class CutOffSpec(OwnersCluster owners)
         Assert.Equal(1, told.Count);
     }
 
-    [Fact(DisplayName = "What is granted after an acquire has timed out should be given back, though the session lives on")]
+    [Fact(DisplayName = "A grant that arrives after the acquire timed out should be released, although the session stays open")]
     public async Task What_is_granted_too_late_should_be_given_back()
     {
         var process = Process($$"""
@@ -46,7 +46,7 @@ public sealed class CutOffSpec(OwnersCluster owners)
         var (kept, late, other) = (LeaseSpec.Lease(process, "kept"), LeaseSpec.Lease(process, "late"), LeaseSpec.Lease(Process(), "late"));
         await UntilAsync(() => AcquireIfReachableAsync(kept));
 
-        // The request arrives, the answer does not.
+        // The request arrives, but the response does not.
         await owners.CutAsync(process, ThrottleTransportAdapter.Direction.Receive);
         await Assert.ThrowsAsync<LeaseTimeoutException>(() => late.Acquire());
         Assert.False(late.CheckLease());
@@ -69,7 +69,7 @@ public sealed class CutOffSpec(OwnersCluster owners)
         var (kept, late) = (LeaseSpec.Lease(process, "kept too"), LeaseSpec.Lease(process, "asked twice"));
         Assert.True(await kept.Acquire());
 
-        // The requests arrive, the answers do not. The first is granted, and the second enters its grant again.
+        // The requests arrive, but the responses do not. The first is granted, and the second re-enters that grant.
         await owners.CutAsync(process, ThrottleTransportAdapter.Direction.Receive);
         var acquired = late.Acquire();
         await UntilAsync(async () => (await owners.First.DescribeAsync(ConsensusLease.LockNamePrefix + "asked twice")).Holding > 1);

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Lease;
 
-/// <summary>One term of a lease, on a session whose deadline is set by hand.</summary>
+/// <summary>One grant of a lease, on a session whose deadline is set manually.</summary>
 public sealed class LeaseGrantSpec : IDisposable
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
@@ -22,8 +22,7 @@ public sealed class LeaseGrantSpec : IDisposable
         _grant = new LeaseGrant(handle, _told.Add);
     }
 
-    [Fact(DisplayName = "A lease should be held while its deadline has not passed, suspended or not, and not a moment longer, though "
-        + "nobody says so")]
+    [Fact(DisplayName = "A lease should be held until its deadline, even if suspended, and then end without any notification")]
     public void A_lease_should_be_held_until_its_deadline()
     {
         Assert.True(_grant.IsHeld);
@@ -36,7 +35,7 @@ public sealed class LeaseGrantSpec : IDisposable
         Assert.False(_grant.TryRelease());
     }
 
-    [Fact(DisplayName = "A loss before anybody watches should be told when somebody does, once, and with the reason")]
+    [Fact(DisplayName = "A loss before Watch should be reported when Watch is called, once and with the reason")]
     public async Task A_loss_before_anybody_watches_should_be_told()
     {
         var reason = new InvalidOperationException("the reason");
@@ -49,7 +48,7 @@ public sealed class LeaseGrantSpec : IDisposable
         Assert.Equal(1, _told.Count);
     }
 
-    [Theory(DisplayName = "A loss that may have overtaken the grant should be told again, unless the holder has reacted to it")]
+    [Theory(DisplayName = "A loss that may have overtaken the grant should be reported again, unless the holder has reacted to it")]
     [InlineData("nothing", 2)]
     [InlineData("release", 1)]
     [InlineData("acquire", 1)]
@@ -66,7 +65,7 @@ public sealed class LeaseGrantSpec : IDisposable
         Assert.Equal(times, _told.Count);
     }
 
-    [Fact(DisplayName = "What was given back should not be told as lost, nor be given back twice")]
+    [Fact(DisplayName = "A released lease should not be reported as lost, nor be released twice")]
     public void What_was_given_back_should_not_be_told_as_lost()
     {
         Assert.True(_grant.TryRelease());
@@ -79,12 +78,12 @@ public sealed class LeaseGrantSpec : IDisposable
         Assert.Equal(0, _told.Count);
     }
 
-    [Fact(DisplayName = "Who acquires again before a loss is told should be told of it; who comes later, that nothing is held")]
+    [Fact(DisplayName = "A repeated acquire should get the loss callback if it precedes the loss, and fail if it follows it")]
     public async Task Who_acquires_again_should_be_told_of_the_loss_or_that_nothing_is_held()
     {
         var (second, third) = (new Losses(), new Losses());
         Assert.True(_grant.TryTell(second.Add));
-        Assert.True(_grant.TryTell(null)); // leaves it in place
+        Assert.True(_grant.TryTell(null)); // keeps the current callback
 
         _grant.Watch(new InvalidOperationException(), failure => Assert.Fail(failure.Message));
         _session.Lose();
@@ -94,7 +93,7 @@ public sealed class LeaseGrantSpec : IDisposable
         Assert.Equal((0, 1, 0), (_told.Count, second.Count, third.Count));
     }
 
-    [Fact(DisplayName = "Who acquires again at the very moment of the loss should be told of it, or that nothing is held")]
+    [Fact(DisplayName = "A repeated acquire that races with the loss should either get the loss callback or fail")]
     public async Task Who_acquires_again_at_the_moment_of_the_loss_should_be_told()
     {
         const int Rounds = 1_000;

@@ -6,8 +6,8 @@ using Xunit;
 namespace Akka.Consensus.Tests.Lease;
 
 /// <summary>
-/// What Akka expects of a lease: the contract of Akka.Coordination, and what the leases of Akka Management do. Run once for processes
-/// within the cluster, once for processes outside.
+/// The contract of an Akka.Coordination lease, and the behavior of the Akka Management leases. Runs once for processes inside the cluster
+/// and once for processes outside.
 /// </summary>
 public abstract class LeaseSpec(TestCluster cluster)
 {
@@ -23,10 +23,10 @@ public abstract class LeaseSpec(TestCluster cluster)
     /// <summary>A process that lives at least as long as the test.</summary>
     protected abstract ActorSystem First { get; }
 
-    /// <summary>Another.</summary>
+    /// <summary>A second such process.</summary>
     protected abstract ActorSystem Second { get; }
 
-    /// <summary>A new process of the test's own.</summary>
+    /// <summary>Creates a new process for this test.</summary>
     protected abstract ActorSystem Fresh(string config = "");
 
     internal static ConsensusLease Lease(ActorSystem system, string name, string owner = "127.0.0.1:4053") =>
@@ -45,7 +45,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         Assert.True(lease.Token!.Value.Value > 0);
     }
 
-    [Fact(DisplayName = "A lease that another holds should be refused, and the holder not be disturbed, though both give the same address")]
+    [Fact(DisplayName = "A held lease should be refused to another process with the same owner address, and stay with its holder")]
     public async Task A_lease_that_another_holds_should_be_refused()
     {
         var (first, second) = (Lease(First, "held"), Lease(Second, "held"));
@@ -78,7 +78,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         Assert.Equal(token, lease.Token);
     }
 
-    [Fact(DisplayName = "Of two that acquire at a time exactly one should succeed")]
+    [Fact(DisplayName = "Exactly one of two concurrent acquires should succeed")]
     public async Task Of_two_that_acquire_at_a_time_one_should_succeed()
     {
         var races = Enumerable.Range(0, 20).Select(async i =>
@@ -92,7 +92,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         Assert.All(await Task.WhenAll(races), winners => Assert.Equal(1, winners));
     }
 
-    [Fact(DisplayName = "Acquires of one lease at a time should be one: all are told the same, and one release ends it")]
+    [Fact(DisplayName = "Concurrent acquires of one lease instance should all succeed, and one release should free the lease")]
     public async Task Acquires_of_one_lease_at_a_time_should_be_one()
     {
         var lease = Lease(First, "together");
@@ -103,7 +103,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         Assert.True(await Lease(Second, "together").Acquire());
     }
 
-    [Fact(DisplayName = "A lease that was released should go to another, and be acquired back after that, with ever higher tokens")]
+    [Fact(DisplayName = "A released lease should pass to another owner and back, with increasing tokens")]
     public async Task A_released_lease_should_go_to_another()
     {
         var (first, second) = (Lease(First, "released"), Lease(Second, "released"));
@@ -122,7 +122,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         Assert.True(first.Token > token);
     }
 
-    [Fact(DisplayName = "A release of what is not held should be true, and free nobody else's lease")]
+    [Fact(DisplayName = "Releasing a lease that is not held should return true and not free another owner's lease")]
     public async Task A_release_of_what_is_not_held_should_be_true()
     {
         var (first, second) = (Lease(First, "not-held"), Lease(Second, "not-held"));
@@ -136,7 +136,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         Assert.False(await second.Acquire());
     }
 
-    [Fact(DisplayName = "A release again should be true, and not free the next holder's lease")]
+    [Fact(DisplayName = "A repeated release should return true and not free the next holder's lease")]
     public async Task A_release_again_should_be_true()
     {
         var (first, second, third) = (Lease(First, "twice"), Lease(Second, "twice"), Lease(Second, "twice", "another:1"));
@@ -150,7 +150,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         Assert.False(await third.Acquire());
     }
 
-    [Fact(DisplayName = "A release while an acquire is under way should leave nothing held")]
+    [Fact(DisplayName = "A release during a pending acquire should leave nothing held")]
     public async Task A_release_while_an_acquire_is_under_way_should_leave_nothing_held()
     {
         var (first, second) = (Lease(First, "under-way"), Lease(Second, "under-way"));
@@ -168,8 +168,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         }
     }
 
-    [Fact(DisplayName = "An acquire right after a release, itself right after an acquire, should succeed: the lease is not refused to its "
-        + "own former holder")]
+    [Fact(DisplayName = "In a rapid acquire, release, acquire sequence, the second acquire should succeed")]
     public async Task An_acquire_right_after_a_release_should_succeed()
     {
         var lease = Lease(First, "right-after");
@@ -185,8 +184,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         }
     }
 
-    [Fact(DisplayName = "A loss should be told once, with a reason, by the callback that came last; and the lease should not count as "
-        + "held")]
+    [Fact(DisplayName = "A loss should be reported once, with a reason, to the latest callback, and the lease should not be held")]
     public async Task A_loss_should_be_told_once()
     {
         var process = Fresh();
@@ -195,7 +193,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         Assert.True(await lease.Acquire(earlier.Add));
         Assert.True(await lease.Acquire(reason =>
         {
-            _ = lease.Release(); // without a reaction, a loss so soon after the grant is told again
+            _ = lease.Release(); // without a reaction, a loss so soon after the grant is reported again
             told.Add(reason);
         }));
         Assert.True(await lease.Acquire());
@@ -209,7 +207,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         Assert.Equal((0, 1), (earlier.Count, told.Count));
     }
 
-    [Fact(DisplayName = "A callback that throws should harm nobody")]
+    [Fact(DisplayName = "A callback that throws should not affect other leases")]
     public async Task A_callback_that_throws_should_harm_nobody()
     {
         var process = Fresh();
@@ -222,7 +220,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         await told.FirstAsync();
     }
 
-    [Fact(DisplayName = "A release should not be told as a loss, even if the session ends later")]
+    [Fact(DisplayName = "A release should not be reported as a loss, even if the session ends later")]
     public async Task A_release_should_not_be_told_as_a_loss()
     {
         var process = Fresh();
@@ -238,7 +236,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         Assert.Equal(0, released.Count);
     }
 
-    [Fact(DisplayName = "After the locks have been closed, an acquire should fail with what is wrong, and a release be true")]
+    [Fact(DisplayName = "After the locks are closed, an acquire should fail with the reason, and a release should return true")]
     public async Task After_closing_an_acquire_should_fail()
     {
         var process = Fresh();
@@ -275,7 +273,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         }
     }
 
-    [Fact(DisplayName = "Until the first acquire nothing should be started: a lease is made while the cluster's own actors start")]
+    [Fact(DisplayName = "A lease should start nothing before its first acquire, because it is created while the cluster's actors start")]
     public async Task Until_the_first_acquire_nothing_should_be_started()
     {
         var process = Fresh();
@@ -289,7 +287,7 @@ public abstract class LeaseSpec(TestCluster cluster)
         Assert.True(process.HasExtension<ReplicatedLocks>());
     }
 
-    [Fact(DisplayName = "A lease should be a lock that no application can take by its name")]
+    [Fact(DisplayName = "A lease should be a lock that an application cannot acquire by name")]
     public async Task A_lease_should_be_a_lock_that_no_application_can_take()
     {
         var locks = ReplicatedLocks.Get(First);

@@ -1,6 +1,6 @@
 namespace Akka.Consensus.Tests.Lease;
 
-/// <summary>What a lost-callback was told.</summary>
+/// <summary>Records the calls of a lease-lost callback.</summary>
 internal sealed class Losses
 {
     private readonly TaskCompletionSource<Exception> _first = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Lease;
 
-/// <summary>Leases of processes outside the cluster; and what happens when they cannot reach it.</summary>
+/// <summary>Leases of processes outside the cluster, including when they cannot reach it.</summary>
 public sealed class OutsideLeaseSpec : LeaseSpec, IClassFixture<TestCluster>
 {
     public OutsideLeaseSpec(TestCluster cluster)
@@ -22,7 +22,7 @@ public sealed class OutsideLeaseSpec : LeaseSpec, IClassFixture<TestCluster>
 
     protected override ActorSystem Fresh(string config = "") => Cluster.Outsider(LeaseClass + config);
 
-    [Fact(DisplayName = "Without a cluster to reach, an acquire should end with that in the time for an operation, and hold nothing")]
+    [Fact(DisplayName = "With an unreachable cluster, an acquire should time out after the operation timeout and hold nothing")]
     public async Task Without_a_cluster_an_acquire_should_end_in_time()
     {
         var lease = Lease(Fresh($$"""
@@ -36,7 +36,7 @@ public sealed class OutsideLeaseSpec : LeaseSpec, IClassFixture<TestCluster>
         Assert.True(await lease.Release());
     }
 
-    [Fact(DisplayName = "A name that is empty or too long should be refused when the lease is made, with how long it may be")]
+    [Fact(DisplayName = "An empty or overlong name should be rejected when the lease is created, and the error should give the limit")]
     public void A_name_that_cannot_be_used_should_be_refused()
     {
         var longest = new string('x', 512 - ConsensusLease.LockNamePrefix.Length);
@@ -46,7 +46,7 @@ public sealed class OutsideLeaseSpec : LeaseSpec, IClassFixture<TestCluster>
         Assert.Throws<ArgumentException>(() => Make(""));
     }
 
-    [Fact(DisplayName = "A heartbeat-timeout that is shorter than the session's time to live should be refused")]
+    [Fact(DisplayName = "A heartbeat-timeout that is shorter than the session TTL should be rejected")]
     public void A_heartbeat_timeout_that_cannot_be_kept_should_be_refused()
     {
         var refusal = Assert.Throws<ConsensusConfigurationException>(() => Make("x", heartbeatTimeout: TimeSpan.FromSeconds(9)));

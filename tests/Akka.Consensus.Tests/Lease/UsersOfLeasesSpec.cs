@@ -12,8 +12,8 @@ using Xunit;
 namespace Akka.Consensus.Tests.Lease;
 
 /// <summary>
-/// Takes a member for dead when the others have answered many times since it did: on a busy machine all answer late. (Made by Akka from its
-/// name.)
+/// Considers a member dead once the other members have sent many heartbeats since its last one. It uses no timeout, because all heartbeats
+/// are late on a busy machine. Akka creates it by its type name.
 /// </summary>
 public sealed class RelativeFailureDetector : FailureDetector
 {
@@ -22,10 +22,10 @@ public sealed class RelativeFailureDetector : FailureDetector
     private static int _all;
     private int _last;
 
-    /// <summary>As Akka calls it.</summary>
+    /// <summary>The constructor that Akka calls.</summary>
     public RelativeFailureDetector(Config config, EventStream events)
     {
-        // Nothing is to be set, and nobody to be told.
+        // There is nothing to configure and nothing to publish.
     }
 
     public override bool IsAvailable => !IsMonitoring || Volatile.Read(ref _all) - Volatile.Read(ref _last) < Enough;
@@ -35,7 +35,7 @@ public sealed class RelativeFailureDetector : FailureDetector
     public override void HeartBeat() => Volatile.Write(ref _last, Interlocked.Increment(ref _all));
 }
 
-/// <summary>Voters that take nobody for dead.</summary>
+/// <summary>Voters that never mark a member as unreachable.</summary>
 public sealed class NoDowningCluster : IAsyncLifetime
 {
     public TestCluster Cluster { get; } = TestCluster.With("", "failure-detector.acceptable-heartbeat-pause = 1h");
@@ -46,14 +46,14 @@ public sealed class NoDowningCluster : IAsyncLifetime
 }
 
 /// <summary>
-/// What Akka builds on leases, on ours: singletons of two members that both believe to be the oldest, and the downing strategy.
+/// Akka features that use leases, run on this lease: a singleton on two members that both consider themselves the oldest, and the downing
+/// strategy.
 /// </summary>
 public sealed class UsersOfLeasesSpec(NoDowningCluster trustful) : IClassFixture<NoDowningCluster>
 {
     private readonly TestCluster _cluster = trustful.Cluster;
 
-    [Fact(DisplayName = "Where two believe to be the oldest, the second's singleton should not start before the first has let go of the "
-        + "lease")]
+    [Fact(DisplayName = "With two oldest members, the second singleton should not start until the first has released the lease")]
     public async Task The_second_singleton_should_not_start_before_the_first_lets_go()
     {
         var (one, two) = (SingletonMember("one"), SingletonMember("two"));
@@ -75,10 +75,10 @@ public sealed class UsersOfLeasesSpec(NoDowningCluster trustful) : IClassFixture
         Assert.False(await startOfTwo.Task.WaitAsync(Patience));
     }
 
-    [Fact(DisplayName = "With lease-majority a member that crashed should be downed by whoever has the lease")]
+    [Fact(DisplayName = "With lease-majority, a crashed member should be downed by the lease holder")]
     public async Task With_lease_majority_a_crashed_member_should_be_downed()
     {
-        // The lowest address leads the members, and only the leader decides.
+        // The member with the lowest address is the cluster leader, and only the leader decides.
         var decider = _cluster.Member($$"""
             akka.remote.dot-netty.tcp.port = {{LowPort()}}
             akka.cluster {
@@ -105,7 +105,7 @@ public sealed class UsersOfLeasesSpec(NoDowningCluster trustful) : IClassFixture
         Assert.Single(await ReplicatedLocks.Get(_cluster.Node(0)).ListAsync(ConsensusLease.LockNamePrefix + "consensus-akka-sbr"));
     }
 
-    /// <summary>Each is the oldest of its role, as in each half of a split cluster; by its path it is one singleton.</summary>
+    /// <summary>Each member is the oldest of its role, as in each half of a split cluster. The same path makes it one singleton.</summary>
     private ActorSystem SingletonMember(string role) => _cluster.Member($$"""
         akka {
           loglevel = INFO
@@ -150,7 +150,7 @@ public sealed class UsersOfLeasesSpec(NoDowningCluster trustful) : IClassFixture
         }
     }
 
-    /// <summary>The singleton: says when it starts whether the first member holds the lease.</summary>
+    /// <summary>The singleton. On start it reports whether the first member holds the lease.</summary>
     private sealed class OnlyOne(TaskCompletionSource<bool> started, ConsensusLease leaseOfOne) : UntypedActor
     {
         protected override void PreStart() => started.SetResult(leaseOfOne.CheckLease());
@@ -158,7 +158,7 @@ public sealed class UsersOfLeasesSpec(NoDowningCluster trustful) : IClassFixture
         protected override void OnReceive(object message) => Unhandled(message);
     }
 
-    /// <summary>Counts how often a singleton manager was refused the lease: its log is where it says so.</summary>
+    /// <summary>Counts how often a singleton manager was refused the lease. The manager reports that only in its log.</summary>
     private sealed class Refusals(SemaphoreSlim refusals) : UntypedActor
     {
         protected override void OnReceive(object message)

@@ -13,7 +13,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
     private readonly OwnerProbe _one = new(owners.Cluster.Node(0));
     private readonly OwnerProbe _two = new(owners.Cluster.Node(1));
 
-    [Fact(DisplayName = "An actor should be granted a lock, another be queued and get it next, with a word from the first")]
+    [Fact(DisplayName = "An actor should be granted a lock, and another should be queued and get it next with the release message")]
     public async Task An_actor_should_be_granted_a_lock()
     {
         var granted = await _one.AcquireAsync("actor/next");
@@ -30,7 +30,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
         Assert.False(next.LostToken.IsCancellationRequested);
     }
 
-    [Fact(DisplayName = "What the broker cannot do for one actor should fail alone, and cost no other its locks")]
+    [Fact(DisplayName = "A request that the broker cannot execute should fail without affecting the locks of other actors")]
     public async Task What_the_broker_cannot_do_should_fail_alone()
     {
         var granted = await _one.AcquireAsync("actor/alone");
@@ -46,8 +46,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
         Assert.Equal(granted.Token, (await _one.ToldAsync<LockBroker.Granted>()).Token);
     }
 
-    [Fact(DisplayName = "An actor that does not want to wait should be denied a lock that another has, and told who; one that waited too "
-        + "long, too")]
+    [Fact(DisplayName = "An actor should be denied a held lock when its timeout expires, and with a zero timeout learn the holder")]
     public async Task An_actor_should_be_denied()
     {
         await _one.AcquireAsync("actor/denied");
@@ -61,8 +60,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
         await _two.ToldAsync<LockBroker.Denied>();
     }
 
-    [Fact(DisplayName = "When an actor stops, all that it holds should be released, and all that it waits for be cancelled, though its "
-        + "process lives on")]
+    [Fact(DisplayName = "When an actor stops, its locks should be released and its waits cancelled, although its process keeps running")]
     public async Task When_an_actor_stops_all_should_be_released()
     {
         await _one.AcquireAsync("actor/held-a");
@@ -80,7 +78,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
             (await owners.EventsOfAsync("actor/held-a")).Where(k => k != LockEventKind.Queued).Take(2));
     }
 
-    [Fact(DisplayName = "What an actor asked for and did not live to get should be given back")]
+    [Fact(DisplayName = "A lock that is granted after its actor has stopped should be released")]
     public async Task What_an_actor_did_not_live_to_get_should_be_given_back()
     {
         _one.Ask(new LockBroker.Acquire("actor/late"));
@@ -91,7 +89,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
         await _two.AcquireUntilGrantedAsync("actor/later");
     }
 
-    [Fact(DisplayName = "An actor that acquires again what it has should be told so again, and have it once; in another way it is refused")]
+    [Fact(DisplayName = "A repeated acquire should get the same reply and hold the lock once, and fail if its mode differs")]
     public async Task An_actor_should_have_a_lock_once()
     {
         var granted = await _one.AcquireAsync("actor/again");
@@ -109,8 +107,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
         await _two.ToldAsync<LockBroker.Granted>();
     }
 
-    [Fact(DisplayName = "What an actor asks for while it releases should be asked for after that; of two releases each should be "
-        + "answered, and again is no error")]
+    [Fact(DisplayName = "An acquire during a release should run after it, and every release should be confirmed, even a repeated one")]
     public async Task What_is_asked_for_during_a_release_should_follow_it()
     {
         var granted = await _one.AcquireAsync("actor/turn");
@@ -134,7 +131,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
         await _two.AcquireAsync("actor/turn");
     }
 
-    [Fact(DisplayName = "A wait that is released should end, and never be granted")]
+    [Fact(DisplayName = "Releasing a pending acquire should end the wait, and the lock should never be granted")]
     public async Task A_wait_that_is_released_should_end()
     {
         await _one.AcquireAsync("actor/wait");
@@ -150,7 +147,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
         Assert.DoesNotContain(LockEventKind.Granted, (await owners.EventsOfAsync("actor/wait")).Skip(1));
     }
 
-    [Fact(DisplayName = "Actors should share a lock, have permits of a semaphore, and take several locks at once")]
+    [Fact(DisplayName = "Actors should share a lock, hold permits of a semaphore, and acquire several locks at once")]
     public async Task Actors_should_have_all_that_a_lock_can_be()
     {
         var shared = new LockOptions { Mode = LockMode.Shared, Value = "reader" };
@@ -170,7 +167,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
         await _two.ToldAsync<LockBroker.Granted>();
     }
 
-    [Fact(DisplayName = "An actor whose lock is taken away should be told by whom, and its LostToken be cancelled")]
+    [Fact(DisplayName = "An actor whose lock is revoked should learn who revoked it, and its LostToken should be cancelled")]
     public async Task An_actor_should_be_told_of_a_loss()
     {
         var granted = await _one.AcquireAsync("actor/lost");
@@ -184,11 +181,10 @@ public sealed class BrokerSpec(OwnersCluster owners)
         Assert.True((await _one.AcquireAsync("actor/lost")).Token > granted.Token);
     }
 
-    [Fact(DisplayName = "An actor in a process that is cut off should be told that its lock is suspended, and when the process is back, "
-        + "that it is held still")]
+    [Fact(DisplayName = "An actor in a partitioned process should receive Suspended, and Resumed when the partition heals")]
     public async Task An_actor_should_be_told_of_a_suspension()
     {
-        // Suspended after half of it; the other half is for a busy machine.
+        // The lock is suspended after half of the TTL. The other half is a margin for a busy machine.
         var process = owners.Cluster.Outsider("akka.consensus.client.session-ttl = 20s");
         var probe = new OwnerProbe(process);
         var granted = await probe.AcquireAsync("actor/suspended");
@@ -200,7 +196,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
         Assert.Equal(granted.Token, (await probe.ToldAsync<LockBroker.Resumed>()).Token);
     }
 
-    [Fact(DisplayName = "An actor of another ActorSystem should be refused, and told to ask the broker of its own")]
+    [Fact(DisplayName = "An actor of another ActorSystem should be refused, and be directed to its own broker")]
     public async Task An_actor_of_another_system_should_be_refused()
     {
         var remote = await owners.Cluster.Node(0)
@@ -213,7 +209,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
         Assert.Empty(await owners.EventsOfAsync("actor/remote"));
     }
 
-    [Fact(DisplayName = "An Ask should be refused, and a name that cannot be used: with the reason")]
+    [Fact(DisplayName = "An Ask, an invalid name and an overlong release message should each fail with the reason")]
     public async Task What_cannot_be_done_should_fail_with_the_reason()
     {
         var asked = await owners.First.Broker.Ask<LockBroker.Failed>(new LockBroker.Acquire("actor/ask"), Patience);

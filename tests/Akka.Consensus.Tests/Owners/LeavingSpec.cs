@@ -7,18 +7,17 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Owners;
 
-/// <summary>What becomes of the locks of a process that stops, in order or not.</summary>
+/// <summary>What happens to the locks of a process that stops, gracefully or not.</summary>
 [Collection(OwnersCluster.Name)]
 public sealed class LeavingSpec(OwnersCluster owners)
 {
     private const string LongSession = "akka.consensus.client.session-ttl = 10m\n";
 
-    [Fact(DisplayName = "A process outside the cluster that is shut down in order should free its locks by then, not when its session "
-        + "expires")]
+    [Fact(DisplayName = "An outside process should release its locks during a graceful shutdown, not when its session expires")]
     public async Task A_process_outside_should_free_its_locks() =>
         await LeaveAsync(owners.Cluster.Outsider(LongSession), "leaving/outside");
 
-    [Fact(DisplayName = "A member of the cluster that is shut down in order should free its locks by then, not when its session expires")]
+    [Fact(DisplayName = "A cluster member should release its locks during a graceful shutdown, not when its session expires")]
     public async Task A_member_should_free_its_locks()
     {
         var member = owners.Cluster.Member(LongSession);
@@ -29,7 +28,7 @@ public sealed class LeavingSpec(OwnersCluster owners)
         await LeaveAsync(member, "leaving/member");
     }
 
-    [Fact(DisplayName = "What has to be handed over while a process leaves the cluster should have its lock until then")]
+    [Fact(DisplayName = "A leaving process should keep its locks through the hand-over phases of the shutdown")]
     public async Task What_has_to_be_handed_over_should_have_its_lock()
     {
         var process = owners.Cluster.Outsider(LongSession);
@@ -50,7 +49,7 @@ public sealed class LeavingSpec(OwnersCluster owners)
         Assert.Equal([LockState.Held, LockState.Held, LockState.Lost], states);
     }
 
-    [Fact(DisplayName = "A process that is cut off should be shut down all the same: its farewell takes no longer than leave-timeout")]
+    [Fact(DisplayName = "A partitioned process should still shut down, after waiting at most leave-timeout")]
     public async Task A_process_that_is_cut_off_should_be_shut_down()
     {
         var process = owners.Cluster.Outsider(LongSession + """
@@ -65,7 +64,7 @@ public sealed class LeavingSpec(OwnersCluster owners)
         Assert.Equal(LockState.Lost, held.State);
     }
 
-    [Fact(DisplayName = "A process that dies should have its locks freed by the end of its session")]
+    [Fact(DisplayName = "The locks of a crashed process should be freed when its session expires")]
     public async Task A_process_that_dies_should_have_its_locks_freed()
     {
         var process = owners.Cluster.Outsider("""
@@ -80,8 +79,7 @@ public sealed class LeavingSpec(OwnersCluster owners)
         Assert.Contains(LockEventKind.Lost, await owners.EventsOfAsync("leaving/dead"));
     }
 
-    [Fact(DisplayName = "A process that closes its session should believe to hold nothing before another gets it, though it never hears "
-        + "that it is closed")]
+    [Fact(DisplayName = "A process that closes its session should consider its locks lost before another gets them, even with no reply")]
     public async Task A_process_that_closes_should_let_go_first()
     {
         var process = owners.Cluster.Outsider(LongSession + "akka.consensus.client.request-timeout = 1s");

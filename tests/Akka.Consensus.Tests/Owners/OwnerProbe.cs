@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Owners;
 
-/// <summary>An actor that asks the broker of its ActorSystem for locks, and what it is told.</summary>
+/// <summary>An actor that requests locks from the broker of its ActorSystem and records the replies.</summary>
 internal sealed class OwnerProbe
 {
     private readonly Channel<object> _told = Channel.CreateUnbounded<object>();
@@ -19,24 +19,24 @@ internal sealed class OwnerProbe
 
     public IActorRef Ref { get; }
 
-    /// <summary>Tells the broker something, as this actor.</summary>
+    /// <summary>Sends a message to the broker, with this actor as the sender.</summary>
     public void Ask(object message) => ReplicatedLocks.Get(_system).Broker.Tell(message, Ref);
 
-    /// <summary>The next thing that it is told, which must be of this kind.</summary>
+    /// <summary>Returns the next reply, which must be of this type.</summary>
     public async Task<T> ToldAsync<T>()
     {
         using var patience = new CancellationTokenSource(Patience);
         return Assert.IsType<T>(await _told.Reader.ReadAsync(patience.Token));
     }
 
-    /// <summary>Asks for a lock, and is told that it has it.</summary>
+    /// <summary>Requests a lock and expects it to be granted.</summary>
     public Task<LockBroker.Granted> AcquireAsync(string name, LockOptions? options = null)
     {
         Ask(new LockBroker.Acquire(name, options));
         return ToldAsync<LockBroker.Granted>();
     }
 
-    /// <summary>Asks for a lock, and has it in the end, whether it has to wait or not.</summary>
+    /// <summary>Requests a lock and waits until it is granted, whether or not it is queued first.</summary>
     public async Task AcquireUntilGrantedAsync(string name)
     {
         Ask(new LockBroker.Acquire(name));

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Owners;
 
-/// <summary>One cluster for all specs of those who own something in it: its processes can be cut off.</summary>
+/// <summary>One cluster for all specs of lock owners. Its processes can be cut off.</summary>
 public sealed class OwnersCluster : IAsyncLifetime
 {
     public const string Name = "owners";
@@ -22,18 +22,18 @@ public sealed class OwnersCluster : IAsyncLifetime
 
     public Task DisposeAsync() => Cluster.DisposeAsync();
 
-    /// <summary>What happened to a lock, in order.</summary>
+    /// <summary>The events of a lock, in order.</summary>
     public async Task<IReadOnlyList<LockEventKind>> EventsOfAsync(string name) =>
         [.. (await First.ListEventsAsync(name: name)).Events.Select(e => e.Kind)];
 
-    /// <summary>Waits until so many wait for a lock.</summary>
+    /// <summary>Waits until a lock has the given number of waiters.</summary>
     public Task WaitingAsync(string name, int count) => First.UntilWaitingAsync(name, count);
 
-    /// <summary>Nothing reaches the process, or nothing leaves it, or neither.</summary>
+    /// <summary>Drops the inbound traffic of a process, its outbound traffic, or both.</summary>
     public Task CutAsync(ActorSystem process, ThrottleTransportAdapter.Direction direction = ThrottleTransportAdapter.Direction.Both) =>
         Cluster.SetThrottleAsync(process, direction, Blackhole.Instance);
 
-    /// <summary>Everything passes again.</summary>
+    /// <summary>Restores all traffic of a process.</summary>
     public Task HealAsync(ActorSystem process) =>
         Cluster.SetThrottleAsync(process, ThrottleTransportAdapter.Direction.Both, Unthrottled.Instance);
 }

@@ -7,7 +7,7 @@ namespace Akka.Consensus.Tests.Postgres;
 /// <summary>How a voter's PostgreSQL database is reached.</summary>
 public sealed class PostgresDatabaseSpec
 {
-    [Theory(DisplayName = "A connection string that cannot be used should be refused, and not be repeated")]
+    [Theory(DisplayName = "An invalid connection string should be rejected, and the error should not repeat it")]
     [InlineData("Database=voter1;Password=secret", "Host")]
     [InlineData("Host=db;Password=secret", "Database")]
     [InlineData("Host=db1,db2;Database=voter1;Password=secret", "several hosts")]
@@ -21,7 +21,7 @@ public sealed class PostgresDatabaseSpec
         Assert.DoesNotContain("secret", refusal.ToString(), StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A connection's own options should be kept beside ours, and the password stay out of the name")]
+    [Fact(DisplayName = "A connection string's own options should be kept next to ours, and the name should not contain the password")]
     public void A_connections_own_options_should_be_kept()
     {
         var database = PostgresDatabase.Parse("Host=db;Database=voter1;Username=u;Password=secret;Options=-c statement_timeout=5s");

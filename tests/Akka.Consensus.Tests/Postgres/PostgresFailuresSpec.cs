@@ -5,10 +5,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Postgres;
 
-/// <summary>What PostgreSQL says of its pages is not taken for a passing failure, and nothing else is taken for damage.</summary>
+/// <summary>PostgreSQL's reports of corrupt pages are classified as damage, and no other failure is.</summary>
 public sealed class PostgresFailuresSpec
 {
-    [Theory(DisplayName = "A failure of PostgreSQL should be taken for damage only if a page is not what was written")]
+    [Theory(DisplayName = "A PostgreSQL failure should be classified as damage only if it reports a corrupt page")]
     [InlineData("XX001", true)]
     [InlineData("XX002", true)]
     [InlineData("23505", false)]

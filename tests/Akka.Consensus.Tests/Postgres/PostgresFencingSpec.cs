@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Postgres;
 
-/// <summary>The guard in SQL, on PostgreSQL.</summary>
+/// <summary>The SQL fencing guard, on PostgreSQL.</summary>
 [Collection(PostgresVoters.Name)]
 public sealed class PostgresFencingSpec : IAsyncLifetime
 {
@@ -27,7 +27,7 @@ public sealed class PostgresFencingSpec : IAsyncLifetime
         _source = NpgsqlDataSource.Create(server.ConnectionTo(_database));
     }
 
-    [Fact(DisplayName = "On PostgreSQL the guard should accept exactly the tokens that are as new as all that were committed before")]
+    [Fact(DisplayName = "On PostgreSQL the guard should accept exactly the tokens that are at least as new as all committed ones")]
     public async Task The_guard_should_accept_what_is_as_new_as_all_committed_before()
     {
         await using var connection = await _source.OpenConnectionAsync();
@@ -51,8 +51,7 @@ public sealed class PostgresFencingSpec : IAsyncLifetime
         }, iter: 30, threads: 1);
     }
 
-    [Theory(DisplayName = "On PostgreSQL an older token beside a newer one that has not ended should wait, and pass only if that is "
-        + "rolled back")]
+    [Theory(DisplayName = "On PostgreSQL an older token should wait for a newer one's transaction, and pass only if that rolls back")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task An_older_token_should_wait_for_a_newer_one(bool newerCommits)
@@ -76,7 +75,7 @@ public sealed class PostgresFencingSpec : IAsyncLifetime
         Assert.Equal(newerCommits ? [] : [Old.Value], Written());
     }
 
-    [Fact(DisplayName = "On PostgreSQL an older token should not pass from a view of the database that was taken before the newer one")]
+    [Fact(DisplayName = "On PostgreSQL an older token should not pass in a database snapshot that predates the newer token")]
     public async Task An_older_token_should_not_pass_from_an_old_view()
     {
         await WriteAsync(new FencingToken(1));
@@ -90,7 +89,7 @@ public sealed class PostgresFencingSpec : IAsyncLifetime
         Assert.Equal(PostgresErrorCodes.SerializationFailure, refusal.SqlState);
     }
 
-    [Fact(DisplayName = "On PostgreSQL writers at once, each on its own connection, should write in the order of their tokens")]
+    [Fact(DisplayName = "On PostgreSQL concurrent writers on separate connections should write in token order")]
     public async Task Writers_at_once_should_write_in_the_order_of_their_tokens()
     {
         const int Writers = 4;
@@ -129,7 +128,7 @@ public sealed class PostgresFencingSpec : IAsyncLifetime
 
     public async Task DisposeAsync() => await _source.DisposeAsync();
 
-    /// <summary>What an application does under a lock: asks the guard and writes, in one transaction.</summary>
+    /// <summary>Does what an application does under a lock: checks the token and writes, in one transaction.</summary>
     private async Task WriteAsync(FencingToken token)
     {
         await using var connection = await _source.OpenConnectionAsync();
@@ -140,7 +139,7 @@ public sealed class PostgresFencingSpec : IAsyncLifetime
         await transaction.CommitAsync();
     }
 
-    /// <summary>The tokens of what was written, in the order of the writes: the guard lets one at a time.</summary>
+    /// <summary>The tokens of the writes, in write order. The guard admits one writer at a time.</summary>
     private List<long> Written() =>
         [.. (long[])_server.Execute(_database, "SELECT coalesce(array_agg(token ORDER BY number), '{}') FROM writes")!];
 }

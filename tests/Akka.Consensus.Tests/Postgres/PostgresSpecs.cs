@@ -9,7 +9,7 @@ public sealed class PostgresSpecs : ICollectionFixture<PostgresServer>
     public const string Name = "PostgreSQL";
 }
 
-/// <summary>The specs of voters and guards that use databases, which share another.</summary>
+/// <summary>The specs of voters and guards that use databases, which share a second server.</summary>
 [CollectionDefinition(Name)]
 public sealed class PostgresVoters : ICollectionFixture<PostgresServer>
 {

@@ -17,8 +17,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly string _database = server.CreateDatabase();
 
-    [Fact(DisplayName = "A process that is cut off from the database should have stopped to vote and to answer before another one votes "
-        + "in its place")]
+    [Fact(DisplayName = "A process that is cut off from the database should stop voting and responding before another replaces it")]
     [Trait("Campaign", "yes")]
     public async Task A_process_that_is_cut_off_should_have_stopped()
     {
@@ -45,8 +44,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
         Assert.False(next.Consensus.Failed.IsCompleted);
     }
 
-    [Fact(DisplayName = "A process whose database is away should not answer after a while, and answer again when it is back and nobody "
-        + "has taken it over")]
+    [Fact(DisplayName = "A hold on an unreachable database should lapse, and be confirmed again if no other process has taken over")]
     public async Task A_process_whose_database_is_away_should_not_answer()
     {
         await using var proxy = new TcpProxy(server.Port);
@@ -62,7 +60,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
         Assert.False(store.Hold.Taken.IsCompleted);
     }
 
-    [Fact(DisplayName = "A process should wait before it reads a database that was not given back, and not after one that was")]
+    [Fact(DisplayName = "A process should wait before it reads a database only if the previous holder did not release it")]
     public void A_process_should_wait_for_a_database_that_was_not_given_back()
     {
         using (var first = PostgresStore.Open(Settings("first", server.Port)))
@@ -80,7 +78,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
         Assert.True(JournalHold.TakeOverWait > JournalHold.Validity);
     }
 
-    [Fact(DisplayName = "A process should stop as soon as another one is written down as the holder of its database")]
+    [Fact(DisplayName = "A process should stop as soon as another one is recorded as the holder of its database")]
     public async Task A_process_should_stop_when_another_one_is_the_holder()
     {
         using var store = PostgresStore.Open(Settings("first", server.Port));
@@ -94,7 +92,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
     [Fact(DisplayName = "A process that was replaced should write neither a row nor a snapshot, whether or not it has noticed")]
     public async Task A_process_that_was_replaced_should_write_nothing()
     {
-        // Only the plugins: a voter would stop its roles as soon as it notices.
+        // Starts only the plugins, because a voter would stop its roles as soon as it notices.
         var system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
             akka { loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }
             akka.consensus { node-id = node-1, data-dir = "{{_folder}}" }
@@ -148,7 +146,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
     private JournalSettings Settings(string name, int port) =>
         new(JournalSettings.PostgreSql, server.ConnectionTo(_database, port), Path.Combine(_folder, name), "default/node-1");
 
-    /// <summary>What the server does half a minute after it last heard of a machine.</summary>
+    /// <summary>Ends the database sessions, as the server does 30 seconds after it last heard from a machine.</summary>
     private void EndSessions() => server.Execute(_database,
         "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()");
 

@@ -13,7 +13,7 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly string _database = server.CreateDatabase();
 
-    [Fact(DisplayName = "A voter should keep its rows and snapshots in the database, drop what is old, and go on in its next life")]
+    [Fact(DisplayName = "A voter should store its rows and snapshots in the database, delete old rows, and continue after a restart")]
     public async Task A_voter_should_go_on_in_its_next_life()
     {
         long first;
@@ -51,7 +51,7 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
         Assert.Contains($"'{server.NameOf(_database)}' is damaged: row 2 of 'default-acceptor'", reason, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A voter should outlive the end of the server's sessions, and still have the database to itself")]
+    [Fact(DisplayName = "A voter should survive the loss of its database sessions and still hold the database exclusively")]
     [Trait("Campaign", "yes")]
     public async Task A_voter_should_outlive_the_end_of_its_sessions()
     {
@@ -67,7 +67,7 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
         Assert.Contains("in use by another process", Refusal(), StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A voter whose database another process has taken should vote no more")]
+    [Fact(DisplayName = "A voter whose database another process has taken should stop voting")]
     public async Task A_voter_whose_database_was_taken_should_vote_no_more()
     {
         await using var voter = Voter();
@@ -76,7 +76,7 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
         await using var thief = new NpgsqlConnection(server.ConnectionTo(_database) + ";Pooling=false");
         thief.Open();
         await using var take = new NpgsqlCommand("SELECT pg_advisory_lock(1097548659)", thief);
-        var taken = take.ExecuteNonQueryAsync(); // stands in line: it is the next to have the lock
+        var taken = take.ExecuteNonQueryAsync(); // waits in the queue, so it gets the lock next
         await WaitForAsync("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted");
 
         server.Execute(_database, $"SELECT pg_terminate_backend(pid) {Holders}");
@@ -102,7 +102,7 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
         using var again = PostgresStore.Open(Settings());
     }
 
-    [Fact(DisplayName = "A database that was emptied, or lacks its unique index, should be refused")]
+    [Fact(DisplayName = "A database that has lost rows or lacks its unique index should be refused")]
     public async Task A_database_that_was_emptied_should_be_refused()
     {
         await using (var voter = Voter())
@@ -135,7 +135,7 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
         Assert.Equal("on", show.ExecuteScalar());
     }
 
-    [Theory(DisplayName = "What the server says at the start should be explained, without a password")]
+    [Theory(DisplayName = "A connection error at startup should be explained without revealing the password")]
     [InlineData("Database=absent", "Make the database")]
     [InlineData("Port=1", "Check that the server runs")]
     [InlineData("Host=nowhere.invalid", "Check that the server runs")]
@@ -157,7 +157,7 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
     private JournalSettings Settings(string? database = null) =>
         new(JournalSettings.PostgreSql, server.ConnectionTo(database ?? _database), _folder, "default/node-1");
 
-    /// <summary>What a second process is told; it has a data directory of its own, unless the first one has ended.</summary>
+    /// <summary>Returns the error that a second process gets. It has its own data directory, unless the first process has ended.</summary>
     private string Refusal(JournalSettings? settings = null)
     {
         var isTaken = server.Execute(_database, $"SELECT count(*) {Holders}") is > 0L;

@@ -11,7 +11,7 @@ public sealed class ConsensusRegisterSpec(TestCluster cluster) : IClassFixture<T
 
     private IConsensusRegister Third => ConsensusRegister.Get(cluster.Node(2));
 
-    [Fact(DisplayName = "A register should keep the value that was decided first, and give it to whoever decides later, on every node")]
+    [Fact(DisplayName = "A register should keep the first decided value, and return it to later proposers on every node")]
     public async Task A_register_should_keep_the_value_that_was_decided_first()
     {
         Assert.Equal("blue", await First.DecideAsync("colour", "blue"));
@@ -32,7 +32,7 @@ public sealed class ConsensusRegisterSpec(TestCluster cluster) : IClassFixture<T
         Assert.Equal("shut", await Second.ReadTextAsync("open"));
     }
 
-    [Fact(DisplayName = "Many who decide at once, on all nodes, should all get one value, which one of them proposed")]
+    [Fact(DisplayName = "Concurrent proposers on all nodes should get the same value, which one of them proposed")]
     public async Task Many_who_decide_at_once_should_all_get_one_value()
     {
         foreach (var round in Enumerable.Range(0, 20))
@@ -45,7 +45,7 @@ public sealed class ConsensusRegisterSpec(TestCluster cluster) : IClassFixture<T
         }
     }
 
-    [Fact(DisplayName = "A thousand registers decided at once should each keep their value, as bytes too")]
+    [Fact(DisplayName = "A thousand concurrently decided registers should each keep their binary value")]
     public async Task A_thousand_registers_should_each_keep_their_value()
     {
         var bytes = await Task.WhenAll(Enumerable.Range(0, 1000).Select(i => First.DecideAsync($"many/{i}", BitConverter.GetBytes(i))));
@@ -55,7 +55,7 @@ public sealed class ConsensusRegisterSpec(TestCluster cluster) : IClassFixture<T
         Assert.Equal(999, BitConverter.ToInt32((await Second.ReadAsync("many/999"))!.Value.Span));
     }
 
-    [Fact(DisplayName = "A value may have 16 KiB, and a hundred of them may be decided at once; a larger one should be refused")]
+    [Fact(DisplayName = "A hundred 16 KiB values should be decided concurrently, and a larger value should be rejected")]
     public async Task A_value_may_have_16_KiB()
     {
         var largest = new byte[16 * 1024];
@@ -67,7 +67,7 @@ public sealed class ConsensusRegisterSpec(TestCluster cluster) : IClassFixture<T
         Assert.Contains("at most 16384", refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A name that a register cannot have should be refused")]
+    [Fact(DisplayName = "An invalid register name should be rejected")]
     public async Task A_name_that_a_register_cannot_have_should_be_refused()
     {
         foreach (var name in new[] { "", "\ud800", new string('x', 513) })

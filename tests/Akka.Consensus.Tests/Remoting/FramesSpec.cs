@@ -4,12 +4,12 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Remoting;
 
-/// <summary>Frames in a stream of bytes, however it is cut.</summary>
+/// <summary>Frames in a byte stream, however the stream is split.</summary>
 public sealed class FramesSpec
 {
     private const int Max = 200_000;
 
-    [Theory(DisplayName = "What was written should be read, in whatever pieces it comes")]
+    [Theory(DisplayName = "Written frames should be read back, in whatever chunks they arrive")]
     [InlineData(1)]
     [InlineData(3)]
     [InlineData(65_536)]
@@ -38,7 +38,7 @@ public sealed class FramesSpec
         Assert.Equal(frames, read);
     }
 
-    [Theory(DisplayName = "A length that no frame has should be refused before any room is made for it")]
+    [Theory(DisplayName = "An invalid frame length should be rejected before any memory is allocated for it")]
     [InlineData(-1)]
     [InlineData(int.MinValue)]
     [InlineData(Max + 1)]

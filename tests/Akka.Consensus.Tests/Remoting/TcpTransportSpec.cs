@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Remoting;
 
-/// <summary>Remoting over connections that have threads of their own.</summary>
+/// <summary>Remoting over connections with dedicated threads.</summary>
 public sealed class TcpTransportSpec : IAsyncLifetime
 {
     private const string Ours = "akka.remote.dot-netty.tcp.transport-class = \"Akka.Consensus.Remoting.TcpTransport, Akka.Consensus\"\n";
@@ -24,7 +24,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
             await system.Terminate();
     }
 
-    [Theory(DisplayName = "Messages should come through in order, small ones and large ones, with Akka's own transport at either end too")]
+    [Theory(DisplayName = "Small and large messages should arrive in order, also with Akka's own transport at either end")]
     [InlineData(Ours, Ours)]
     [InlineData(Ours, Akkas)]
     [InlineData(Akkas, Ours)]
@@ -44,7 +44,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
         Assert.Equal(sent, received);
     }
 
-    [Fact(DisplayName = "A system that has ended and comes back at its address should be reached again")]
+    [Fact(DisplayName = "A system that restarts at the same address should be reachable again")]
     public async Task A_system_that_comes_back_should_be_reached_again()
     {
         var (here, there) = (Start(Ours), Start(Ours));
@@ -61,7 +61,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
             patience.Token.ThrowIfCancellationRequested();
     }
 
-    [Fact(DisplayName = "Who speaks something else should be cut off, with one line of the log, and nobody be the worse for it")]
+    [Fact(DisplayName = "A peer that speaks another protocol should be disconnected with a warning, and other peers not be affected")]
     public async Task Who_speaks_something_else_should_be_cut_off()
     {
         var (here, there) = (Start(Ours), Start(Ours));
@@ -77,7 +77,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
         await there.ActorSelection($"{AddressOf(here)}/system").ResolveOne(Patience);
     }
 
-    [Fact(DisplayName = "A port that is taken should be said")]
+    [Fact(DisplayName = "A port that is in use should be named in the error")]
     public void A_port_that_is_taken_should_be_said()
     {
         var port = AddressOf(Start(Ours)).Port!.Value;
@@ -87,7 +87,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
         Assert.Contains($"127.0.0.1:{port}", failure.ToString(), StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A connection whose other side takes nothing should break after a while: the kernel alone would keep it for ever")]
+    [Fact(DisplayName = "A connection whose peer reads nothing should time out, although the kernel by default would keep it forever")]
     public async Task A_connection_whose_other_side_takes_nothing_should_break()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
@@ -122,7 +122,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
 
         while (!connection.Ended.Task.IsCompleted)
         {
-            // As Akka does: it writes until it is refused, and tries again later.
+            // Like Akka: write until a write is refused, and retry later.
             while (connection.Write(frame))
                 patience.Token.ThrowIfCancellationRequested();
             await slow.ReceiveAsync(new byte[16 * 1024], patience.Token);
@@ -132,7 +132,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
         await transport.Shutdown();
     }
 
-    [Fact(DisplayName = "Of too many connections that are not established, the oldest should be closed")]
+    [Fact(DisplayName = "With too many pending connections, the oldest should be closed")]
     public void The_oldest_pending_connection_should_make_room()
     {
         var alarm = new Akka.Consensus.Threads.TimerThread("alarm", _ => { });

@@ -7,10 +7,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Replication;
 
-/// <summary>What cannot be done is refused in one clear line, and loses nothing.</summary>
+/// <summary>Invalid input is rejected with a clear one-line message, and no data is lost.</summary>
 public sealed class BadInputSpec
 {
-    [Theory(DisplayName = "A configuration that cannot be used should be refused by name")]
+    [Theory(DisplayName = "An invalid configuration should be rejected with an error that names the setting")]
     [InlineData("accounts { strategy = raft }", "strategy must be one of paxos, master-slave")]
     [InlineData("accounts { }", "strategy must be one of")]
     [InlineData("accounts { strategy = paxos, copies = 3 }", "copies is not a setting")]
@@ -54,7 +54,7 @@ public sealed class BadInputSpec
         Assert.Equal(16 * 1024, (await cluster[1].GetAsync(longest, timeout: Patience)).Value.Length);
     }
 
-    [Fact(DisplayName = "What a strategy does not offer should be refused with the reason")]
+    [Fact(DisplayName = "An operation that a strategy does not support should be rejected with the reason")]
     public async Task What_is_not_offered_should_be_refused()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = multi-master");
@@ -80,7 +80,7 @@ public sealed class BadInputSpec
         Assert.True((await cluster[0].CompareAndSetAsync("ada", default, version, Patience)).IsWritten);
     }
 
-    [Fact(DisplayName = "A node with another strategy should say so, and stop nobody else")]
+    [Fact(DisplayName = "A node with a different strategy should report the mismatch and not affect the other nodes")]
     public async Task A_node_with_another_strategy_should_say_so()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = master-slave");

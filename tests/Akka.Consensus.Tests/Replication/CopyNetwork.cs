@@ -4,7 +4,8 @@ using Akka.Consensus.Replication.Wire;
 namespace Akka.Consensus.Tests.Replication;
 
 /// <summary>
-/// Three copies of a map in memory, under a seed: messages are lost, doubled and overtaken, and crashes lose what was not yet durable.
+/// Three in-memory copies of a map, driven by a seed. Messages are lost, duplicated and reordered, and a crash loses the writes that are
+/// not yet durable.
 /// </summary>
 internal sealed class CopyNetwork
 {
@@ -25,7 +26,7 @@ internal sealed class CopyNetwork
     /// <summary>The acknowledged writes.</summary>
     public List<(string Key, long Version)> Acknowledged { get; } = [];
 
-    /// <summary>What the nodes have.</summary>
+    /// <summary>The data of each node.</summary>
     public IReadOnlyList<CopyData> Data => [.. _nodes.Select(n => n.Role.Data)];
 
     /// <summary>Whether all nodes have the same map, and one of them serves.</summary>
@@ -37,8 +38,8 @@ internal sealed class CopyNetwork
         + $"{string.Join(",", n.Role.Data.Epochs.Select(e => $"{e.Number:x}@{e.After:x}"))}{(n.Role.Serves ? " serves" : "")}, "
         + $"knows {n.Role.Data.Latest.Number:x}"));
 
-    /// <summary>Does something by chance.</summary>
-    /// <param name="faults">How many of a hundred steps are faults, or an operator's.</param>
+    /// <summary>Performs one random step.</summary>
+    /// <param name="faults">The percentage of steps that are faults or operator actions.</param>
     public void Step(int faults)
     {
         var node = _nodes[_random.Next(_nodes.Length)];
@@ -67,7 +68,7 @@ internal sealed class CopyNetwork
         }
     }
 
-    /// <summary>An operator promotes the copy that is furthest, if none serves.</summary>
+    /// <summary>Acts as an operator: promotes the most advanced copy if none serves.</summary>
     public void Repair()
     {
         if (!_nodes.Any(n => n.Role.Serves) && _nodes.Any(n => n.Role.Data.IsFormed))

@@ -2,10 +2,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Replication;
 
-/// <summary>Copies that one node at a time serves, under many seeds of faults.</summary>
+/// <summary>Copies of which one node serves at a time, under many random fault schedules.</summary>
 public abstract class CopyRoleSpec(int seeds)
 {
-    [Theory(DisplayName = "After any faults the copies should be equal, and what was acknowledged be there or be listed")]
+    [Theory(DisplayName = "After any faults the copies should be equal, and each acknowledged write be present or listed as discarded")]
     [InlineData(false)]
     [InlineData(true)]
     public void Copies_should_be_equal_after_any_faults(bool hasBackups)
@@ -31,7 +31,7 @@ public abstract class CopyRoleSpec(int seeds)
             }
         }
 
-        // Otherwise there were no faults, or nothing else.
+        // Otherwise the run had no faults, or only faults.
         Assert.InRange(discarded, seeds / 2, written - seeds / 2);
     }
 

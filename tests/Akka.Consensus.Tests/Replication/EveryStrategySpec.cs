@@ -4,10 +4,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Replication;
 
-/// <summary>What an application does with a map, whatever its strategy.</summary>
+/// <summary>The map operations that an application uses, under each strategy.</summary>
 public sealed class EveryStrategySpec
 {
-    [Theory(DisplayName = "A map should be written and read from every member, compare, and change several keys or none")]
+    [Theory(DisplayName = "A map should support reads, writes, compare-and-set and atomic multi-key writes from every member")]
     [InlineData("paxos")]
     [InlineData("master-slave")]
     [InlineData("backups")]
@@ -49,7 +49,7 @@ public sealed class EveryStrategySpec
         Assert.Equal((3, last.Version), await numbers.GetAsync("dora", timeout: patience));
     }
 
-    [Theory(DisplayName = "What a process has written, or was told of, it should find at any copy")]
+    [Theory(DisplayName = "A process should read its own writes, and those covered by a causal token, at any copy")]
     [InlineData("paxos")]
     [InlineData("master-slave")]
     public async Task What_a_client_is_told_it_should_find(string strategy)

@@ -12,12 +12,12 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Replication;
 
-/// <summary>The loss of the most important node, and what an operator does about it.</summary>
+/// <summary>The loss of the most important node, and how an operator recovers from it.</summary>
 public sealed class FailoverSpec
 {
     private static readonly TimeSpan Short = TimeSpan.FromSeconds(1);
 
-    [Fact(DisplayName = "By Paxos, a map should be written and read after the loss of any node, without an operator")]
+    [Fact(DisplayName = "With Paxos, a map should stay readable and writable after the loss of any node, without an operator")]
     public async Task Paxos_should_go_on()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = paxos");
@@ -33,7 +33,7 @@ public sealed class FailoverSpec
         }
     }
 
-    [Fact(DisplayName = "Slaves should serve reads without a master; one that is promoted takes writes, and the old master follows")]
+    [Fact(DisplayName = "Slaves should serve reads without a master, a promoted slave should take writes, and the old master follow it")]
     public async Task A_slave_should_be_promoted()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = master-slave", canBeCut: true);
@@ -61,7 +61,7 @@ public sealed class FailoverSpec
         Assert.Equal("node-2", Assert.Single(await cluster[0].ListCopiesAsync(Patience), c => c.Serves).Node);
     }
 
-    [Fact(DisplayName = "A master that has lost its disk should not serve an empty map, but get its copy from the one that is promoted")]
+    [Fact(DisplayName = "A master that has lost its disk should not serve an empty map, but get its copy from the promoted node")]
     public async Task A_master_without_memory_should_not_serve()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = master-slave");
@@ -71,7 +71,7 @@ public sealed class FailoverSpec
         cluster.StartAgain(0);
         await Assert.ThrowsAnyAsync<TimeoutException>(() => cluster[0].GetAsync("ada", timeout: Short));
 
-        // A promotion is sent once, and the node that has started again may not reach the others yet.
+        // A promotion is sent only once, and the restarted node may not reach the others yet.
         await UntilAsync(async () => (await cluster[0].ListCopiesAsync()).All(c => c.Node == "node-1" || !c.IsSilent));
         await Assert.ThrowsAsync<InvalidOperationException>(() => cluster[0].PromoteAsync("node-1", Patience));
         await cluster[0].PromoteAsync("node-3", Patience);
@@ -80,7 +80,7 @@ public sealed class FailoverSpec
         Assert.Empty(await cluster[0].ListDiscardedAsync(Patience));
     }
 
-    [Fact(DisplayName = "After the loss of the serving node's disk, an operator should restore the last backup")]
+    [Fact(DisplayName = "After the serving node loses its disk, an operator should be able to restore the last backup")]
     public async Task The_last_backup_should_be_restored()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = backups, backup-interval = 200ms");
@@ -101,7 +101,7 @@ public sealed class FailoverSpec
             (await cluster[1].ListCopiesAsync()).Select(c => (c.IsSilent, c.Position)).Distinct().Count() == 1);
     }
 
-    [Fact(DisplayName = "Both sides of a partition should take writes; then all are equal, and what lost is listed")]
+    [Fact(DisplayName = "Both sides of a partition should accept writes, then converge and list the discarded writes")]
     public async Task Both_sides_should_take_writes()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = multi-master", canBeCut: true);
@@ -109,7 +109,7 @@ public sealed class FailoverSpec
         for (var node = 1; node < 3; node++)
             await MapCluster.UntilReadAsync(cluster[node], "ada", "before");
 
-        // A write that has timed out must not lead the node away from its own copy.
+        // A write that timed out must not make the node switch away from its own copy.
         using (cluster.HoldJournal(0))
             await Assert.ThrowsAsync<OutcomeUnknownException>(() => cluster[0].PutAsync("slow", default, Short / 10));
 
@@ -177,7 +177,7 @@ public sealed class FailoverSpec
         await map.PutAsync("ada", "60");
     }
 
-    [Theory(DisplayName = "What was acknowledged should still be there when all nodes were killed")]
+    [Theory(DisplayName = "Acknowledged writes should survive when all nodes are killed")]
     [InlineData("paxos")]
     [InlineData("master-slave")]
     [InlineData("backups")]
@@ -199,7 +199,7 @@ public sealed class FailoverSpec
             await MapCluster.UntilReadAsync(cluster[0], $"account-{i}", $"{i}");
     }
 
-    [Theory(DisplayName = "Without one copy, atomic commit should refuse writes, and serve the latest value")]
+    [Theory(DisplayName = "With one copy down, atomic commit should refuse writes and serve the latest value")]
     [InlineData("two-phase")]
     [InlineData("paxos-commit")]
     public async Task Without_one_copy_writes_should_be_refused(string strategy)
@@ -251,7 +251,7 @@ public sealed class FailoverSpec
         Assert.False(Positions.Contains([.. epochs], Positions.Next(130, 70), 71));
     }
 
-    [Fact(DisplayName = "With several masters, an old value that a checkpoint has stored late should not undo a write")]
+    [Fact(DisplayName = "With several masters, an old value that a checkpoint stored late should not undo a write")]
     public async Task An_old_value_should_not_undo_a_write()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = multi-master", voters: 1);
@@ -288,7 +288,7 @@ public sealed class FailoverSpec
             await MapCluster.UntilReadAsync(cluster[0], $"account-{i}", "109");
     }
 
-    [Fact(DisplayName = "The journal of a backup should be cut after a few copies of a map with many keys")]
+    [Fact(DisplayName = "The journal of a backup should be trimmed after a few copies of a map with many keys")]
     public async Task The_journal_of_a_backup_should_not_grow()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = backups, backup-interval = 10ms", voters: 2);

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Replication;
 
-/// <summary>With atomic commit, a copy that has lost its journal must not pass for one that has seen no write.</summary>
+/// <summary>With atomic commit, a copy that has lost its journal must not be mistaken for one that has seen no write.</summary>
 public sealed class LostDiskSpec : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
@@ -32,14 +32,14 @@ public sealed class LostDiskSpec : IDisposable
         cluster.Copy(1).Tell(new Packet(peer, new NeedDecision(earlier)).Local());
         cluster.Copy(1).Tell(new Packet(new RoleAddress(Role.Coordinator, "node-1"), new Prepare(byPaxos, Operation.None)).Local());
 
-        // An answer to either would have been stored before this refusal, which is the only event.
+        // A response to either message would have been stored before this refusal, which is the only event.
         var write = AtomicCommit.Get(cluster.System(1)).Begin(new TransactionOptions { Protocol = CommitProtocol.TwoPhase });
         write.Enlist(await cluster.Copy(1).ResolveOne(Patience), WriteOf("ada"));
         Assert.Matches("may have lost its disk", Assert.IsType<Aborted>(await write.CommitAsync(Patience)).Reason);
         Assert.Equal(1, cluster.CountEvents(1));
     }
 
-    [Fact(DisplayName = "A copy that is in doubt about the first write should not say that it is empty")]
+    [Fact(DisplayName = "A copy that is in doubt about the first write should not report that it is empty")]
     public async Task A_copy_in_doubt_should_not_say_that_it_is_empty()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = two-phase", voters: 1);

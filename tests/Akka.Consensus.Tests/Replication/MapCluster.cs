@@ -11,24 +11,24 @@ namespace Akka.Consensus.Tests.Replication;
 /// <summary>Three voters with a map "accounts", and journals on disk.</summary>
 public sealed class MapCluster : IAsyncDisposable
 {
-    /// <summary>The name of the actor of a copy, below <c>/system</c>.</summary>
+    /// <summary>The name of a copy's actor, under <c>/system</c>.</summary>
     public const string CopyName = "consensus-map-accounts";
 
     private readonly TestCluster _cluster;
 
     private MapCluster(TestCluster cluster) => _cluster = cluster;
 
-    /// <summary>The map as a voter has it.</summary>
+    /// <summary>The map of a voter.</summary>
     public IReplicatedMap this[int node] => MapOf(System(node));
 
-    /// <summary>A voter.</summary>
+    /// <summary>The ActorSystem of a voter.</summary>
     public ActorSystem System(int node) => _cluster.Node(node);
 
     /// <summary>Starts a cluster.</summary>
     /// <param name="map">The settings of the map.</param>
     /// <param name="canBeCut">Whether nodes can be cut off.</param>
-    /// <param name="voters">How many voters, if they cannot be cut off.</param>
-    /// <param name="further">Further settings below <c>akka.consensus</c>.</param>
+    /// <param name="voters">The number of voters, if they cannot be cut off.</param>
+    /// <param name="further">Additional settings under <c>akka.consensus</c>.</param>
     /// <param name="config">Other configuration, if the nodes cannot be cut off.</param>
     public static async Task<MapCluster> StartAsync(string map, bool canBeCut = false, int voters = 3, string further = "",
         Config? config = null)
@@ -42,21 +42,21 @@ public sealed class MapCluster : IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>The map as a process has it.</summary>
+    /// <summary>The map of a process.</summary>
     public static IReplicatedMap MapOf(ActorSystem system) => ReplicatedMaps.Get(system).Get("accounts");
 
     /// <summary>The map of a new member of the cluster, which has no copy.</summary>
     public IReplicatedMap Member(string map) => MapOf(_cluster.Member($"akka.consensus {{ {SettingsOf(map)} }}"));
 
-    /// <summary>Ends a node without a word to the others.</summary>
-    /// <param name="node">Which.</param>
+    /// <summary>Stops a node without notifying the others.</summary>
+    /// <param name="node">The index of the node.</param>
     /// <param name="losesMaps">Whether its disk loses the journal of the maps.</param>
     public async Task StopAsync(int node, bool losesMaps = false)
     {
         await _cluster.StopAsync(node);
         if (!losesMaps)
             return;
-        SqliteConnection.ClearAllPools(); // this process would go on with the deleted file
+        SqliteConnection.ClearAllPools(); // otherwise this process would keep using the deleted file
         foreach (var file in Directory.GetFiles(_cluster.DataOf(node), "maps.db*"))
             File.Delete(file);
     }
@@ -71,7 +71,7 @@ public sealed class MapCluster : IAsyncDisposable
     /// <summary>The actor of a node's copy.</summary>
     public ActorSelection Copy(int node) => System(node).ActorSelection($"/system/{CopyName}");
 
-    /// <summary>Reads a key at one copy, as soon as that has started.</summary>
+    /// <summary>Reads a key at one copy, as soon as that copy has started.</summary>
     internal async Task<MapMessage> AskCopyAsync(int node, string key)
     {
         MapMessage answer = new();
@@ -83,10 +83,10 @@ public sealed class MapCluster : IAsyncDisposable
         return answer;
     }
 
-    /// <summary>Whether the journal of a node's maps has lost its first event.</summary>
+    /// <summary>Whether the first event has been deleted from a node's map journal.</summary>
     public bool IsTrimmed(int node) => Execute(node, "SELECT min(sequence_number) FROM journal WHERE deleted = 0") is > 1L;
 
-    /// <summary>How many events the journal of a node's maps has.</summary>
+    /// <summary>The number of events in a node's map journal.</summary>
     public long CountEvents(int node) => (long)Execute(node, "SELECT count(*) FROM journal WHERE deleted = 0")!;
 
     /// <summary>Runs a statement on the journal of a node's maps.</summary>
@@ -99,7 +99,7 @@ public sealed class MapCluster : IAsyncDisposable
         return command.ExecuteScalar();
     }
 
-    /// <summary>Nothing can be written to the journal of a node's maps until this is disposed of.</summary>
+    /// <summary>Blocks writes to a node's map journal until the result is disposed.</summary>
     public IDisposable HoldJournal(int node)
     {
         var connection = new SqliteConnection($"Data Source={Path.Combine(_cluster.DataOf(node), "maps.db")};Pooling=false");
@@ -118,21 +118,21 @@ public sealed class MapCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
-    /// <summary>By Paxos: waits until the copy of a node has what somebody has seen.</summary>
+    /// <summary>For Paxos: waits until a node's copy has applied the log up to a causal token.</summary>
     public Task UntilAppliedAsync(int node, CausalToken seen) => _cluster.UntilAppliedAsync(node, seen);
 
-    /// <summary>With one master: waits until every copy says that it has a version.</summary>
+    /// <summary>For a single master: waits until every copy reports that it has a version.</summary>
     public static Task UntilShippedAsync(IReplicatedMap map, long version) =>
         UntilAsync(async () => (await map.ListCopiesAsync()).All(c => c.Position >= version));
 
-    /// <summary>Waits until a node reads a value: from another copy, if its own is slow or not ready.</summary>
+    /// <summary>Waits until a node reads a value. The value may come from another copy if the node's own is slow or not ready.</summary>
     public static Task UntilReadAsync(IReplicatedMap map, string key, string value) => UntilAsync(async () =>
         (await map.GetAsync(key, Consistency.Eventual, timeout: Patience)).Text() == value);
 
     private static string SettingsOf(string map) => $"maps {{ accounts {{ {map} }} }}";
 }
 
-/// <summary>Values as texts.</summary>
+/// <summary>Helpers for string values.</summary>
 internal static class Texts
 {
     public static string Text(this MapValue value) => System.Text.Encoding.UTF8.GetString(value.Value.Span);

@@ -12,8 +12,8 @@ using Xunit;
 namespace Akka.Consensus.Tests.Replication;
 
 /// <summary>
-/// What copies of maps send and store, byte by byte, as it is checked in. When a format is meant to change, run this spec with
-/// AKKA_CONSENSUS_REWRITE_FORMATS=1, which writes what there is now; then read the difference before committing it.
+/// Compares the bytes that map copies send and store with the checked-in bytes. To change a format on purpose, run this spec with
+/// AKKA_CONSENSUS_REWRITE_FORMATS=1, which writes the current bytes, and review the diff before committing it.
 /// </summary>
 public sealed class MapFormatsSpec : IDisposable
 {
@@ -82,7 +82,7 @@ public sealed class MapFormatsSpec : IDisposable
 
     public void Dispose() => _system.Dispose();
 
-    [Fact(DisplayName = "What copies of maps send and store should be the bytes that are written down, and come back")]
+    [Fact(DisplayName = "The messages and events of map copies should match the checked-in bytes and round-trip")]
     public void Formats_should_be_the_bytes_that_are_written_down()
     {
         var serializer = (SerializerWithStringManifest)_system.Serialization.FindSerializerForType(typeof(MapMessage));

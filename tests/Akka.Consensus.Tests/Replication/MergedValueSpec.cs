@@ -8,7 +8,7 @@ public sealed class MergedValueSpec
 {
     private static readonly DateTimeOffset Start = new(2026, 12, 21, 0, 0, 0, TimeSpan.Zero);
 
-    [Fact(DisplayName = "The order in which copies merge should not matter, nor how often")]
+    [Fact(DisplayName = "Merging copies should be commutative, associative and idempotent")]
     public void The_order_should_not_matter()
     {
         var random = new Random(1);
@@ -31,11 +31,11 @@ public sealed class MergedValueSpec
         }
     }
 
-    [Fact(DisplayName = "A write that knew of another should replace it, and one that did not should discard it")]
+    [Fact(DisplayName = "A write should replace a write that it has seen, and discard a concurrent one")]
     public void Only_concurrent_writes_should_be_discarded()
     {
         var first = MergedValue.Of("key").Write(ByteString.CopyFromUtf8("first"), node: 0, Start);
-        var second = first.Write(ByteString.CopyFromUtf8("second"), node: 1, Start.AddHours(-1)); // by a clock that is behind
+        var second = first.Write(ByteString.CopyFromUtf8("second"), node: 1, Start.AddHours(-1)); // with a clock that is behind
         var apart = first.Write(ByteString.CopyFromUtf8("apart"), node: 2, Start.AddHours(1));
 
         Assert.Equal("second", ByteString.CopyFrom(first.Merge(second).Latest.Value.Span).ToStringUtf8());

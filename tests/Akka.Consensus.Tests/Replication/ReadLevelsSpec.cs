@@ -4,12 +4,12 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Replication;
 
-/// <summary>What a read at each level may miss, and what it must not, at a copy that is cut off from the others.</summary>
+/// <summary>What a read at each consistency level may and may not miss, at a copy that is cut off from the others.</summary>
 public sealed class ReadLevelsSpec
 {
     private static readonly TimeSpan Short = TimeSpan.FromSeconds(1);
 
-    [Theory(DisplayName = "A copy that is behind should answer those who may see that, and nobody else")]
+    [Theory(DisplayName = "A lagging copy should answer only the reads whose consistency level allows its state")]
     [InlineData("paxos")]
     [InlineData("master-slave")]
     public async Task A_copy_that_is_behind_should_answer_those_who_may_see_it(string strategy)

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Replication;
 
-/// <summary>A master that starts again does not know whether another copy was promoted meanwhile.</summary>
+/// <summary>A restarted master does not know whether another copy was promoted in the meantime.</summary>
 public sealed class RestartedMasterSpec
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(1);
@@ -30,7 +30,7 @@ public sealed class RestartedMasterSpec
         AssertServes(true);
     }
 
-    [Fact(DisplayName = "A restarted master should at no time serve if another copy was promoted")]
+    [Fact(DisplayName = "A restarted master should never serve if another copy was promoted")]
     public void It_should_not_serve_after_a_promotion()
     {
         Answer("node-3", First);

@@ -1,6 +1,6 @@
 namespace Akka.Consensus.Tests.StateMachines;
 
-/// <summary>A number to which commands add.</summary>
+/// <summary>A counter that commands add to.</summary>
 internal sealed class Counter : IReplicatedStateMachine
 {
     private long _value;

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.StateMachines;
 
-/// <summary>What a voter can run, and what becomes of one that cannot run what others do.</summary>
+/// <summary>How state machines are registered, and what happens to a voter that lacks one.</summary>
 public sealed class RegistrationSpec : IDisposable
 {
     private static readonly string Counter = $"state-machines.counter = \"{typeof(ReadmeStateMachine.Counter).AssemblyQualifiedName}\"";
@@ -14,7 +14,7 @@ public sealed class RegistrationSpec : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Fact(DisplayName = "The README's counter should count; started without it the voter should say what to register, and with it go on")]
+    [Fact(DisplayName = "The README's counter should count, and a voter without it should report what to register and resume with it")]
     public async Task The_counter_should_count_as_long_as_it_is_registered()
     {
         await using (var voter = new SoleVoter(_folder, Counter))
@@ -36,7 +36,7 @@ public sealed class RegistrationSpec : IDisposable
         }
     }
 
-    [Fact(DisplayName = "What nobody has registered should be refused by name, and what is too large at the call")]
+    [Fact(DisplayName = "An unregistered state machine should be rejected by name, and oversized input at the call")]
     public async Task What_cannot_be_done_should_be_refused()
     {
         await using var voter = new SoleVoter(_folder, $"{Counter}, client.request-timeout = 500ms");
@@ -54,7 +54,7 @@ public sealed class RegistrationSpec : IDisposable
         await Assert.ThrowsAsync<ArgumentException>("name", () => machines.ApplyAsync("", default));
     }
 
-    [Theory(DisplayName = "A registration that cannot be used should be refused when the voter starts")]
+    [Theory(DisplayName = "An invalid registration should be rejected when the voter starts")]
     [InlineData("Shop.Counter, Shop", "there is no type")]
     [InlineData("System.Object", "cannot be made")]
     public void A_registration_that_cannot_be_used_should_be_refused(string type, string why)

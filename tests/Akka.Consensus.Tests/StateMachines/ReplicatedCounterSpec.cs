@@ -4,12 +4,12 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.StateMachines;
 
-/// <summary>A state machine of the application's on three voters, registered in HOCON.</summary>
+/// <summary>An application state machine on three voters, registered in HOCON.</summary>
 public sealed class ReplicatedCounterSpec : IAsyncLifetime
 {
     private const string Name = "counter";
 
-    // Small enough that a node which starts again has to take its state from a snapshot.
+    // Small enough that a restarted node must load its state from a snapshot.
     private readonly TestCluster _cluster = TestCluster.With(
         $"state-machines.{Name} = \"{typeof(Counter).FullName}, Akka.Consensus.Tests\", "
         + "snapshot-interval = 100, log-tail = 10, trim-interval = 100");
@@ -18,7 +18,7 @@ public sealed class ReplicatedCounterSpec : IAsyncLifetime
 
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
-    [Fact(DisplayName = "Each increment should be counted once, while leaders are killed under it and start again")]
+    [Fact(DisplayName = "Each increment should be counted once while leaders are killed and restarted")]
     [Trait("Campaign", "yes")]
     public async Task Each_increment_should_be_counted_once()
     {
@@ -56,7 +56,7 @@ public sealed class ReplicatedCounterSpec : IAsyncLifetime
         }
     }
 
-    [Fact(DisplayName = "A voter that lacks the state machine should vote, and leave what it cannot answer to the others")]
+    [Fact(DisplayName = "A voter that lacks the state machine should vote, and leave its requests to the other voters")]
     public async Task A_voter_without_the_state_machine_should_vote()
     {
         var counters = ReplicatedStateMachines.Get(_cluster.Outsider("akka.consensus.client.session-ttl = 5m"));
@@ -67,7 +67,7 @@ public sealed class ReplicatedCounterSpec : IAsyncLifetime
         await _cluster.CrashAsync(lacking, settings: "");
         Assert.Equal(2, await CountAsync());
 
-        // Of those who are left one lacks it, and may be the first to lead.
+        // One of the remaining voters lacks the state machine, and may become leader first.
         await _cluster.CrashAsync(Enumerable.Range(0, 3).First(i => i != lacking));
         Assert.Equal(3, await CountAsync());
         Assert.False(Consensus.Get(_cluster.Node(lacking)).Failed.IsCompleted);

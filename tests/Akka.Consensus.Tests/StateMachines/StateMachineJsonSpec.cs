@@ -4,10 +4,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.StateMachines;
 
-/// <summary>What the usual serializer keeps of an application's types.</summary>
+/// <summary>How the default serializer handles an application's types.</summary>
 public sealed class StateMachineJsonSpec
 {
-    [Fact(DisplayName = "A state that is a tuple should be in a snapshot with all its parts")]
+    [Fact(DisplayName = "A tuple state should be saved in a snapshot with all its items")]
     public void A_state_that_is_a_tuple_should_be_saved()
     {
         IReplicatedStateMachine machine = new Balances();

@@ -3,10 +3,10 @@ using Mono.Cecil.Cil;
 
 namespace Akka.Consensus.Tests.Structure;
 
-/// <summary>Which types of an assembly refer to which others of it: what was compiled counts, not what <c>using</c> lines say.</summary>
+/// <summary>Finds the references between the types of an assembly, from the compiled code and not from <c>using</c> lines.</summary>
 /// <remarks>
-/// Read are signatures, fields, attributes and method bodies. What a type contains counts as the type itself, and so does what the compiler
-/// makes of lambdas, iterators and async methods. Constants are not seen: the compiler copies them.
+/// It reads signatures, fields, attributes and method bodies. Nested types count as their containing type, and so do the types that the
+/// compiler generates for lambdas, iterators and async methods. Constants are not detected, because the compiler inlines them.
 /// </remarks>
 internal static class AssemblyArrows
 {
@@ -17,7 +17,7 @@ internal static class AssemblyArrows
         [
             .. from type in module.GetTypes()
                from reference in OfType(type).SelectMany(Parts)
-               // A type of another assembly has that one for its scope.
+               // The scope of a type from another assembly is that assembly.
                where reference.Scope == module
                let arrow = new Arrow(Outermost(type), Outermost(reference))
                where arrow.From != arrow.To && IsWritten(arrow.From) && IsWritten(arrow.To)
@@ -32,7 +32,7 @@ internal static class AssemblyArrows
         return new(type.Namespace, type.Name);
     }
 
-    // The compiler's own types, such as <PrivateImplementationDetails>, belong to nobody.
+    // Compiler-generated types, such as <PrivateImplementationDetails>, belong to no folder.
     private static bool IsWritten(TypeName type) => !type.Name.StartsWith('<');
 
     // List<Dictionary<A, B[]>> refers to four types.

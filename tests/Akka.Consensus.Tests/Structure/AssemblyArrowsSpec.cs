@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Structure;
 
-/// <summary>Looks for its own arrows: each of these types is referred to in one way alone.</summary>
+/// <summary>Analyzes its own assembly: each of the types below is referenced in exactly one way.</summary>
 public sealed class AssemblyArrowsSpec
 {
     [Fact]

@@ -1,14 +1,14 @@
 namespace Akka.Consensus.Tests.Structure;
 
 /// <summary>
-/// The folders of a project, which are the first part of a namespace below the project's own. They stand one above the other, and each
-/// refers only to those below it: so there are no circles either.
+/// The folders of a project. A folder is the first namespace segment below the project's namespace. The folders form layers, and each may
+/// refer only to those below it, which also rules out cycles.
 /// </summary>
-/// <param name="project">The project's own namespace.</param>
-/// <param name="folders">All folders, the lowest first. Those on one line know nothing of one another.</param>
+/// <param name="project">The project's root namespace.</param>
+/// <param name="folders">All folders, the lowest first. Folders in the same layer must not refer to each other.</param>
 /// <remarks>
-/// The project's own namespace is a folder of the name "". If it is not among the folders, it is the project's API, which has types of all
-/// layers: each of them counts as part of the highest folder that it refers to.
+/// The root namespace is the folder named "". If it is not listed, it is the project's API, which has types of all layers. Each of these
+/// types counts as part of the highest folder that it refers to.
 /// </remarks>
 internal sealed class Layers(string project, params string[][] folders)
 {
@@ -18,9 +18,9 @@ internal sealed class Layers(string project, params string[][] folders)
 
     private bool HasApi => !folders.Any(line => line.Contains(Top));
 
-    /// <summary>What is wrong, in words; nothing if all is as it should be.</summary>
-    /// <param name="arrows">All arrows of the project.</param>
-    /// <param name="known">Arrows between folders that go up, and are known to. Each must still be there.</param>
+    /// <summary>Returns a description of each violation; empty if there are none.</summary>
+    /// <param name="arrows">All references in the project.</param>
+    /// <param name="known">Known upward references between folders. Each must still exist.</param>
     public IReadOnlyList<string> Judge(IReadOnlySet<Arrow> arrows, params IReadOnlyCollection<(string From, string To)> known)
     {
         var folderOf = Place(arrows);
@@ -55,7 +55,7 @@ internal sealed class Layers(string project, params string[][] folders)
     }
 
     /// <summary>
-    /// Which folder each type is part of. Those outside the project's namespace, such as a program's own type, are left out.
+    /// Maps each type to its folder. Types outside the project's namespace, such as a program's entry type, are left out.
     /// </summary>
     private Dictionary<TypeName, string> Place(IReadOnlySet<Arrow> arrows)
     {
@@ -65,7 +65,7 @@ internal sealed class Layers(string project, params string[][] folders)
         if (!HasApi)
             return folderOf;
 
-        // A type of the API may stand on another one: it rises until nothing changes any more.
+        // An API type may depend on another one, so types are raised until nothing changes.
         var ofApi = arrows.Where(arrow => arrow.From.Namespace == project && folderOf.ContainsKey(arrow.To)).ToList();
         while (ofApi.Find(arrow => RankOf(folderOf[arrow.To]) > RankOf(folderOf[arrow.From])) is { From.Name: not null } rising)
             folderOf[rising.From] = folderOf[rising.To];

@@ -42,7 +42,7 @@ public sealed class LayersSpec
     [Fact]
     public void A_type_of_the_API_should_count_as_part_of_the_highest_folder_that_it_refers_to()
     {
-        // The key stands on the door, and the door on the hall.
+        // Key depends on Door, and Door on Hall.
         string[] api = [".Key .Door", ".Door Hall.Frame", ".Door Cellar.Wall"];
 
         Assert.Empty(WithApi.Judge(Arrows([.. api, "Hall.Frame .Door", "Attic.Roof .Key", "Cellar.Wall .Brick"])));

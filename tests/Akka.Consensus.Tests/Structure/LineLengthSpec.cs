@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Structure;
 
-/// <summary>The width of the sources.</summary>
+/// <summary>The line length of the source files.</summary>
 public sealed class LineLengthSpec
 {
     private static readonly string Root = Repository.Root;

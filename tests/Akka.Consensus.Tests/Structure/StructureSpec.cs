@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Structure;
 
-/// <summary>Who may refer to whom. The exceptions that are listed are to go; a new one is not to be added.</summary>
+/// <summary>Which folders may refer to which. The listed exceptions should be removed, and no new ones added.</summary>
 public sealed class StructureSpec
 {
     [Fact]

@@ -1,6 +1,6 @@
 namespace Akka.Consensus.Tests.Structure;
 
-/// <summary>A type, without those that contain it and those that it contains.</summary>
+/// <summary>A top-level type. Its nested types count as part of it.</summary>
 internal readonly record struct TypeName(string Namespace, string Name)
 {
     public override string ToString() => $"{Namespace}.{Name}";

@@ -5,7 +5,7 @@ using Akka.Consensus.Telemetry;
 
 namespace Akka.Consensus.Tests.Telemetry;
 
-/// <summary>What the instruments tell of one group: other tests measure in the same process.</summary>
+/// <summary>Records the measurements of one group, because other tests measure in the same process.</summary>
 internal sealed class Recording : IDisposable
 {
     private readonly ConcurrentQueue<(string Instrument, double Value, Dictionary<string, object?> Tags)> _measurements = [];
@@ -34,13 +34,13 @@ internal sealed class Recording : IDisposable
         ActivitySource.AddActivityListener(_listener);
     }
 
-    /// <summary>The sum of what a counter was given with a tag.</summary>
+    /// <summary>The sum of a counter's measurements with a tag.</summary>
     public double Sum(string instrument, string? tag = null, object? value = null) => Of(instrument, tag, value).Sum();
 
-    /// <summary>How often an instrument was given something with a tag.</summary>
+    /// <summary>The number of an instrument's measurements with a tag.</summary>
     public int Count(string instrument, string? tag = null, object? value = null) => Of(instrument, tag, value).Count;
 
-    /// <summary>What gauges say now.</summary>
+    /// <summary>The current values of a gauge.</summary>
     public List<double> Ask(string instrument, string? tag = null, object? value = null)
     {
         _measurements.Clear();

@@ -10,17 +10,17 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Telemetry;
 
-/// <summary>The numbers that an operator would watch.</summary>
+/// <summary>The metrics that an operator would monitor.</summary>
 [Collection(nameof(Recording))]
 public sealed class TelemetrySpec
 {
     private const string Group = "watched";
 
-    [Fact(DisplayName = "A cluster and its clients should tell what happens, by group, node and outcome")]
+    [Fact(DisplayName = "A cluster and its clients should report metrics by group, node and outcome")]
     public async Task A_cluster_and_its_clients_should_tell_what_happens()
     {
         using var recording = new Recording(Group);
-        // A busy machine should not make for a change of leader between a question and what it is compared with.
+        // The long timeout keeps a busy machine from changing the leader between a query and the value that it is compared with.
         await using var cluster = TestCluster.With($"group = {Group}, election-timeout = 5s");
         await cluster.InitializeAsync();
         var process = cluster.Outsider($"akka.consensus.group = {Group}");
@@ -63,8 +63,7 @@ public sealed class TelemetrySpec
         Assert.Equal(0, recording.Sum("akka.consensus.sessions.lost"));
     }
 
-    [Fact(DisplayName = "An acquire should be one activity, with the lock's name, how it ended, and the token; and none stay current for "
-        + "the caller")]
+    [Fact(DisplayName = "An acquire should be one activity with the lock name, outcome and token, and not stay current for the caller")]
     public async Task An_acquire_should_be_one_activity()
     {
         using var recording = new Recording(Group);
@@ -82,7 +81,7 @@ public sealed class TelemetrySpec
         Assert.All(activities, a => Assert.Equal((ActivityStatusCode.Unset, "akka.consensus.acquire"), (a.Status, a.OperationName)));
     }
 
-    [Fact(DisplayName = "A session that nobody hears should count as lost, with its locks")]
+    [Fact(DisplayName = "A session that reaches no voter should be counted as lost, with its locks")]
     public async Task A_session_that_nobody_hears_should_count_as_lost()
     {
         using var recording = new Recording("cut");
@@ -103,7 +102,7 @@ public sealed class TelemetrySpec
         Assert.Empty(recording.Ask("akka.consensus.leader"));
     }
 
-    [Fact(DisplayName = "What an overloaded leader refuses should be counted")]
+    [Fact(DisplayName = "Requests that an overloaded leader refuses should be counted")]
     public async Task What_an_overloaded_leader_refuses_should_be_counted()
     {
         using var recording = new Recording("crowded");
@@ -117,7 +116,7 @@ public sealed class TelemetrySpec
         Assert.True(recording.Sum("akka.consensus.requests.refused") > 0);
     }
 
-    [Theory(DisplayName = "Every way in which an acquire may fail should have an outcome of its own or of its kind")]
+    [Theory(DisplayName = "Each acquire failure should be recorded with its own outcome or that of its category")]
     [InlineData(nameof(AcquireFailure.Deadlock), "deadlock")]
     [InlineData(nameof(AcquireFailure.TimedOut), "timed_out")]
     [InlineData(nameof(AcquireFailure.Unavailable), "unavailable")]
@@ -135,7 +134,7 @@ public sealed class TelemetrySpec
         Assert.Equal(outcome, Assert.Single(recording.Activities(outcome)).GetTagItem("lock.outcome"));
     }
 
-    [Fact(DisplayName = "What a role drops, and what its journal does not write, should be counted by role")]
+    [Fact(DisplayName = "Dropped messages and failed journal writes should be counted by role")]
     public void What_a_role_drops_should_be_counted()
     {
         using var recording = new Recording("roles");

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Telemetry;
 
-/// <summary>A cluster whose measurements can be told from those of others in this process.</summary>
+/// <summary>A cluster whose measurements can be distinguished from others in this process.</summary>
 public sealed class ThrowingGroup : IAsyncLifetime
 {
     public const string Name = "throwing";
@@ -20,10 +20,7 @@ public sealed class ThrowingGroup : IAsyncLifetime
     public Task DisposeAsync() => Cluster.DisposeAsync();
 }
 
-/// <summary>
-/// What the application's own code throws when it is called is logged, and costs nobody else anything: no lock, no other callback, no
-/// process.
-/// </summary>
+/// <summary>An exception from an application callback is logged. It does not affect any lock, any other callback or the process.</summary>
 [Collection(nameof(Recording))]
 public sealed class ThrowingCallbacksSpec(ThrowingGroup throwing) : IClassFixture<ThrowingGroup>
 {
@@ -33,7 +30,7 @@ public sealed class ThrowingCallbacksSpec(ThrowingGroup throwing) : IClassFixtur
 
     private IReplicatedLocks Locks => ReplicatedLocks.Get(Process);
 
-    [Fact(DisplayName = "A callback on the lost token that throws should be logged, and the others called")]
+    [Fact(DisplayName = "A callback on the Lost token that throws should be logged, and the other callbacks should run")]
     public async Task A_callback_that_throws_should_be_logged()
     {
         using var errors = Inbox.Create(Process);
@@ -58,11 +55,11 @@ public sealed class ThrowingCallbacksSpec(ThrowingGroup throwing) : IClassFixtur
         await using var next = await Locks.Get("callbacks").AcquireAsync(Patience);
     }
 
-    [Fact(DisplayName = "An upgraded lock whose lost token has a callback that throws should be given back as a whole")]
+    [Fact(DisplayName = "An upgraded lock should be fully released even if a callback on its lost token throws")]
     [Trait("Campaign", "yes")]
     public async Task An_upgraded_lock_should_be_given_back_as_a_whole()
     {
-        // The read lock is lost alone: nobody but its holder can give the write lock back.
+        // Only the read lock is lost. The write lock can be released only by its holder.
         var hold = new LockOptions { MaxHold = TimeSpan.FromSeconds(15) };
         var provider = new ConsensusDistributedSynchronizationProvider(Process,
             new ConsensusDistributedSynchronizationOptions { Hold = hold });
@@ -74,7 +71,7 @@ public sealed class ThrowingCallbacksSpec(ThrowingGroup throwing) : IClassFixtur
         GC.KeepAlive(read);
     }
 
-    [Fact(DisplayName = "Listeners of metrics and activities that throw should be logged, and cost nobody a lock")]
+    [Fact(DisplayName = "Metric and activity listeners that throw should be logged, and not affect any lock")]
     public async Task Listeners_that_throw_should_cost_nobody_a_lock()
     {
         using var errors = Inbox.Create(Process);
@@ -103,7 +100,7 @@ public sealed class ThrowingCallbacksSpec(ThrowingGroup throwing) : IClassFixtur
         Assert.IsType<FormatException>(((Error)await errors.ReceiveAsync(Patience)).Cause);
     }
 
-    [Fact(DisplayName = "A listener that throws when it hears of an instrument should cost nobody the instrument")]
+    [Fact(DisplayName = "A listener that throws when an instrument is published should not break the instrument for others")]
     public void A_listener_that_throws_when_it_hears_of_an_instrument_should_cost_nobody_the_instrument()
     {
         using var meter = new Meter("spec");
@@ -126,7 +123,7 @@ public sealed class ThrowingCallbacksSpec(ThrowingGroup throwing) : IClassFixtur
         Assert.Equal(2, counted);
     }
 
-    /// <summary>Throws at what is measured of this group: other tests measure in the same process.</summary>
+    /// <summary>Throws on the measurements of this group only, because other tests measure in the same process.</summary>
     private static MeterListener Throwing()
     {
         var listener = new MeterListener { InstrumentPublished = (instrument, self) => Listen(self, instrument, ConsensusTelemetry.Name) };

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Threads;
 
-/// <summary>Tests that use up the thread pool of their process, and so run alone.</summary>
+/// <summary>Tests that exhaust the thread pool of their process, and therefore run alone.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class StarvedPool
 {
@@ -13,26 +13,24 @@ public sealed class StarvedPool
 }
 
 /// <summary>
-/// An application that has used up the .NET thread pool, in a process with threads of their own for Akka: with a client, and with all
-/// voters.
+/// An application has exhausted the .NET thread pool. Its process runs a client and all voters, with dedicated threads for Akka.
 /// </summary>
 [Collection(StarvedPool.Name)]
 public sealed class StarvedPoolSpec : IAsyncLifetime
 {
-    // More than the pool makes threads for in the time that this takes.
+    // More than the number of threads that the pool adds during the test.
     private const int Blockers = 2_000;
     private const int KeepAlives = 4;
     private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(10);
 
-    // A leader that only waits for a core is not to be replaced.
+    // A leader that is only waiting for a CPU core must not be replaced.
     private readonly TestCluster _cluster = TestCluster.With("election-timeout = 10s");
 
     public Task InitializeAsync() => _cluster.InitializeAsync();
 
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
-    [Fact(DisplayName = "A process whose thread pool is used up should keep its locks and get others, the leader lead on, and a loss be "
-        + "told")]
+    [Fact(DisplayName = "With an exhausted thread pool, locks should be kept and acquired, the leader stay, and a loss be reported")]
     public async Task A_process_whose_pool_is_used_up_should_keep_its_locks()
     {
         var ballot = await _cluster.AgreedBallotAsync();
@@ -49,7 +47,7 @@ public sealed class StarvedPoolSpec : IAsyncLifetime
         await granted.Task.WaitAsync(Patience);
         Exception? failure = null;
 
-        // Not disposed of: the last blockers look at it when all is over. What waits here must not need the pool itself.
+        // Not disposed: the last blockers use it after the test has ended. Code that waits here must not need the pool.
         var gate = new ManualResetEventSlim();
         var watcher = new Thread(() =>
         {

@@ -7,7 +7,7 @@ namespace Akka.Consensus.Tests.Threads;
 /// <summary>Threads that do not depend on the .NET thread pool.</summary>
 public sealed class ThreadsSpec
 {
-    [Fact(DisplayName = "Worker threads should do all that they are given, on no more threads than said, and none of them of the pool")]
+    [Fact(DisplayName = "Worker threads should run all work items on at most the given number of threads, none from the pool")]
     public void Worker_threads_should_do_all_that_they_are_given()
     {
         const int Works = 10_000;
@@ -32,7 +32,7 @@ public sealed class ThreadsSpec
         workers.Stop();
     }
 
-    [Fact(DisplayName = "A timer thread should let go of cancelled actions long before they are due")]
+    [Fact(DisplayName = "A timer thread should release cancelled actions long before they are due")]
     public void Cancelled_actions_should_not_pile_up()
     {
         var (timers, isOver) = (new TimerThread("timers", _ => { }), false);
@@ -44,7 +44,7 @@ public sealed class ThreadsSpec
         Assert.InRange(timers.Stop().Count, 1, 2000);
     }
 
-    [Fact(DisplayName = "An action with the longest interval should not hold up the others")]
+    [Fact(DisplayName = "An action with the longest interval should not delay the others")]
     public void The_longest_interval_should_not_stop_the_timers()
     {
         using var done = new ManualResetEventSlim();
@@ -56,7 +56,7 @@ public sealed class ThreadsSpec
         timers.Stop();
     }
 
-    [Fact(DisplayName = "What waits should be done by a thread that becomes free, and a thread that waits be woken by new work")]
+    [Fact(DisplayName = "Queued work should run when a thread becomes free, and new work should wake an idle thread")]
     public void What_waits_should_be_done_when_a_thread_becomes_free()
     {
         using var gate = new ManualResetEventSlim();
@@ -73,8 +73,7 @@ public sealed class ThreadsSpec
         workers.Stop();
     }
 
-    [Fact(DisplayName = "An alarm should do things in the order in which they are due, whatever was set first, and go on after one that "
-        + "throws")]
+    [Fact(DisplayName = "A timer thread should run actions in due order, and continue after one throws")]
     public void An_alarm_should_do_things_in_the_order_in_which_they_are_due()
     {
         var done = new List<int>();
@@ -85,7 +84,7 @@ public sealed class ThreadsSpec
         alarm.Set(TimeSpan.MaxValue, () => done.Add(9));
         alarm.Set(TimeSpan.Zero, () =>
         {
-            // On the alarm's own thread, and counted from one moment: a stall between two of these does not change their order.
+            // Set on the timer's own thread and relative to one instant, so that a stall between two calls does not change their order.
             var start = TimerThread.Now;
             TimeSpan At(int milliseconds) => start + TimeSpan.FromMilliseconds(milliseconds) - TimerThread.Now;
             alarm.Set(At(80), () =>
@@ -114,8 +113,7 @@ public sealed class ThreadsSpec
     public void Regular_work_should_get_on_the_beat_of_the_process(int afterBeat, int delay) => Assert.Equal(
         TimeSpan.FromMilliseconds(delay), Beat.Until(TimeSpan.FromMilliseconds(500), TimeSpan.FromMilliseconds(7_000 + afterBeat)));
 
-    [Fact(DisplayName = "A system with threads of its own should schedule and dispatch without the pool, once, repeatedly, until "
-        + "cancelled")]
+    [Fact(DisplayName = "A system with dedicated threads should run one-off and repeated actions off the pool, but no cancelled ones")]
     public async Task A_system_should_schedule_with_threads_of_its_own()
     {
         var system = ActorSystem.Create("threads", Consensus.ThreadsConfig());

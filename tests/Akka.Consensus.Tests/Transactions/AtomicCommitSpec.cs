@@ -6,7 +6,7 @@ using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>Voters that do not take a stalled coordinator for lost: that may abort a transaction that nobody refuses.</summary>
+/// <summary>Voters that do not consider a stalled coordinator lost, which could abort a transaction that no participant refuses.</summary>
 public sealed class PatientVoters : IAsyncLifetime
 {
     public TestCluster Cluster { get; } = TestCluster.With("transactions { retry-interval = 2s, suspicion-timeout = 10s }");
@@ -16,14 +16,14 @@ public sealed class PatientVoters : IAsyncLifetime
     public Task DisposeAsync() => Cluster.DisposeAsync();
 }
 
-/// <summary>Transactions over actors of two nodes, by each of the protocols.</summary>
+/// <summary>Transactions over actors on two nodes, with each protocol.</summary>
 public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<PatientVoters>
 {
     private readonly TestCluster _cluster = voters.Cluster;
 
     public static TheoryData<CommitProtocol> Protocols => [.. Enum.GetValues<CommitProtocol>()];
 
-    [Theory(DisplayName = "A transaction should move money from a bank to another one, on another node")]
+    [Theory(DisplayName = "A transaction should move money between banks on different nodes")]
     [MemberData(nameof(Protocols))]
     public async Task A_transaction_should_move_money(CommitProtocol protocol)
     {
@@ -36,7 +36,7 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
         await AssertBalancesAsync(here, 60, there, 40);
     }
 
-    [Theory(DisplayName = "A transaction that one participant refuses should change nothing, and say why")]
+    [Theory(DisplayName = "A transaction that one participant refuses should change nothing and report the reason")]
     [MemberData(nameof(Protocols))]
     public async Task A_transaction_that_one_participant_refuses_should_change_nothing(CommitProtocol protocol)
     {
@@ -48,7 +48,7 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
         await AssertBalancesAsync(here, 0, there, 0);
     }
 
-    [Theory(DisplayName = "A transaction with a participant that does not answer should be aborted in time, and say who it is")]
+    [Theory(DisplayName = "A transaction with an unresponsive participant should abort on timeout and name that participant")]
     [MemberData(nameof(Protocols))]
     public async Task A_participant_that_does_not_answer_should_abort_it(CommitProtocol protocol)
     {
@@ -62,7 +62,7 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
         await AssertBalancesAsync(here, 100, there: null, 0);
     }
 
-    [Theory(DisplayName = "Many transactions at once over the same accounts should keep the total, and none be half done")]
+    [Theory(DisplayName = "Concurrent transactions on the same accounts should preserve the total, and none should be partly applied")]
     [MemberData(nameof(Protocols))]
     public async Task Many_transactions_at_once_should_keep_the_total(CommitProtocol protocol)
     {
@@ -77,7 +77,7 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
         await AssertBalancesAsync(here, 1000 - done, there, done);
     }
 
-    [Theory(DisplayName = "A participant that starts again should know what was committed")]
+    [Theory(DisplayName = "A restarted participant should recover its committed state")]
     [MemberData(nameof(Protocols))]
     public async Task A_participant_that_starts_again_should_know_what_was_committed(CommitProtocol protocol)
     {
@@ -106,7 +106,7 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
         Assert.Contains("takes 5 voters, and there are 3", refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "A member that does not vote should begin a transaction as a voter does")]
+    [Fact(DisplayName = "A non-voting member should be able to begin a transaction, like a voter")]
     public async Task A_member_that_does_not_vote_should_begin_a_transaction()
     {
         var (here, there) = Banks("member");
@@ -132,7 +132,7 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
         }
     }
 
-    [Fact(DisplayName = "A transaction that all may have forgotten should be called forgotten, and never aborted")]
+    [Fact(DisplayName = "A transaction that all parties may have forgotten should resolve as Forgotten, never as Aborted")]
     public async Task A_transaction_that_all_may_have_forgotten_should_be_called_forgotten()
     {
         var (here, _) = Banks("forgotten");
@@ -142,13 +142,13 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
         var placed = await commit.PlaceAsync(new("forgotten"), [path], new TransactionOptions { Protocol = CommitProtocol.TwoPhase },
             default);
 
-        // One without a number is older than all that have one.
+        // A transaction without a serial number is older than all that have one.
         var outcome = await commit.ResolveAsync(new InDoubt(placed with { Serial = 0 }), Patience);
 
         Assert.Equal(new Forgotten(new("forgotten")), outcome);
     }
 
-    [Fact(DisplayName = "Wrong use should be told what is wrong")]
+    [Fact(DisplayName = "Misuse of the API should fail with a message that explains the mistake")]
     public async Task Wrong_use_should_be_told_what_is_wrong()
     {
         var (here, there) = Banks("wrong");
@@ -194,10 +194,10 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
         TimeSpan? timeout = null) =>
         Begin(new() { Protocol = protocol }, from, to, amount).CommitAsync(timeout ?? Patience);
 
-    /// <summary>An actor of the second node, as the first one knows it.</summary>
+    /// <summary>Returns the first node's reference to an actor of the second node.</summary>
     private IActorRef Elsewhere(IActorRef actor) => On(_cluster.Node(1), actor, _cluster.Node(0));
 
-    /// <summary>An actor of one process, as another one knows it.</summary>
+    /// <summary>Returns another process's reference to an actor.</summary>
     private static IActorRef On(ActorSystem process, IActorRef actor, ActorSystem other)
     {
         var address = ((ExtendedActorSystem)process).Provider.DefaultAddress;
@@ -211,7 +211,7 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
             await AssertBalanceAsync(there, "bob", ofBob);
     }
 
-    /// <summary>Whoever commits hears of it before all participants do.</summary>
+    /// <summary>Polls the balance, because the caller learns of a commit before all participants do.</summary>
     private static async Task AssertBalanceAsync(IActorRef bank, string account, long expected)
     {
         using var patience = new CancellationTokenSource(Patience);

@@ -5,19 +5,19 @@ using Akka.Consensus.Transactions;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>Add to an account; take from it, if the amount is negative.</summary>
+/// <summary>Adds to an account, or withdraws from it if the amount is negative.</summary>
 public sealed record Move(string Account, long Amount);
 
-/// <summary>How much an account has.</summary>
+/// <summary>Requests the balance of an account.</summary>
 public sealed record GetBalance(string Account);
 
-/// <summary>Pay in, outside all transactions.</summary>
+/// <summary>Deposits outside any transaction.</summary>
 public sealed record PayIn(string Account, long Amount);
 
-/// <summary>Which life of the actor it is.</summary>
+/// <summary>Requests the id of the actor's current incarnation.</summary>
 public sealed record GetIncarnation;
 
-/// <summary>Start again, as after a failure.</summary>
+/// <summary>Makes the actor fail and restart.</summary>
 public sealed record Fail;
 
 /// <summary>A bank with some accounts.</summary>

@@ -6,7 +6,8 @@ using Akka.Serialization;
 namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>
-/// The application's serializer for the state of a <see cref="Bank"/>: Akka's JSON writes such a dictionary, and cannot read it.
+/// The application's serializer for the state of a <see cref="Bank"/>. Akka's JSON serializer can write such a dictionary but cannot read
+/// it.
 /// </summary>
 public sealed class BankSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {

@@ -5,11 +5,10 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>An actor whose state transactions change.</summary>
+/// <summary>An actor whose state is changed by transactions.</summary>
 public sealed class BankSpec(TransactionNode node) : IClassFixture<TransactionNode>
 {
-    [Fact(DisplayName = "An operation that the application fails at should be refused, and nothing else be lost: neither the actor, nor "
-        + "what others hold")]
+    [Fact(DisplayName = "An operation on which the application throws should be refused, without restarting the actor or freeing keys")]
     public async Task An_operation_that_the_application_fails_at_should_be_refused()
     {
         var (bank, gate) = Start("unfit");
@@ -27,7 +26,7 @@ public sealed class BankSpec(TransactionNode node) : IClassFixture<TransactionNo
         Assert.Equal(new Committed(), await committing);
     }
 
-    [Theory(DisplayName = "An operation that only reads should be applied by no protocol, and in no life")]
+    [Theory(DisplayName = "A read-only operation should not be applied under any protocol, nor after a restart")]
     [InlineData(CommitProtocol.TwoPhase)]
     [InlineData(CommitProtocol.ThreePhase)]
     [InlineData(CommitProtocol.PaxosCommit)]
@@ -38,7 +37,7 @@ public sealed class BankSpec(TransactionNode node) : IClassFixture<TransactionNo
         await bank.Ask<string>(new PayIn("ada", 100), Patience);
         gate.Tell(Vote.Yes);
 
-        // A bank that applied it would fail, and take that up again in each life.
+        // A bank that applied it would fail, and would fail again in each incarnation.
         Assert.Equal(new Committed(), await node.Begin(new() { Protocol = protocol }, (bank, new Move("ada", 0)), (gate, new Move("", 0)))
             .CommitAsync(Patience));
         await UntilAsync(() => bank.Ask<string>(new PayIn("ada", 1), Patience).Result == "paid in");
@@ -47,7 +46,7 @@ public sealed class BankSpec(TransactionNode node) : IClassFixture<TransactionNo
         Assert.Equal(101L, await Start(name, withGate: false).Bank.Ask<long>(new GetBalance("ada"), Patience));
     }
 
-    [Fact(DisplayName = "With two-phase commit too, what an operation has only read should be held until the decision")]
+    [Fact(DisplayName = "With two-phase commit too, a key that an operation has only read should be held until the decision")]
     public async Task What_was_only_read_should_be_held_until_the_decision()
     {
         var (bank, gate) = Start("skew");
@@ -61,7 +60,7 @@ public sealed class BankSpec(TransactionNode node) : IClassFixture<TransactionNo
         Assert.Equal(new Committed(), await committing);
     }
 
-    [Fact(DisplayName = "The state should show nothing that a crash could take back")]
+    [Fact(DisplayName = "The state should not show a change that a crash could undo")]
     public async Task The_state_should_show_nothing_that_a_crash_could_take_back()
     {
         var (bank, _) = Start("durable");

@@ -9,16 +9,16 @@ using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>Who does not want to wait any more leaves nothing behind: it is not asked on, and makes room for others.</summary>
+/// <summary>A cancelled wait leaves nothing behind: its request is not retried, and its slot is freed.</summary>
 public sealed class CancelledWaitSpec
 {
     public static TheoryData<string> Questions => ["register", "list", "take away"];
 
-    [Theory(DisplayName = "A wait without an end that is cancelled should make room for the next: ")]
+    [Theory(DisplayName = "Cancelling an infinite wait should free its slot for the next call")]
     [MemberData(nameof(Questions))]
     public async Task A_cancelled_wait_should_make_room(string question)
     {
-        // Nobody answers: it knows of a voter, and never hears of it.
+        // No node responds: the process knows of a voter but never hears from it.
         using var system = ActorSystem.Create("alone", ConfigurationFactory.ParseString("""
             akka {
               loglevel = OFF
@@ -36,7 +36,7 @@ public sealed class CancelledWaitSpec
             Task asked;
             do
                 asked = AskAsync(system, question, wait.Token);
-            while (await IsRefusedAsync(asked, patience.Token)); // the one before is about to make room
+            while (await IsRefusedAsync(asked, patience.Token)); // the previous call is about to free its slot
             await wait.CancelAsync();
 
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => asked.WaitAsync(patience.Token));
@@ -44,7 +44,7 @@ public sealed class CancelledWaitSpec
         }
     }
 
-    [Fact(DisplayName = "Who no longer waits for a transaction should be able to ask later what became of it")]
+    [Fact(DisplayName = "A caller that stopped waiting for a transaction should be able to resolve its outcome later")]
     public async Task Who_no_longer_waits_should_be_able_to_ask_later()
     {
         var node = new TransactionNode();
@@ -71,7 +71,7 @@ public sealed class CancelledWaitSpec
         _ => ReplicatedLocks.Get(system).ForceReleaseAsync("x", new FencingToken(1), "me", Timeout.InfiniteTimeSpan, cancellation),
     };
 
-    /// <summary>Whether there was no room: that is said at the call.</summary>
+    /// <summary>Whether the call was refused because no slot was free. That is reported synchronously.</summary>
     private static async Task<bool> IsRefusedAsync(Task asked, CancellationToken patience)
     {
         if (!asked.IsCompleted)

@@ -7,12 +7,12 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>A participant whose database it has never reached.</summary>
+/// <summary>A participant that has never reached its database.</summary>
 public sealed class DatabaseAwaySpec(TransactionNode node) : IClassFixture<TransactionNode>
 {
     private static readonly List<WeakReference> Made = [];
 
-    [Fact(DisplayName = "What was aborted before the database was reached should leave nothing behind")]
+    [Fact(DisplayName = "Transactions that were aborted before the database was reached should leave nothing in memory")]
     public async Task What_was_aborted_should_leave_nothing_behind()
     {
         const int Transactions = 20;
@@ -22,7 +22,7 @@ public sealed class DatabaseAwaySpec(TransactionNode node) : IClassFixture<Trans
 
         await AbortAsync(participant, Transactions);
 
-        // Each is made once and read once; a participant that starts slowly reads them after the aborts.
+        // Each operation is created once and deserialized once. A participant that starts slowly deserializes them after the aborts.
         await UntilAsync(() =>
         {
             lock (Made)
@@ -45,7 +45,7 @@ public sealed class DatabaseAwaySpec(TransactionNode node) : IClassFixture<Trans
         Assert.All(outcomes, o => Assert.IsType<Aborted>(o));
     }
 
-    /// <summary>An operation that shows whether somebody still has it.</summary>
+    /// <summary>An operation that shows whether it is still referenced.</summary>
     public sealed class Noted
     {
         public Noted()

@@ -12,12 +12,10 @@ using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>
-/// What is asked of an ActorSystem that has ended, or ends meanwhile, ends too: nobody waits for ever for an actor that is gone.
-/// </summary>
+/// <summary>A call fails if its ActorSystem has terminated or terminates during it. No caller waits forever for a stopped actor.</summary>
 public sealed class EndedSystemSpec
 {
-    [Fact(DisplayName = "Every question to an ActorSystem that has ended should be refused")]
+    [Fact(DisplayName = "Every call on a terminated ActorSystem should fail")]
     public async Task Every_question_to_an_ended_system_should_be_refused()
     {
         var system = Alone();
@@ -29,7 +27,7 @@ public sealed class EndedSystemSpec
         await ReplicatedLocks.Get(system).CloseAsync().WaitAsync(Patience);
     }
 
-    [Fact(DisplayName = "Every question that waits for its answer when its ActorSystem ends should end with it")]
+    [Fact(DisplayName = "Every pending call should fail when its ActorSystem terminates")]
     public async Task Every_question_should_end_with_its_system()
     {
         var system = Alone();
@@ -41,7 +39,7 @@ public sealed class EndedSystemSpec
             Assert.True(await Record.ExceptionAsync(() => call.WaitAsync(Patience)) is ObjectDisposedException, name);
     }
 
-    [Fact(DisplayName = "A transaction that was begun should be in doubt when its ActorSystem ends")]
+    [Fact(DisplayName = "A started transaction should be in doubt when its ActorSystem terminates")]
     public async Task A_transaction_that_was_begun_should_be_in_doubt()
     {
         var node = new TransactionNode();
@@ -55,7 +53,7 @@ public sealed class EndedSystemSpec
         Assert.IsType<InDoubt>(await outcome.WaitAsync(Patience));
     }
 
-    /// <summary>A process in which nobody answers: it knows of a voter, and never hears of it.</summary>
+    /// <summary>A process that gets no responses: it knows of a voter but never hears from it.</summary>
     private static ActorSystem Alone() => ActorSystem.Create("alone", ConfigurationFactory.ParseString("""
         akka {
           loglevel = OFF

@@ -10,7 +10,7 @@ namespace Akka.Consensus.Tests.Transactions;
 /// <summary>The application's journal fails for a while, and Akka stops the participant that was writing to it.</summary>
 public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<TransactionNode>
 {
-    [Theory(DisplayName = "A participant whose vote cannot be written should start again by itself, and vote")]
+    [Theory(DisplayName = "A participant that cannot write its vote should restart automatically and vote")]
     [InlineData(CommitProtocol.TwoPhase)]
     [InlineData(CommitProtocol.ThreePhase)]
     [InlineData(CommitProtocol.PaxosCommit)]
@@ -29,7 +29,7 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
         await AssertBalanceAsync(bank, 60);
     }
 
-    [Theory(DisplayName = "A participant that cannot write the decision should start again by itself, and carry it out")]
+    [Theory(DisplayName = "A participant that cannot write the decision should restart automatically and apply it")]
     [InlineData(CommitProtocol.TwoPhase)]
     [InlineData(CommitProtocol.ThreePhase)]
     [InlineData(CommitProtocol.PaxosCommit)]
@@ -65,7 +65,7 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
         Assert.NotEqual(calls.First(), calls.Last());
     }
 
-    [Fact(DisplayName = "A participant of which an actor knows the child should be the same participant")]
+    [Fact(DisplayName = "Enlisting the child of a supervised participant should address the same participant")]
     public async Task A_participant_should_be_known_by_its_child_too()
     {
         var bank = await OpenAsync("child");
@@ -92,7 +92,7 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
         return bank;
     }
 
-    /// <summary>The actor that does the work, in its present life.</summary>
+    /// <summary>Returns the current incarnation of the actor that does the work.</summary>
     private static async Task<IActorRef> IncarnationAsync(IActorRef participant) =>
         (await participant.Ask<BackoffSupervisor.CurrentChild>(BackoffSupervisor.GetCurrentChild.Instance, Patience)).Ref;
 
@@ -102,7 +102,10 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
 
     private void Heal() => node.Execute("DROP TRIGGER broken");
 
-    /// <summary>Whoever commits hears of it before all participants do; and one that is not there yet answers nothing.</summary>
+    /// <summary>
+    /// Polls the balance: the caller learns of a commit before all participants do, and a participant that is still starting does not
+    /// respond.
+    /// </summary>
     private static Task AssertBalanceAsync(IActorRef bank, long expected) => UntilAsync(() =>
     {
         var asked = bank.Ask<long>(new GetBalance("ada"), TimeSpan.FromSeconds(1));

@@ -3,7 +3,7 @@ using Akka.Consensus.Transactions;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>A participant that votes when it is told how: so a transaction stays undecided until then.</summary>
+/// <summary>A participant that votes only when the test sends it a vote, so the transaction stays undecided until then.</summary>
 internal sealed class Gate(string name) : ParticipantActor
 {
     private TransactionId? _asked;

@@ -3,7 +3,7 @@ using Akka.Persistence;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>Writes what it is told into the application's journal, and says when it is there.</summary>
+/// <summary>Writes each message to the application's journal, and replies when it is stored.</summary>
 internal sealed class JournalWriterActor(string persistenceId) : UntypedPersistentActor
 {
     public override string PersistenceId => persistenceId;

@@ -19,7 +19,7 @@ public sealed class LocksParticipantSpec(TransactionNode node) : IClassFixture<T
 
     private IReplicatedLocks Locks => ReplicatedLocks.Get(node.System);
 
-    [Theory(DisplayName = "A transaction should hold its locks from the vote until the decision, and give them back")]
+    [Theory(DisplayName = "A transaction should hold its locks from the vote until the decision, and then release them")]
     [InlineData(Vote.Yes)]
     [InlineData(Vote.No)]
     public async Task A_transaction_should_hold_its_locks_until_the_decision(Vote other)
@@ -38,7 +38,7 @@ public sealed class LocksParticipantSpec(TransactionNode node) : IClassFixture<T
         await AssertFreeAsync($"{_name}/b");
     }
 
-    [Fact(DisplayName = "A transaction should take as many permits of a semaphore as it wants")]
+    [Fact(DisplayName = "A transaction should acquire the requested number of permits of a semaphore")]
     public async Task A_transaction_should_take_permits()
     {
         var (committing, gate, _) = await BeginAsync(new HoldLocks([new LockDemand(_name, LockMode.Permits) { Count = 2, Permits = 3 }]));
@@ -51,7 +51,7 @@ public sealed class LocksParticipantSpec(TransactionNode node) : IClassFixture<T
         Assert.Equal(new Committed(), await committing);
     }
 
-    [Fact(DisplayName = "A transaction that wants a lock of somebody else should be aborted, and keep none of the others")]
+    [Fact(DisplayName = "A transaction that needs a lock held by another owner should abort and keep none of its other locks")]
     public async Task A_transaction_that_wants_a_lock_of_another_should_be_aborted()
     {
         await using var held = await Locks.Get($"{_name}/b").AcquireAsync(Patience);
@@ -62,7 +62,7 @@ public sealed class LocksParticipantSpec(TransactionNode node) : IClassFixture<T
         await AssertFreeAsync($"{_name}/a");
     }
 
-    [Fact(DisplayName = "Locks that cannot be held together, or at all, should be refused at the call")]
+    [Fact(DisplayName = "An invalid set of locks should be rejected at the call")]
     public void Locks_that_cannot_be_held_should_be_refused()
     {
         Assert.Contains("1 to 64 locks", Assert.Throws<ArgumentException>(() => HoldLocks.Of()).Message, StringComparison.Ordinal);
@@ -74,8 +74,7 @@ public sealed class LocksParticipantSpec(TransactionNode node) : IClassFixture<T
             StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "An operation that is none of locks, or cannot be read, should be refused, and cost no other transaction its "
-        + "locks")]
+    [Fact(DisplayName = "A non-lock or unreadable operation should be refused without affecting the locks of other transactions")]
     public async Task An_operation_that_cannot_be_read_should_cost_nobody_his_locks()
     {
         var (committing, gate, participant) = await BeginAsync(HoldLocks.Of(_name));
@@ -98,8 +97,7 @@ public sealed class LocksParticipantSpec(TransactionNode node) : IClassFixture<T
         return new Operation(2711, "T1", new Value(locks.ToByteArray()));
     }
 
-    [Theory(DisplayName = "A transaction whose locks are lost in doubt, with a life of the participant or to an operator, should be "
-        + "decided all the same")]
+    [Theory(DisplayName = "An in-doubt transaction should still be decided after a crash or an operator has caused the loss of its locks")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_transaction_whose_locks_are_lost_should_be_decided_all_the_same(bool crashes)
@@ -120,7 +118,7 @@ public sealed class LocksParticipantSpec(TransactionNode node) : IClassFixture<T
 
     private IActorRef Start() => node.System.ActorOf(LocksParticipant.Props(_name), _name);
 
-    /// <summary>Begins a transaction that is decided when its gate is told how to vote; and waits until the locks are taken.</summary>
+    /// <summary>Begins a transaction that stays undecided until its gate is sent a vote, and waits until the locks are acquired.</summary>
     private async Task<(Task<TransactionOutcome> Committing, IActorRef Gate, IActorRef Participant)> BeginAsync(HoldLocks operation)
     {
         var (participant, gate) = (Start(), node.System.ActorOf(Props.Create(() => new Gate(_name)), $"gate-{_name}"));

@@ -7,13 +7,10 @@ using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>
-/// A voter that is lost for good takes no transaction with it, neither those that it coordinates nor those that begin later.
-/// </summary>
+/// <summary>The permanent loss of a voter blocks neither the transactions that it coordinates nor those that begin later.</summary>
 public sealed class LostCoordinatorSpec
 {
-    [Fact(DisplayName = "A member should hear what became of its transaction when the coordinator ends, and begin the next through "
-        + "another voter")]
+    [Fact(DisplayName = "A member should learn the outcome when its coordinator stops, and begin later transactions on other voters")]
     public async Task A_member_should_hear_what_became_of_its_transaction()
     {
         var cluster = new TestCluster();
@@ -33,7 +30,7 @@ public sealed class LostCoordinatorSpec
 
             Assert.True(outcome is Committed or Aborted, $"{outcome}");
             Assert.Equal(outcome.GetType(), (await commit.ResolveAsync(new InDoubt(transaction), Patience)).GetType());
-            for (var i = 0; i < 5; i++) // each begins with another voter
+            for (var i = 0; i < 5; i++) // each starts with a different voter
             {
                 var next = commit.Begin();
                 next.Enlist(gate, new Move("", 1));
@@ -46,7 +43,7 @@ public sealed class LostCoordinatorSpec
         }
     }
 
-    [Fact(DisplayName = "A node whose own voter has stopped for good should begin transactions through another")]
+    [Fact(DisplayName = "A node whose own voter has stopped permanently should begin transactions through another")]
     public async Task A_node_whose_voter_has_stopped_should_begin_transactions()
     {
         var cluster = new TestCluster();
@@ -68,7 +65,7 @@ public sealed class LostCoordinatorSpec
         }
     }
 
-    /// <summary>The member may not have heard of the voters yet.</summary>
+    /// <summary>Retries, because the member may not have discovered the voters yet.</summary>
     private static async Task<Transaction> BeginAsync(AtomicCommit commit, string participant)
     {
         using var patience = new CancellationTokenSource(Patience);

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>Participants that write snapshots, every ten events.</summary>
+/// <summary>Participants that write a snapshot every ten events.</summary>
 public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixture<TransactionNode>
 {
     private static int _last;
@@ -15,15 +15,15 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
 
     private string Id => $"bank-{_name}";
 
-    [Fact(DisplayName = "An account with many changes should recover from its newest snapshot and the events since, and keep little else")]
+    [Fact(DisplayName = "An account with many changes should recover from its newest snapshot and later events, and store little else")]
     public async Task An_account_should_recover_from_its_newest_snapshot()
     {
         var bank = Start();
 
-        // All at once: the state is ahead of the journal when a snapshot is taken.
+        // Concurrently, so that the state is ahead of the journal when a snapshot is taken.
         await Task.WhenAll(Enumerable.Range(0, 500).Select(_ => bank.Ask<string>(new PayIn("ada", 1), Patience)));
 
-        // Those events go with the second snapshot after them, and a slow store takes fewer snapshots.
+        // Those events are deleted with the second snapshot after them, and a slow store takes fewer snapshots.
         var paid = 0;
         await UntilAsync(() =>
         {
@@ -36,7 +36,7 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
         await AssertBalancesAsync(await RestartAsync(bank), ("ada", 500), ("bob", paid));
     }
 
-    [Fact(DisplayName = "A participant should recover many transactions at once from a snapshot taken in their midst")]
+    [Fact(DisplayName = "A participant should recover from a snapshot that was taken during many concurrent transactions")]
     public async Task A_participant_should_recover_many_transactions()
     {
         var bank = Start();
@@ -48,7 +48,7 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
         await WaitForTotalAsync(await RestartAsync(bank), done);
     }
 
-    [Theory(DisplayName = "A branch in doubt should outlive a snapshot and the event it began with, hold its key, and be decided")]
+    [Theory(DisplayName = "An in-doubt branch should survive a snapshot and the deletion of its first event, hold its key, and be decided")]
     [InlineData(CommitProtocol.TwoPhase, Vote.Yes)]
     [InlineData(CommitProtocol.TwoPhase, Vote.No)]
     [InlineData(CommitProtocol.PaxosCommit, Vote.Yes)]
@@ -74,7 +74,7 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
         await AssertBalancesAsync(await RestartAsync(bank), ("ada", other == Vote.Yes ? 7 : 0), ("bob", 40));
     }
 
-    [Fact(DisplayName = "What a branch in doubt has read should be held, together with other readers, before and after a snapshot")]
+    [Fact(DisplayName = "A key that an in-doubt branch has read should stay held in shared mode, before and after a snapshot")]
     public async Task What_a_branch_in_doubt_has_read_should_be_held()
     {
         var bank = Start();
@@ -99,7 +99,7 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
         await UntilAsync(() => bank.Ask<string>(new PayIn("ada", 1), Patience).Result == "paid in");
     }
 
-    [Fact(DisplayName = "The snapshot before the newest should stay, with the events since, and be enough to recover from")]
+    [Fact(DisplayName = "The previous snapshot and the events since should be kept, and be enough for recovery")]
     public async Task The_snapshot_before_the_newest_should_be_enough()
     {
         var bank = Start();
@@ -114,7 +114,7 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
         await AssertBalancesAsync(Start(), ("ada", 45));
     }
 
-    [Fact(DisplayName = "A state that its serializer writes and cannot read should not be taken for a snapshot: all events should stay")]
+    [Fact(DisplayName = "A state that its serializer cannot read back should not be saved as a snapshot, and all events should be kept")]
     public async Task A_state_that_cannot_be_read_back_should_be_no_snapshot()
     {
         var sum = node.System.ActorOf(Props.Create(() => new Unreadable(Id)), Id);
@@ -128,7 +128,7 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
         Assert.Equal((0, 30), (CountSnapshots(), node.CountEvents(Id)));
     }
 
-    [Fact(DisplayName = "Snapshots should be taken one at a time, and nothing be deleted before there is a second one")]
+    [Fact(DisplayName = "Snapshots should be taken one at a time, and nothing should be deleted before the second one")]
     public void Snapshots_should_be_taken_one_at_a_time()
     {
         var (events, snapshots) = (new List<long>(), new List<long>());
@@ -156,7 +156,7 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
         }
     }
 
-    [Fact(DisplayName = "Without a snapshot store that somebody has chosen there should be no snapshots")]
+    [Fact(DisplayName = "Without an explicitly configured snapshot store, no snapshots should be taken")]
     public void Without_a_chosen_store_there_should_be_no_snapshots()
     {
         var plan = new ParticipantSnapshots(null, _ => Assert.Fail("deleted"), _ => Assert.Fail("deleted"));
@@ -186,7 +186,7 @@ public sealed class ParticipantSnapshotsSpec(TransactionNode node) : IClassFixtu
             Assert.Equal(balance, await bank.Ask<long>(new GetBalance(account), Patience));
     }
 
-    /// <summary>Whoever commits hears of it before all participants do.</summary>
+    /// <summary>Polls the total, because the caller learns of a commit before all participants do.</summary>
     private static async Task WaitForTotalAsync(IActorRef bank, long expected)
     {
         string[] accounts = ["ada", "bob", .. Enumerable.Range(0, 20).Select(i => $"account {i}")];

@@ -7,10 +7,10 @@ using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-// What a participant makes of the work of its earlier incarnations.
+// How a participant handles the work of its earlier incarnations.
 public sealed partial class PostgresParticipantSpec
 {
-    [Fact(DisplayName = "A participant that fails between preparing and its vote should start again, and roll back what it left behind")]
+    [Fact(DisplayName = "A participant that fails between preparing and voting should restart and roll back what it prepared")]
     public async Task What_was_not_voted_for_should_be_rolled_back()
     {
         var bank = Bank();
@@ -28,8 +28,7 @@ public sealed partial class PostgresParticipantSpec
         await AssertAsync(bank, 101);
     }
 
-    [Theory(DisplayName = "A participant that fails between its vote and the decision should stay prepared, and do what was decided in "
-        + "its next life")]
+    [Theory(DisplayName = "A participant that fails after its vote should stay prepared, and apply the decision in its next incarnation")]
     [InlineData(Vote.Yes, 101)]
     [InlineData(Vote.No, 100)]
     public async Task What_was_voted_for_should_stay_prepared(Vote other, long expected)
@@ -49,7 +48,7 @@ public sealed partial class PostgresParticipantSpec
         await AssertAsync(bank, expected);
     }
 
-    [Fact(DisplayName = "A participant that has lost its whole process should find what it had prepared, and finish it")]
+    [Fact(DisplayName = "After a process restart, a participant should find its prepared transaction and finish it")]
     public async Task A_new_process_should_finish_what_was_prepared()
     {
         var bank = Bank();
@@ -60,14 +59,13 @@ public sealed partial class PostgresParticipantSpec
         await node.RestartAsync();
         bank.Start();
 
-        await AssertAsync(bank, 100); // nobody remembers that it was begun: whoever is in doubt finishes it, by an abort
+        await AssertAsync(bank, 100); // no node remembers the transaction, so the in-doubt participant finishes it with an abort
         var doubt = Assert.IsType<InDoubt>(await committing);
         var transactions = Akka.Consensus.Transactions.AtomicCommit.Get(node.System);
         Assert.IsType<Aborted>(await transactions.ResolveAsync(doubt, Patience));
     }
 
-    [Fact(DisplayName = "What an earlier life has prepared for a transaction and not voted for should be rolled back, and not be taken "
-        + "for its own")]
+    [Fact(DisplayName = "Work that an earlier incarnation prepared without voting should be rolled back, not adopted")]
     public async Task What_an_earlier_life_left_should_not_be_taken_for_its_own()
     {
         var bank = Bank();
@@ -80,8 +78,7 @@ public sealed partial class PostgresParticipantSpec
         Assert.Equal(1L, bank.Execute("SELECT count(*) FROM accounts"));
     }
 
-    [Fact(DisplayName = "A vote of a former life that comes to the journal late should find its place taken, once what it was about is "
-        + "rolled back")]
+    [Fact(DisplayName = "A former incarnation's late vote should find its journal position taken, once its work is rolled back")]
     public async Task A_late_vote_of_a_former_life_should_find_its_place_taken()
     {
         var bank = Bank();
@@ -100,14 +97,14 @@ public sealed partial class PostgresParticipantSpec
         bank.Start();
         await UntilAsync(() => bank.CountPrepared == 0);
 
-        // The write of the former life is done now, in the place that it was given.
+        // Simulates the former incarnation's write arriving now, at the position that it was assigned.
         Assert.Throws<SqliteException>(() =>
             node.Execute($"UPDATE journal SET persistence_id = '{bank.Name}' WHERE persistence_id = 'late'"));
         Assert.Equal(new Committed(), await commit.RunAsync(transaction, [operation], Patience, default));
         await AssertAsync(bank, 101);
     }
 
-    [Fact(DisplayName = "A participant that finds nothing prepared for what it has voted for should say so, as an error")]
+    [Fact(DisplayName = "A participant should log an error if a transaction that it voted for is no longer prepared")]
     public async Task A_participant_that_finds_nothing_prepared_should_say_so()
     {
         var bank = Bank();

@@ -18,7 +18,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
 
     public static TheoryData<CommitProtocol> Protocols => [CommitProtocol.TwoPhase, CommitProtocol.PaxosCommit];
 
-    [Theory(DisplayName = "A transaction should move money from a database to another one")]
+    [Theory(DisplayName = "A transaction should move money from one database to another")]
     [MemberData(nameof(Protocols))]
     public async Task A_transaction_should_move_money(CommitProtocol protocol)
     {
@@ -33,7 +33,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         await AssertAsync(there, 140);
     }
 
-    [Theory(DisplayName = "A transaction that one database refuses should change nothing, and say why")]
+    [Theory(DisplayName = "A transaction that one database refuses should change nothing and report the reason")]
     [MemberData(nameof(Protocols))]
     public async Task A_transaction_that_is_refused_should_change_nothing(CommitProtocol protocol)
     {
@@ -58,7 +58,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         { "frees the locks of its session", "pool_mode = session" },
     };
 
-    [Theory(DisplayName = "An operation that throws, fails, hides a failure or ends its transaction should be a vote of no")]
+    [Theory(DisplayName = "An operation that throws, fails, hides a failure or ends its transaction should result in a no vote")]
     [MemberData(nameof(WrongWork))]
     public async Task Wrong_work_should_be_a_vote_of_no(string how, string reason)
     {
@@ -73,7 +73,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         Assert.Equal(1, await usable.ExecuteScalarAsync());
     }
 
-    [Fact(DisplayName = "A decision that is made while the database is down should be carried out when it is back")]
+    [Fact(DisplayName = "A decision that is made while the database is down should be applied when it is back")]
     public async Task A_decision_should_wait_for_the_database()
     {
         var bank = Bank();
@@ -101,7 +101,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         var bank = Bank();
         var participant = bank.Start();
 
-        // One that has not reached its database yet would wait for it.
+        // A participant that has not reached its database yet would wait for it.
         Assert.Equal(new Committed(), await node.CommitAsync((participant, new Move("ada", 1))));
 
         // A transaction that is still prepared would keep its row locked beyond the restart.
@@ -120,7 +120,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         await AssertAsync(bank, 102);
     }
 
-    [Fact(DisplayName = "A participant whose database is down when it starts should vote, and do what was decided, when it is back")]
+    [Fact(DisplayName = "A participant that starts while its database is down should apply the decision and vote once it is back")]
     [Trait("Campaign", "yes")]
     public async Task A_participant_should_go_on_when_its_database_is_there()
     {
@@ -138,7 +138,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
             gate.Tell(Vote.Yes);
             Assert.Equal(new Committed(), await first);
             second = node.CommitAsync((participant, new Move("bob", 1)));
-            await UntilAsync(() => node.CountEvents(bank.Name) == 4); // its second life has heard of the first
+            await UntilAsync(() => node.CountEvents(bank.Name) == 4); // its second incarnation has learned the first outcome
         }
         finally
         {
@@ -172,7 +172,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         await AssertAsync(bank, 102);
     }
 
-    [Fact(DisplayName = "An operation should be able to set how isolated its transaction is")]
+    [Fact(DisplayName = "An operation should be able to set the isolation level of its transaction")]
     public async Task An_operation_should_be_able_to_set_how_isolated_it_is()
     {
         var bank = Bank();
@@ -187,7 +187,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         await AssertAsync(bank, 101);
     }
 
-    [Theory(DisplayName = "An id that looks like a statement should be an id like any other")]
+    [Theory(DisplayName = "An id that looks like SQL should be treated like any other id")]
     [InlineData("x'; DROP TABLE accounts; --")]
     [InlineData("\\'; DROP TABLE accounts; --")]
     [InlineData("$1 @p :p {0} %s\r\n\t\0")]
@@ -204,13 +204,13 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         await AssertAsync(there, 101);
     }
 
-    [Fact(DisplayName = "Many transactions at once over the same rows of two databases should keep the total, and none be half done")]
+    [Fact(DisplayName = "Concurrent transactions on the same rows of two databases should preserve the total and stay atomic")]
     public async Task Many_transactions_at_once_should_keep_the_total()
     {
         var (here, there) = (Bank(), Bank());
         var (a, b) = (here.Start(MoveOrGiveUpAsync), there.Start(MoveOrGiveUpAsync));
 
-        // Each may hold the row of one database and wait for that of the other, until the lock times out: then it is tried again.
+        // A transaction may hold the row in one database and wait for the row in the other. It is retried when the lock times out.
         const int Clerks = 8;
         await Task.WhenAll(Enumerable.Range(0, Clerks).Select(async _ =>
         {
@@ -225,7 +225,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         await AssertAsync(there, 100 + Clerks);
     }
 
-    [Theory(DisplayName = "A server that does not prepare transactions, or no more of them, should be refused with a word on what to set")]
+    [Theory(DisplayName = "A server with prepared transactions disabled or exhausted should cause an abort that names the setting")]
     [InlineData(0, "does not prepare transactions")]
     [InlineData(1, "as many transactions prepared as it may")]
     public async Task A_server_that_prepares_no_more_should_be_refused(int most, string reason)
@@ -322,7 +322,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         return null;
     }
 
-    /// <summary>Whoever commits hears of it before all participants do.</summary>
+    /// <summary>Waits first, because the caller learns of a commit before all participants do.</summary>
     private static async Task AssertAsync(SqlBank bank, long balance)
     {
         await UntilAsync(() => bank.CountPrepared == 0);

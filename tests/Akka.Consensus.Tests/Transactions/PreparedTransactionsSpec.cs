@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>What a participant says to PostgreSQL.</summary>
+/// <summary>The statements that a participant sends to PostgreSQL.</summary>
 [Collection(PostgresSpecs.Name)]
 public sealed class PreparedTransactionsSpec : IAsyncLifetime
 {
@@ -27,7 +27,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         server.Execute(_database, "CREATE TABLE t (x INT)");
     }
 
-    [Fact(DisplayName = "Names of transactions should be short, safe in a statement, and as different as participants and ids")]
+    [Fact(DisplayName = "Transaction names should be short, safe in SQL, and unique for each participant and id")]
     public void Names_should_be_short_safe_and_different() =>
         Gen.Select(Gen.String[1, 128], Gen.String[1, 128], Gen.String[1, 20], Gen.String[1, 20])
         .Sample((id, otherId, participant, otherParticipant) =>
@@ -40,7 +40,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
             Assert.Equal((id, participant) == (otherId, otherParticipant), name == other);
         });
 
-    [Fact(DisplayName = "Ids that look alike, or are no text, should have different names")]
+    [Fact(DisplayName = "Ids that look alike or are not valid UTF-16 should have different names")]
     public void Ids_that_look_alike_should_have_different_names()
     {
         string[] ids = ["a", "A", "a ", "a:b", "a_b", "a'b", "\ud800", "\udfff", "\ufffd", "a\0", "#"];
@@ -62,7 +62,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         Assert.Equal(2L, Count());
     }
 
-    [Theory(DisplayName = "To end what has been ended, or was never prepared, should do no harm")]
+    [Theory(DisplayName = "Ending a transaction that has already ended or was never prepared should have no effect")]
     [InlineData(Decision.Commit, 1)]
     [InlineData(Decision.Abort, 0)]
     public async Task To_end_it_twice_should_do_no_harm(Decision decision, long expected)
@@ -77,7 +77,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         Assert.Equal(expected, Count());
     }
 
-    [Fact(DisplayName = "What others have prepared, here or in another database, should not be listed")]
+    [Fact(DisplayName = "Transactions that other participants prepared, or that are in another database, should not be listed")]
     public async Task What_others_have_prepared_should_not_be_listed()
     {
         var elsewhere = _server.CreateDatabase();
@@ -98,7 +98,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         Assert.True(await away.EndAsync(far, Decision.Abort, CancellationToken.None));
     }
 
-    [Fact(DisplayName = "A refusal, and a cancellation before anything was prepared, should leave nothing")]
+    [Fact(DisplayName = "A refusal, or a cancellation before the prepare, should leave nothing prepared")]
     public async Task A_refusal_should_leave_nothing()
     {
         var name = _prepared.NameOf(new("refused"));
@@ -117,7 +117,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         Assert.Empty(await _prepared.ListAsync(CancellationToken.None));
     }
 
-    [Fact(DisplayName = "What an earlier life still does should not be prepared once a new life has begun, even if it began before")]
+    [Fact(DisplayName = "An earlier incarnation's work should not be prepared once a new one has begun, even if it started before")]
     public async Task What_an_earlier_life_still_does_should_not_be_prepared()
     {
         var (isAtIt, goOn) = (new TaskCompletionSource(), new TaskCompletionSource());
@@ -153,7 +153,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         Assert.Null((await PrepareAsync(_prepared.NameOf(new("in Sweden")))).Refusal);
     }
 
-    [Fact(DisplayName = "Each life should have names of its own: what an earlier one says late should end nothing of a later one")]
+    [Fact(DisplayName = "Each incarnation should use its own names, so that a late statement cannot end a later one's transaction")]
     public async Task Each_life_should_have_names_of_its_own()
     {
         var id = new TransactionId("twice");
@@ -171,8 +171,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         Assert.Equal([next.NameOf(id)], await next.ListAsync(CancellationToken.None));
     }
 
-    [Fact(DisplayName = "Of several attempts at a transaction the one of the latest life should be found, and one of a version that "
-        + "counted no lives before all")]
+    [Fact(DisplayName = "FindLatest should prefer the latest incarnation's attempt, and treat a name without an incarnation as oldest")]
     public void The_latest_attempt_should_be_found()
     {
         var first = _prepared.NameOf(new("x"));
@@ -182,7 +181,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
         Assert.Equal($"{prefix}x", _prepared.FindLatest([$"{prefix}x"], new("x")));
     }
 
-    [Theory(DisplayName = "An operation that takes another role should be committed, and its deferred triggers run in that role: ")]
+    [Theory(DisplayName = "An operation that switches role should be committed, and its deferred triggers should run in that role")]
     [InlineData("NOSUPERUSER", "SET LOCAL ROLE")]
     [InlineData("NOSUPERUSER", "SET ROLE")]
     [InlineData("SUPERUSER", "SET LOCAL SESSION AUTHORIZATION")]
@@ -208,7 +207,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
 
     public Task InitializeAsync() => _prepared.BeginIncarnationAsync(CancellationToken.None);
 
-    /// <summary>The server keeps 64 for all specs.</summary>
+    /// <summary>Rolls back leftovers, because all specs share the server's limit of 64 prepared transactions.</summary>
     public async Task DisposeAsync()
     {
         foreach (var name in (string[])_server.Execute(_database,

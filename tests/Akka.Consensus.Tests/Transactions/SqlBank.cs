@@ -33,14 +33,14 @@ internal sealed class SqlBank : IAsyncDisposable
 
     public long Balance => (long)Execute("SELECT balance FROM accounts WHERE name = 'ada'")!;
 
-    /// <summary>How many transactions stand prepared in the database, whoever prepared them.</summary>
+    /// <summary>The number of prepared transactions in the database, from any source.</summary>
     public long CountPrepared => (long)Execute("SELECT count(*) FROM pg_prepared_xacts WHERE database = current_database()")!;
 
     /// <summary>Starts the participant.</summary>
     public IActorRef Start(Func<DbTransaction, object, CancellationToken, Task<string?>>? execute = null) =>
         _participant = _node.System.ActorOf(PostgresParticipant.Props(Name, Source, execute ?? MoveAsync), Name);
 
-    /// <summary>What an application says to its database for an operation.</summary>
+    /// <summary>The SQL that an application runs for an operation.</summary>
     public static async Task<string?> MoveAsync(DbTransaction transaction, object operation, CancellationToken cancellation)
     {
         var move = (Move)operation;

@@ -11,8 +11,8 @@ using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
 namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>
-/// One rule for every timeout of the API: infinite is no limit, zero waits for nobody, and what is negative is refused before anything is
-/// asked.
+/// One rule for every timeout in the API: infinite means no limit, zero means no waiting, and a negative value is rejected before any
+/// request is sent.
 /// </summary>
 public sealed class TimeoutsSpec(TransactionNode node) : IClassFixture<TransactionNode>
 {
@@ -22,7 +22,7 @@ public sealed class TimeoutsSpec(TransactionNode node) : IClassFixture<Transacti
 
     private IReplicatedStateMachines Machines => ReplicatedStateMachines.Get(node.System);
 
-    [Fact(DisplayName = "Every call of the API that takes a timeout should be among those tried here")]
+    [Fact(DisplayName = "Every API call that takes a timeout should be covered by this spec")]
     public void Every_call_with_a_timeout_should_be_tried()
     {
         var all = typeof(IReplicatedLocks).Assembly.GetExportedTypes()
@@ -34,7 +34,7 @@ public sealed class TimeoutsSpec(TransactionNode node) : IClassFixture<Transacti
         Assert.Equal(all.Order(StringComparer.Ordinal), Calls().Keys.Order(StringComparer.Ordinal));
     }
 
-    [Fact(DisplayName = "A timeout that is infinite, or longer than anything runs, should be no limit")]
+    [Fact(DisplayName = "An infinite or maximum timeout should mean no limit")]
     public async Task An_infinite_timeout_should_be_no_limit()
     {
         foreach (var endless in new[] { Timeout.InfiniteTimeSpan, TimeSpan.MaxValue })
@@ -53,19 +53,19 @@ public sealed class TimeoutsSpec(TransactionNode node) : IClassFixture<Transacti
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>("token", () => Locks.ForceReleaseAsync("x", new FencingToken(number), "ops"));
     }
 
-    [Fact(DisplayName = "A timeout of zero should ask once, and get the answer")]
+    [Fact(DisplayName = "With a zero timeout, a call should send one request and get the response")]
     public async Task A_timeout_of_zero_should_ask_once()
     {
         foreach (var (name, call) in Calls())
         {
-            if (name == "IAtomicTransaction.CommitAsync") // nobody can vote in no time: it would be an abort, always
+            if (name == "IAtomicTransaction.CommitAsync") // no participant can vote in zero time, so it would always abort
                 await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => call(TimeSpan.Zero));
             else
                 await SucceedAsync(name, call(TimeSpan.Zero));
         }
     }
 
-    [Fact(DisplayName = "A negative timeout should be refused, and nothing be asked for")]
+    [Fact(DisplayName = "A negative timeout should be rejected before any request is sent")]
     public async Task A_negative_timeout_should_be_refused()
     {
         await using var held = await Locks.Get("negative").AcquireAsync(Patience);
@@ -83,7 +83,7 @@ public sealed class TimeoutsSpec(TransactionNode node) : IClassFixture<Transacti
         Assert.True(await held.ConfirmAsync());
     }
 
-    /// <summary>Each call, with the timeout that it is given. All can be answered at once.</summary>
+    /// <summary>Each call, as a function of its timeout. All of them can be answered immediately.</summary>
     private Dictionary<string, Func<TimeSpan, Task>> Calls() => new()
     {
         ["IReplicatedLocks.ListAsync"] = t => Locks.ListAsync(timeout: t),
@@ -126,7 +126,7 @@ public sealed class TimeoutsSpec(TransactionNode node) : IClassFixture<Transacti
     private IAtomicTransaction Begin() => node.Begin(new TransactionOptions(),
         (node.System.ActorOf(Props.Create(() => new Bank(Guid.NewGuid().ToString()))), new Move("ada", 1)));
 
-    /// <summary>A transaction that was not begun: the coordinator says so.</summary>
+    /// <summary>Returns a transaction that was never begun, which the coordinator will report.</summary>
     private async Task<InDoubt> DoubtAsync() => new(await ((AtomicCommit)AtomicCommit.Get(node.System)).PlaceAsync(
         new Core.AtomicCommit.TransactionId(Guid.NewGuid().ToString("n")), ["akka://consensus/user/nobody"], new TransactionOptions(),
             default));

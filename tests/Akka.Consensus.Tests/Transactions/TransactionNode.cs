@@ -13,12 +13,12 @@ namespace Akka.Consensus.Tests.Transactions;
 /// <summary>A cluster of one voter in this process, with an application whose journal and snapshots are a SQLite file.</summary>
 public sealed class TransactionNode : IAsyncLifetime
 {
-    /// <summary>A state machine on this node.</summary>
+    /// <summary>The name of a state machine on this node.</summary>
     public const string Counter = "counter";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
-    // The same in each life: a participant is found again by its address.
+    // The same in each incarnation, because a participant is identified by its address.
     private readonly int _port = FreePorts.Take(1);
 
     public ActorSystem System { get; private set; } = null!;
@@ -56,18 +56,18 @@ public sealed class TransactionNode : IAsyncLifetime
         Cluster.Cluster.Get(System).Join(Cluster.Cluster.Get(System).SelfAddress);
         await using var held = await ReplicatedLocks.Get(System).Get("is it up").AcquireAsync(Patience);
 
-        // The application's tables are made when they are first needed.
+        // The application's tables are created on first use.
         await System.ActorOf(Props.Create(() => new Bank("first"))).Ask<string>(new PayIn("ada", 1), Patience);
     }
 
-    /// <summary>Ends the process, and starts the next one.</summary>
+    /// <summary>Terminates the process and starts the next incarnation.</summary>
     public async Task RestartAsync()
     {
         await System.Terminate();
         await InitializeAsync();
     }
 
-    /// <summary>Ends an actor, as a crash of its process would, and waits until its name is free for the next life.</summary>
+    /// <summary>Stops an actor, as a crash of its process would, and waits until its name is free for the next incarnation.</summary>
     public async Task CrashAsync(IActorRef actor)
     {
         System.Stop(actor);
@@ -75,7 +75,7 @@ public sealed class TransactionNode : IAsyncLifetime
         await UntilAsync(() => guardian.GetChild([actor.Path.Name]).IsNobody());
     }
 
-    /// <summary>Begins a transaction of these participants.</summary>
+    /// <summary>Begins a transaction with these participants.</summary>
     public IAtomicTransaction Begin(TransactionOptions options, params (IActorRef Participant, object Operation)[] parts)
     {
         var transaction = AtomicCommit.Get(System).Begin(options);
@@ -84,11 +84,11 @@ public sealed class TransactionNode : IAsyncLifetime
         return transaction;
     }
 
-    /// <summary>Carries out a transaction of these participants.</summary>
+    /// <summary>Runs a transaction with these participants.</summary>
     public Task<TransactionOutcome> CommitAsync(params (IActorRef Participant, object Operation)[] parts) =>
         Begin(new(), parts).CommitAsync(Patience);
 
-    /// <summary>Carries out a transaction of one participant, with an operation that no application would write so.</summary>
+    /// <summary>Runs a transaction with one participant and a raw operation that no application would produce.</summary>
     internal async Task<TransactionOutcome> CommitWrittenAsync(IActorRef participant, Core.AtomicCommit.Operation operation)
     {
         var commit = (AtomicCommit)AtomicCommit.Get(System);
@@ -97,7 +97,7 @@ public sealed class TransactionNode : IAsyncLifetime
         return await commit.RunAsync(transaction, [operation], Patience, default);
     }
 
-    /// <summary>The next error in the log that has something in it.</summary>
+    /// <summary>Returns the next logged error that contains the given text.</summary>
     public Task<string> ErrorAsync(string part)
     {
         var seen = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -105,7 +105,7 @@ public sealed class TransactionNode : IAsyncLifetime
         return seen.Task;
     }
 
-    /// <summary>Nothing can be written to the application's journal until this is disposed of.</summary>
+    /// <summary>Blocks writes to the application's journal until the result is disposed.</summary>
     public IDisposable HoldJournal()
     {
         var connection = new SqliteConnection(ApplicationStore + ";Default Timeout=30");
@@ -114,7 +114,7 @@ public sealed class TransactionNode : IAsyncLifetime
         return connection;
     }
 
-    /// <summary>Says something to the application's journal.</summary>
+    /// <summary>Runs a SQL statement on the application's journal.</summary>
     /// <returns>The first value of the first row; null if there is none.</returns>
     public object? Execute(string sql)
     {
@@ -126,7 +126,8 @@ public sealed class TransactionNode : IAsyncLifetime
     }
 
     /// <summary>
-    /// How many events of a participant the journal holds. Each life of one that guards something outside its journal begins with one.
+    /// The number of a participant's events in the journal. A participant that guards an external resource writes one at the start of each
+    /// incarnation.
     /// </summary>
     public long CountEvents(string persistenceId) =>
         (long)Execute($"SELECT count(*) FROM journal WHERE persistence_id = '{persistenceId}' AND deleted = 0")!;
@@ -146,7 +147,7 @@ public sealed class TransactionNode : IAsyncLifetime
         }
     }
 
-    /// <summary>Errors are told to those who ask for them; tests make many on purpose.</summary>
+    /// <summary>A logger that prints nothing. Tests cause many errors on purpose, and subscribe to the ones that they need.</summary>
     private sealed class SilentLog : UntypedActor
     {
         protected override void OnReceive(object message)

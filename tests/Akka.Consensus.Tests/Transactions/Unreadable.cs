@@ -5,7 +5,7 @@ using Akka.Consensus.Transactions;
 
 namespace Akka.Consensus.Tests.Transactions;
 
-/// <summary>A sum, in a state that its serializer writes and cannot read back.</summary>
+/// <summary>Keeps a sum in a state that its serializer can write but cannot read back.</summary>
 internal sealed class Unreadable(string name)
     : TransactionalActor<ImmutableSortedDictionary<string, long>>(ImmutableSortedDictionary<string, long>.Empty)
 {

@@ -8,9 +8,9 @@ using Xunit;
 namespace Akka.Consensus.Tests.Wires;
 
 /// <summary>
-/// What is sent and stored, byte by byte, as it is checked in, in testdata: nodes of two versions talk to one another while a cluster is
-/// renewed, and a journal outlives many versions. When a format is meant to change, run this spec with AKKA_CONSENSUS_REWRITE_FORMATS=1,
-/// which writes what there is now; then read the difference before committing it.
+/// Compares the bytes that are sent and stored with the bytes checked in under testdata. Nodes of two versions communicate during a rolling
+/// upgrade, and a journal outlives many versions. To change a format on purpose, run this spec with AKKA_CONSENSUS_REWRITE_FORMATS=1, which
+/// writes the current bytes, and review the diff before committing it.
 /// </summary>
 public sealed class FormatsSpec
 {
@@ -18,7 +18,7 @@ public sealed class FormatsSpec
 
     private static readonly bool IsRewriting = Environment.GetEnvironmentVariable("AKKA_CONSENSUS_REWRITE_FORMATS") == "1";
 
-    [Fact(DisplayName = "Messages and events should be the bytes that are written down")]
+    [Fact(DisplayName = "Messages and events should match the checked-in bytes")]
     public void Messages_and_events_should_be_the_bytes_that_are_written_down()
     {
         using var wire = new Wire();
@@ -32,11 +32,11 @@ public sealed class FormatsSpec
 
         var written = File.ReadAllLines(file);
 
-        Assert.Empty(now.Except(written)); // they are written otherwise than they were
+        Assert.Empty(now.Except(written)); // fails if an encoding has changed
         Assert.Empty(written.Except(now));
     }
 
-    [Fact(DisplayName = "A voter should go on from the journal and the snapshots that are written down")]
+    [Fact(DisplayName = "A voter should continue from the checked-in journal and snapshots")]
     public async Task A_voter_should_go_on_from_the_journal_that_is_written_down()
     {
         var stored = Path.Combine(Folder(), "journal");
@@ -46,7 +46,7 @@ public sealed class FormatsSpec
 
         await using (var voter = new SoleVoter(folder))
         {
-            // A token is an index of the log, which goes on from where it ended.
+            // A token is a log index, and the log continues where it ended.
             await voter.LockOnceAsync();
             await using var next = await ReplicatedLocks.Get(voter.System).Get("next").AcquireAsync(Patience);
             Assert.InRange(next.Token.Value, 2 * Locks, long.MaxValue);
@@ -56,8 +56,7 @@ public sealed class FormatsSpec
         Directory.Delete(folder, recursive: true);
     }
 
-    /// <summary>A short life of a voter: long enough for a snapshot and for what came after it.</summary>
-    [Fact(DisplayName = "A backup should be the bytes that are written down, and be refused if it is cut or flipped anywhere")]
+    [Fact(DisplayName = "A backup should match the checked-in bytes, and be rejected if it is truncated or has a flipped bit anywhere")]
     public void A_backup_should_be_the_bytes_that_are_written_down()
     {
         var (stored, file) = (Path.Combine(Folder(), "version-2.backup"), Path.GetTempFileName());
@@ -79,6 +78,7 @@ public sealed class FormatsSpec
         File.Delete(file);
     }
 
+    /// <summary>Runs a voter just long enough to write a snapshot and some entries after it.</summary>
     private static async Task WriteJournalAsync(string target)
     {
         var folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;

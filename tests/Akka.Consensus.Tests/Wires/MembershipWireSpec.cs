@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Wires;
 
-/// <summary>What version 2 has added to messages and journals comes back as it was.</summary>
+/// <summary>The messages and events that version 2 added survive a serialization round trip.</summary>
 public sealed class MembershipWireSpec
 {
     private static readonly NodeId A = new("a");

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Wires;
 
-/// <summary>What single-decree Paxos sends and stores comes back as it was.</summary>
+/// <summary>The messages and events of single-decree Paxos survive a serialization round trip.</summary>
 public sealed class RegisterWireSpec : IDisposable
 {
     private static readonly Ballot Ballot = new(7, new NodeId("node-2"));
@@ -53,16 +53,16 @@ public sealed class RegisterWireSpec : IDisposable
 
     private readonly Wire _wire = new();
 
-    /// <summary>One of each kind at least.</summary>
+    /// <summary>At least one sample of each type.</summary>
     public static IReadOnlyList<object> All => [.. Sent, .. Stored];
 
     public static TheoryData<string> Samples => Wire.Names(All);
 
-    [Theory(DisplayName = "A message or event of single-decree Paxos should come back as it was")]
+    [Theory(DisplayName = "A single-decree Paxos message or event should round-trip unchanged")]
     [MemberData(nameof(Samples))]
     public void A_message_or_event_should_come_back(string sample) => _wire.AssertComesBack(Find(sample));
 
-    [Theory(DisplayName = "A message or event of single-decree Paxos that lacks a part should be refused, or read as another")]
+    [Theory(DisplayName = "A single-decree Paxos message or event with a missing field should be rejected, or read as a different one")]
     [MemberData(nameof(Samples))]
     public void What_lacks_a_part_should_be_refused(string sample) => Assert.True(_wire.CountRefusedParts(Find(sample)) > 0);
 

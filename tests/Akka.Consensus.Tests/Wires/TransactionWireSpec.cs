@@ -14,7 +14,7 @@ using Voted = Akka.Consensus.Core.AtomicCommit.Voted;
 
 namespace Akka.Consensus.Tests.Wires;
 
-/// <summary>What atomic commit sends and stores comes back as it was.</summary>
+/// <summary>The messages and events of atomic commit survive a serialization round trip.</summary>
 public sealed class TransactionWireSpec : IDisposable
 {
     private static readonly ClientId Client = new("host/1/ab");
@@ -110,20 +110,20 @@ public sealed class TransactionWireSpec : IDisposable
 
     private readonly Wire _wire = new();
 
-    /// <summary>One of each kind at least.</summary>
+    /// <summary>At least one sample of each type.</summary>
     public static IReadOnlyList<object> All => [.. Sent, .. Stored];
 
     public static TheoryData<string> Samples => Wire.Names(All);
 
-    [Theory(DisplayName = "A message or event of atomic commit should come back as it was")]
+    [Theory(DisplayName = "An atomic commit message or event should round-trip unchanged")]
     [MemberData(nameof(Samples))]
     public void A_message_or_event_should_come_back(string sample) => _wire.AssertComesBack(Find(sample));
 
-    [Theory(DisplayName = "A message or event of atomic commit that lacks a part should be refused, or read as another")]
+    [Theory(DisplayName = "An atomic commit message or event with a missing field should be rejected, or read as a different one")]
     [MemberData(nameof(Samples))]
     public void What_lacks_a_part_should_be_refused(string sample) => Assert.True(_wire.CountRefusedParts(Find(sample)) > 0);
 
-    [Fact(DisplayName = "The list of transactions that a process shows should come back as it was")]
+    [Fact(DisplayName = "The transaction list of a process should round-trip unchanged")]
     public void The_list_of_transactions_should_come_back()
     {
         _wire.AssertComesBack(new ListTransactions());
@@ -132,7 +132,7 @@ public sealed class TransactionWireSpec : IDisposable
             [new TransactionStatus(Id, CommitProtocol.ThreePhase, "here", "in doubt", TimeSpan.FromSeconds(1), "c")]));
     }
 
-    [Fact(DisplayName = "What a participant that takes locks is asked to do should come back as it was")]
+    [Fact(DisplayName = "A HoldLocks operation should round-trip unchanged")]
     public void What_is_asked_of_locks_should_come_back() => _wire.AssertComesBack(new HoldLocks(
         [new LockDemand("ä"), new LockDemand("b", LockMode.Shared), new LockDemand("c", LockMode.Permits) { Count = 2, Permits = 5 }]));
 

@@ -10,23 +10,23 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
 namespace Akka.Consensus.Tests.Wires;
 
-/// <summary>What is written and read back.</summary>
+/// <summary>Helpers for serialization round trips.</summary>
 internal sealed class Wire : IDisposable
 {
     private readonly ActorSystem _system = ActorSystem.Create("serialization", Consensus.DefaultConfig());
 
     private ConsensusSerializer Serializer => (ConsensusSerializer)_system.Serialization.FindSerializerForType(typeof(IEvent));
 
-    /// <summary>Messages and events by their names, as a theory wants them.</summary>
+    /// <summary>The names of messages and events, as theory data.</summary>
     public static TheoryData<string> Names(IEnumerable<object> samples) => [.. samples.Select(s => s.ToString()!)];
 
-    /// <summary>The kinds of these messages and events that an assembly has and no sample shows.</summary>
+    /// <summary>The message or event types in a namespace that have no sample.</summary>
     public static IEnumerable<string> Missing<T>(string name, IEnumerable<T> samples, params Type[] local) =>
         typeof(IMessage).Assembly.GetTypes()
         .Where(t => t.IsAssignableTo(typeof(T)) && !t.IsAbstract && t.Namespace!.StartsWith(name, StringComparison.Ordinal))
         .Except(samples.Select(s => s!.GetType())).Except(local).Select(t => t.FullName!);
 
-    /// <summary>A message or event as it is written: its manifest, its kind, and its bytes.</summary>
+    /// <summary>Describes a serialized message or event: its manifest, its type and its bytes.</summary>
     public string Describe(object message)
     {
         var sent = Sent(message);
@@ -42,8 +42,8 @@ internal sealed class Wire : IDisposable
         DeepEquality.AssertSame(message, back is Packet packet ? packet.Message : back);
     }
 
-    /// <summary>Leaves out each part that a message has, one after the other: it is then read as something else, or refused.</summary>
-    /// <returns>How many were refused.</returns>
+    /// <summary>Omits each nested message in turn. The result is either read as something else or rejected.</summary>
+    /// <returns>The number of rejected variants.</returns>
     public int CountRefusedParts(object message)
     {
         var (whole, manifest) = message is IMessage inner

@@ -63,7 +63,7 @@ internal class CoreScope
     public bool ChecksJournals { get; init; } = true;
 
     /// <summary>The cores.</summary>
-    public LogCores Cores { get; init; } = LogCores.Sound;
+    public LogCores Cores { get; init; } = LogCores.Correct;
 
     /// <summary>The settings of the cores.</summary>
     public GroupSettings Settings { get; init; } = new();

@@ -69,7 +69,7 @@ internal sealed class OneValueForABallot(Watch watch) : LogChecker(watch)
         if (!_ballots.TryGetValue(ballot, out var proposed))
             _ballots.Add(ballot, proposed = new Proposed(from.Incarnation));
         if (proposed.Incarnation != from.Incarnation || ballot.Node != from.Node.Id)
-            throw Broken($"{ballot} is used again, by another life of its proposer");
+            throw Broken($"{ballot} is used again, by another incarnation of its proposer");
         return proposed;
     }
 }
@@ -146,7 +146,7 @@ internal sealed class AcceptsAreJustified(Watch watch) : LogChecker(watch)
 }
 
 /// <summary>P8: every message that a node has sent would still be true if the node crashed now and recovered.</summary>
-internal sealed class WhatLeftWouldSurvive(Watch watch) : LogChecker(watch)
+internal sealed class SentStateIsDurable(Watch watch) : LogChecker(watch)
 {
     public override string Id => "P8";
 

@@ -169,14 +169,14 @@ internal sealed class AcknowledgedSurvives(Watch watch) : LogChecker(watch)
             var at = (int)index.Value - 1;
             var keepers = Cluster.Voters.Select(v => Watch.Durable(v.Node).Log)
                 .Count(l => l.Count > at && Watch.Chosen.Contents.AreSame(l[at], entry));
-            if (keepers < Watch.Majority - Watch.Forgetful)
+            if (keepers < Watch.Majority - Watch.NodesWithAmnesia)
                 throw Broken($"{index} was acknowledged, and only {keepers} disks have it");
         }
     }
 }
 
 /// <summary>M5: a leader has every chosen entry before it answers, so it never reports an open session as ended.</summary>
-internal sealed class EndsAreTrue(Watch watch) : LogChecker(watch)
+internal sealed class OpenSessionsAreNotReportedEnded(Watch watch) : LogChecker(watch)
 {
     public override string Id => "M5";
 

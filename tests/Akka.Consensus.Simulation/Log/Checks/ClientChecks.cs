@@ -110,7 +110,7 @@ internal sealed class NoSessionExpiresEarly(Watch watch) : LogChecker(watch)
 /// L10: a client holds every lock that it believes it holds, at every moment of real time: from the report of the grant until the report of
 /// the loss, its own release, or its deadline by its own clock. No other client believes it holds a conflicting lock.
 /// </summary>
-internal sealed class BeliefsAreTrue(Watch watch) : LogChecker(watch)
+internal sealed class BelievedLocksAreHeld(Watch watch) : LogChecker(watch)
 {
     private readonly Dictionary<FencingToken, (ClientProcess Client, Hold Hold)> _beliefs = [];
 

@@ -107,7 +107,7 @@ internal sealed class NothingGrowsWithoutABound(Watch watch) : LogChecker(watch)
 }
 
 /// <summary>B2: a leader does not propose a request again in the same ballot while the first copy is not known to be chosen.</summary>
-internal sealed class NoRepeatsOnTheirWay(Watch watch) : LogChecker(watch)
+internal sealed class NoDuplicatesInFlight(Watch watch) : LogChecker(watch)
 {
     private readonly Dictionary<(Ballot Ballot, SessionId Session, long Sequence, ClientSecret Secret), LogIndex> _last = [];
 

@@ -43,7 +43,7 @@ internal sealed class PromisesNeverGoDown(Watch watch) : LogChecker(watch)
 /// P1 after data loss: a voter whose disk has lost something that the voter had sent does not vote again. A write that failed and was
 /// stored later was never reported, so its loss does not count.
 /// </summary>
-internal sealed class TheForgetfulDoNotVote(Watch watch) : LogChecker(watch)
+internal sealed class NoVoteAfterAmnesia(Watch watch) : LogChecker(watch)
 {
     private readonly HashSet<Node> _forgetful = [];
     private readonly Dictionary<Node, Told> _told = [];

@@ -24,7 +24,7 @@ internal enum HostileProbe
 /// <summary>Records what the attackers achieved.</summary>
 internal sealed class HostileProbes(Watch watch) : LogChecker(watch)
 {
-    public override string Id => "probes of strangers";
+    public override string Id => "probes of attackers";
 
     public override void Chosen(LockStep step)
     {

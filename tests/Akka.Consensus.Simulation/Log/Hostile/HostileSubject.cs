@@ -30,7 +30,7 @@ internal sealed class HostileSubject : Subject
     public override IReadOnlyList<Mutant> Mutants { get; } =
     [
         new("the sender of a message believed", request =>
-            Run(request with { Shell = new ClaimedSenderTrusted() }, LogCores.Sound), 20, "P7"),
+            Run(request with { Shell = new ClaimedSenderTrusted() }, LogCores.Correct), 20, "P7"),
         New("a command in the log that throws when it is applied", new CancelOfItself(), 100, "exception"),
         New("anybody takes away", new AnybodyRevokes(), 20, "L13"),
         New("no limit in bytes", new NoLimitInBytes(), 40, MemoryCheck.Id),
@@ -38,7 +38,7 @@ internal sealed class HostileSubject : Subject
     ];
 
     /// <inheritdoc/>
-    public override RunResult Run(RunRequest request) => Run(request, LogCores.Sound);
+    public override RunResult Run(RunRequest request) => Run(request, LogCores.Correct);
 
     private static Mutant New(string name, LogCores cores, int seeds, string oracle) =>
         new(name, request => Run(request, cores), seeds, oracle);
@@ -52,7 +52,7 @@ internal sealed class HostileSubject : Subject
         {
             new MemoryCheck(cluster).Begin();
             new HostileCleanup(cluster).Begin();
-            for (var i = 0; i < cluster.Plan.Strangers; i++)
+            for (var i = 0; i < cluster.Plan.Attackers; i++)
                 _ = new Attacker(cluster, i);
         });
     }

@@ -7,7 +7,7 @@ namespace Akka.Consensus.Simulation.Log.Mutants;
 /// <summary>Sends a promise that is not on its disk.</summary>
 internal sealed class PromiseNotPersisted : LogCores
 {
-    public override AcceptorState NewAcceptorMemory(NodeId self, Quorum quorum, long incarnation) => new Wrong(self, quorum, incarnation);
+    public override AcceptorState NewAcceptorState(NodeId self, Quorum quorum, long incarnation) => new Wrong(self, quorum, incarnation);
 
     private sealed class Wrong(NodeId self, Quorum quorum, long incarnation) : AcceptorState(self, quorum, incarnation)
     {
@@ -84,7 +84,7 @@ internal sealed class VoteAfterAmnesia : LogCores
     public override Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>
         new WrongAcceptor(self, quorum, settings, incarnation);
 
-    public override ProposerState NewProposerMemory() => new(new WrongRegistry());
+    public override ProposerState NewProposerState() => new(new WrongRegistry());
 
     private sealed class WrongAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation)
         : Acceptor(self, quorum, settings, incarnation)

@@ -60,7 +60,7 @@ internal sealed class DelayEndedAtOnce : LogCores
 }
 
 /// <summary>A new leader restarts each delay, as if the locks had been lost when it was elected.</summary>
-internal sealed class DelayBegunAnewByEachLeader : LogCores
+internal sealed class DelayRestartedByEachLeader : LogCores
 {
     public override DelayMonitor NewDelays() => new Wrong();
 

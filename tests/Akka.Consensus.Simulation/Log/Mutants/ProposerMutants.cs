@@ -7,7 +7,7 @@ namespace Akka.Consensus.Simulation.Log.Mutants;
 /// <summary>Uses a ballot without reserving it, and reuses it after a restart.</summary>
 internal sealed class BallotReused : LogCores
 {
-    public override ProposerState NewProposerMemory() => new Wrong();
+    public override ProposerState NewProposerState() => new Wrong();
 
     private sealed class Wrong() : ProposerState(new JournalRegistry())
     {

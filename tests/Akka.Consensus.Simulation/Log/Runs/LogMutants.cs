@@ -82,7 +82,7 @@ internal static class LogMutants
         New("lost lock not kept back", new LostLockNotKeptBack(), 100, "L1"),
         New("delay of a lost lock ended at once", new DelayEndedAtOnce(), 100, "L11"),
         New("kept-back lock freed with any token", new KeptBackLockFreedWithAnyToken(), 200, "L11"),
-        New("delay begun anew by each leader", new DelayBegunAnewByEachLeader(), 100, Liveness.Rule(Departure.LostLock)),
+        New("delay restarted by each leader", new DelayRestartedByEachLeader(), 100, Liveness.Rule(Departure.LostLock)),
         New("held too long, and given back as if in time", new PastMaxHoldReleasedAsIfInTime(), 200, "L11"),
         New("delay of a lost session ended at once", new DelayOfALostSessionEndedAtOnce(), 500, "L11"),
         New("losers go on waiting", new LosersGoOnWaiting(), 3000, "L17"),
@@ -124,5 +124,5 @@ internal static class LogMutants
         new(name, request => LogRun.Of(request, cores), seeds, by);
 
     private static Mutant New(string name, Shell shell, int seeds, params IReadOnlyList<string> by) =>
-        new(name, request => LogRun.Of(request with { Shell = shell }, LogCores.Sound), seeds, by);
+        new(name, request => LogRun.Of(request with { Shell = shell }, LogCores.Correct), seeds, by);
 }

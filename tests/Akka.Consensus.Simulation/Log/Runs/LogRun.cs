@@ -47,14 +47,14 @@ internal sealed class LogRun(LogCluster cluster)
         var healthy = faults.Heal().Select(n => cluster.Voters[n.Number]).ToList();
         _workloads.EndFaults();
         var recovery = new Recovery(cluster, healthy);
-        World.EndFaults();
+        World.RunUntilLive();
         Departure.Demand(cluster, recovery, healthy);
-        World.EndFaults();
+        World.RunUntilLive();
         if (World.Random.Percent(50))
             LearnerLoss.Demand(cluster, recovery, healthy);
         else
             Suspicions.Demand(cluster, recovery, healthy);
-        World.EndFaults();
+        World.RunUntilLive();
         if (World.Conditions.IsPartitioned)
             World.Probes.Hit(LogProbe.RecoveredInAPartialPartition);
         cluster.Watch.Finish();

@@ -20,7 +20,7 @@ internal sealed class LogSubject : Subject
     public override IReadOnlyList<string> Oracles { get; } =
     [
         // P5 and M1 are checked where votes are counted. Each liveness rule is checked by the class that requires it.
-        .. LogChecks.All(LogCluster.New(new RunRequest(1), LogCores.Sound).Watch).Where(c => c is not LogProbes).Select(c => c.Id),
+        .. LogChecks.All(LogCluster.New(new RunRequest(1), LogCores.Correct).Watch).Where(c => c is not LogProbes).Select(c => c.Id),
         "P5", "M1", DurableAcceptor.Id, "B3", "invariant", "journal", "restart", "D1",
         .. new[]
         {
@@ -37,5 +37,5 @@ internal sealed class LogSubject : Subject
     public override bool HasSize => true;
 
     /// <inheritdoc/>
-    public override RunResult Run(RunRequest request) => LogRun.Of(request, LogCores.Sound);
+    public override RunResult Run(RunRequest request) => LogRun.Of(request, LogCores.Correct);
 }
