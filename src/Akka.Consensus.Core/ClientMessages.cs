@@ -22,7 +22,7 @@ internal abstract record ClientMessage(ClientId Client) : IMessage
 internal abstract record NumberedRequest(ClientId Client, long Number) : ClientMessage(Client)
 {
     /// <inheritdoc/>
-    public override bool IsSound => base.IsSound && Command.IsNumber(Number);
+    public override bool IsSound => base.IsSound && Command.IsInRange(Number);
 }
 
 /// <summary>A request that may need the operator secret.</summary>

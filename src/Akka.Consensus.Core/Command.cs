@@ -10,7 +10,7 @@ internal abstract record Command
     public const long MaxNumber = 1L << 60;
 
     /// <summary>Whether a command may contain this number.</summary>
-    public static bool IsNumber(long number) => number is >= 0 and <= MaxNumber;
+    public static bool IsInRange(long number) => number is >= 0 and <= MaxNumber;
 
     /// <summary>Its largest size in a message or a journal row, in bytes. Batches are limited by it.</summary>
     public abstract int Size { get; }

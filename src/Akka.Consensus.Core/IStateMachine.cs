@@ -6,7 +6,7 @@ namespace Akka.Consensus.Core;
 /// </summary>
 internal interface IStateMachine
 {
-    /// <summary>Carries out a chosen command. The answers to clients may wait for <see cref="TellClients"/>.</summary>
+    /// <summary>Carries out a chosen command. The answers to clients may wait for <see cref="FlushAnswers"/>.</summary>
     /// <param name="now">The time on the node's monotonic clock. Only for display: nothing else may depend on it.</param>
     /// <param name="index">The log index of the command.</param>
     /// <param name="command">The command.</param>
@@ -16,7 +16,7 @@ internal interface IStateMachine
     /// <summary>
     /// Sends the waiting answers to clients, in as few messages as possible. Called when all available commands are applied.
     /// </summary>
-    void TellClients(Effects effects);
+    void FlushAnswers(Effects effects);
 
     /// <summary>Answers a query, or another message of a client that needs no log entry.</summary>
     /// <param name="now">The time on the node's monotonic clock.</param>

@@ -13,7 +13,7 @@ internal abstract record Query(ClientId Client, long Id, bool IsLinearizable) : 
     public LogIndex AtLeast { get; init; }
 
     /// <inheritdoc/>
-    public override bool IsSound => base.IsSound && Command.IsNumber(Id) && Command.IsNumber(AtLeast.Value);
+    public override bool IsSound => base.IsSound && Command.IsInRange(Id) && Command.IsInRange(AtLeast.Value);
 }
 
 /// <summary>An answer that shows the state of a replica.</summary>
@@ -34,7 +34,7 @@ internal interface IQueryAnswer : IMessage
 internal sealed record StatusQuery(ClientId Client, long Id) : ClientMessage(Client)
 {
     /// <inheritdoc/>
-    public override bool IsSound => base.IsSound && Command.IsNumber(Id);
+    public override bool IsSound => base.IsSound && Command.IsInRange(Id);
 }
 
 /// <summary>What a node knows about one voter.</summary>

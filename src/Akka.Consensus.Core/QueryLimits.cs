@@ -12,7 +12,7 @@ internal record QueryLimits
     /// <summary>
     /// How many events or locks a node looks at for one answer. If that is not enough, the answer tells where to continue.
     /// </summary>
-    public int MaxLookedAt { get; init; } = 2048;
+    public int MaxScanned { get; init; } = 2048;
 
     /// <summary>How many events of locks and sessions a node remembers.</summary>
     public int MaxEvents { get; init; } = 65_536;

@@ -189,7 +189,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     /// <summary>The voters drop a request with any other number, and the session's later requests would wait behind it for ever.</summary>
     private static void CheckNumber(long number, string name)
     {
-        if (!Command.IsNumber(number))
+        if (!Command.IsInRange(number))
             throw new ArgumentOutOfRangeException(name, number, "no token or session has this number: it is negative, or above 2^60");
     }
 }

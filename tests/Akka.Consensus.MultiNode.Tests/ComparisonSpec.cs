@@ -131,12 +131,12 @@ public sealed class ComparisonSpec
         Assert.All(CellVerdicts.Of([new Measurement(Paxos)], Copies), c =>
             Assert.Equal((null, null, null), (c.Measured, c.Agrees, c.Reason)));
 
-    [Fact(DisplayName = "The report page should have a chart of each kind and no script element")]
+    [Fact(DisplayName = "The report page should have a chart of each kind, and escape its texts")]
     public void The_page_should_have_charts()
     {
         Measurement[] all =
         [
-            Speed(Backups, 1.0, 1000) with { Transactions = new("<b>", null, null) },
+            Speed(Backups, 1.0, 1000) with { Transactions = new("<script>", null, null) },
             Speed(Paxos, 3.0, 300) with { Failover = FailoverTimeline.Since([SuccessAt(true, 1, 2)], Lost, Observed) },
         ];
 
@@ -145,6 +145,7 @@ public sealed class ComparisonSpec
 
         Assert.Equal(3, page.Split("<svg").Length - 1);
         Assert.DoesNotContain("<script", page, StringComparison.OrdinalIgnoreCase);
+        Assert.Contains("&lt;script&gt;", page, StringComparison.Ordinal);
     }
 
     private static Cell CellOf(Property property, Measurement measurement) =>

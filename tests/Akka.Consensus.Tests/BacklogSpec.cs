@@ -29,37 +29,37 @@ public sealed class BacklogSpec
     public void A_full_mailbox_should_cost_clients_their_messages()
     {
         _waiting = 1;
-        Assert.False(IsTooMuch(FromClient));
+        Assert.False(ShouldDrop(FromClient));
 
         _waiting = 2;
-        Assert.True(IsTooMuch(FromClient));
-        Assert.True(IsTooMuch(FromClientInOwnName));
-        Assert.True(IsTooMuch(FromParticipant));
-        Assert.False(IsTooMuch(FromOtherNode));
-        Assert.False(IsTooMuch(FromOwnNode));
+        Assert.True(ShouldDrop(FromClient));
+        Assert.True(ShouldDrop(FromClientInOwnName));
+        Assert.True(ShouldDrop(FromParticipant));
+        Assert.False(ShouldDrop(FromOtherNode));
+        Assert.False(ShouldDrop(FromOwnNode));
     }
 
     [Fact(DisplayName = "A stalled journal should cause messages from clients and other nodes to be dropped until a write completes")]
     public void A_journal_that_hangs_should_cost_others_their_messages()
     {
         _backlog.Defer();
-        Assert.False(IsTooMuch(FromOtherNode));
+        Assert.False(ShouldDrop(FromOtherNode));
 
         _backlog.Defer();
-        Assert.True(IsTooMuch(FromOtherNode));
-        Assert.True(IsTooMuch(FromClient));
-        Assert.False(IsTooMuch(FromOwnNode));
+        Assert.True(ShouldDrop(FromOtherNode));
+        Assert.True(ShouldDrop(FromClient));
+        Assert.False(ShouldDrop(FromOwnNode));
 
         _backlog.Done();
-        Assert.False(IsTooMuch(FromOtherNode));
+        Assert.False(ShouldDrop(FromOtherNode));
     }
 
     [Fact(DisplayName = "A recovering role should keep messages up to the limit and drop the rest")]
     public void A_role_that_recovers_should_keep_so_many_messages()
     {
         Assert.Equal([false, false, true, true],
-            new[] { FromClient, FromOwnNode, FromOtherNode, FromOwnNode }.Select(p => _backlog.IsTooMuch(p, isRecovering: true)));
+            new[] { FromClient, FromOwnNode, FromOtherNode, FromOwnNode }.Select(p => _backlog.ShouldDrop(p, isRecovering: true)));
     }
 
-    private bool IsTooMuch(Packet packet) => _backlog.IsTooMuch(packet, isRecovering: false);
+    private bool ShouldDrop(Packet packet) => _backlog.ShouldDrop(packet, isRecovering: false);
 }

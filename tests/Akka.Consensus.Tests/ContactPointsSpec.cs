@@ -51,7 +51,7 @@ public sealed class ContactPointsSpec
         Assert.DoesNotContain(At(2), before);
 
         Assert.Empty(ways.Try(_now));
-        _now += ContactPoints.TrialInterval;
+        _now += ContactPoints.ProbeInterval;
         Assert.Equal([At(2)], ways.Try(_now));
         Assert.Empty(ways.Try(_now));
     }
@@ -60,11 +60,11 @@ public sealed class ContactPointsSpec
     public void A_node_that_knows_of_no_leader_should_be_passed_by_for_a_moment_while_there_are_others()
     {
         var ways = InTouch();
-        ways.HearOfNoLeader(_now, At(2));
+        ways.MarkLeaderless(_now, At(2));
         Assert.DoesNotContain(At(2), Enumerable.Range(0, 6).Select(_ => ways.Choose(_now, null)));
 
-        ways.HearOfNoLeader(_now, At(1));
-        ways.HearOfNoLeader(_now, At(3));
+        ways.MarkLeaderless(_now, At(1));
+        ways.MarkLeaderless(_now, At(3));
         Assert.Equal(Contacts.ToHashSet(), Enumerable.Range(0, 3).Select(_ => ways.Choose(_now, null)).ToHashSet());
 
         _now += Patience;
@@ -95,7 +95,7 @@ public sealed class ContactPointsSpec
             ways.Choose(_now, null);
         _now += Patience;
 
-        Assert.False(ways.IsInTouch(_now));
+        Assert.False(ways.IsAnyReachable(_now));
         Assert.Equal([.. Contacts, At(4)], Enumerable.Range(0, 4).Select(_ => ways.Choose(_now, null)).ToHashSet());
     }
 

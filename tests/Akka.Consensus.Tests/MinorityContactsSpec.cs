@@ -219,7 +219,7 @@ public abstract class MinorityContactsSpec(int[] firstContacts)
         {
             _contacts.Hear(At(from));
             if (message is Unavailable)
-                _contacts.HearOfNoLeader(_now, At(from));
+                _contacts.MarkLeaderless(_now, At(from));
             _client.Receive(_now, RoleAddress.Proposer(from), message, _effects);
             _client.Flush(_now, _effects);
         });
@@ -229,7 +229,7 @@ public abstract class MinorityContactsSpec(int[] firstContacts)
         /// </summary>
         private void Seek()
         {
-            foreach (var node in _contacts.IsInTouch(_now) ? _contacts.Try(_now) : [.. _contacts.All])
+            foreach (var node in _contacts.IsAnyReachable(_now) ? _contacts.Try(_now) : [.. _contacts.All])
                 Find(node);
         }
 

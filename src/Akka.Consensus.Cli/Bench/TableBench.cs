@@ -48,7 +48,7 @@ internal static class TableBench
         void Apply(Command command)
         {
             table.Apply(TimeSpan.Zero, new LogIndex(++index), command, effects);
-            table.TellClients(effects);
+            table.FlushAnswers(effects);
             table.TakeChanges();
             effects.Clear();
         }

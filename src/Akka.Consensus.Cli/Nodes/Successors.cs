@@ -16,7 +16,7 @@ internal sealed class Successors : ReceiveActor
     private const string RolePrefix = "consensus-node.";
 
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
-    private readonly VoterPlaces _places = new(VoterOf);
+    private readonly VoterAddresses _places = new(VoterOf);
     private readonly HashSet<UniqueAddress> _removed = [];
 
     public Successors()

@@ -48,7 +48,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
                 reconfigurer.Receive(now, from, message);
                 break;
             case OperatorRequest request:
-                Take(now, request, effects);
+                OnOperatorRequest(now, request, effects);
                 break;
             case ClientCommands asked when leader.Election.IsDrained && leader.HasLeft && asked.Commands.Any(c => c is OpenSession):
                 // A forwarded message is not forwarded again: its client is sent to the leader.
@@ -62,7 +62,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
         AnswerConfirmed(now, effects);
     }
 
-    private void Take(TimeSpan now, OperatorRequest request, Effects effects)
+    private void OnOperatorRequest(TimeSpan now, OperatorRequest request, Effects effects)
     {
         var client = RoleAddress.Client(request.Client);
         switch (request)
@@ -82,7 +82,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
                 _requests.Add(request, leader.Proposer, effects);
                 break;
             case ChangeMembers or TransferLeadership:
-                leader.Refer(now, request, effects);
+                leader.ForwardOrRedirect(now, request, effects);
                 break;
         }
     }
@@ -123,7 +123,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
     private IReply Drain(TimeSpan now, long number, Effects effects)
     {
         var (voters, election) = (leader.Membership.Voters, leader.Election);
-        var others = voters.Count(id => election.Stays(now, id));
+        var others = voters.Count(id => election.IsAliveAndUndrained(now, id));
         if (!election.IsContent || reconfigurer.Membership.IsChanging)
             return new DrainAnswer(number, MayStop: false);
         if (others <= voters.Length / 2 && voters.Contains(self))

@@ -15,7 +15,7 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
 
     private readonly SortedDictionary<NodeId, (TimeSpan At, MemberReport Report)> _reports = [];
     private readonly SortedDictionary<NodeId, TimeSpan> _heardAt = [];
-    private readonly SortedDictionary<NodeId, (TimeSpan First, TimeSpan Last)> _sought = [];
+    private readonly SortedDictionary<NodeId, (TimeSpan First, TimeSpan Last)> _probed = [];
     private readonly HashSet<RoleAddress> _ready = [];
     private (TimeSpan At, LogIndex Committed) _sample = (electedAt, leader.Proposer.Committed);
 
@@ -32,9 +32,9 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
     {
         if (now - _sample.At >= settings.ElectionTimeout / 2)
             (_recent, _sample) = (_sample.Committed, (now, leader.Proposer.Committed));
-        foreach (var (id, _) in _sought.Where(s => now - s.Value.Last >= 2 * settings.ElectionTimeout).ToList())
-            _sought.Remove(id);
-        foreach (var id in _reports.Keys.Where(id => membership.Find(id) is null && !_sought.ContainsKey(id)).ToList())
+        foreach (var (id, _) in _probed.Where(s => now - s.Value.Last >= 2 * settings.ElectionTimeout).ToList())
+            _probed.Remove(id);
+        foreach (var id in _reports.Keys.Where(id => membership.Find(id) is null && !_probed.ContainsKey(id)).ToList())
             _reports.Remove(id);
         Role[] asked = !membership.Former.IsEmpty ? [Role.RegisterAcceptor]
             : membership.With(MemberRole.Leaving).Any() ? [Role.Coordinator, Role.CommitAcceptor]
@@ -63,20 +63,20 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
 
     /// <summary>Asks a node that is not a member whether it runs.</summary>
     /// <returns>False if it has been asked in vain for too long.</returns>
-    public bool Seek(TimeSpan now, NodeId id, Effects effects)
+    public bool Probe(TimeSpan now, NodeId id, Effects effects)
     {
-        if (!_sought.TryGetValue(id, out var asked))
+        if (!_probed.TryGetValue(id, out var asked))
         {
-            if (_sought.Count == Membership.MaxMembers)
+            if (_probed.Count == Membership.MaxMembers)
                 return false;
             asked.First = now;
         }
 
-        _sought[id] = (asked.First, now);
+        _probed[id] = (asked.First, now);
         effects.Send(RoleAddress.Acceptor(id), new MembershipNotice(Ballot.Configuration, Journal: null));
         if (now - asked.First < GiveUpAfter)
             return true;
-        _sought.Remove(id);
+        _probed.Remove(id);
         return false;
     }
 
@@ -103,7 +103,7 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
         ProgressOf(now, member) is { IsHeard: true } progress && progress.Reached >= LogIndex.Max(_recent, member.Since);
 
     /// <summary>Whether this leader has led for so long that every running voter has answered it.</summary>
-    public bool KnowsWhoRuns(TimeSpan now) => now - electedAt >= settings.ElectionTimeout;
+    public bool HasLedForElectionTimeout(TimeSpan now) => now - electedAt >= settings.ElectionTimeout;
 
     /// <summary>For how long this leader has not heard from a member.</summary>
     public TimeSpan SilenceOf(TimeSpan now, Member member) => now - _heardAt.GetValueOrDefault(member.Id, electedAt);

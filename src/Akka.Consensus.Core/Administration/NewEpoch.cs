@@ -20,7 +20,7 @@ internal sealed record NewEpoch(int Epoch, long Group)
     private long First => Epoch * 1_000_000L;
 
     /// <summary>The events that make the acceptor of registers keep decided values. Store them before the log's checkpoint.</summary>
-    public IEnumerable<IEvent> Keep(IEnumerable<Proposal> decided) =>
+    public IEnumerable<IEvent> CarryOverRegisters(IEnumerable<Proposal> decided) =>
         MessageBatch.Split(decided).Select(part => new Voted(Ballot.Zero with { Configuration = First }, part));
 
     /// <summary>

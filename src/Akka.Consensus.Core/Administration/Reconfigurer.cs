@@ -15,7 +15,7 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     private long _proposed;
 
     /// <summary>Whether this node would found a group alone if it lost its disk. Its group must not grow, or there could be two.</summary>
-    public bool FoundsAlone { get; init; }
+    public bool IsSoleFounder { get; init; }
 
     /// <summary>The newest membership that this node knows. While it serves as the leader, there is no newer one.</summary>
     public Membership Membership => _applied?.Revision > leader.Membership.Revision ? _applied : leader.Membership;
@@ -54,17 +54,17 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
             return null;
         if ((FindRefusal(change) ?? FindOldVoter(now)) is { } refusal)
             return refusal;
-        if (FoundsAlone && !change.Voters.IsEmpty)
+        if (IsSoleFounder && !change.Voters.IsEmpty)
             return $"{self} would found a second group if it lost its disk: restart it with `node --join` (akka.consensus.join = on) first";
         var missing = change.NewTo(present).Where(id => monitor.ReportOf(now, id) is not { IsMember: false }).ToList();
-        if (missing.FindAll(id => !monitor.Seek(now, id, effects)) is [var silent, ..])
+        if (missing.FindAll(id => !monitor.Probe(now, id, effects)) is [var silent, ..])
             return $"no new node {silent} answers: start it first, with an empty folder and `node --join` (akka.consensus.join = on)";
-        if (missing.Count > 0 || (present.Level < Versions.Current && !monitor.KnowsWhoRuns(now)))
+        if (missing.Count > 0 || (present.Level < Versions.Current && !monitor.HasLedForElectionTimeout(now)))
             return null;
 
         var next = change.Begin(present, NextIndex, id => monitor.ReportOf(now, id)!.Journal);
         if (present.Target.IsEmpty && FindSilentVoters(now, next) is { } unheard)
-            return monitor.KnowsWhoRuns(now) ? unheard : null;
+            return monitor.HasLedForElectionTimeout(now) ? unheard : null;
 
         // Only a change that waits for a learner is recorded before its stop-sign, because only such a change can be cancelled.
         if (TryMakeStopSign(now, next) is { } sealedAtOnce)

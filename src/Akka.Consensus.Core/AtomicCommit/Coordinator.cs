@@ -5,7 +5,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
 {
     // A participant that does not acknowledge a decision may be down for days. So the decision is resent less and less often, up to this
     // number of retry intervals apart. The participant inquires by itself when it is back.
-    private const int LongestBackoff = 32;
+    private const int MaxBackoffIntervals = 32;
 
     private TimeSpan _sentAt;
     private int _repeats;
@@ -62,7 +62,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// <summary>Handles the passage of time: deadlines and resends.</summary>
     public virtual void Tick(TimeSpan now, Effects effects)
     {
-        if (now - _sentAt < ExponentialBackoff.After(_repeats, settings.RetryInterval, LongestBackoff * settings.RetryInterval))
+        if (now - _sentAt < ExponentialBackoff.After(_repeats, settings.RetryInterval, MaxBackoffIntervals * settings.RetryInterval))
             return;
         SendNow(now, effects);
         if (Decision is not null)

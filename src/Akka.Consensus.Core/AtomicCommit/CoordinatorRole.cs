@@ -16,7 +16,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     // The back-off of a refused Paxos Commit leader, in retry intervals. It is random, up to this limit, which doubles with each refusal up
     // to a maximum.
     private const int FirstBackoff = 2;
-    private const int LongestBackoff = 32;
+    private const int MaxBackoffIntervals = 32;
 
     private readonly SeededRandom _random = new(seed);
     private readonly SortedDictionary<TransactionId, Coordinator> _active = [];
@@ -103,7 +103,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
 
     /// <summary>How long a leader backs off after this number of refusals.</summary>
     protected virtual TimeSpan Backoff(int refusals) =>
-        ExponentialBackoff.After(refusals - 1, FirstBackoff * settings.RetryInterval, LongestBackoff * settings.RetryInterval)
+        ExponentialBackoff.After(refusals - 1, FirstBackoff * settings.RetryInterval, MaxBackoffIntervals * settings.RetryInterval)
             * _random.NextFraction();
 
     private void GetVotingStatus(Effects effects) => effects.Send(RoleAddress.Acceptor(self), new GetVotingStatus());
@@ -116,10 +116,11 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
                 OnTakeSerial(take, effects);
                 break;
             case GetReadiness asked:
-                if (asked.Configuration == _membership.Configuration && !_active.Values.Any(c => c.Transaction.NeedsLeaving(_membership)))
+                if (asked.Configuration == _membership.Configuration
+                    && !_active.Values.Any(c => c.Transaction.DependsOnLeavingMember(_membership)))
                     effects.Send(from, new Ready(asked.Configuration));
                 break;
-            case Run { IsSound: true } run when run.Transaction.Coordinator == self && state.MayHaveGivenOut(run.Transaction.Serial):
+            case Run { IsSound: true } run when run.Transaction.Coordinator == self && state.MayHaveAssigned(run.Transaction.Serial):
                 if (HasOnlyVoters(run.Transaction))
                     OnRun(now, run, effects);
                 else
@@ -129,7 +130,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
                 OnAsk(now, ask, effects);
                 break;
             case ITransactionMessage { Transaction.IsSound: true } about when MayExist(about.Transaction):
-                Pass(now, from, about, effects);
+                RouteToCoordinator(now, from, about, effects);
                 break;
             case NeedDecision { Transaction: { IsSound: true } invented }:
                 effects.Send(from, new NeverBegun(invented));
@@ -153,7 +154,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     /// future transactions of this node as forgotten.
     /// </summary>
     protected virtual bool MayExist(Transaction transaction) =>
-        transaction.Coordinator != self || state.MayHaveGivenOut(transaction.Serial);
+        transaction.Coordinator != self || state.MayHaveAssigned(transaction.Serial);
 
     /// <summary>A transaction does not begin with a node that has left since its number was taken: that node may stop any time.</summary>
     private bool HasOnlyVoters(Transaction transaction) =>
@@ -249,7 +250,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         return other is null && state.Find(transaction.Id) is null ? null : new IdInUse(request.Number);
     }
 
-    private void Pass(TimeSpan now, RoleAddress from, ITransactionMessage message, Effects effects)
+    private void RouteToCoordinator(TimeSpan now, RoleAddress from, ITransactionMessage message, Effects effects)
     {
         var transaction = message.Transaction;
         if (_active.TryGetValue(transaction.Id, out var coordinator) && coordinator.Transaction.Nonce == transaction.Nonce

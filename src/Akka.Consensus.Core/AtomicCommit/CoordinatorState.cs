@@ -67,7 +67,7 @@ internal class CoordinatorState
     public long NextSerial(Effects effects) => _rounds.Next(Ballot.Zero, effects).Round;
 
     /// <summary>Whether this node may have assigned a serial number.</summary>
-    public bool MayHaveGivenOut(long serial) => serial <= _rounds.LastReserved;
+    public bool MayHaveAssigned(long serial) => serial <= _rounds.LastReserved;
 
     /// <summary>Restores a stored event.</summary>
     public void Recover(IEvent stored)

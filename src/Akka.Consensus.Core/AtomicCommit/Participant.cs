@@ -25,7 +25,7 @@ internal enum BranchState
 internal abstract class Participant(string name, Transaction transaction, Operation operation, CommitSettings settings)
 {
     // As for the coordinator's decisions: other nodes may be down for days before all have acknowledged.
-    private const int LongestBackoff = 32;
+    private const int MaxBackoffIntervals = 32;
 
     private int _unanswered;
     private int _repeats;
@@ -96,7 +96,7 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     /// <summary>Acknowledges that the decision was carried out.</summary>
     public void SendAcknowledgement(Effects effects)
     {
-        effects.SendWhenDurable(ToldBy ?? Acknowledger(), new Acknowledged(transaction, Decision!.Value));
+        effects.SendWhenDurable(ToldBy ?? AcknowledgementTarget(), new Acknowledged(transaction, Decision!.Value));
         ToldBy = null;
     }
 
@@ -133,12 +133,12 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     /// <summary>Handles the passage of time: resends.</summary>
     public void Tick(TimeSpan now, Effects effects)
     {
-        if (now - AskedAt < ExponentialBackoff.After(_repeats, settings.RetryInterval, LongestBackoff * settings.RetryInterval))
+        if (now - AskedAt < ExponentialBackoff.After(_repeats, settings.RetryInterval, MaxBackoffIntervals * settings.RetryInterval))
             return;
         AskedAt = now;
         if (IsInDoubt)
         {
-            Doubt(now, effects);
+            InquireDecision(now, effects);
         }
         else if (State == BranchState.Done)
         {
@@ -148,10 +148,10 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     }
 
     /// <summary>The coordinator to acknowledge to if none has told the decision.</summary>
-    protected virtual RoleAddress Acknowledger() => Coordinator;
+    protected virtual RoleAddress AcknowledgementTarget() => Coordinator;
 
     /// <summary>Tries to learn the decision.</summary>
-    protected virtual void Doubt(TimeSpan now, Effects effects)
+    protected virtual void InquireDecision(TimeSpan now, Effects effects)
     {
         _unanswered++;
         effects.Send(Coordinator, new NeedDecision(transaction));

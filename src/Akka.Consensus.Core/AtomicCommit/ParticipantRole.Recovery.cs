@@ -37,7 +37,7 @@ internal partial class ParticipantRole
     }
 
     /// <summary>The state that must survive a crash. Transactions without a vote are not part of it.</summary>
-    public virtual ParticipantCheckpoint Keep() => new(
+    public virtual ParticipantCheckpoint CreateCheckpoint() => new(
         [.. _branches.Values.Where(b => b.State != BranchState.Voting)
             .Select(b => new BranchSnapshot(b.Transaction, b.Operation, b.State, b.Decision, b.IsReadOnly))],
         [.. _ended.Items], [.. _left.Items], _forgotten.Items);

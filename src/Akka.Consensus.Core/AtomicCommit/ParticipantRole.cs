@@ -83,7 +83,7 @@ internal partial class ParticipantRole : IRole
                 branch.HeardAt = now;
                 break;
             default:
-                Pass(now, from, message, effects);
+                RouteToBranches(now, from, message, effects);
                 break;
         }
     }
@@ -162,7 +162,7 @@ internal partial class ParticipantRole : IRole
         else if (MayHaveForgotten(transaction))
             effects.SendWhenDurable(from, new Unknown(transaction));
         else if (IsIdInUse(transaction.Id))
-            RefuseAnother(prepare, effects);
+            RefuseDuplicateId(prepare, effects);
         else
             Open(now, prepare, effects);
     }
@@ -186,7 +186,7 @@ internal partial class ParticipantRole : IRole
     }
 
     /// <summary>Another transaction has the same id. If that one is already durable, refuses the new one for good.</summary>
-    private void RefuseAnother(Prepare prepare, Effects effects)
+    private void RefuseDuplicateId(Prepare prepare, Effects effects)
     {
         var transaction = prepare.Transaction;
         if (IsVoting(transaction.Id))
@@ -237,7 +237,7 @@ internal partial class ParticipantRole : IRole
             CompleteIfDone(branch, effects);
     }
 
-    private void Pass(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
+    private void RouteToBranches(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         foreach (var branch in _branches.Values.ToList())
         {

@@ -80,7 +80,7 @@ internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol 
     public SerialNumber SerialNumber => new(Coordinator, Serial);
 
     /// <summary>Whether the description is valid.</summary>
-    public bool IsSound => Id.IsSound && Command.IsNumber(Serial) && Enum.IsDefined(Protocol) && Coordinator.IsSound
+    public bool IsSound => Id.IsSound && Command.IsInRange(Serial) && Enum.IsDefined(Protocol) && Coordinator.IsSound
         && Acceptors.Length <= MaxParticipants && Acceptors.All(a => a.IsSound)
         && Participants.Length is > 0 and <= MaxParticipants
         && Participants.All(p => p.Length > 0 && PlainText.IsValid(p, MaxNameLength)) && Size <= MaxBytes
@@ -88,7 +88,7 @@ internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol 
         && (Protocol == CommitProtocol.PaxosCommit) == (Acceptors.Length > 0) && Acceptors.Distinct().Count() == Acceptors.Length;
 
     /// <summary>Whether its coordinator or an acceptor is leaving. A transaction keeps the nodes with which it began.</summary>
-    public bool NeedsLeaving(Membership membership) =>
+    public bool DependsOnLeavingMember(Membership membership) =>
         Acceptors.Append(Coordinator).Any(n => membership.Find(n)?.Role == MemberRole.Leaving) && !HasLostAcceptors(membership);
 
     /// <summary>Whether a decision would need acceptors that were removed. They answer only if an operator starts them again.</summary>

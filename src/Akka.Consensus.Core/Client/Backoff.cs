@@ -20,7 +20,7 @@ internal class Backoff(ClientSettings settings, ulong seed)
     private int _answers;
 
     /// <summary>The current maximum number of requests in flight.</summary>
-    public int Room { get; private set; } = settings.MaxUnanswered;
+    public int InFlightLimit { get; private set; } = settings.MaxUnanswered;
 
     /// <summary>Until when the client sends the leader neither new requests nor retries.</summary>
     public TimeSpan Until { get; private set; }
@@ -29,7 +29,7 @@ internal class Backoff(ClientSettings settings, ulong seed)
     public bool IsRefused => _doublings > 0;
 
     /// <summary>Whether the client is backing off now.</summary>
-    public bool IsHolding(TimeSpan now) => now < Until;
+    public bool IsBackingOff(TimeSpan now) => now < Until;
 
     /// <summary>The leader refused something. Further refusals during the same back-off count as one.</summary>
     /// <param name="now">The time on the client's monotonic clock.</param>
@@ -37,11 +37,11 @@ internal class Backoff(ClientSettings settings, ulong seed)
     /// <returns>Whether a new back-off began.</returns>
     public bool Refuse(TimeSpan now, int taken)
     {
-        if (IsHolding(now))
+        if (IsBackingOff(now))
             return false;
         if (taken > 0)
             _doublings = 0;
-        Room = Math.Clamp(taken > 0 ? taken : Room / 2, 1, Room);
+        InFlightLimit = Math.Clamp(taken > 0 ? taken : InFlightLimit / 2, 1, InFlightLimit);
         _answers = 0;
         Until = now + Wait(_doublings);
         _doublings = Math.Min(_doublings + 1, MaxDoublings);
@@ -53,10 +53,10 @@ internal class Backoff(ClientSettings settings, ulong seed)
     public void Answer(int count)
     {
         _doublings = Math.Max(0, _doublings - 1);
-        if (Room == settings.MaxUnanswered)
+        if (InFlightLimit == settings.MaxUnanswered)
             return;
-        for (_answers += count; _answers >= Room && Room < settings.MaxUnanswered; Room++)
-            _answers -= Room;
+        for (_answers += count; _answers >= InFlightLimit && InFlightLimit < settings.MaxUnanswered; InFlightLimit++)
+            _answers -= InFlightLimit;
     }
 
     /// <summary>The back-off after a refusal.</summary>

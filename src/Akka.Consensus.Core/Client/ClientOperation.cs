@@ -67,7 +67,7 @@ internal sealed class ClientOperation(long id, Request body, TimeSpan? deadline,
     public bool HasHoldLimit => _holdUntil is not null;
 
     /// <summary>Whether the caller's timeout has expired.</summary>
-    public bool IsLate(TimeSpan now) => deadline is { } end && now >= end && !IsAbandoned
+    public bool IsTimedOut(TimeSpan now) => deadline is { } end && now >= end && !IsAbandoned
         && (State == OperationState.Waiting || (now >= answerBy && State is OperationState.New or OperationState.Asked));
 
     /// <summary>Whether the lock has reached its maximum hold time.</summary>

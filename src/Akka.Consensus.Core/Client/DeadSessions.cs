@@ -49,7 +49,7 @@ internal sealed class DeadSessions(ClientId self, ClientSecret secret, ClientSet
     }
 
     /// <summary>There is no leader: ask again at this time, or earlier if already due.</summary>
-    public void AskAgainBy(TimeSpan at) => _askAt = _askAt < at ? _askAt : at;
+    public void RetryBy(TimeSpan at) => _askAt = _askAt < at ? _askAt : at;
 
     /// <summary>The commands that are due.</summary>
     public IReadOnlyList<Command> TakeDue(TimeSpan now) => now < _askAt ? [] : Take(now);

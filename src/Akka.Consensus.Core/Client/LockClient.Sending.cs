@@ -12,7 +12,7 @@ internal partial class LockClient
             Open(now, effects);
         else
             SendRequests(now, effects);
-        EndDead(now, effects);
+        CloseDeadSessions(now, effects);
         if (_queries.Send(now, RoleAddress.Proposer(_target), effects))
             _target = AnyNode;
     }
@@ -27,12 +27,12 @@ internal partial class LockClient
     }
 
     /// <summary>There is no leader. This is usually short, as during a leadership transfer, so ask again soon.</summary>
-    private void AskAgainBy(TimeSpan at)
+    private void RetryBy(TimeSpan at)
     {
-        _operations.Requests.SendAgainBy(at);
-        _queries.SendAgainBy(at);
-        _opener.AskAgainBy(at);
-        _dead.AskAgainBy(at);
+        _operations.Requests.RetryBy(at);
+        _queries.RetryBy(at);
+        _opener.RetryBy(at);
+        _dead.RetryBy(at);
     }
 
     /// <summary>The leader refused something. Keep-alives and queries continue, because they add nothing to the log.</summary>
@@ -57,9 +57,9 @@ internal partial class LockClient
     }
 
     /// <summary>Ends lost sessions, whether or not a new one is opened, so that other clients need not wait for their locks.</summary>
-    private void EndDead(TimeSpan now, Effects effects)
+    private void CloseDeadSessions(TimeSpan now, Effects effects)
     {
-        if (backoff.IsHolding(now))
+        if (backoff.IsBackingOff(now))
             return;
         var isOverdue = _dead.IsAwaited;
         var commands = _dead.TakeDue(now);
@@ -77,7 +77,7 @@ internal partial class LockClient
         var to = RoleAddress.Proposer(_target);
 
         // Closing the session releases its locks as if in time. So first the group must confirm which ones were lost.
-        if (_isClosing && !_operations.HasUnconfirmedLosses && now >= _closeAt && !backoff.IsHolding(now))
+        if (_isClosing && !_operations.HasUnconfirmedLosses && now >= _closeAt && !backoff.IsBackingOff(now))
         {
             _closeAt = now + settings.RetryInterval;
             effects.Send(to, Commands([new CloseSession(self, _session!.Session) { Secret = secret }]));
@@ -85,7 +85,7 @@ internal partial class LockClient
 
         var commands = new List<Command>();
         var bytes = 0;
-        foreach (var command in backoff.IsHolding(now) ? [] : _operations.Requests.TakeDue(now, backoff.Room))
+        foreach (var command in backoff.IsBackingOff(now) ? [] : _operations.Requests.TakeDue(now, backoff.InFlightLimit))
         {
             if (commands.Count > 0 && bytes + command.Size > settings.MaxMessageBytes)
             {

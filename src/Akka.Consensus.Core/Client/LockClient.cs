@@ -167,7 +167,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
         CheckDeadline(now, effects);
         _operations.Lose(_operations.PastMaxHold(now), LossReason.HeldTooLong, effects);
         _operations.Lose(_operations.HeldWithDelay(), LossReason.SessionEnded, effects);
-        _operations.AbandonUnasked(AcquireFailure.Closed, effects);
+        _operations.AbandonUnsent(AcquireFailure.Closed, effects);
         if (_session is null)
             effects.Tell(new Closed());
     }
@@ -209,16 +209,16 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
                 _refusedFor = refused.Limit;
                 BackOff(now, taken: 0);
                 break;
-            case Unavailable { Leader: { } leader } when MayFollow(now):
+            case Unavailable { Leader: { } leader } when MayFollowRedirect(now):
                 _followAt = now + settings.RetryInterval / 4;
                 _target = leader;
                 _session?.Redirect(now);
-                _operations.Requests.SendAllAgain();
-                _queries.SendAllAgain();
-                _dead.AskAgainBy(now);
+                _operations.Requests.RetryAll();
+                _queries.RetryAll();
+                _dead.RetryBy(now);
                 break;
-            case Unavailable { Leader: null } when !backoff.IsHolding(now):
-                AskAgainBy(now + settings.RetryInterval / 4);
+            case Unavailable { Leader: null } when !backoff.IsBackingOff(now):
+                RetryBy(now + settings.RetryInterval / 4);
                 break;
             case IQueryAnswer answer:
                 _queries.Answer(answer, effects);
@@ -229,19 +229,19 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     /// <summary>The connection to a voter was closed, so what was sent to it is probably lost.</summary>
     public void Suspect(TimeSpan now, NodeId node)
     {
-        if (node != _target || backoff.IsHolding(now))
+        if (node != _target || backoff.IsBackingOff(now))
             return;
         _target = AnyNode;
 
         // Not at once: a voter that has not noticed it yet would forward the requests to the same node.
-        AskAgainBy(now + settings.RetryInterval / 16);
+        RetryBy(now + settings.RetryInterval / 16);
     }
 
     /// <summary>Handles the passage of time: deadlines, timeouts and resends.</summary>
     public void Tick(TimeSpan now, Effects effects)
     {
         CheckDeadline(now, effects);
-        foreach (var late in _operations.Late(now))
+        foreach (var late in _operations.TimedOut(now))
         {
             var isHeard = _session is { } session && now < session.SuspendedFrom;
             if (_session is null && _refusedFor is { } limit)
@@ -266,10 +266,10 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     protected virtual LogIndex See(NodeId node, LogIndex applied) => LogIndex.Max(Seen, applied);
 
     /// <summary>Whether to go where a node says that the leader is. Nodes that disagree must not send a client to and fro.</summary>
-    protected virtual bool MayFollow(TimeSpan now) => now >= _followAt;
+    protected virtual bool MayFollowRedirect(TimeSpan now) => now >= _followAt;
 
     /// <summary>Creates the keeper of a newly opened session.</summary>
-    protected virtual SessionKeeper Keep(SessionId session, TimeSpan openSentAt) => new(session, openSentAt, settings);
+    protected virtual SessionKeeper NewSessionKeeper(SessionId session, TimeSpan openSentAt) => new(session, openSentAt, settings);
 
     private void Ask(ClientOperation asked, Effects effects)
     {
@@ -301,7 +301,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
         _opener.Done(now);
         _refusedFor = null;
         backoff.Answer(1);
-        _session = Keep(opened.Session, sentAt);
+        _session = NewSessionKeeper(opened.Session, sentAt);
         CheckDeadline(now, effects);
         if (_session is not null)
             _operations.Begin(opened.Session);

@@ -30,7 +30,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     public ClientOperation? Find(long operation) => _all.GetValueOrDefault(operation);
 
     /// <summary>The operations whose callers' timeout has expired.</summary>
-    public List<ClientOperation> Late(TimeSpan now) => [.. _active.Values.Where(o => o.IsLate(now))];
+    public List<ClientOperation> TimedOut(TimeSpan now) => [.. _active.Values.Where(o => o.IsTimedOut(now))];
 
     /// <summary>The locks that have reached their maximum hold time.</summary>
     public List<ClientOperation> PastMaxHold(TimeSpan now) => [.. _active.Values.Where(o => o.IsPastMaxHold(now))];
@@ -87,7 +87,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
             effects.Tell(new Lost(held.Id, reason));
 
         // Cancel the owners' pending acquires first: a release could grant one of them the same lock.
-        TakeBackWaitsOf(lost, effects);
+        CancelPendingAcquiresOf(lost, effects);
         foreach (var held in lost)
             Release(held, note: null, isLost: true);
     }
@@ -116,7 +116,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     }
 
     /// <summary>Fails all operations that have not been sent.</summary>
-    public void AbandonUnasked(AcquireFailure reason, Effects effects)
+    public void AbandonUnsent(AcquireFailure reason, Effects effects)
     {
         foreach (var unasked in _active.Values.Where(o => o.State == OperationState.New).ToList())
             Abandon(unasked, reason, effects);
@@ -132,7 +132,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     {
         var isFirst = Requests.Answer(answer.Sequence);
         if (_bySequence.TryGetValue(answer.Sequence, out var operation))
-            MoveOn(now, operation, answer.Answer, isClosing, effects);
+            ApplyAnswer(now, operation, answer.Answer, isClosing, effects);
         return isFirst;
     }
 
@@ -182,7 +182,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
         return waiting;
     }
 
-    private void MoveOn(TimeSpan now, ClientOperation operation, Answer answer, bool isClosing, Effects effects)
+    private void ApplyAnswer(TimeSpan now, ClientOperation operation, Answer answer, bool isClosing, Effects effects)
     {
         switch (answer)
         {
@@ -195,7 +195,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
                 if (operation.IsAbandoned)
                     Release(operation, note: null);
                 else
-                    effects.Tell(Told(operation, granted));
+                    effects.Tell(ToAcquired(operation, granted));
                 break;
             case Queued queued when operation.State == OperationState.Asked:
                 operation.State = OperationState.Waiting;
@@ -229,13 +229,13 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
                 break;
             case Denied or BadName or TooManyRequests or Deadlock or Mismatch or TooManyReentries when operation.IsUndecided:
                 if (!operation.IsAbandoned)
-                    effects.Tell(Refused(operation, answer));
+                    effects.Tell(ToNotAcquired(operation, answer));
                 Forget(operation);
                 break;
         }
     }
 
-    private Acquired Told(ClientOperation operation, Granted granted) => new(operation.Id, granted.Token, _session)
+    private Acquired ToAcquired(ClientOperation operation, Granted granted) => new(operation.Id, granted.Token, _session)
     {
         Sequence = operation.Sequence,
         Others = granted.Others,
@@ -248,7 +248,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
         if (operation.State == OperationState.Held)
         {
             effects.Tell(new Lost(operation.Id, LossReason.Revoked) { By = by });
-            TakeBackWaitsOf([operation], effects);
+            CancelPendingAcquiresOf([operation], effects);
         }
         else if (!operation.IsAbandoned)
         {
@@ -262,7 +262,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     /// Cancels the pending acquires of owners that have lost a lock: what an owner did under the lost lock may not have taken effect as it
     /// assumes, so it gets no further locks.
     /// </summary>
-    private void TakeBackWaitsOf(IReadOnlyList<ClientOperation> lost, Effects effects)
+    private void CancelPendingAcquiresOf(IReadOnlyList<ClientOperation> lost, Effects effects)
     {
         var losers = lost.Where(o => o.OwnerId > 0).Select(o => o.OwnerId).ToHashSet();
         if (losers.Count == 0)
@@ -287,7 +287,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
             _bySequence.Remove(sequence);
     }
 
-    private static NotAcquired Refused(ClientOperation operation, Answer refusal) => refusal switch
+    private static NotAcquired ToNotAcquired(ClientOperation operation, Answer refusal) => refusal switch
     {
         Denied denied => new NotAcquired(operation.Id, AcquireFailure.Denied) { Detail = denied.Holder },
         TooManyRequests refused => new NotAcquired(operation.Id, AcquireFailure.TooManyInGroup) { Limit = refused.Limit },

@@ -48,14 +48,14 @@ internal sealed class Queries(ClientSettings settings)
     }
 
     /// <summary>Resends all unanswered queries at the next opportunity.</summary>
-    public void SendAllAgain()
+    public void RetryAll()
     {
         foreach (var pending in _pending.Values)
             pending.SendAt = TimeSpan.Zero;
     }
 
     /// <summary>Resends all unanswered queries at this time, or earlier if already due.</summary>
-    public void SendAgainBy(TimeSpan at)
+    public void RetryBy(TimeSpan at)
     {
         foreach (var pending in _pending.Values)
             pending.SendAt = pending.SendAt < at ? pending.SendAt : at;

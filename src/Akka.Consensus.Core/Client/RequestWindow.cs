@@ -41,10 +41,10 @@ internal sealed class RequestWindow(SessionId session, ClientSecret secret, Clie
     public bool Answer(long sequence) => _unanswered.Remove(sequence);
 
     /// <summary>Resends all unanswered requests at the next opportunity, because a leader is known.</summary>
-    public void SendAllAgain() => Defer(TimeSpan.Zero);
+    public void RetryAll() => Defer(TimeSpan.Zero);
 
     /// <summary>Resends all unanswered requests at this time, or earlier if already due.</summary>
-    public void SendAgainBy(TimeSpan at)
+    public void RetryBy(TimeSpan at)
     {
         foreach (var pending in _unanswered.Values)
             pending.SendAt = pending.SendAt < at ? pending.SendAt : at;

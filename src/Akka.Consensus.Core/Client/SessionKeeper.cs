@@ -32,7 +32,7 @@ internal class SessionKeeper
     public TimeSpan HeardAt { get; private set; }
 
     /// <summary>From this moment the session counts as lost.</summary>
-    public TimeSpan Deadline => HeardAt + _settings.SessionTimeToLive * (1 - Allowance);
+    public TimeSpan Deadline => HeardAt + _settings.SessionTimeToLive * (1 - DriftMargin);
 
     /// <summary>From this moment no new work should start under the session's locks.</summary>
     public TimeSpan SuspendedFrom => HeardAt + _settings.SessionTimeToLive / 2;
@@ -69,7 +69,7 @@ internal class SessionKeeper
         {
             _unacknowledged.Dequeue();
             if (oldest.Number == number)
-                HeardAt = Max(HeardAt, Counted(oldest.SentAt, now));
+                HeardAt = Max(HeardAt, LeaseStart(oldest.SentAt, now));
         }
 
         if (_unacknowledged.Count == 0)
@@ -77,10 +77,10 @@ internal class SessionKeeper
     }
 
     /// <summary>The fraction of the time to live to subtract for clock drift: one clock may run slow while the other runs fast.</summary>
-    protected virtual double Allowance => 2 * _settings.ClockDrift;
+    protected virtual double DriftMargin => 2 * _settings.ClockDrift;
 
     /// <summary>When an acknowledged keep-alive starts to count.</summary>
-    protected virtual TimeSpan Counted(TimeSpan sentAt, TimeSpan answeredAt) => sentAt;
+    protected virtual TimeSpan LeaseStart(TimeSpan sentAt, TimeSpan answeredAt) => sentAt;
 
     private static TimeSpan Max(TimeSpan left, TimeSpan right) => left >= right ? left : right;
 }

@@ -41,7 +41,7 @@ internal sealed class SessionOpener(ClientId self, ClientSecret secret, ClientSe
         _attempts.Select(a => ((long Nonce, TimeSpan SentAt)?)a).FirstOrDefault(a => a!.Value.Nonce == nonce)?.SentAt;
 
     /// <summary>Makes the next attempt at this time, or earlier if already due.</summary>
-    public void AskAgainBy(TimeSpan at) => _nextAt = _nextAt < at ? _nextAt : at;
+    public void RetryBy(TimeSpan at) => _nextAt = _nextAt < at ? _nextAt : at;
 
     /// <summary>The attempt was refused: makes the next one at this time.</summary>
     public void Refuse(TimeSpan until)

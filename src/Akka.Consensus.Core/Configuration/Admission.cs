@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.Configuration;
 /// </summary>
 internal sealed class Admission(NodeId self, Quorum quorum)
 {
-    private readonly SortedSet<NodeId> _introducedTo = [];
+    private readonly SortedSet<NodeId> _registeredAt = [];
     private Genesis? _genesis;
 
     /// <summary>The identity of the journal; null before its first event.</summary>
@@ -21,7 +21,7 @@ internal sealed class Admission(NodeId self, Quorum quorum)
     public NodeId? MismatchReportedBy { get; private set; }
 
     /// <summary>The nodes that have not registered this journal yet.</summary>
-    public IEnumerable<NodeId> Missing => IsAdmitted ? [] : Founders.Where(m => !_introducedTo.Contains(m));
+    public IEnumerable<NodeId> Missing => IsAdmitted ? [] : Founders.Where(m => !_registeredAt.Contains(m));
 
     private IReadOnlyList<NodeId> Founders => _genesis?.Members ?? quorum.Members;
 
@@ -62,8 +62,8 @@ internal sealed class Admission(NodeId self, Quorum quorum)
     {
         if (IsAdmitted || introduced.Incarnation != _genesis?.Incarnation || !Founders.Contains(from))
             return false;
-        _introducedTo.Add(from);
-        if (_introducedTo.Count < Founders.Count)
+        _registeredAt.Add(from);
+        if (_registeredAt.Count < Founders.Count)
             return false;
         MismatchReportedBy = null;
         return IsAdmitted = true;

@@ -35,7 +35,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     public bool IsDrained { get; set; }
 
     /// <summary>Whether another node is heard, and is not drained.</summary>
-    public bool Stays(TimeSpan now, NodeId node) => node != self && Hears(now, node) && !_heard[node].Reply.IsDrained;
+    public bool IsAliveAndUndrained(TimeSpan now, NodeId node) => node != self && Hears(now, node) && !_heard[node].Reply.IsDrained;
 
     /// <summary>Restores the highest round that this node had reserved before it restarted.</summary>
     public void Recover(long reservedRound) => (_highest, _usedRound) = (new Ballot(reservedRound, self), reservedRound);
@@ -53,7 +53,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     public int? VersionOf(NodeId node) => node == self ? Versions.Current : _heard.GetValueOrDefault(node).Reply?.Version;
 
     /// <summary>Reports a ballot seen in the log's messages. The next ballot of this node will be higher.</summary>
-    public void See(Ballot ballot)
+    public void ObserveBallot(Ballot ballot)
     {
         if (ballot > _highest)
             _highest = ballot;
@@ -151,7 +151,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     {
         if (from.Configuration != quorum.Configuration || !IsLatest(now, from) || Heard(now).Count + 1 < quorum.Phase1)
             return null;
-        See(from);
+        ObserveBallot(from);
         return Lead();
     }
 
@@ -175,9 +175,9 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     private Ballot? Decide(TimeSpan now, bool isStalled)
     {
         var heard = Heard(now);
-        See(Leader);
+        ObserveBallot(Leader);
         ReturnToWorkingLeader(heard);
-        IsContent = Judge(heard, isStalled);
+        IsContent = HasWorkingLeader(heard, isStalled);
         if (IsContent || isStalled || heard.Any(r => r.IsContent) || heard.Count + 1 < quorum.Phase1)
             return null;
         return Lead();
@@ -213,7 +213,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     private List<HeartbeatReply> Heard(TimeSpan now) =>
         [.. quorum.Members.Where(m => m != self && Hears(now, m)).Select(m => _heard[m].Reply)];
 
-    private bool Judge(List<HeartbeatReply> heard, bool isStalled)
+    private bool HasWorkingLeader(List<HeartbeatReply> heard, bool isStalled)
     {
         if (Leader == Ballot.Zero)
             return false;

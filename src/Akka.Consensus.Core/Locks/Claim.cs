@@ -28,13 +28,13 @@ internal struct Place
 internal sealed class PlaceNodes
 {
     /// <summary>Its node in the queue, while it waits.</summary>
-    public LinkedListNode<Claim>? InQueue { get; set; }
+    public LinkedListNode<Claim>? QueueNode { get; set; }
 
     /// <summary>Its node among the holders, while it holds a lock that has had several.</summary>
-    public LinkedListNode<Claim>? AmongHolders { get; set; }
+    public LinkedListNode<Claim>? HolderNode { get; set; }
 
     /// <summary>Its node among the claims of its owner that hold the lock.</summary>
-    public LinkedListNode<Claim>? AmongOwn { get; set; }
+    public LinkedListNode<Claim>? OwnerHoldNode { get; set; }
 }
 
 /// <summary>One acquire request: it waits for its locks, then holds all of them.</summary>
@@ -118,7 +118,7 @@ internal sealed class Claim(RequestId owner, long ownerId, Place[] places, TimeS
     public PlaceNodes NodesAt(NamedLock named) => At(named).Nodes ??= new PlaceNodes();
 
     /// <summary>Keeps the note of the previous holder.</summary>
-    public void Keep(string note) => (_options ??= new Options()).Note = note;
+    public void SetNote(string note) => (_options ??= new Options()).Note = note;
 
     public Granted Answer() => new(Token) { Others = places.Length == 1 ? [] : [.. places.Skip(1).Select(p => p.Token)], Note = Note };
 }

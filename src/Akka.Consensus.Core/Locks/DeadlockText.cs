@@ -9,21 +9,21 @@ namespace Akka.Consensus.Core.Locks;
 /// </summary>
 internal static class DeadlockText
 {
-    private const int MostSteps = 16;
+    private const int MaxSteps = 16;
 
     // Leaves room for one step with the longest names, and for the end of the sentence.
-    private const int MostCharacters = LockRequest.MaxTextLength - 48;
+    private const int MaxCharacters = LockRequest.MaxTextLength - 48;
 
     public static string Of(IReadOnlyList<WaitForGraph.Step> cycle, Func<SessionId, string> describe)
     {
         var text = "";
         var told = 0;
-        for (; told < Math.Min(cycle.Count, MostSteps); told++)
+        for (; told < Math.Min(cycle.Count, MaxSteps); told++)
         {
             var (step, next) = (cycle[told], cycle[(told + 1) % cycle.Count].Waiter);
             var words = $"{(told > 0 ? "; " : "")}{Name(step.Waiter, describe)} waits for '{step.Name}', which needs "
                 + $"{Name(next, describe)}";
-            if (told > 0 && text.Length + words.Length > MostCharacters)
+            if (told > 0 && text.Length + words.Length > MaxCharacters)
                 break;
             text += words;
         }

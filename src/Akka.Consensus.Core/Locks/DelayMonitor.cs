@@ -13,18 +13,18 @@ internal class DelayMonitor : ILeaderWatch
     private readonly SortedSet<(TimeSpan Deadline, FencingToken Token)> _due = [];
     private readonly HashSet<FencingToken> _ending = [];
     private LogIndex _upTo;
-    private bool _hasWhole;
+    private bool _hasFullState;
 
     private readonly record struct Watch(LockDelay Delay, TimeSpan Deadline);
 
     /// <inheritdoc/>
     public virtual void Observe(TimeSpan now, Applied applied)
     {
-        if (applied.IsWhole ? applied.UpTo < _upTo : !_hasWhole)
+        if (applied.IsWhole ? applied.UpTo < _upTo : !_hasFullState)
             return;
         if (applied.IsWhole)
         {
-            _hasWhole = true;
+            _hasFullState = true;
             var kept = applied.Watched.OfType<DelayChange>().Select(d => d.Delay.Token).ToHashSet();
             foreach (var over in _delays.Keys.Where(d => !kept.Contains(d)).ToList())
                 Forget(over);

@@ -6,31 +6,31 @@ namespace Akka.Consensus.Core.Locks;
 internal partial class LockTable
 {
     /// <summary>The request that a release refers to. It always belongs to the session that sends the release.</summary>
-    protected virtual RequestId Releasing(SessionId session, Release request) => new(session, request.Sequence);
+    protected virtual RequestId ReleaseTarget(SessionId session, Release request) => new(session, request.Sequence);
 
     /// <summary>Whether the token in a release matches that of the holder.</summary>
     protected virtual bool MayRelease(FencingToken held, FencingToken shown) => held == shown;
 
     /// <summary>Whether a waiting request is withdrawn when its owner asks for that.</summary>
-    protected virtual bool MayLeave(RequestId waiter) => true;
+    protected virtual bool MayCancelWaiter(RequestId waiter) => true;
 
     /// <summary>Whether a waiting request is withdrawn when a lock is taken away from its owner.</summary>
-    protected virtual bool MustLeave(RequestId waiter) => true;
+    protected virtual bool CancelsWaiterOnRevoke(RequestId waiter) => true;
 
     /// <summary>Whether a request gets the note of a release.</summary>
     /// <param name="hasOneOfTheLocks">Whether the request is granted one of the released locks.</param>
-    protected virtual bool IsFor(bool hasOneOfTheLocks) => hasOneOfTheLocks;
+    protected virtual bool ReceivesNote(bool hasOneOfTheLocks) => hasOneOfTheLocks;
 
     /// <summary>Whether a request is refused if waiting would cause a deadlock.</summary>
-    protected virtual bool MustRefuse(RequestId waiter) => true;
+    protected virtual bool RefusesOnDeadlock(RequestId waiter) => true;
 
     /// <summary>Whether an operator ends a lock delay with the token in the request.</summary>
     /// <param name="kept">The token of the lost grant.</param>
     /// <param name="shown">The token in the operator's request.</param>
-    protected virtual bool MayFree(FencingToken kept, FencingToken shown) => kept == shown;
+    protected virtual bool MayEndDelay(FencingToken kept, FencingToken shown) => kept == shown;
 
     /// <summary>Whether a lost lock is not granted for a while, as its holder requested.</summary>
-    protected virtual bool IsKeptBack(TimeSpan delay) => delay > TimeSpan.Zero;
+    protected virtual bool HasLockDelay(TimeSpan delay) => delay > TimeSpan.Zero;
 
     /// <summary>
     /// The lock delay after a loss. An owner that holds a lock several times with one token can lose it several times. The longest of the
@@ -45,7 +45,7 @@ internal partial class LockTable
     /// <param name="taken">The number of permits taken.</param>
     /// <param name="wanted">The number of permits wanted.</param>
     /// <param name="permits">The total number of permits.</param>
-    protected virtual bool AreLeft(long taken, int wanted, int permits) => taken + wanted <= permits;
+    protected virtual bool HasEnoughPermits(long taken, int wanted, int permits) => taken + wanted <= permits;
 
     /// <summary>Whether a request may hold a lock together with its present holders.</summary>
     /// <param name="mode">The mode that the request wants.</param>

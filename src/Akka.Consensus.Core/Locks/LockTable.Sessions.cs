@@ -31,7 +31,7 @@ internal partial class LockTable : IRequestStateMachine
     {
         switch (request)
         {
-            case Acquire _ when WhyNoMore(id.Session) is { } limit:
+            case Acquire _ when ExceededRequestLimit(id.Session) is { } limit:
                 return new TooManyRequests(limit);
             case Acquire acquire:
                 return Acquire(index, id, acquire, session => Usage.ClientOf(session).Value);
@@ -43,14 +43,14 @@ internal partial class LockTable : IRequestStateMachine
                 foreach (var notice in _notices.Where(n => n.Answer is Revoked _ && Usage.IsOpen(n.Owner.Session)))
                     RememberRevoked(notice.Owner, force.By);
                 return answer;
-            case CancelAcquire cancel when !MayFollow(cancel.Sequence, id.Sequence):
+            case CancelAcquire cancel when !IsCancelAfterAcquire(cancel.Sequence, id.Sequence):
                 return new NotHeld();
             case CancelAcquire cancel:
                 var cancelled = Cancel(index, id.Session, cancel);
 
                 // The acquire may come after its cancel. Then it must find that it was withdrawn.
                 if (cancelled is Cancelled)
-                    _notices.Add(new Notice(new RequestId(id.Session, cancel.Sequence), cancelled) { IsInAdvance = true });
+                    _notices.Add(new Notice(new RequestId(id.Session, cancel.Sequence), cancelled) { IsPreemptive = true });
                 return cancelled;
             default:
                 throw new InvariantException($"a request of an unknown kind is in the log: {request.GetType().Name}");
@@ -138,22 +138,22 @@ internal partial class LockTable : IRequestStateMachine
     }
 
     /// <summary>Whether a cancel can refer to this acquire: the acquire must have the lower number.</summary>
-    protected virtual bool MayFollow(long acquire, long cancel) => acquire < cancel;
+    protected virtual bool IsCancelAfterAcquire(long acquire, long cancel) => acquire < cancel;
 
     /// <summary>How many of the revoked grants count against the limits.</summary>
-    protected virtual int Remembered(int revoked) => revoked;
+    protected virtual int CountedRevocations(int revoked) => revoked;
 
     /// <summary>Whether the history records this kind of event.</summary>
-    protected virtual bool IsTold(LockEventKind kind) => true;
+    protected virtual bool IsRecorded(LockEventKind kind) => true;
 
     /// <summary>
     /// The limit that another request of a session would exceed; null if there is room. Revoked grants that the client has not acknowledged
     /// count too. They are kept so that the client can be told again, and without a limit a client that never acknowledges them would fill
     /// the memory of every replica.
     /// </summary>
-    private TableLimit? WhyNoMore(SessionId session)
+    private TableLimit? ExceededRequestLimit(SessionId session)
     {
-        if (Remembered(_revoked.Count) == 0)
+        if (CountedRevocations(_revoked.Count) == 0)
             return null;
         if (RequestsOf(session) >= Limits.RequestsOfSession)
             return TableLimit.RequestsOfSession;
@@ -172,7 +172,7 @@ internal partial class LockTable : IRequestStateMachine
 
     private void Record(LockEvent happened)
     {
-        if (IsTold(happened.Kind))
+        if (IsRecorded(happened.Kind))
             _events.Add(happened with { Part = _events is [.., var last] && last.Index == happened.Index ? last.Part + 1 : 1 });
     }
 }

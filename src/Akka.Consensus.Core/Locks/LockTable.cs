@@ -12,7 +12,7 @@ namespace Akka.Consensus.Core.Locks;
 /// </remarks>
 internal partial class LockTable
 {
-    private const int MostLookedAt = 64;
+    private const int MaxHoldersScanned = 64;
 
     private readonly LockIndex _locks = new();
     private readonly ClaimIndex _claims = new();
@@ -69,28 +69,28 @@ internal partial class LockTable
         var ownerId = claim.OwnerId;
         if (Refusal(request, claim) is { } refusal)
             return refusal;
-        var isFree = claim.Places.All(p => (p.Lock.First is null || MayPass(p.Lock, ownerId)) && HasRoomFor(p.Lock, claim, p));
+        var isFree = claim.Places.All(p => (p.Lock.First is null || MayBypassQueue(p.Lock, ownerId)) && HasRoomFor(p.Lock, claim, p));
         if (!isFree && !request.Waits)
             return new Denied(BlockerOf(claim) is { } blocker ? describe(blocker) : "");
         if (_quota.Exceeded(claim) is { } limit)
             return new TooManyRequests(limit);
-        Remember(claim);
+        Register(claim);
         if (isFree)
         {
-            Hold(index, claim);
+            Grant(index, claim);
             return claim.Answer();
         }
 
         var position = claim.Places.Max(p => p.Lock.Enqueue(claim, Limits.Upgrades));
         if (_claims.IsAlone(claim) || new WaitForGraph(_claims.Of, Limits.DeadlockSteps).FindCycle(ownerId) is not { } cycle
-            || !MustRefuse(owner))
+            || !RefusesOnDeadlock(owner))
         {
             Record(index, LockEventKind.Queued, claim);
             return new Queued(position);
         }
 
-        Leave(claim);
-        Serve(index, claim.Places);
+        RemoveWaiter(claim);
+        GrantToWaiters(index, claim.Places);
         var text = DeadlockText.Of(cycle, describe);
         Record(new LockEvent(index, LockEventKind.Deadlocked, request.Name, owner, default, text));
         return new Deadlock(text);
@@ -99,13 +99,13 @@ internal partial class LockTable
     /// <summary>Releases all locks of an acquire, if the token is the holder's, and grants them to the next waiters.</summary>
     public Answer Release(LogIndex index, SessionId session, Release request)
     {
-        if (_claims.Find(Releasing(session, request)) is not { IsHeld: true } claim || claim.Places[0].Lock.Name != request.Name
+        if (_claims.Find(ReleaseTarget(session, request)) is not { IsHeld: true } claim || claim.Places[0].Lock.Name != request.Name
             || !MayRelease(claim.Token, request.Token))
             return new NotHeld();
         Record(index, request.IsLost ? LockEventKind.Lost : LockEventKind.Released, claim, request.Note);
         _note = request.Note is { } text ? new ReleaseNote(text, [.. claim.Places.Select(p => p.Lock)]) : null;
         RemoveHolder(index, claim, request.IsLost);
-        Serve(index, claim.Places);
+        GrantToWaiters(index, claim.Places);
         _note = null;
         return new Released();
     }
@@ -118,11 +118,11 @@ internal partial class LockTable
             return new Cancelled();
         if (claim.IsHeld)
             return claim.Answer();
-        if (MayLeave(owner))
+        if (MayCancelWaiter(owner))
         {
             Record(index, LockEventKind.Cancelled, claim);
-            Leave(claim);
-            Serve(index, claim.Places);
+            RemoveWaiter(claim);
+            GrantToWaiters(index, claim.Places);
         }
 
         return new Cancelled();
@@ -142,9 +142,9 @@ internal partial class LockTable
         if (_locks.Find(request.Name) is not { } named)
             return new NotHeld();
         if (named.Holders.FirstOrDefault(h => h.At(named).Token == request.Token) is not { } found)
-            return Free(index, named, request);
+            return ForceEndDelay(index, named, request);
         var taken = named.Holders.Where(h => h.OwnerId == found.OwnerId).ToList();
-        var waiting = _claims.Of(found.OwnerId).Where(c => !c.IsHeld && MustLeave(c.Owner)).ToList();
+        var waiting = _claims.Of(found.OwnerId).Where(c => !c.IsHeld && CancelsWaiterOnRevoke(c.Owner)).ToList();
         foreach (var claim in taken)
         {
             Record(index, LockEventKind.Revoked, claim, request.By);
@@ -155,11 +155,11 @@ internal partial class LockTable
         foreach (var claim in waiting)
         {
             Record(index, LockEventKind.Cancelled, claim);
-            Leave(claim);
+            RemoveWaiter(claim);
             _notices.Add(new Notice(claim.Owner, new Revoked(request.By)));
         }
 
-        Serve(index, taken.Concat(waiting).SelectMany(c => c.Places));
+        GrantToWaiters(index, taken.Concat(waiting).SelectMany(c => c.Places));
         return new Released();
     }
 
@@ -175,7 +175,7 @@ internal partial class LockTable
         foreach (var claim in claims.Where(c => !c.IsHeld))
         {
             Record(index, LockEventKind.Cancelled, claim);
-            Leave(claim);
+            RemoveWaiter(claim);
         }
 
         foreach (var claim in claims.Where(c => c.IsHeld))
@@ -184,7 +184,7 @@ internal partial class LockTable
             RemoveHolder(index, claim, isLost);
         }
 
-        Serve(index, claims.SelectMany(c => c.Places));
+        GrantToWaiters(index, claims.SelectMany(c => c.Places));
     }
 
     /// <summary>Ends a lock delay. Does nothing if the lock was lost again meanwhile, because that started the delay again.</summary>
@@ -206,10 +206,10 @@ internal partial class LockTable
 
     /// <summary>The held locks with names after a given name, in ordinal order.</summary>
     public IEnumerable<LockView> View(string? only, string after) =>
-        Look(only, after).Where(l => l.Held is not null).Select(l => l.Held!.Value);
+        Scan(only, after).Where(l => l.Held is not null).Select(l => l.Held!.Value);
 
     /// <summary>The locks in use with names after a given name, in ordinal order. <c>Held</c> is null for a lock without holders.</summary>
-    public IEnumerable<(string Name, LockView? Held)> Look(string? only, string after)
+    public IEnumerable<(string Name, LockView? Held)> Scan(string? only, string after)
     {
         var locks = only is null ? _locks.After(after) : _locks.Find(only) is { } one ? [one] : [];
         return locks.Select(l => (l.Name, l.Holders.Count > 0 ? LockViews.Of(l) : default(LockView?)));
@@ -221,18 +221,19 @@ internal partial class LockTable
 
     /// <summary>The waiters for a lock, in the order of the queue.</summary>
     public IEnumerable<ClaimView> WaitingFor(string name) =>
-        _locks.Find(name) is { } named ? named.Line.Select(c => LockViews.Of(named, c)) : [];
+        _locks.Find(name) is { } named ? named.Waiters.Select(c => LockViews.Of(named, c)) : [];
 
     /// <summary>The delays of a lock, oldest grant first.</summary>
-    public IEnumerable<LockDelay> DelaysOf(string name) => _locks.Find(name) is { IsKeptBack: true } named ? _delays.Of(named) : [];
+    public IEnumerable<LockDelay> DelaysOf(string name) => _locks.Find(name) is { HasLockDelay: true } named ? _delays.Of(named) : [];
 
     /// <summary>The number of waiters for a lock.</summary>
-    public int CountWaiting(string name) => _locks.Find(name)?.Line.Count ?? 0;
+    public int CountWaiting(string name) => _locks.Find(name)?.Waiters.Count ?? 0;
 
     /// <summary>An owner that already holds part of a lock may pass waiters that hold none: they wait for that owner anyway.</summary>
-    private static bool MayPass(NamedLock named, OwnerId ownerId) => named.IsPartOf(ownerId);
+    private static bool MayBypassQueue(NamedLock named, OwnerId ownerId) => named.IsHeldBy(ownerId);
 
-    private bool HasRoomFor(NamedLock named, Claim claim, in Place place) => MayShare(place.Mode, named.HasRoomFor(claim, place, AreLeft));
+    private bool HasRoomFor(NamedLock named, Claim claim, in Place place) =>
+        MayShare(place.Mode, named.HasRoomFor(claim, place, HasEnoughPermits));
 
     private Place[] PlacesFor(Acquire request)
     {
@@ -256,7 +257,7 @@ internal partial class LockTable
                 continue;
             if (named.Permits != demand.Permits)
                 return new Mismatch(demand.Name, named.Permits);
-            if (named.OwnOf(claim.OwnerId).Count >= Limits.Reentries)
+            if (named.HoldsOf(claim.OwnerId).Count >= Limits.Reentries)
                 return new TooManyReentries(demand.Name);
         }
 
@@ -268,39 +269,39 @@ internal partial class LockTable
     {
         foreach (var place in claim.Places)
         {
-            if (place.Lock.Holders.Take(MostLookedAt).FirstOrDefault(h => place.Lock.Blocks(h, claim)) is { } holder)
+            if (place.Lock.Holders.Take(MaxHoldersScanned).FirstOrDefault(h => place.Lock.Blocks(h, claim)) is { } holder)
                 return holder.Owner.Session;
         }
 
         return claim.Places.Select(p => p.Lock.First ?? p.Lock.FirstHolder).FirstOrDefault(c => c is not null)?.Owner.Session;
     }
 
-    private void Hold(LogIndex index, Claim claim)
+    private void Grant(LogIndex index, Claim claim)
     {
         foreach (ref var place in claim.Places.AsSpan())
         {
-            var own = place.Lock.OwnOf(claim.OwnerId);
-            place.Token = own.Best is { } best && NamedLock.Covers(best, place.Mode) ? own.Token : NextToken(index);
+            var own = place.Lock.HoldsOf(claim.OwnerId);
+            place.Token = own.StrongestMode is { } best && NamedLock.Covers(best, place.Mode) ? own.Token : NextToken(index);
             place.Lock.LeaveQueue(claim);
-            place.Lock.Admit(claim);
+            place.Lock.AddHolder(claim);
         }
 
         claim.IsHeld = true;
-        if (_note is { } note && IsFor(claim.Places.Any(p => note.Locks.Contains(p.Lock))) && _quota.HasRoomFor(claim, note.Text))
+        if (_note is { } note && ReceivesNote(claim.Places.Any(p => note.Locks.Contains(p.Lock))) && _quota.HasRoomFor(claim, note.Text))
             Record(claim, note.Text);
         claim.Since = Now;
         Record(index, LockEventKind.Granted, claim);
     }
 
     /// <summary>Grants locks that have become free, or partly free, to their waiters.</summary>
-    private void Serve(LogIndex index, IEnumerable<Place> places)
+    private void GrantToWaiters(LogIndex index, IEnumerable<Place> places)
     {
         var changed = new Queue<NamedLock>(places.Select(p => p.Lock));
         while (changed.TryDequeue(out var named))
         {
             while (named.First is { } first && first.Places.All(p => p.Lock.First == first && HasRoomFor(p.Lock, first, p)))
             {
-                Hold(index, first);
+                Grant(index, first);
                 _notices.Add(new Notice(first.Owner, first.Answer()));
                 foreach (var other in first.Places.Where(p => p.Lock != named))
                     changed.Enqueue(other.Lock);
@@ -310,7 +311,7 @@ internal partial class LockTable
         }
     }
 
-    private void Leave(Claim claim)
+    private void RemoveWaiter(Claim claim)
     {
         foreach (var place in claim.Places)
             place.Lock.LeaveQueue(claim);
@@ -322,7 +323,7 @@ internal partial class LockTable
         foreach (var place in claim.Places)
         {
             place.Lock.RemoveHolder(claim);
-            if (isLost && IsKeptBack(claim.Delay))
+            if (isLost && HasLockDelay(claim.Delay))
             {
                 var client = Usage.ClientOf(claim.Owner.Session);
                 var delay = new LockDelay(place.Token, place.Lock.Name, claim.Delay, index) { Client = client };
@@ -333,9 +334,9 @@ internal partial class LockTable
         Remove(claim);
     }
 
-    private Answer Free(LogIndex index, NamedLock named, ForceRelease request)
+    private Answer ForceEndDelay(LogIndex index, NamedLock named, ForceRelease request)
     {
-        List<LockDelay> meant = named.IsKeptBack ? [.. _delays.Of(named).Where(d => MayFree(d.Token, request.Token))] : [];
+        List<LockDelay> meant = named.HasLockDelay ? [.. _delays.Of(named).Where(d => MayEndDelay(d.Token, request.Token))] : [];
         foreach (var delay in meant)
             EndDelay(index, delay, request.By);
         return meant.Count > 0 ? new Released() : new NotHeld();
@@ -345,10 +346,10 @@ internal partial class LockTable
     {
         var named = _delays.End(delay);
         Record(new LockEvent(index, LockEventKind.DelayEnded, delay.Name, default, delay.Token, by));
-        Serve(index, [new Place { Lock = named }]);
+        GrantToWaiters(index, [new Place { Lock = named }]);
     }
 
-    private void Remember(Claim claim)
+    private void Register(Claim claim)
     {
         foreach (var place in claim.Places)
             _locks.Add(place.Lock);
@@ -357,7 +358,7 @@ internal partial class LockTable
 
     private void Record(Claim claim, string note)
     {
-        claim.Keep(note);
+        claim.SetNote(note);
         Usage.AddLocks(claim.Owner.Session, Footprint.Of(note));
     }
 

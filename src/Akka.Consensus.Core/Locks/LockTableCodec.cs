@@ -17,7 +17,7 @@ internal sealed class LockTableCodec(Action<StateWriter, long> writeToken)
             writer.Write(named.Name);
             writer.Write(named.Permits);
             Write(writer, named, named.Holders);
-            Write(writer, named, named.Line);
+            Write(writer, named, named.Waiters);
         }
 
         writer.Write(delays.Count);
@@ -105,7 +105,7 @@ internal sealed class LockTableCodec(Action<StateWriter, long> writeToken)
             };
         var claim = new Claim(owner, ownerId, places, delay, value) { IsHeld = isHeld };
         if (note is not null)
-            claim.Keep(note);
+            claim.SetNote(note);
         return claim;
     }
 

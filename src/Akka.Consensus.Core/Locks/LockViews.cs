@@ -8,7 +8,7 @@ internal static class LockViews
     {
         var first = named.FirstHolder!;
         var place = first.At(named);
-        return new LockView(named.Name, first.Owner, place.Token, named.Line.Count)
+        return new LockView(named.Name, first.Owner, place.Token, named.Waiters.Count)
         {
             Mode = place.Mode,
             Holders = named.Holders.Count,

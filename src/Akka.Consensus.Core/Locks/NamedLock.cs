@@ -20,15 +20,15 @@ internal sealed class NamedLock(string name, int permits)
     {
         public LinkedList<Claim>? Holders { get; set; }
 
-        public LinkedList<Claim>? Line { get; set; }
+        public LinkedList<Claim>? Waiters { get; set; }
 
-        public Dictionary<OwnerId, Part>? Parts { get; set; }
+        public Dictionary<OwnerId, OwnerHolds>? HoldsByOwner { get; set; }
 
         public SortedSet<FencingToken>? Delays { get; set; }
     }
 
     /// <summary>What an owner that may have several claims holds of a lock.</summary>
-    private sealed class Part
+    private sealed class OwnerHolds
     {
         /// <summary>In the order of their grants, so the tokens never decrease.</summary>
         public LinkedList<Claim> Claims { get; } = new();
@@ -50,17 +50,17 @@ internal sealed class NamedLock(string name, int permits)
     public Claim? FirstHolder => _soleHolder ?? _lists?.Holders?.First?.Value;
 
     /// <summary>The waiters, in the order of the queue.</summary>
-    public IReadOnlyCollection<Claim> Line => _lists?.Line ?? (IReadOnlyCollection<Claim>)[];
+    public IReadOnlyCollection<Claim> Waiters => _lists?.Waiters ?? (IReadOnlyCollection<Claim>)[];
 
-    public Claim? First => _lists?.Line?.First?.Value;
+    public Claim? First => _lists?.Waiters?.First?.Value;
 
     /// <summary>The lost grants whose delays prevent the next grant.</summary>
     public SortedSet<FencingToken> Delays => (_lists ??= new Lists()).Delays ??= [];
 
     /// <summary>Whether a lock delay prevents the next grant.</summary>
-    public bool IsKeptBack => _lists?.Delays is { Count: > 0 };
+    public bool HasLockDelay => _lists?.Delays is { Count: > 0 };
 
-    public bool IsIdle => FirstHolder is null && First is null && !IsKeptBack;
+    public bool IsIdle => FirstHolder is null && First is null && !HasLockDelay;
 
     /// <summary>Whether a claim can hold the lock together with the present holders.</summary>
     /// <param name="claim">The claim.</param>
@@ -72,13 +72,13 @@ internal sealed class NamedLock(string name, int permits)
         var others = (Holders: _lists?.Holders?.Count ?? (_soleHolder is null ? 0 : 1), Exclusive: _exclusive, Upgradeable: _upgradeable);
         if (claim.OwnerId.IsExplicit && place.Mode != LockMode.Permits)
         {
-            var own = OwnOf(claim.OwnerId);
-            if (own.Best is { } best && Covers(best, place.Mode))
+            var own = HoldsOf(claim.OwnerId);
+            if (own.StrongestMode is { } best && Covers(best, place.Mode))
                 return true;
             others = (others.Holders - own.Count, others.Exclusive - own.Exclusive, others.Upgradeable - own.Upgradeable);
         }
 
-        return !IsKeptBack && place.Mode switch
+        return !HasLockDelay && place.Mode switch
         {
             LockMode.Exclusive => others.Holders == 0,
             LockMode.Shared => others.Exclusive == 0,
@@ -89,16 +89,16 @@ internal sealed class NamedLock(string name, int permits)
     }
 
     /// <summary>What an owner already holds of a lock, if the owner may have several claims.</summary>
-    public (int Count, int Exclusive, int Upgradeable, LockMode? Best, FencingToken Token) OwnOf(OwnerId ownerId)
+    public (int Count, int Exclusive, int Upgradeable, LockMode? StrongestMode, FencingToken Token) HoldsOf(OwnerId ownerId)
     {
-        if (_lists?.Parts?.GetValueOrDefault(ownerId) is not { } part)
+        if (_lists?.HoldsByOwner?.GetValueOrDefault(ownerId) is not { } part)
             return default;
         var best = part.Exclusive > 0 ? LockMode.Exclusive : part.Upgradeable > 0 ? LockMode.Upgradeable : LockMode.Shared;
         return (part.Claims.Count, part.Exclusive, part.Upgradeable, best, part.Claims.Last!.Value.At(this).Token);
     }
 
     /// <summary>Whether an owner holds part of the lock.</summary>
-    public bool IsPartOf(OwnerId ownerId) => _lists?.Parts is { } parts && parts.ContainsKey(ownerId);
+    public bool IsHeldBy(OwnerId ownerId) => _lists?.HoldsByOwner is { } parts && parts.ContainsKey(ownerId);
 
     /// <summary>Whether a hold in one mode includes the other mode.</summary>
     public static bool Covers(LockMode held, LockMode wanted) =>
@@ -106,7 +106,7 @@ internal sealed class NamedLock(string name, int permits)
 
     /// <summary>Whether this holder alone is enough to block a claim.</summary>
     public bool Blocks(Claim holder, Claim claim) =>
-        (holder.OwnerId != claim.OwnerId || permits > 0) && WeightOf(holder) >= BarOf(claim);
+        (holder.OwnerId != claim.OwnerId || permits > 0) && WeightOf(holder) >= BlockingThresholdOf(claim);
 
     /// <summary>How much a holder blocks others: the number of its permits, or a weight that rises with the strength of its mode.</summary>
     public long WeightOf(Claim holder)
@@ -123,7 +123,7 @@ internal sealed class NamedLock(string name, int permits)
     }
 
     /// <summary>The weight from which a single holder is enough to block a claim.</summary>
-    public long BarOf(Claim claim)
+    public long BlockingThresholdOf(Claim claim)
     {
         ref var wanted = ref claim.At(this);
         return wanted.Mode switch
@@ -138,26 +138,26 @@ internal sealed class NamedLock(string name, int permits)
 
     private static InvariantException Unknown(LockMode mode) => new($"there is no lock mode {mode}");
 
-    public void Admit(Claim claim)
+    public void AddHolder(Claim claim)
     {
         ref var place = ref claim.At(this);
         if (_soleHolder is { } first)
         {
             _soleHolder = null;
-            first.NodesAt(this).AmongHolders = ((_lists ??= new Lists()).Holders = new LinkedList<Claim>()).AddLast(first);
+            first.NodesAt(this).HolderNode = ((_lists ??= new Lists()).Holders = new LinkedList<Claim>()).AddLast(first);
         }
 
         if (_lists?.Holders is { } holders)
-            claim.NodesAt(this).AmongHolders = holders.AddLast(claim);
+            claim.NodesAt(this).HolderNode = holders.AddLast(claim);
         else
             _soleHolder = claim;
         Count(place, 1);
         if (!claim.OwnerId.IsExplicit || permits > 0)
             return;
-        var parts = (_lists ??= new Lists()).Parts ??= [];
+        var parts = (_lists ??= new Lists()).HoldsByOwner ??= [];
         if (!parts.TryGetValue(claim.OwnerId, out var part))
-            parts.Add(claim.OwnerId, part = new Part());
-        claim.NodesAt(this).AmongOwn = part.Claims.AddLast(claim);
+            parts.Add(claim.OwnerId, part = new OwnerHolds());
+        claim.NodesAt(this).OwnerHoldNode = part.Claims.AddLast(claim);
         Count(part, place.Mode, 1);
     }
 
@@ -166,20 +166,20 @@ internal sealed class NamedLock(string name, int permits)
         ref var place = ref claim.At(this);
         if (claim == _soleHolder)
             _soleHolder = null;
-        else if (place.Nodes?.AmongHolders is { } held)
+        else if (place.Nodes?.HolderNode is { } held)
             _lists!.Holders!.Remove(held);
         else
             return;
-        var own = place.Nodes?.AmongOwn;
+        var own = place.Nodes?.OwnerHoldNode;
         place.Nodes = null;
         Count(place, -1);
         if (own is null)
             return;
-        var part = _lists!.Parts![claim.OwnerId];
+        var part = _lists!.HoldsByOwner![claim.OwnerId];
         part.Claims.Remove(own);
         Count(part, place.Mode, -1);
         if (part.Claims.Count == 0)
-            _lists.Parts.Remove(claim.OwnerId);
+            _lists.HoldsByOwner.Remove(claim.OwnerId);
     }
 
     /// <summary>
@@ -191,21 +191,21 @@ internal sealed class NamedLock(string name, int permits)
     /// <returns>Its position in the queue, from 1.</returns>
     public int Enqueue(Claim claim, int most)
     {
-        var line = (_lists ??= new Lists()).Line ??= new LinkedList<Claim>();
+        var line = (_lists ??= new Lists()).Waiters ??= new LinkedList<Claim>();
         var own = claim.NodesAt(this);
-        if (IsPartOf(claim.OwnerId))
+        if (IsHeldBy(claim.OwnerId))
         {
             var (before, place) = (line.First, 0);
-            for (; before is not null && place < most && IsPartOf(before.Value.OwnerId); before = before.Next)
+            for (; before is not null && place < most && IsHeldBy(before.Value.OwnerId); before = before.Next)
                 place++;
             if (before is not null && place < most)
             {
-                own.InQueue = line.AddBefore(before, claim);
+                own.QueueNode = line.AddBefore(before, claim);
                 return place + 1;
             }
         }
 
-        own.InQueue = line.AddLast(claim);
+        own.QueueNode = line.AddLast(claim);
         return line.Count;
     }
 
@@ -213,7 +213,7 @@ internal sealed class NamedLock(string name, int permits)
     public void Restore(Claim claim)
     {
         if (claim.IsHeld)
-            Admit(claim);
+            AddHolder(claim);
         else
             Enqueue(claim, most: 0);
     }
@@ -221,9 +221,9 @@ internal sealed class NamedLock(string name, int permits)
     public void LeaveQueue(Claim claim)
     {
         ref var own = ref claim.At(this);
-        if (own.Nodes?.InQueue is not { } place)
+        if (own.Nodes?.QueueNode is not { } place)
             return;
-        _lists!.Line!.Remove(place);
+        _lists!.Waiters!.Remove(place);
         own.Nodes = null;
     }
 
@@ -234,7 +234,7 @@ internal sealed class NamedLock(string name, int permits)
         _taken += (long)by * place.Count;
     }
 
-    private static void Count(Part part, LockMode mode, int by)
+    private static void Count(OwnerHolds part, LockMode mode, int by)
     {
         part.Exclusive += mode == LockMode.Exclusive ? by : 0;
         part.Upgradeable += mode == LockMode.Upgradeable ? by : 0;

@@ -33,14 +33,14 @@ internal sealed record EventQuery(ClientId Client, long Id, EventPosition? After
 {
     /// <inheritdoc/>
     public override bool IsSound => base.IsSound && (Name is null || ResourceName.IsBounded(Name))
-        && (After is not { } after || Command.IsNumber(after.Index.Value) && Command.IsNumber(after.Part));
+        && (After is not { } after || Command.IsInRange(after.Index.Value) && Command.IsInRange(after.Part));
 }
 
 /// <summary>Asks for the state of a request. Its session may be another one, or may have ended.</summary>
 internal sealed record RequestQuery(ClientId Client, long Id, RequestId Request) : Query(Client, Id, IsLinearizable: true)
 {
     /// <inheritdoc/>
-    public override bool IsSound => base.IsSound && Command.IsNumber(Request.Session.Value) && Command.IsNumber(Request.Sequence);
+    public override bool IsSound => base.IsSound && Command.IsInRange(Request.Session.Value) && Command.IsInRange(Request.Sequence);
 }
 
 /// <summary>A held lock.</summary>

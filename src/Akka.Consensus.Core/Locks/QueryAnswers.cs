@@ -22,11 +22,11 @@ internal sealed class QueryAnswers(LockTable locks, History history, QueryLimits
     private LockQueryAnswer Answer(LockQuery query)
     {
         var (page, bytes, looked, upTo) = (new List<HeldLock>(), 0, 0, query.After);
-        foreach (var (name, view) in locks.Look(query.Name, query.After))
+        foreach (var (name, view) in locks.Scan(query.Name, query.After))
         {
             var held = view is { } found ? Describe(found) : null;
             bytes += held is null ? 0 : SizeOf(held);
-            if (looked++ == limits.MaxLookedAt || (held is not null && IsFull(page.Count, bytes)))
+            if (looked++ == limits.MaxScanned || (held is not null && IsFull(page.Count, bytes)))
                 return new LockQueryAnswer(query.Id, page, IsComplete: false) { UpTo = upTo };
             if (held is not null)
                 page.Add(held);
@@ -57,7 +57,7 @@ internal sealed class QueryAnswers(LockTable locks, History history, QueryLimits
         {
             var isMeant = query.Name is null || happened.Name == query.Name;
             bytes += isMeant ? happened.Size : 0;
-            if (looked++ == limits.MaxLookedAt || (isMeant && page.Count > 0 && bytes > _pageBytes))
+            if (looked++ == limits.MaxScanned || (isMeant && page.Count > 0 && bytes > _pageBytes))
                 return new EventQueryAnswer(query.Id, history.Since, upTo, page, IsComplete: false);
             if (isMeant)
                 page.Add(happened);

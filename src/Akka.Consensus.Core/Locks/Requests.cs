@@ -78,7 +78,7 @@ internal sealed record Acquire(string Name, bool Waits) : LockRequest
 
     /// <inheritdoc/>
     public override bool IsBounded => base.IsBounded && IsShort(Value) && Others.Count < MaxDemands && Demands.All(d => d.IsBounded)
-        && Command.IsNumber(OwnerId) && Delay >= TimeSpan.Zero && Delay <= MaxDelay;
+        && Command.IsInRange(OwnerId) && Delay >= TimeSpan.Zero && Delay <= MaxDelay;
 
     /// <summary>An owner that waits may cause a search for deadlocks.</summary>
     public override bool MayBeSlow() => Waits && OwnerId > 0;
@@ -147,7 +147,7 @@ internal sealed record Release(string Name, long Sequence, FencingToken Token) :
     public override int Size => base.Size + WireSize.Of(2, Note);
 
     /// <inheritdoc/>
-    public override bool IsBounded => base.IsBounded && IsShort(Note) && Command.IsNumber(Sequence) && Command.IsNumber(Token.Value);
+    public override bool IsBounded => base.IsBounded && IsShort(Note) && Command.IsInRange(Sequence) && Command.IsInRange(Token.Value);
 
     /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
@@ -166,7 +166,7 @@ internal sealed record Release(string Name, long Sequence, FencingToken Token) :
 internal sealed record CancelAcquire(string Name, long Sequence) : LockRequest
 {
     /// <inheritdoc/>
-    public override bool IsBounded => base.IsBounded && Command.IsNumber(Sequence);
+    public override bool IsBounded => base.IsBounded && Command.IsInRange(Sequence);
 
     /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
@@ -187,7 +187,7 @@ internal sealed record ForceRelease(string Name, FencingToken Token, string By) 
     public override int Size => base.Size + WireSize.Of(1, By);
 
     /// <inheritdoc/>
-    public override bool IsBounded => base.IsBounded && IsShort(By) && Command.IsNumber(Token.Value);
+    public override bool IsBounded => base.IsBounded && IsShort(By) && Command.IsInRange(Token.Value);
 
     /// <inheritdoc/>
     public override bool IsForOperators => true;

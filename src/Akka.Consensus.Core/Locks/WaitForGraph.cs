@@ -54,8 +54,8 @@ internal sealed class WaitForGraph(Func<OwnerId, IReadOnlyCollection<Claim>> cla
             {
                 if (++Steps > mostSteps)
                     return null;
-                if (!claim.IsHeld && claim.Places.Any(p => IsCircle(from, claim, p)))
-                    return WayBack(from);
+                if (!claim.IsHeld && claim.Places.Any(p => ClosesCycle(from, claim, p)))
+                    return TraceCycle(from);
             }
         }
 
@@ -64,11 +64,11 @@ internal sealed class WaitForGraph(Func<OwnerId, IReadOnlyCollection<Claim>> cla
 
     /// <summary>Follows a claim to all owners for whom it waits at one of its locks.</summary>
     /// <returns>Whether the starting owner is among them.</returns>
-    private bool IsCircle(OwnerId from, Claim claim, in Place place)
+    private bool ClosesCycle(OwnerId from, Claim claim, in Place place)
     {
         Steps++;
         var named = place.Lock;
-        var bar = named.BarOf(claim);
+        var bar = named.BlockingThresholdOf(claim);
         var seen = SeenOf(named);
         while (seen.Count < seen.HeaviestFirst.Length && seen.HeaviestFirst[seen.Count] is var holder && named.WeightOf(holder) >= bar)
         {
@@ -83,7 +83,7 @@ internal sealed class WaitForGraph(Func<OwnerId, IReadOnlyCollection<Claim>> cla
             return true;
 
         // If the claim before it has the same owner, the search looks at that claim separately.
-        return place.Nodes?.InQueue?.Previous is { } before && before.Value.OwnerId != claim.OwnerId
+        return place.Nodes?.QueueNode?.Previous is { } before && before.Value.OwnerId != claim.OwnerId
             && Reach(from, before.Value.OwnerId, claim, named);
     }
 
@@ -107,7 +107,7 @@ internal sealed class WaitForGraph(Func<OwnerId, IReadOnlyCollection<Claim>> cla
         return blocker == from;
     }
 
-    private List<Step> WayBack(OwnerId from)
+    private List<Step> TraceCycle(OwnerId from)
     {
         var steps = new List<Step>();
         var ownerId = from;

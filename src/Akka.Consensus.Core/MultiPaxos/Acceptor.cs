@@ -23,7 +23,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     private LogIndex _snapshotted;
 
     // The first ballot of a configuration often arrives just before the stop-sign does.
-    private Prepare? _early;
+    private Prepare? _earlyPrepare;
 
     /// <summary>An acceptor with an empty journal.</summary>
     public Acceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation)
@@ -70,7 +70,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
         Admission.Ask(effects);
         SendVotingStatus(effects);
         if (Membership.Revision > 0)
-            TellOtherRoles(effects);
+            NotifyLocalRoles(effects);
     }
 
     /// <inheritdoc/>
@@ -98,14 +98,14 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     protected virtual void Handle(RoleAddress from, IMessage message, Effects effects)
     {
         if (message is Fetch asked && from == RoleAddress.Learner(self))
-            OnOwnLearnerAsks(asked, effects);
+            OnLocalLearnerFetch(asked, effects);
         switch (message)
         {
             case Prepare prepare when VotesIn(prepare.Ballot):
                 OnPrepare(from, prepare, effects);
                 break;
             case Prepare prepare when prepare.Ballot.Configuration > Membership.Configuration:
-                _early = prepare;
+                _earlyPrepare = prepare;
                 break;
             case Accept accept when VotesIn(accept.Ballot) && CheckBallot(from, accept.Ballot, effects):
                 OnAccept(from, accept, effects);
@@ -183,7 +183,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
 
     private bool IsTooLong => Membership.Members.Length > 1 && Log.BytesBetween(Log.Start, Last) > settings.MaxLogBytes;
 
-    private void OnOwnLearnerAsks(Fetch asked, Effects effects)
+    private void OnLocalLearnerFetch(Fetch asked, Effects effects)
     {
         _follower.Applied = asked.Previous;
 
@@ -196,7 +196,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
 
     private VotingStatus Status(bool isAdmitted) => new(isAdmitted) { Membership = Membership };
 
-    private void TellOtherRoles(Effects effects)
+    private void NotifyLocalRoles(Effects effects)
     {
         foreach (var role in OtherRoles)
             effects.SendWhenDurable(new RoleAddress(role, self.Value), Status(MayOthersVote));
@@ -206,13 +206,13 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     {
         state.StoreCommitted(effects);
         SendVotingStatus(effects);
-        TellOtherRoles(effects);
+        NotifyLocalRoles(effects);
         if (Membership.Configuration == before.Configuration)
             return;
         _transfer.Stop();
         foreach (var member in Membership.Members.Where(m => m.Id != self))
             effects.Send(RoleAddress.Acceptor(member.Id), Membership.NoticeFor(member.Id));
-        if (_early is { } early && VotesIn(early.Ballot))
+        if (_earlyPrepare is { } early && VotesIn(early.Ballot))
             OnPrepare(RoleAddress.Proposer(early.Ballot.Node), early, effects);
     }
 
@@ -333,7 +333,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
         _feed.Push(state, effects);
         if (!hasMoved)
             return;
-        _transfer.Moved();
+        _transfer.RecordProgress();
         FetchMissing(effects);
     }
 

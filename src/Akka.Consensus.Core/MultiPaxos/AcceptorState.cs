@@ -138,8 +138,8 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
     /// <summary>Drops the entries up to an index. Snapshots replace them.</summary>
     public void TrimUpTo(LogIndex index, Effects effects)
     {
-        _log.ForgetUpTo(index);
-        PersistWhole(effects);
+        _log.TrimUpTo(index);
+        PersistCheckpoint(effects);
     }
 
     /// <summary>
@@ -153,7 +153,7 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
         Committed = snapshot.Index;
         if (snapshot.Membership is { } membership)
             Adopt(membership);
-        PersistWhole(effects);
+        PersistCheckpoint(effects);
     }
 
     /// <summary>
@@ -182,7 +182,7 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
         effects.Persist(change);
     }
 
-    private void PersistWhole(Effects effects) => Persist(new AcceptorCheckpoint(Admission.Genesis!, _position + 1, Promised, Accepted,
+    private void PersistCheckpoint(Effects effects) => Persist(new AcceptorCheckpoint(Admission.Genesis!, _position + 1, Promised, Accepted,
         _log.Start, _log.FingerprintAt(_log.Start), _log.After(_log.Start), Committed)
     {
         Membership = Membership.Revision > 0 ? Membership : null,

@@ -27,7 +27,7 @@ internal sealed class AdoptedLog(Ballot ballot, NodeId source, Promise ahead, Gr
     public void Fetch(Effects effects) => effects.Send(RoleAddress.Acceptor(source), new Fetch(ballot, Log.Last, Log.Adopted));
 
     /// <summary>The last index at which an acceptor's log is known, from its promise, to agree with the ballot's log.</summary>
-    public LogIndex AgreedBy(Promise promise)
+    public LogIndex MatchIndexOf(Promise promise)
     {
         if (promise.Accepted == ballot)
             return promise.Last;

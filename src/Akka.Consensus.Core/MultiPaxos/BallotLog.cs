@@ -67,6 +67,6 @@ internal sealed class BallotLog(LogIndex committed, Fingerprint before, LogIndex
         var start = LogIndex.Max(new LogIndex(Committed.Value - settings.KeptEntries), _entries.StartOfLast(settings.KeptBytes, Committed));
         if (start > Start && (start - Start >= settings.KeptEntries / 8 + 1
             || _entries.BytesBetween(Start, start) >= settings.KeptBytes / 8))
-            _entries.ForgetUpTo(start);
+            _entries.TrimUpTo(start);
     }
 }

@@ -44,10 +44,10 @@ internal sealed class ChainedLog(LogIndex start, Fingerprint before)
     }
 
     /// <summary>Drops every entry up to and including an index.</summary>
-    public void ForgetUpTo(LogIndex index)
+    public void TrimUpTo(LogIndex index)
     {
         _chain.RemoveRange(0, (int)(index - Start));
-        _entries.ForgetUpTo(index);
+        _entries.TrimUpTo(index);
     }
 
     /// <summary>See <see cref="Log.Slice"/>.</summary>

@@ -8,7 +8,7 @@ internal sealed class EntryTransfer
 {
     private CatchUp? _goal;
     private bool _isFetching;
-    private bool _hasMoved;
+    private bool _hasProgressed;
 
     /// <summary>The ballot whose proposer has requested the transfer; null if none has.</summary>
     public Ballot? Ballot => _goal?.Ballot;
@@ -39,15 +39,15 @@ internal sealed class EntryTransfer
     }
 
     /// <summary>New entries have arrived.</summary>
-    public void Moved() => _hasMoved = true;
+    public void RecordProgress() => _hasProgressed = true;
 
     /// <summary>
     /// A tick has passed. If nothing has arrived since the last tick, a piece was lost. The proposer will repeat its request.
     /// </summary>
     public void Tick()
     {
-        _isFetching &= _hasMoved;
-        _hasMoved = false;
+        _isFetching &= _hasProgressed;
+        _hasProgressed = false;
     }
 
     /// <summary>Cancels the transfer, because the acceptor follows another proposer.</summary>

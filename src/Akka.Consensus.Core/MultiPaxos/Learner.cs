@@ -14,7 +14,7 @@ namespace Akka.Consensus.Core.MultiPaxos;
 internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStateMachine state, SnapshotTransfer transfer)
 {
     private readonly StallDetector _silence = new(settings.ElectionTimeout);
-    private readonly StallDetector _stuck = new(settings.ElectionTimeout);
+    private readonly StallDetector _transferStall = new(settings.ElectionTimeout);
     private Fingerprint _log = Fingerprint.Empty;
     private Snapshot? _snapshot;
     private Snapshot? _saving;
@@ -24,7 +24,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     private LogIndex _askedAfter;
     private bool _hasAsked;
     private bool _isFed;
-    private bool _hasMoved;
+    private bool _hasProgressed;
     private bool _isTransferIdle;
 
     /// <summary>The index of the last entry that was applied, directly or as part of a snapshot.</summary>
@@ -43,7 +43,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     /// Why this process cannot apply the log any further; null if it can. Then the learner only stores the snapshots of other nodes, which
     /// its own node needs in order to vote.
     /// </summary>
-    public string? Obstacle { get; private set; }
+    public string? HaltReason { get; private set; }
 
     /// <summary>The membership at <see cref="Applied"/>; null if the log has not changed it.</summary>
     public Membership? Membership { get; private set; }
@@ -71,7 +71,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     {
         if (!IsSound(snapshot))
             return;
-        Become(snapshot);
+        RestoreFrom(snapshot);
         _snapshot = snapshot;
         _stored = Describe(snapshot);
     }
@@ -88,24 +88,24 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     {
         // The acceptor may have restarted. Then it knows neither the applied index nor the snapshot.
         // On a node that does not vote, it reports the applied index to the leader.
-        if (((!_hasAsked && !_isFed) || !quorum.Members.Contains(self)) && Obstacle is null)
+        if (((!_hasAsked && !_isFed) || !quorum.Members.Contains(self)) && HaltReason is null)
             Ask(effects);
         _hasAsked = _isFed = false;
-        TellSnapshot(effects);
+        ReportSnapshot(effects);
 
-        _silence.Observe(now, isWaiting: quorum.Members.Length > 1 && Obstacle is null, _hasMoved);
-        _stuck.Observe(now, isWaiting: transfer.Source is not null, transfer.HasMoved);
-        _isTransferIdle = transfer.Source is not null && !transfer.HasMoved;
-        _hasMoved = transfer.HasMoved = false;
+        _silence.Observe(now, isWaiting: quorum.Members.Length > 1 && HaltReason is null, _hasProgressed);
+        _transferStall.Observe(now, isWaiting: transfer.Source is not null, transfer.HasProgressed);
+        _isTransferIdle = transfer.Source is not null && !transfer.HasProgressed;
+        _hasProgressed = transfer.HasProgressed = false;
         if (transfer.Source is null && _silence.IsStalled(now))
         {
             Ask(NextPeer(), effects);
             _silence.Reset();
         }
-        else if (transfer.Source is not null && _stuck.IsStalled(now))
+        else if (transfer.Source is not null && _transferStall.IsStalled(now))
         {
-            transfer.AskOf(NextPeer(), effects);
-            _stuck.Reset();
+            transfer.FetchFrom(NextPeer(), effects);
+            _transferStall.Reset();
         }
         else if (transfer.Source is not null)
         {
@@ -129,7 +129,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         var before = Applied;
         try
         {
-            if (IsConnected(chosen.Previous))
+            if (IsContiguous(chosen.Previous))
             {
                 for (var i = (int)Math.Clamp(Applied - chosen.Previous, 0, chosen.Entries.Count); i < chosen.Entries.Count; i++)
                     Apply(now, chosen.Previous + (i + 1), chosen.Entries[i], effects);
@@ -137,11 +137,11 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         }
         catch (CannotApplyException lacking)
         {
-            (Obstacle, Applied) = (lacking.Message, _snapshot?.Index ?? LogIndex.Zero);
+            (HaltReason, Applied) = (lacking.Message, _snapshot?.Index ?? LogIndex.Zero);
             return;
         }
 
-        _hasMoved |= Applied > before;
+        _hasProgressed |= Applied > before;
         SaveIfDue(before, effects);
         if (from != self && Applied > before)
             Ask(from, effects);
@@ -181,7 +181,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
             if ((_stored?.Index ?? LogIndex.Zero) < need.AtLeast)
                 Save(effects);
         }
-        else if (transfer.Source is null || (_isTransferIdle && !transfer.HasMoved))
+        else if (transfer.Source is null || (_isTransferIdle && !transfer.HasProgressed))
         {
             FetchSnapshotOf(need.Source, effects);
         }
@@ -200,10 +200,10 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     {
         if (transfer.Take(chunk, effects) is not { } snapshot || snapshot.Index <= Applied)
             return false;
-        Become(snapshot);
-        _hasMoved = true;
+        RestoreFrom(snapshot);
+        _hasProgressed = true;
         Save(snapshot, effects);
-        if (Obstacle is not null)
+        if (HaltReason is not null)
             return false;
         Ask(effects);
         return true;
@@ -218,14 +218,14 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         if (!saved.IsDurable)
             return;
         _stored = Describe(saving);
-        TellSnapshot(effects);
+        ReportSnapshot(effects);
     }
 
     /// <summary>Whether a stored snapshot is intact.</summary>
     protected virtual bool IsSound(Snapshot snapshot) => snapshot.IsWhole;
 
     /// <summary>Whether entries after this index leave no gap (M3).</summary>
-    protected virtual bool IsConnected(LogIndex previous) => previous <= Applied;
+    protected virtual bool IsContiguous(LogIndex previous) => previous <= Applied;
 
     private void Apply(TimeSpan now, LogIndex index, Command entry, Effects effects)
     {
@@ -256,7 +256,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     {
         if (_saving is not null)
             return;
-        if (Obstacle is not null)
+        if (HaltReason is not null)
         {
             if (_snapshot is { } kept)
                 Save(kept, effects);
@@ -281,18 +281,18 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         effects.Save(snapshot);
     }
 
-    private void Become(Snapshot snapshot)
+    private void RestoreFrom(Snapshot snapshot)
     {
         var reader = new StateReader(snapshot.State);
         Membership = MembershipCodec.Read(reader);
         try
         {
-            if (Obstacle is null)
+            if (HaltReason is null)
                 state.Read(snapshot.Index, reader);
         }
         catch (CannotApplyException lacking)
         {
-            Obstacle = lacking.Message;
+            HaltReason = lacking.Message;
         }
 
         Applied = snapshot.Index;
@@ -300,7 +300,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         _bytesSince = 0;
     }
 
-    private void TellSnapshot(Effects effects)
+    private void ReportSnapshot(Effects effects)
     {
         if (_stored is { } stored)
             effects.Send(RoleAddress.Acceptor(self), stored);
@@ -309,7 +309,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     private void Ask(NodeId node, Effects effects) =>
         effects.Send(RoleAddress.Acceptor(node), new Fetch(Ballot.Zero with { Configuration = quorum.Configuration }, Applied, default));
 
-    private void FetchSnapshotOf(NodeId node, Effects effects) => transfer.AskOf(node == self ? NextPeer() : node, effects);
+    private void FetchSnapshotOf(NodeId node, Effects effects) => transfer.FetchFrom(node == self ? NextPeer() : node, effects);
 
     private NodeId NextPeer()
     {

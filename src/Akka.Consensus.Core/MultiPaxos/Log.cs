@@ -56,7 +56,7 @@ internal sealed class Log(LogIndex start)
     }
 
     /// <summary>Drops every entry up to and including an index.</summary>
-    public void ForgetUpTo(LogIndex index)
+    public void TrimUpTo(LogIndex index)
     {
         Invariant.Require(index >= Start && index <= Last, "a log is forgotten within its bounds");
         var count = (int)(index - Start);

@@ -11,7 +11,7 @@ internal sealed class LogFollower(NodeId self, AcceptorState state)
     private readonly HashSet<NodeId> _contradicting = [];
     private long _newest;
     private NodeId? _source;
-    private bool _hasMoved;
+    private bool _hasProgressed;
     private int _turn;
 
     /// <summary>Whether the acceptor needs entries from others.</summary>
@@ -54,7 +54,7 @@ internal sealed class LogFollower(NodeId self, AcceptorState state)
         if (!IsActive || chosen.Previous < state.Log.Start || chosen.Previous > state.Committed
             || state.Log.FingerprintAt(chosen.Previous) != chosen.Log || !state.StoreChosen(chosen.Previous, chosen.Entries, effects))
             return;
-        (_source, _hasMoved) = (from, true);
+        (_source, _hasProgressed) = (from, true);
         if (chosen.HasMore)
             Ask(effects);
     }
@@ -62,9 +62,9 @@ internal sealed class LogFollower(NodeId self, AcceptorState state)
     /// <summary>Asks again. After a tick without news it asks the next voter, because only that one may know of a stop-sign.</summary>
     public void Tick(Effects effects)
     {
-        if (IsActive && !_hasMoved && Membership.Voters.Remove(self) is { IsEmpty: false } others)
+        if (IsActive && !_hasProgressed && Membership.Voters.Remove(self) is { IsEmpty: false } others)
             _source = others[_turn = (_turn + 1) % others.Length];
-        _hasMoved = false;
+        _hasProgressed = false;
         Ask(effects);
     }
 

@@ -39,6 +39,6 @@ internal abstract class Phase
         public bool IsSealed { get; set; } = adopted.Log.EndsWithStopSign;
 
         /// <summary>The last commit index for which a quorum round was begun.</summary>
-        public LogIndex ToldUpTo { get; set; }
+        public LogIndex AnnouncedCommit { get; set; }
     }
 }

@@ -27,7 +27,7 @@ internal class PhaseOne(NodeId self, Quorum quorum, GroupSettings settings)
         var promised = acceptors.Where(p => p.Promise is not null).ToList();
         if (!HasPromises(promised.Select(p => p.Member).ToHashSet()))
             return null;
-        var ahead = Newest(promised);
+        var ahead = MostUpToDate(promised);
         if (promised.Max(p => p.Promise!.Committed) > ahead.Promise!.Last)
         {
             AskAllAgain(promised);
@@ -52,6 +52,6 @@ internal class PhaseOne(NodeId self, Quorum quorum, GroupSettings settings)
     protected virtual bool HasPromises(IReadOnlySet<NodeId> promised) => quorum.IsPhase1(promised);
 
     /// <summary>The acceptor whose log phase 1 adopts.</summary>
-    protected virtual Progress Newest(IReadOnlyList<Progress> promised) =>
+    protected virtual Progress MostUpToDate(IReadOnlyList<Progress> promised) =>
         promised.MaxBy(p => (p.Promise!.Accepted, p.Promise.Last.Value, p.Promise.Committed.Value, p.Member == self))!;
 }

@@ -32,7 +32,7 @@ internal sealed class Progress(NodeId member)
     public bool WasHeard { get; set; }
 
     /// <summary>Whether it has made progress since the last tick.</summary>
-    public bool HasMoved { get; set; }
+    public bool HasProgressed { get; set; }
 
     /// <summary>
     /// Whether a message has arrived from it since the last tick or the one before. Only such an acceptor can help others.
@@ -43,7 +43,7 @@ internal sealed class Progress(NodeId member)
     public void Tick()
     {
         _wasHeardBefore = WasHeard;
-        WasHeard = HasMoved = false;
+        WasHeard = HasProgressed = false;
     }
 
     /// <summary>Records a promise. Nothing is sent to it until its log is compared again.</summary>
@@ -72,6 +72,6 @@ internal sealed class Progress(NodeId member)
         Matched = upTo;
         if (Stream is { } stream)
             stream.Sent = LogIndex.Max(stream.Sent, upTo);
-        HasMoved = true;
+        HasProgressed = true;
     }
 }

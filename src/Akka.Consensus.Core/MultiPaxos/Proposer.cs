@@ -141,11 +141,11 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
                 OnPromise(progress, promise, effects);
                 break;
             case (Phase.Adopting { Adopted: var adopted }, Fetched fetched) when fetched.Ballot == Ballot && from == adopted.Source:
-                progress.WasHeard = progress.HasMoved = true;
+                progress.WasHeard = progress.HasProgressed = true;
                 if (fetched.Previous == adopted.Log.Last)
                 {
                     adopted.Log.Add(fetched.Entries);
-                    FetchRest(adopted, effects);
+                    FetchAdoptedLog(adopted, effects);
                 }
 
                 break;
@@ -186,7 +186,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
         state.StoreIfDue(effects);
         foreach (var progress in _progress.Values)
         {
-            Repeat(progress, effects);
+            Retransmit(progress, effects);
             progress.Tick();
         }
     }
@@ -204,7 +204,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     public bool IsSettled => Phase switch
     {
         Phase.Idle => true,
-        Phase.Leading leading => leading.ToldUpTo == Committed
+        Phase.Leading leading => leading.AnnouncedCommit == Committed
             && _progress.Values.All(p => !p.IsAlive || (p.Stream is { } stream && p.Matched == stream.Sent)),
         _ => false,
     };
@@ -213,7 +213,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     public void BeginRound(Effects effects)
     {
         if (Phase is Phase.Leading leading)
-            leading.ToldUpTo = Committed;
+            leading.AnnouncedCommit = Committed;
         var commit = new Commit(Ballot, Committed, Rounds.Begin(), Snapshotted());
         foreach (var progress in _progress.Values)
         {
@@ -256,7 +256,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     private LogIndex Snapshotted() => new(quorum.ReachedInPhase2(m => _progress[m].Snapshot.Value));
 
     /// <summary>Asks again for what an acceptor owes.</summary>
-    private void Repeat(Progress progress, Effects effects)
+    private void Retransmit(Progress progress, Effects effects)
     {
         switch (Phase, progress.State)
         {
@@ -267,7 +267,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
                 Synchronise(leading, progress, effects);
                 break;
             case (Phase.Leading leading, FollowerState.Replicating stream)
-                when progress.WasHeard && !progress.HasMoved && progress.Matched < stream.Sent:
+                when progress.WasHeard && !progress.HasProgressed && progress.Matched < stream.Sent:
                 leading.Replication.SendAgain(progress, effects);
                 break;
         }
@@ -275,7 +275,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
 
     private void OnPromise(Progress progress, Promise promise, Effects effects)
     {
-        progress.HasMoved |= !IsEstablished && promise.Committed > (progress.Promise?.Committed ?? Progress.Nothing);
+        progress.HasProgressed |= !IsEstablished && promise.Committed > (progress.Promise?.Committed ?? Progress.Nothing);
         progress.Promised(promise);
         if (Phase is Phase.Preparing)
             Adopt(effects);
@@ -289,7 +289,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
         if (phaseOne.Adopt(_progress.Values) is not { } adopted)
             return;
         Phase = new Phase.Adopting(adopted);
-        FetchRest(adopted, effects);
+        FetchAdoptedLog(adopted, effects);
     }
 
     /// <summary>
@@ -304,7 +304,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     }
 
     /// <summary>Fetches the missing part of the adopted log. When the log is complete, phase 2 begins.</summary>
-    private void FetchRest(AdoptedLog adopted, Effects effects)
+    private void FetchAdoptedLog(AdoptedLog adopted, Effects effects)
     {
         if (!adopted.IsWhole)
         {
@@ -324,7 +324,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     /// </summary>
     private void Synchronise(Phase.Leading leading, Progress progress, Effects effects)
     {
-        var agreed = LogIndex.Max(leading.Adopted.AgreedBy(progress.Promise!), progress.Matched);
+        var agreed = LogIndex.Max(leading.Adopted.MatchIndexOf(progress.Promise!), progress.Matched);
         if (leading.Replication.TryBegin(progress, agreed, effects))
             return;
         var start = leading.Adopted.Log.Start;
@@ -359,14 +359,14 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
 
             // Later changes of the commit index reach the acceptors with the next batch or quorum round.
             if (!wasEstablished || leading.IsSealed)
-                TellCommitted(effects);
+                BroadcastCommit(effects);
         }
 
         leading.Replication.SendMore(progress, effects);
         Flush(effects);
     }
 
-    private void TellCommitted(Effects effects)
+    private void BroadcastCommit(Effects effects)
     {
         var commit = new Commit(Ballot, Committed, 0, Snapshotted());
         foreach (var progress in _progress.Values.Where(p => p.Promise is not null))
@@ -383,6 +383,6 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     {
         var own = _progress[self];
         var waits = !IsEstablished || own.Stream is not { } stream || own.Matched < stream.Sent;
-        _stall.Observe(now, waits, IsEstablished ? own.HasMoved : _progress.Values.Any(p => p.HasMoved));
+        _stall.Observe(now, waits, IsEstablished ? own.HasProgressed : _progress.Values.Any(p => p.HasProgressed));
     }
 }

@@ -14,7 +14,7 @@ internal class SnapshotTransfer
     public NodeId? Source { get; private set; }
 
     /// <summary>Whether a piece has arrived since this was last reset.</summary>
-    public bool HasMoved { get; set; }
+    public bool HasProgressed { get; set; }
 
     /// <summary>The request for the next piece.</summary>
     public FetchSnapshot Next => new(_first?.Index ?? LogIndex.Zero, _received);
@@ -29,7 +29,7 @@ internal class SnapshotTransfer
     }
 
     /// <summary>Starts a transfer, or continues it from another node.</summary>
-    public void AskOf(NodeId source, Effects effects)
+    public void FetchFrom(NodeId source, Effects effects)
     {
         Source = source;
         Ask(effects);
@@ -48,7 +48,7 @@ internal class SnapshotTransfer
     {
         if (Source is null || chunk.Length < 0)
             return null;
-        if (!IsOfThis(chunk))
+        if (!IsSameSnapshot(chunk))
         {
             // Two nodes may write the same state as different bytes. Then the other node's snapshot is needed from its beginning.
             if (chunk.Offset != 0 && chunk.Index == _first?.Index)
@@ -69,8 +69,8 @@ internal class SnapshotTransfer
         if (chunk.Offset == _received && chunk.Bytes.Length <= chunk.Length - _received
             && Core.Snapshot.ChecksumOf(chunk.Bytes) == chunk.Checksum)
         {
-            Keep(chunk.Bytes, chunk.Length);
-            HasMoved = true;
+            AppendChunk(chunk.Bytes, chunk.Length);
+            HasProgressed = true;
         }
         else if (chunk.Offset < _received)
         {
@@ -95,7 +95,7 @@ internal class SnapshotTransfer
     protected virtual bool IsSound(Snapshot snapshot) => snapshot.IsWhole;
 
     /// <summary>Grows the buffer only as data arrives, because the length given in the first piece may be wrong.</summary>
-    private void Keep(byte[] piece, int length)
+    private void AppendChunk(byte[] piece, int length)
     {
         var needed = _received + piece.Length;
         if (needed > _bytes.Length)
@@ -112,6 +112,6 @@ internal class SnapshotTransfer
         _received = 0;
     }
 
-    private bool IsOfThis(SnapshotChunk chunk) =>
+    private bool IsSameSnapshot(SnapshotChunk chunk) =>
         _first is { } first && first.Index == chunk.Index && first.Whole == chunk.Whole && first.Length == chunk.Length;
 }

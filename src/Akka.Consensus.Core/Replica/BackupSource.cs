@@ -7,7 +7,7 @@ internal sealed record FetchBackup(ClientId Client, long Number, NodeId Node, Lo
     : OperatorRequest(Client, Number)
 {
     /// <inheritdoc/>
-    public override bool IsSound => base.IsSound && Node.IsSound && Command.IsNumber(AtLeast.Value) && Command.IsNumber(Piece.Index.Value)
+    public override bool IsSound => base.IsSound && Node.IsSound && Command.IsInRange(AtLeast.Value) && Command.IsInRange(Piece.Index.Value)
         && Piece.Offset is >= 0 and <= 1 << 30;
 }
 

@@ -11,10 +11,10 @@ namespace Akka.Consensus.Core.Replica;
 internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, BallotLeaderElection election, Proposer proposer,
     ProposalDeduplicator requests, IReadOnlyList<ILeaderWatch> watches, HandOver handOver, ReadIndexQueue questions) : IRole
 {
-    private readonly MuteLeaderDetector _mute = new(settings.ElectionTimeout);
+    private readonly UnresponsiveLeaderDetector _unresponsive = new(settings.ElectionTimeout);
     private readonly WaitingClients _waiting = new();
     private LogIndex _applied;
-    private bool _hasWhole;
+    private bool _hasFullState;
     private bool _wasEstablished;
     private bool _isAdmitted;
 
@@ -125,11 +125,11 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
                 questions.Learner.Done(done.Number);
                 break;
             case Applied applied:
-                Learn(now, applied);
+                OnApplied(now, applied);
                 proposer.Applied(applied.UpTo, applied.IsWhole, effects);
                 AnswerConfirmed(now, effects);
                 break;
-            case ClientMessage asked when !IsLetIn(asked):
+            case ClientMessage asked when !IsAcceptable(asked):
                 break;
             case StatusQuery query:
                 AnswerStatus(now, query, effects);
@@ -138,10 +138,10 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
                 Ask(FloorOf(query), query, questions.HasRoomAtLearner(isForLeader: false), effects);
                 break;
             case ClientMessage ask when proposer.Phase is not Phase.Leading || IsSealed:
-                Refer(now, ask, effects);
+                ForwardOrRedirect(now, ask, effects);
                 break;
             case ClientCommands ask when handOver.IsUnderWay:
-                Refer(now, ask, effects);
+                ForwardOrRedirect(now, ask, effects);
                 break;
             case ClientCommands commands:
                 Propose(commands, effects);
@@ -153,7 +153,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
                 break;
             default:
                 if (proposer.Receive(from.Node, message, effects) is { } higher)
-                    election.See(higher);
+                    election.ObserveBallot(higher);
                 AnswerConfirmed(now, effects);
                 HandOver(now, effects);
                 break;
@@ -171,7 +171,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             effects.Send(RoleAddress.Acceptor(self), new GetVotingStatus());
         handOver.Tick(now, election.IsContent);
         var defers = now < _deferUntil && Membership.FirstLeader != self && proposer.Phase is Phase.Idle;
-        var isStalled = !Votes || defers || proposer.IsStalled(now) || IsMute(now) || handOver.IsOver;
+        var isStalled = !Votes || defers || proposer.IsStalled(now) || IsUnresponsive(now) || handOver.IsOver;
         if (election.Tick(now, isStalled, effects, Votes) is { } ballot)
         {
             Lead(ballot, handedOverBy: null, effects);
@@ -198,7 +198,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// Whether the message respects the limits for clients. A client in this process does not use the serializer, which would refuse other
     /// messages.
     /// </summary>
-    protected virtual bool IsLetIn(ClientMessage message) => message.IsSound;
+    protected virtual bool IsAcceptable(ClientMessage message) => message.IsSound;
 
     /// <summary>
     /// The log index that the answer of any replica must include. If this node has not applied it, the query needs a linearizable answer:
@@ -225,7 +225,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         quorum = QuorumOf(membership);
         election.Reconfigure(quorum);
         proposer.Reconfigure(quorum);
-        Resigned();
+        ClearLeaderState();
         if (!hasJustBegun || membership.FirstLeader is not { } first)
             return;
         _deferUntil = now + settings.ElectionTimeout / 2;
@@ -239,11 +239,11 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <summary>A leader answers no client before it has applied everything that phase 1 adopted (M5).</summary>
     private bool CanAnswer() => proposer.IsEstablished && _applied >= proposer.Adopted && _wasEstablished && !IsSealed;
 
-    private bool IsMute(TimeSpan now) => _mute.Observe(now, proposer, questions, _applied, CanAnswer());
+    private bool IsUnresponsive(TimeSpan now) => _unresponsive.Observe(now, proposer, questions, _applied, CanAnswer());
 
     private void Lead(Ballot ballot, Ballot? handedOverBy, Effects effects)
     {
-        Resigned();
+        ClearLeaderState();
         HandedOverBy = handedOverBy;
         proposer.Lead(ballot, effects);
         effects.Send(RoleAddress.Learner(self), new Subscribe());
@@ -267,7 +267,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             return;
         proposer.Resign();
         election.Resign();
-        Resigned();
+        ClearLeaderState();
     }
 
     private void AnswerConfirmed(TimeSpan now, Effects effects)
@@ -275,7 +275,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         if (!proposer.IsEstablished)
         {
             if (proposer.Phase is Phase.Idle)
-                Resigned();
+                ClearLeaderState();
             return;
         }
 
@@ -293,17 +293,17 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     }
 
     /// <summary>The learner has applied entries. Changes are of no use before the full state to which they apply.</summary>
-    private void Learn(TimeSpan now, Applied applied)
+    private void OnApplied(TimeSpan now, Applied applied)
     {
         foreach (var watch in watches)
             watch.Observe(now, applied);
         requests.Applied(applied.UpTo);
-        _hasWhole |= applied.IsWhole;
-        if (_hasWhole)
+        _hasFullState |= applied.IsWhole;
+        if (_hasFullState)
             _applied = LogIndex.Max(_applied, applied.UpTo);
     }
 
-    private void Resigned()
+    private void ClearLeaderState()
     {
         _wasEstablished = false;
         questions.Clear();
@@ -347,7 +347,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     }
 
     /// <summary>Forwards a client's message to the leader, or tells the client that there is none.</summary>
-    public void Refer(TimeSpan now, ClientMessage ask, Effects effects)
+    public void ForwardOrRedirect(TimeSpan now, ClientMessage ask, Effects effects)
     {
         var leader = election.Leader.Node;
         var knowsLeader = leader != self && election.Leader > Ballot.Zero && election.Hears(now, leader) && !election.SuspectsLeader;

@@ -11,8 +11,8 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     private readonly List<AnswerClient> _early = [];
     private readonly Queue<AnswerClient> _due = new();
     private readonly BackupSource _backups = new(self, settings, learner);
-    private int _mayAnswer = settings.MaxAnswersInTurn;
-    private bool _isGoingOn;
+    private int _answerBudget = settings.MaxAnswersInTurn;
+    private bool _isAnswerMoreSent;
 
     /// <summary>The index of the last applied entry.</summary>
     public LogIndex Applied => learner.Applied;
@@ -21,7 +21,7 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     public Fingerprint Log => learner.Log;
 
     /// <summary>Why this process cannot apply the log any further; null if it can. Then it answers nobody.</summary>
-    public string? Obstacle => learner.Obstacle;
+    public string? HaltReason => learner.HaltReason;
 
     /// <summary>How many clients wait until this learner has applied enough entries, or has time for them.</summary>
     public int WaitingQueries => _early.Count + _due.Count;
@@ -40,11 +40,11 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     public void Start(TimeSpan now, Effects effects)
     {
         effects.Send(RoleAddress.Proposer(self), new LearnerStarted());
-        if (Obstacle is not null)
+        if (HaltReason is not null)
             return;
 
         // The proposer may have asked for the full state just before this learner crashed.
-        TellWhole(effects);
+        ReportFullState(effects);
         learner.Ask(effects);
     }
 
@@ -53,8 +53,8 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     {
         learner.Tick(now, effects);
         _backups.Tick(now);
-        if (Obstacle is null)
-            AnswerSome(now, effects);
+        if (HaltReason is null)
+            AnswerNextBatch(now, effects);
     }
 
     /// <inheritdoc/>
@@ -68,7 +68,7 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
             case VotingStatus status:
                 learner.Reconfigure(status.Membership);
                 break;
-            case not (Compacted or NeedSnapshot or FetchSnapshot or SnapshotChunk or SnapshotSaved) when Obstacle is not null:
+            case not (Compacted or NeedSnapshot or FetchSnapshot or SnapshotChunk or SnapshotSaved) when HaltReason is not null:
                 break;
             case FetchBackup { IsSound: true } backup:
                 _backups.Serve(now, backup, effects);
@@ -76,13 +76,13 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
             case Chosen chosen:
                 var known = learner.Membership;
                 learner.Receive(now, from.Node, chosen, effects);
-                if (Obstacle is not null)
+                if (HaltReason is not null)
                     break;
-                state.TellClients(effects);
+                state.FlushAnswers(effects);
                 if (!ReferenceEquals(known, learner.Membership))
-                    TellMembership(effects);
+                    ReportMembership(effects);
                 effects.Send(RoleAddress.Proposer(self), new Applied(Applied, IsWhole: false, state.TakeChanges()));
-                AnswerSome(now, effects);
+                AnswerNextBatch(now, effects);
                 break;
             case Compacted gone:
                 learner.Receive(from.Node, gone, effects);
@@ -96,8 +96,8 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
             case SnapshotChunk chunk:
                 if (learner.Receive(chunk, effects))
                 {
-                    TellWhole(effects);
-                    AnswerSome(now, effects);
+                    ReportFullState(effects);
+                    AnswerNextBatch(now, effects);
                 }
 
                 break;
@@ -105,12 +105,12 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
                 learner.Receive(saved, effects);
                 break;
             case Subscribe:
-                TellWhole(effects);
+                ReportFullState(effects);
                 learner.Ask(effects);
                 break;
             case AnswerMore:
-                _isGoingOn = false;
-                AnswerSome(now, effects);
+                _isAnswerMoreSent = false;
+                AnswerNextBatch(now, effects);
                 break;
             case AnswerClient { Asked: Query query } asked when WaitingQueries >= 2 * settings.MaxQuestions:
                 effects.Send(RoleAddress.Client(query.Client), new Overloaded(Taken: 0));
@@ -126,13 +126,13 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
         }
     }
 
-    private void TellWhole(Effects effects)
+    private void ReportFullState(Effects effects)
     {
-        TellMembership(effects);
+        ReportMembership(effects);
         effects.Send(RoleAddress.Proposer(self), new Applied(Applied, IsWhole: true, state.Watched()));
     }
 
-    private void TellMembership(Effects effects)
+    private void ReportMembership(Effects effects)
     {
         if (learner.Membership is { } membership)
             effects.Send(RoleAddress.Proposer(self), new MembershipApplied(membership));
@@ -145,25 +145,25 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     /// </summary>
     private void AnswerDue(TimeSpan now, Effects effects)
     {
-        while (_mayAnswer > 0 && _due.TryDequeue(out var next))
+        while (_answerBudget > 0 && _due.TryDequeue(out var next))
         {
-            _mayAnswer--;
+            _answerBudget--;
             state.Answer(now, Applied, next.Asked, effects);
             effects.Send(RoleAddress.Proposer(self), new LearnerDone(next.Number));
         }
 
-        if (_due.Count == 0 || _isGoingOn)
+        if (_due.Count == 0 || _isAnswerMoreSent)
             return;
-        _isGoingOn = true;
+        _isAnswerMoreSent = true;
         effects.Send(RoleAddress.Learner(self), new AnswerMore());
     }
 
-    private void AnswerSome(TimeSpan now, Effects effects)
+    private void AnswerNextBatch(TimeSpan now, Effects effects)
     {
         foreach (var asked in _early.Where(q => q.At <= Applied))
             _due.Enqueue(asked);
         _early.RemoveAll(q => q.At <= Applied);
-        _mayAnswer = settings.MaxAnswersInTurn;
+        _answerBudget = settings.MaxAnswersInTurn;
         AnswerDue(now, effects);
     }
 }

@@ -16,7 +16,7 @@ internal sealed record OpenSession(ClientId Client, long Nonce, TimeSpan TimeToL
     public override int Size => WireSize.Nesting + WireSize.Of(3, Client.Value) + ClientSecret.Size;
 
     /// <inheritdoc/>
-    public override bool IsSoundFrom(ClientId client) => Client == client && IsNumber(Nonce) && IsNumber(TimeToLive.Ticks);
+    public override bool IsSoundFrom(ClientId client) => Client == client && IsInRange(Nonce) && IsInRange(TimeToLive.Ticks);
 
     /// <inheritdoc/>
     /// <remarks>
@@ -55,7 +55,7 @@ internal sealed record CloseSession(ClientId Client, SessionId Session) : Comman
     public override int Size => WireSize.Nesting + WireSize.Of(2, Client.Value) + ClientSecret.Size;
 
     /// <inheritdoc/>
-    public override bool IsSoundFrom(ClientId client) => Client == client && IsNumber(Session.Value);
+    public override bool IsSoundFrom(ClientId client) => Client == client && IsInRange(Session.Value);
 
     /// <inheritdoc/>
     public override CommandKey? FindKey() => new CommandKey(typeof(CloseSession), Client, Session.Value, 0, Secret);
@@ -99,7 +99,7 @@ internal sealed record SessionRequest(SessionId Session, long Sequence, long Ack
     public override int Size => WireSize.Nesting + WireSize.Of(3) + Body.Size + ClientSecret.Size;
 
     /// <summary>Whether its values are within the limits, so that every voter can read it from a message.</summary>
-    public bool IsBounded => IsNumber(Session.Value) && IsNumber(Sequence) && IsNumber(Acknowledged) && Body.IsBounded;
+    public bool IsBounded => IsInRange(Session.Value) && IsInRange(Sequence) && IsInRange(Acknowledged) && Body.IsBounded;
 
     /// <inheritdoc/>
     public override bool IsSoundFrom(ClientId client) => IsBounded;

@@ -22,7 +22,7 @@ internal readonly record struct Notice(RequestId Owner, Answer Answer)
     /// Whether the request must no longer be carried out although it may not be in the log yet. Then this is stored as its answer, and is
     /// sent when the request appears in the log.
     /// </summary>
-    public bool IsInAdvance { get; init; }
+    public bool IsPreemptive { get; init; }
 }
 
 /// <summary>

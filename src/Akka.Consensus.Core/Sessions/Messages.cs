@@ -20,8 +20,8 @@ internal sealed record KeepAlive(ClientId Client, SessionId Session, long Number
 
     /// <inheritdoc/>
     public override bool IsSound =>
-        base.IsSound && Command.IsNumber(Session.Value) && Command.IsNumber(Number) && Waiting.Count <= MaxWaiting
-        && Waiting.All(Command.IsNumber);
+        base.IsSound && Command.IsInRange(Session.Value) && Command.IsInRange(Number) && Waiting.Count <= MaxWaiting
+        && Waiting.All(Command.IsInRange);
 }
 
 /// <summary>The session is open.</summary>

@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.Sessions;
 internal sealed record SessionQuery(ClientId Client, long Id, SessionId After, bool IsLinearizable) : Query(Client, Id, IsLinearizable)
 {
     /// <inheritdoc/>
-    public override bool IsSound => base.IsSound && Command.IsNumber(After.Value);
+    public override bool IsSound => base.IsSound && Command.IsInRange(After.Value);
 }
 
 /// <summary>An open session.</summary>

@@ -57,7 +57,7 @@ internal sealed record EndSession(SessionId Session, string By) : Request
     public override int Size => WireSize.Of(1) + WireSize.Of(2, By);
 
     /// <inheritdoc/>
-    public override bool IsBounded => IsShort(By) && Command.IsNumber(Session.Value);
+    public override bool IsBounded => IsShort(By) && Command.IsInRange(Session.Value);
 
     /// <inheritdoc/>
     public override bool IsForOperators => true;

@@ -6,7 +6,7 @@ namespace Akka.Consensus.Core.Sessions;
 internal readonly record struct SessionIdleness(LogIndex At, TimeSpan Length)
 {
     /// <summary>Whether the session is silent, according to the log.</summary>
-    public bool Lasts => Length > TimeSpan.Zero;
+    public bool IsIdle => Length > TimeSpan.Zero;
 }
 
 /// <summary>

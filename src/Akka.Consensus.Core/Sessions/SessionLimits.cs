@@ -22,7 +22,7 @@ internal record SessionLimits
     /// How many sessions may be open before only operators can open another. A client that uses up all sessions must not keep out the
     /// operators who could end them.
     /// </summary>
-    public int SessionsOfClients => Sessions - Sessions / 256;
+    public int NonOperatorSessions => Sessions - Sessions / 256;
 
     /// <summary>
     /// How many sessions of one client may be open. A client needs one. It opens another if the answer to an attempt is lost, and the first

@@ -15,10 +15,10 @@ namespace Akka.Consensus.Core.Sessions;
 internal class SessionMonitor : ILeaderWatch
 {
     // In election timeouts: after this much silence a record is written, even if the time to live is long.
-    private const int LongestUnreported = 5;
+    private const int IdleReportTimeouts = 5;
 
     private readonly SortedDictionary<SessionId, Watch> _sessions = [];
-    private bool _hasWhole;
+    private bool _hasFullState;
 
     private sealed class Watch(TimeSpan timeToLive, ClientSecret secret, TimeSpan now)
     {
@@ -52,11 +52,11 @@ internal class SessionMonitor : ILeaderWatch
     /// <inheritdoc/>
     public void Observe(TimeSpan now, Applied applied)
     {
-        if (applied.IsWhole ? applied.UpTo < UpTo : !_hasWhole)
+        if (applied.IsWhole ? applied.UpTo < UpTo : !_hasFullState)
             return;
         if (applied.IsWhole)
         {
-            _hasWhole = true;
+            _hasFullState = true;
             var open = applied.Watched.OfType<WatchedSession>().Select(s => s.View.Session).ToHashSet();
             foreach (var gone in _sessions.Keys.Where(s => !open.Contains(s)).ToList())
                 _sessions.Remove(gone);
@@ -81,7 +81,7 @@ internal class SessionMonitor : ILeaderWatch
         foreach (var watch in _sessions.Values)
         {
             watch.SilentFrom = now;
-            watch.Deadline = watch.Idleness.Lasts ? watch.LoggedDeadline : Deadline.After(now, watch.TimeToLive);
+            watch.Deadline = watch.Idleness.IsIdle ? watch.LoggedDeadline : Deadline.After(now, watch.TimeToLive);
             watch.IsReporting = watch.IsClearing = watch.IsExpiring = false;
         }
     }
@@ -90,7 +90,7 @@ internal class SessionMonitor : ILeaderWatch
     public void Propose(TimeSpan now, TimeSpan electionTimeout, Func<Command, bool> propose)
     {
         Expire(now, session => propose(new ExpireSession(session)));
-        ReportIdle(now, LongestUnreported * electionTimeout, (session, length) => propose(new ReportSessionIdle(session, length)));
+        ReportIdle(now, IdleReportTimeouts * electionTimeout, (session, length) => propose(new ReportSessionIdle(session, length)));
     }
 
     /// <inheritdoc/>
@@ -113,7 +113,7 @@ internal class SessionMonitor : ILeaderWatch
         }
 
         // A client that shows the wrong secret gets no answer, and neither does a session that is about to end.
-        if (!MayKeep(alive.Session, alive.Secret) || IsExpiring(alive.Session))
+        if (!MayKeepAlive(alive.Session, alive.Secret) || IsExpiring(alive.Session))
             return false;
         if (IsSilent(alive.Session))
         {
@@ -131,7 +131,7 @@ internal class SessionMonitor : ILeaderWatch
     /// <summary>Handles a keep-alive. It counts even if it is never acknowledged, but only with the secret of the session.</summary>
     public void Hear(TimeSpan now, SessionId session, ClientSecret shown)
     {
-        if (!_sessions.TryGetValue(session, out var watch) || !MayKeep(watch.Secret, shown))
+        if (!_sessions.TryGetValue(session, out var watch) || !MayKeepAlive(watch.Secret, shown))
             return;
         watch.SilentFrom = now;
         watch.Deadline = Deadline.After(now, watch.TimeToLive);
@@ -141,15 +141,15 @@ internal class SessionMonitor : ILeaderWatch
     public virtual bool IsOpen(SessionId session) => _sessions.ContainsKey(session);
 
     /// <summary>Whether this secret allows the client to keep the session alive.</summary>
-    public bool MayKeep(SessionId session, ClientSecret shown) =>
-        _sessions.TryGetValue(session, out var watch) && MayKeep(watch.Secret, shown);
+    public bool MayKeepAlive(SessionId session, ClientSecret shown) =>
+        _sessions.TryGetValue(session, out var watch) && MayKeepAlive(watch.Secret, shown);
 
     /// <summary>
     /// Whether the log records that the session is silent, or such a record is proposed. Then no keep-alive is acknowledged before the log
     /// contains that the silence is over.
     /// </summary>
     public virtual bool IsSilent(SessionId session) =>
-        _sessions.TryGetValue(session, out var watch) && (watch.IsReporting || watch.Idleness.Lasts);
+        _sessions.TryGetValue(session, out var watch) && (watch.IsReporting || watch.Idleness.IsIdle);
 
     /// <summary>Whether the end of the session is proposed. Then no keep-alive is acknowledged any more.</summary>
     public virtual bool IsExpiring(SessionId session) => _sessions.TryGetValue(session, out var watch) && watch.IsExpiring;
@@ -163,7 +163,7 @@ internal class SessionMonitor : ILeaderWatch
         foreach (var (session, watch) in _sessions)
         {
             var length = now - watch.SilentFrom;
-            if (watch.IsReporting || watch.Idleness.Lasts || watch.IsExpiring || length < longest && length < watch.TimeToLive / 2)
+            if (watch.IsReporting || watch.Idleness.IsIdle || watch.IsExpiring || length < longest && length < watch.TimeToLive / 2)
                 continue;
             if (!note(session, length))
                 return;
@@ -185,20 +185,20 @@ internal class SessionMonitor : ILeaderWatch
     }
 
     /// <summary>Whether the shown secret matches that of the session.</summary>
-    protected virtual bool MayKeep(ClientSecret secret, ClientSecret shown) => secret.Matches(shown);
+    protected virtual bool MayKeepAlive(ClientSecret secret, ClientSecret shown) => secret.Matches(shown);
 
     /// <summary>The log contains a new record about the silence of a session.</summary>
     private static void Learn(TimeSpan now, Watch watch, SessionIdleness silence)
     {
         // A snapshot can skip the end of one silence, and show only the next. The deadline of the first is void then.
-        var replacesSilence = watch.Idleness.Lasts;
+        var replacesSilence = watch.Idleness.IsIdle;
         watch.Idleness = silence;
         watch.LoggedDeadline = Deadline.After(now, watch.TimeToLive - silence.Length);
-        if (!silence.Lasts)
+        if (!silence.IsIdle)
             watch.Deadline = Deadline.After(now, watch.TimeToLive);
         else if (replacesSilence || (!watch.IsReporting && watch.LoggedDeadline < watch.Deadline))
             watch.Deadline = watch.LoggedDeadline;
         watch.IsReporting = false;
-        watch.IsClearing &= silence.Lasts;
+        watch.IsClearing &= silence.IsIdle;
     }
 }

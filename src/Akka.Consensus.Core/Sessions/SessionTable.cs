@@ -34,12 +34,12 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
 
         public SortedDictionary<long, Answer> Answers { get; } = [];
 
-        public long Forgotten { get; set; }
+        public long AcknowledgedUpTo { get; set; }
 
         public WatchedSession Watched => new(View, Secret);
 
         /// <summary>Whether a number is one of the next <paramref name="window"/> after the last acknowledged one.</summary>
-        public bool IsInWindow(long sequence, int window) => sequence > Forgotten && sequence - Forgotten <= window;
+        public bool IsInWindow(long sequence, int window) => sequence > AcknowledgedUpTo && sequence - AcknowledgedUpTo <= window;
     }
 
     /// <summary>The state machine that carries out the requests.</summary>
@@ -90,7 +90,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
                 Open(index, open, effects);
                 break;
             case ReportSessionIdle note when _sessions.TryGetValue(note.Session, out var silent):
-                silent.View = silent.View with { Idleness = new SessionIdleness(index, Bounded(note.Length, TimeSpan.Zero)) };
+                silent.View = silent.View with { Idleness = new SessionIdleness(index, ClampDuration(note.Length, TimeSpan.Zero)) };
                 _changes.Add(silent.Watched);
                 break;
             case ReportSessionIdle:
@@ -117,11 +117,11 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
                 break;
         }
 
-        TellNotices();
+        QueueNotices();
     }
 
     /// <inheritdoc/>
-    public void TellClients(Effects effects) => _answers.Send(_applied, MaxAnswerBytes, effects);
+    public void FlushAnswers(Effects effects) => _answers.Send(_applied, MaxAnswerBytes, effects);
 
     /// <inheritdoc/>
     public void Answer(TimeSpan now, LogIndex applied, ClientMessage asked, Effects effects)
@@ -130,7 +130,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         {
             case KeepAlive alive:
                 Remind(alive.Session, alive.Waiting);
-                TellClients(effects);
+                FlushAnswers(effects);
                 break;
             case SessionQuery query:
                 var opened = SessionsAfter(query.After).Select(s => new ListedSession(s, inner.CountOf(s.Session)));
@@ -143,12 +143,12 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         }
     }
 
-    /// <summary>Repeats messages that a client may have missed. They are sent with the next <see cref="TellClients"/>.</summary>
+    /// <summary>Repeats messages that a client may have missed. They are sent with the next <see cref="FlushAnswers"/>.</summary>
     public void Remind(SessionId session, IReadOnlyList<long> waiting)
     {
         // A short keep-alive must not cause megabytes of answers. The next one asks for what is still missing.
         foreach (var notice in Pieces.Of(inner.Remind(session, waiting), n => n.Answer.Size).FirstOrDefault([]))
-            Tell(notice.Owner, notice.Answer);
+            QueueAnswer(notice.Owner, notice.Answer);
     }
 
     /// <summary>Writes the sessions, their answers and the inner state machine into a snapshot (S4).</summary>
@@ -168,7 +168,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
             writer.Write(unchecked((long)secret.Low));
             writer.Write(session.View.Idleness.At.Value);
             writer.Write(session.View.Idleness.Length.Ticks);
-            writer.Write(session.Forgotten);
+            writer.Write(session.AcknowledgedUpTo);
             writer.Write(session.Answers.Count);
             foreach (var (sequence, answer) in session.Answers)
             {
@@ -211,10 +211,10 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
             {
                 Idleness = new SessionIdleness(new LogIndex(reader.ReadNumber()), TimeSpan.FromTicks(reader.ReadNumber())),
             };
-            var session = new Session(view, secret) { Forgotten = reader.ReadNumber() };
+            var session = new Session(view, secret) { AcknowledgedUpTo = reader.ReadNumber() };
             Add(id, session);
             for (var answers = reader.ReadCount(); answers > 0; answers--)
-                Keep(session, reader.ReadNumber(), ReadAnswer(reader));
+                CacheAnswer(session, reader.ReadNumber(), ReadAnswer(reader));
         }
 
         inner.Read(index, reader);
@@ -233,7 +233,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
 
     private void Open(LogIndex index, OpenSession open, Effects effects)
     {
-        var view = new SessionView(new SessionId(index.Value), open.Client, Bounded(open.TimeToLive, MinTimeToLive));
+        var view = new SessionView(new SessionId(index.Value), open.Client, ClampDuration(open.TimeToLive, MinTimeToLive));
         var opened = new Session(view, open.Secret);
         Add(view.Session, opened);
         _changes.Add(opened.Watched);
@@ -261,7 +261,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
     private TableLimit? Exceeded(OpenSession open)
     {
         var (limits, usage, client) = (inner.Limits, inner.Usage, open.Client);
-        if (_sessions.Count >= (open.IsOperators ? limits.Sessions : limits.SessionsOfClients))
+        if (_sessions.Count >= (open.IsOperators ? limits.Sessions : limits.NonOperatorSessions))
             return TableLimit.Sessions;
         if (usage.SessionsOf(client) >= limits.SessionsOfClient)
             return TableLimit.SessionsOfClient;
@@ -274,7 +274,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
     /// Whether there is room for another answer. If not, the request is not carried out, and the client retries it. The first request after
     /// the last acknowledged one always has room: otherwise a client could never release anything.
     /// </summary>
-    private bool HasRoomFor(SessionRequest request, Session session) => request.Sequence - session.Forgotten == 1
+    private bool HasRoomFor(SessionRequest request, Session session) => request.Sequence - session.AcknowledgedUpTo == 1
         || (inner.Usage.AnswersOf(request.Session) < inner.Limits.AnswerBytesOfSession && inner.Usage.Bytes < inner.Limits.Bytes);
 
     /// <returns>Whether the session was open.</returns>
@@ -284,7 +284,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
             return false;
         _order.RemoveAt(_order.BinarySearch(session));
         inner.Ended(index, ended.View, how, by);
-        TellNotices();
+        QueueNotices();
         inner.Usage.End(session);
         _changes.Add(new UnwatchedSession(session));
         effects.Send(RoleAddress.Client(ended.View.Client), new SessionEnded(session) { By = by, Applied = index });
@@ -311,20 +311,20 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
                 ? new EndSessionAnswer(End(index, end.Session, SessionEnd.ByOperator, effects, end.By))
                 : inner.Apply(index, id, request.Body);
             if (_sessions.ContainsKey(request.Session))
-                Keep(session, request.Sequence, answer);
+                CacheAnswer(session, request.Sequence, answer);
         }
 
-        Tell(id, answer);
+        QueueAnswer(id, answer);
     }
 
-    private static TimeSpan Bounded(TimeSpan length, TimeSpan least) =>
+    private static TimeSpan ClampDuration(TimeSpan length, TimeSpan least) =>
         TimeSpan.FromTicks(Math.Clamp(length.Ticks, least.Ticks, MaxTimeToLive.Ticks));
 
     private void Forget(Session session, long acknowledged)
     {
-        if (acknowledged <= session.Forgotten)
+        if (acknowledged <= session.AcknowledgedUpTo)
             return;
-        session.Forgotten = acknowledged;
+        session.AcknowledgedUpTo = acknowledged;
         foreach (var (sequence, answer) in session.Answers.TakeWhile(kept => kept.Key <= acknowledged).ToList())
         {
             session.Answers.Remove(sequence);
@@ -332,25 +332,25 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         }
     }
 
-    private void Keep(Session session, long sequence, Answer answer)
+    private void CacheAnswer(Session session, long sequence, Answer answer)
     {
         session.Answers.Add(sequence, answer);
         inner.Usage.AddAnswers(session.View.Session, Footprint.Of(answer));
     }
 
-    private void TellNotices()
+    private void QueueNotices()
     {
         foreach (var notice in inner.TakeNotices())
         {
-            if (!notice.IsInAdvance)
-                Tell(notice.Owner, notice.Answer);
+            if (!notice.IsPreemptive)
+                QueueAnswer(notice.Owner, notice.Answer);
             else if (_sessions.TryGetValue(notice.Owner.Session, out var session)
                 && session.IsInWindow(notice.Owner.Sequence, inner.Limits.Window) && !session.Answers.ContainsKey(notice.Owner.Sequence))
-                Keep(session, notice.Owner.Sequence, notice.Answer);
+                CacheAnswer(session, notice.Owner.Sequence, notice.Answer);
         }
     }
 
-    private void Tell(RequestId request, Answer answer)
+    private void QueueAnswer(RequestId request, Answer answer)
     {
         if (_sessions.TryGetValue(request.Session, out var to))
             _answers.Add(to.View.Client, new SessionAnswer(request.Session, request.Sequence, answer));

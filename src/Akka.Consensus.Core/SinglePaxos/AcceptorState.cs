@@ -98,7 +98,7 @@ internal class AcceptorState(int minGarbage = AcceptorState.MinGarbage)
     /// <summary>Stores the whole state.</summary>
     protected void Checkpoint(Effects effects)
     {
-        effects.Persist(Rewritten([.. _instances.Select(i => new InstanceState(i.Key, i.Value.Promised, i.Value.Accepted))]));
+        effects.Persist(NewCheckpoint([.. _instances.Select(i => new InstanceState(i.Key, i.Value.Promised, i.Value.Accepted))]));
         _garbage = 0;
     }
 
@@ -109,7 +109,7 @@ internal class AcceptorState(int minGarbage = AcceptorState.MinGarbage)
     protected virtual Voted NewVoted(Ballot ballot, IReadOnlyList<Proposal> proposals) => new(ballot, proposals);
 
     /// <summary>Creates the checkpoint, which replaces all earlier events.</summary>
-    protected virtual ICheckpoint Rewritten(IReadOnlyList<InstanceState> instances) => new AcceptorCheckpoint(instances);
+    protected virtual ICheckpoint NewCheckpoint(IReadOnlyList<InstanceState> instances) => new AcceptorCheckpoint(instances);
 
     /// <summary>Restores a checkpoint.</summary>
     protected void Restore(IReadOnlyList<InstanceState> instances)

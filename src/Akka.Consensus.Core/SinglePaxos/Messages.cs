@@ -114,7 +114,7 @@ internal sealed record VotesPage(FetchVotes Asked, bool IsMerged, IReadOnlyList<
 internal sealed record ListVotes(ClientId Client, long Number, NodeId Node, FetchVotes Page) : OperatorRequest(Client, Number)
 {
     /// <inheritdoc/>
-    public override bool IsSound => base.IsSound && Node.IsSound && Command.IsNumber(Page.Configuration)
+    public override bool IsSound => base.IsSound && Node.IsSound && Command.IsInRange(Page.Configuration)
         && (Page.After.Length == 0 || RegisterLimits.IsName(Page.After));
 }
 

@@ -230,7 +230,7 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
             Send(now, attempt, effects);
         foreach (var instance in attempt.TakeOpen())
             OnOpen(instance, attempt, effects);
-        Tell(attempt.TakeChosen(), effects);
+        BroadcastChosen(attempt.TakeChosen(), effects);
         if (attempt.IsOver)
             _attempts.Remove(attempt);
     }
@@ -280,12 +280,12 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
                     chosen.Add(new Proposal(finding.Instance, finding.Value!));
                     break;
                 case QuorumRead.Result.Unclear when MayPropose && HasRoom(_proposals, finding.Instance):
-                    BringToAnEnd(finding);
+                    SettleWithBallot(finding);
                     break;
             }
         }
 
-        Tell(chosen, effects);
+        BroadcastChosen(chosen, effects);
         if (_read.IsOver)
             _read = null;
     }
@@ -294,14 +294,14 @@ internal class Proposer(NodeId self, Quorum quorum, RegisterLimits limits, Ballo
     /// Settles an unclear instance with a ballot. A ballot that is already in progress may have begun before the question was asked, so it
     /// cannot prove that nothing was chosen then. If it yields no value, the learner asks again.
     /// </summary>
-    private void BringToAnEnd(QuorumRead.Finding finding)
+    private void SettleWithBallot(QuorumRead.Finding finding)
     {
         var pending = GetOrAddProposal(finding.Instance);
         if (pending.IsWaiting)
             pending.Question = finding.Question;
     }
 
-    private void Tell(IReadOnlyList<Proposal> chosen, Effects effects)
+    private void BroadcastChosen(IReadOnlyList<Proposal> chosen, Effects effects)
     {
         foreach (var (instance, _) in chosen)
         {

@@ -10,7 +10,7 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, ILog
 
     public override void Started() => Publish();
 
-    public override void Acted()
+    public override void AfterStep()
     {
         consensus.View.Committed = acceptor.Committed.Value;
         if (!ReferenceEquals(consensus.Peers.Identity.Membership, acceptor.Membership))

@@ -29,7 +29,7 @@ internal sealed class ActiveTransactions : IExtension
     public void Update(string name, IReadOnlyCollection<Participant> branches) =>
         Update(name, [.. branches.Where(b => b.State != BranchState.Done)
         .OrderBy(b => b.Since).Take(MaxItems)
-        .Select(b => new Entry(b.Transaction.Id, b.Transaction.Protocol, WordOf(b.State), b.Since,
+        .Select(b => new Entry(b.Transaction.Id, b.Transaction.Protocol, NameOf(b.State), b.Since,
             Shorten(b.IsInDoubt ? b.Awaited : "the application")))]);
 
     /// <summary>
@@ -37,7 +37,7 @@ internal sealed class ActiveTransactions : IExtension
     /// </summary>
     public void Update(string name, IReadOnlyCollection<Coordinator> coordinators) =>
         Update(name, [.. coordinators.OrderBy(c => c.BegunAt).Take(MaxItems)
-        .Select(c => new Entry(c.Transaction.Id, c.Transaction.Protocol, WordOf(c.Decision), c.BegunAt,
+        .Select(c => new Entry(c.Transaction.Id, c.Transaction.Protocol, NameOf(c.Decision), c.BegunAt,
             Shorten(string.Join(", ", c.Awaited))))]);
 
     /// <summary>Removes the entries of a stopped participant or coordinator.</summary>
@@ -58,7 +58,7 @@ internal sealed class ActiveTransactions : IExtension
 
     private static string Shorten(string awaited) => PlainText.Shorten(awaited, MaxAwaitedLength);
 
-    private static string WordOf(BranchState state) => state switch
+    private static string NameOf(BranchState state) => state switch
     {
         BranchState.Voting => "preparing",
         BranchState.Prepared => "in doubt",
@@ -66,7 +66,7 @@ internal sealed class ActiveTransactions : IExtension
         _ => "finishing",
     };
 
-    private static string WordOf(Decision? decision) => decision switch
+    private static string NameOf(Decision? decision) => decision switch
     {
         Decision.Commit => "committed",
         Decision.Abort => "aborted",

@@ -30,7 +30,7 @@ internal sealed class Backlog(NodeId self, int limit, Func<int> waiting)
     /// <param name="isRecovering">
     /// Whether the role is still replaying its journal. After that it asks again for everything it missed, also from its own node.
     /// </param>
-    public bool IsTooMuch(Packet packet, bool isRecovering)
+    public bool ShouldDrop(Packet packet, bool isRecovering)
     {
         if (isRecovering)
             return ++_stashed > limit;

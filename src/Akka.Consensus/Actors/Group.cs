@@ -63,7 +63,7 @@ internal sealed class Group : UntypedActor
             new ProposalDeduplicator(proposer),
             [new SessionMonitor(), new DelayMonitor(), new StateMachineInstaller(_consensus.StateMachines)], new HandOver(limits),
                 new ReadIndexQueue(limits));
-        var reconfigurer = new Reconfigurer(self, role, limits) { FoundsAlone = quorum.Members.Length == 1 };
+        var reconfigurer = new Reconfigurer(self, role, limits) { IsSoleFounder = quorum.Members.Length == 1 };
         var administered = new AdministeredLeader(self, limits, role, reconfigurer);
         return new RoleIncarnation(administered, new LeaderHooks(role, _consensus, _router, log));
     }
@@ -89,7 +89,7 @@ internal sealed class Group : UntypedActor
                 Announce(greeting);
                 break;
             case Terminated gone when _children.Remove(gone.ActorRef, out var startAgain):
-                if (Watchdog.IsEnding(Context.System) || _consensus.Failed.IsCompleted)
+                if (Watchdog.IsShuttingDown(Context.System) || _consensus.Failed.IsCompleted)
                     break;
                 _log.Error("the actor {0} was stopped, and is started again: find out who stopped it",
                     gone.ActorRef.Path.ToStringWithoutAddress());

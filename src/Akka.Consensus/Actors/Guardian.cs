@@ -16,7 +16,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
 
     private readonly Consensus _consensus;
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
-    private readonly VoterPlaces _places;
+    private readonly VoterAddresses _places;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private IActorRef _group = ActorRefs.Nobody;
     private bool _isStopping;
@@ -24,7 +24,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     public Guardian(Consensus consensus, bool isVoter)
     {
         _consensus = consensus;
-        _places = new VoterPlaces(Voter);
+        _places = new VoterAddresses(Voter);
         if (!isVoter)
             return;
         consensus.Peers.Add(consensus.Settings.NodeId, _cluster.SelfAddress);
@@ -99,7 +99,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     /// <summary>The group should stop only together with this actor, or when this node must not vote any more.</summary>
     private void Stopped()
     {
-        if (_isStopping || Watchdog.IsEnding(Context.System))
+        if (_isStopping || Watchdog.IsShuttingDown(Context.System))
             return;
         _log.Error("the actor {0} was stopped, and is started again: find out who stopped it", _group.Path.ToStringWithoutAddress());
         StartGroup();
@@ -109,7 +109,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     {
         if (_places.IsReplaced(member.UniqueAddress))
             return; // an event about the former address
-        if (Voter(member) is not { } node || (MovesWrongly(node, member) && _consensus.Peers.Find(node) is not null))
+        if (Voter(member) is not { } node || (IsStaleAddress(node, member) && _consensus.Peers.Find(node) is not null))
             return;
         if (member.HasRole(ConsensusSettings.RoleOfGroup(_consensus.Settings.Group)))
             _consensus.Peers.AddJoined(node);
@@ -118,7 +118,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     }
 
     /// <summary>This node knows best where it is. And a voter's former address is downed only after the voter is back elsewhere.</summary>
-    private bool MovesWrongly(NodeId node, Member member) => _consensus.Peers.Find(node) != member.Address
+    private bool IsStaleAddress(NodeId node, Member member) => _consensus.Peers.Find(node) != member.Address
         && (member.Status is MemberStatus.Down or MemberStatus.Exiting || (node == _consensus.Settings.NodeId && !_group.IsNobody()));
 
     private void Remove(Member member)

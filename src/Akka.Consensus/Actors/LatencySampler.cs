@@ -23,7 +23,7 @@ internal readonly record struct LeaderProgress(LogIndex Arrived, LogIndex Sent, 
 /// </summary>
 internal sealed class LatencySampler(string group, string node)
 {
-    private const int Kept = 512;
+    private const int MaxSamples = 512;
 
     private static readonly LatencyStage[] Stages = Enum.GetValues<LatencyStage>();
     private static readonly string[] Names = [.. Stages.Select(s => s.ToString().ToLowerInvariant())];
@@ -73,7 +73,7 @@ internal sealed class LatencySampler(string group, string node)
         lock (_samples)
         {
             var samples = _samples[(int)stage];
-            if (samples.Count == Kept)
+            if (samples.Count == MaxSamples)
                 samples.Dequeue();
             samples.Enqueue((took, wakeUps));
         }

@@ -54,7 +54,7 @@ internal sealed class LeaderHooks(LeaderRole proposer, Consensus consensus, Rout
         }
     }
 
-    public override void Acted()
+    public override void AfterStep()
     {
         consensus.View.Leads = proposer.IsServing;
         consensus.View.Latency.Observe(Clock.Now, proposer is { IsServing: true, Proposer: var own }

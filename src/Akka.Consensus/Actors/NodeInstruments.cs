@@ -11,9 +11,9 @@ internal static class NodeInstruments
 
     static NodeInstruments()
     {
-        Show("akka.consensus.leader", n => n.Leads ? 1 : 0, null, "1 on the node that leads and answers, 0 on the others.");
-        Show("akka.consensus.log.applied", n => n.Applied, "{entry}", "The last entry of the log that the node has applied.");
-        Show("akka.consensus.log.lag", n => n.Behind, "{entry}", "Entries that the node knows to be chosen and has not applied.");
+        CreateGauge("akka.consensus.leader", n => n.Leads ? 1 : 0, null, "1 on the node that leads and answers, 0 on the others.");
+        CreateGauge("akka.consensus.log.applied", n => n.Applied, "{entry}", "The last entry of the log that the node has applied.");
+        CreateGauge("akka.consensus.log.lag", n => n.Behind, "{entry}", "Entries that the node knows to be chosen and has not applied.");
     }
 
     public static Tally LeaderChanges { get; } = new(
@@ -44,7 +44,7 @@ internal static class NodeInstruments
     /// <summary>A voter has stopped: no longer reports its gauges.</summary>
     public static void Stopped(NodeView node) => Nodes.TryRemove(node, out _);
 
-    private static void Show(string name, Func<NodeView, long> value, string? unit, string description) =>
+    private static void CreateGauge(string name, Func<NodeView, long> value, string? unit, string description) =>
         ListenerFailures.Catch(() => ConsensusTelemetry.Meter.CreateObservableGauge(name, () => Observe(value), unit, description));
 
     private static IEnumerable<Measurement<long>> Observe(Func<NodeView, long> value) =>

@@ -9,11 +9,11 @@ internal sealed class ReplicaHooks(ReplicaRole learner, History history, NodeVie
 {
     private bool _hasLogged;
 
-    public override void Acted()
+    public override void AfterStep()
     {
         view.Applied = learner.Applied.Value;
         view.Publisher?.Publish(history);
-        if (learner.Obstacle is not { } obstacle || _hasLogged)
+        if (learner.HaltReason is not { } obstacle || _hasLogged)
             return;
         _hasLogged = true;
         log.Error("{0}", obstacle);

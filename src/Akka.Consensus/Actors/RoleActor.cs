@@ -65,7 +65,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     {
         if (message is not Packet packet)
             return base.AroundReceive(receive, message);
-        if (!_router.LetsIn(packet, Sender, _self))
+        if (!_router.Authorizes(packet, Sender, _self))
         {
             if (_consensus.Peers.Identity.Refuses(packet))
                 _hooks.Refused(packet, Sender);
@@ -74,7 +74,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
             return true;
         }
 
-        if (!_backlog.IsTooMuch(packet, IsRecovering))
+        if (!_backlog.ShouldDrop(packet, IsRecovering))
             return base.AroundReceive(receive, message);
         _meter.Dropped();
         if (packet.Message is ClientMessage refused)
@@ -111,9 +111,9 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
             using var scope = new InlineScope();
             Execute();
             SetTick();
-            _hooks.Acted();
+            _hooks.AfterStep();
         }
-        catch (Exception impossible) when (IsFinal(impossible))
+        catch (Exception impossible) when (IsFatal(impossible))
         {
             GiveUp(impossible);
         }
@@ -141,9 +141,9 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null)
     {
-        if (IsFinal(reason))
+        if (IsFatal(reason))
             GiveUp(reason);
-        else if (_journal.WhyRefused(reason) is { } refusal)
+        else if (_journal.AsFatalFailure(reason) is { } refusal)
             GiveUp(refusal);
         else
             base.OnRecoveryFailure(reason, message);
@@ -156,7 +156,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         // Long enough to last until the next attempt, so that a health check does not pass in between.
         if (_self.Role == Role.Acceptor)
             _router.ReportFailedVote(2 * _consensus.Settings.MaxBackoff);
-        if (_journal.WhyRefused(cause) is { } refusal)
+        if (_journal.AsFatalFailure(cause) is { } refusal)
             GiveUp(refusal);
         else
             _log.Error("the {0} could not write its journal and starts again: {1}", _self.Role, cause.Message);
@@ -182,7 +182,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
             Execute();
             SetTick();
         }
-        catch (Exception impossible) when (IsFinal(impossible) || impossible is JournalException)
+        catch (Exception impossible) when (IsFatal(impossible) || impossible is JournalException)
         {
             GiveUp(impossible);
         }
@@ -304,7 +304,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     }
 
     /// <summary>Whether a core has found that this node must not vote. A restart would find the same.</summary>
-    private static bool IsFinal(Exception failure) => failure is InvariantException or ForeignJournalException or AmnesiaException;
+    private static bool IsFatal(Exception failure) => failure is InvariantException or ForeignJournalException or AmnesiaException;
 
     private void GiveUp(Exception reason)
     {

@@ -24,7 +24,7 @@ internal class RoleHooks
     }
 
     /// <summary>Called after the core has handled a message and its effects were carried out.</summary>
-    public virtual void Acted()
+    public virtual void AfterStep()
     {
     }
 

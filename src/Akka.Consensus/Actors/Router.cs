@@ -24,7 +24,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     /// </summary>
     public static readonly int MaxClients = 4 * TableLimits.Standard.Sessions;
 
-    private static readonly TimeSpan Forgotten = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
 
     private readonly IActorRef?[] _local = new IActorRef?[Enum.GetValues<Role>().Length];
 
@@ -48,7 +48,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     /// <summary>
     /// Whether a role may receive a message: its claimed sender must match its origin, and must be allowed to send this kind of message.
     /// </summary>
-    public bool LetsIn(Packet packet, IActorRef sender, RoleAddress role) =>
+    public bool Authorizes(Packet packet, IActorRef sender, RoleAddress role) =>
         SenderCheck.Passes(packet.From, peers.OriginOf(packet, sender, role), packet.Message);
 
     /// <summary>Whether a message is a voter's answer to a client.</summary>
@@ -84,7 +84,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
         var now = Clock.Now;
         foreach (var (name, client) in _clients)
         {
-            if (now - client.At > Forgotten)
+            if (now - client.At > IdleTimeout)
                 _clients.TryRemove(name, out _);
         }
     }

@@ -18,7 +18,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
 
     private readonly ActiveTransactions _board;
     private readonly Peers _peers;
-    private readonly AskLimit _limit = new();
+    private readonly QueryRateLimit _limit = new();
     private IReadOnlyList<TransactionStatus>? _list;
     private readonly Tunnels _tunnels = new(Context, MaxTunnels, (packet, _) => packet.Message is TransactionList);
 
@@ -43,7 +43,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
     /// <summary>Drops a query that exceeds the rate limit; the asker repeats it.</summary>
     private void Answer(Packet packet, ListTransactions asked)
     {
-        if (_limit.BeginsAnew(Clock.Now))
+        if (_limit.TryStartPeriod(Clock.Now))
             _list = null;
         if (!_limit.Admits(Sender))
             return;

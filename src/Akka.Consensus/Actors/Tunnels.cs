@@ -17,7 +17,7 @@ internal sealed class Tunnels(IActorContext context, int most, Func<Packet, IAct
     public static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(30);
 
     // A session expires before its client has been silent at a node for this long: see Router.
-    private static readonly TimeSpan Forgotten = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<IActorRef, (IActorRef Tunnel, TimeSpan UsedAt)> _tunnels = [];
 
@@ -38,7 +38,7 @@ internal sealed class Tunnels(IActorContext context, int most, Func<Packet, IAct
     }
 
     /// <summary>Stops the tunnels of clients that have been silent for a minute.</summary>
-    public void Sweep() => Stop(_tunnels.Where(t => Clock.Now - t.Value.UsedAt > Forgotten).Select(t => t.Key));
+    public void Sweep() => Stop(_tunnels.Where(t => Clock.Now - t.Value.UsedAt > IdleTimeout).Select(t => t.Key));
 
     private void Stop(IEnumerable<IActorRef> clients)
     {

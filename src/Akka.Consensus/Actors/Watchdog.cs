@@ -21,7 +21,7 @@ internal sealed class Watchdog : UntypedActor
     }
 
     /// <summary>Whether the ActorSystem is shutting down, and its actors with it.</summary>
-    public static bool IsEnding(ActorSystem system) =>
+    public static bool IsShuttingDown(ActorSystem system) =>
         CoordinatedShutdown.Get(system).ShutdownReason is not null || system.WhenTerminated.IsCompleted;
 
     protected override void OnReceive(object message)
@@ -32,7 +32,7 @@ internal sealed class Watchdog : UntypedActor
             return;
         }
 
-        if (IsEnding(Context.System))
+        if (IsShuttingDown(Context.System))
             return;
         var reason = $"the actor {gone.ActorRef.Path.ToStringWithoutAddress()} was stopped while the node runs: start the node again, and "
             + "find out who stopped it";

@@ -52,7 +52,7 @@ internal sealed record Backup(Membership Membership, Snapshot Snapshot, IReadOnl
         {
             // The transfer's own requests are for a learner, and are not sent.
             var unsent = new Effects();
-            transfer.AskOf(source, unsent);
+            transfer.FetchFrom(source, unsent);
             var piece = transfer.Next;
             var answer = await client.AskAsync<BackupChunk>(RoleAddress.Learner(source),
                 (id, number) => new FetchBackup(id, number, source, atLeast, piece), cancellation).ConfigureAwait(false);

@@ -54,7 +54,7 @@ internal sealed class OfflineJournal : UntypedPersistentActor
     }
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
-        _done.TrySetException(_journal.WhyRefused(reason) ?? reason);
+        _done.TrySetException(_journal.AsFatalFailure(reason) ?? reason);
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) => _done.TrySetException(cause);
 

@@ -57,7 +57,7 @@ internal sealed class OfflineNode : IAsyncDisposable
         await AppendAsync(Role.Learner, [backup.Snapshot]).ConfigureAwait(false);
 
         // The checkpoint drops what an interrupted restore of another file has left.
-        await AppendAsync(Role.RegisterAcceptor, [new SinglePaxos.AcceptorCheckpoint([]), .. next.Keep(backup.Registers)])
+        await AppendAsync(Role.RegisterAcceptor, [new SinglePaxos.AcceptorCheckpoint([]), .. next.CarryOverRegisters(backup.Registers)])
             .ConfigureAwait(false);
         var log = next.Restore(_settings.NodeId, Random.Shared.NextInt64(), backup.Snapshot, backup.Membership);
         await AppendAsync(Role.Acceptor, [log]).ConfigureAwait(false);
@@ -70,7 +70,7 @@ internal sealed class OfflineNode : IAsyncDisposable
         var next = new NewEpoch(epoch, Random.Shared.NextInt64());
         var log = next.Recover(survivor.Acceptor, survivor.Snapshot) ?? throw new OperationRefusedException(
             $"the snapshot of {_settings.NodeId} is missing or damaged: recover another survivor, or restore a backup");
-        await AppendAsync(Role.RegisterAcceptor, next.Keep(survivor.Decided)).ConfigureAwait(false);
+        await AppendAsync(Role.RegisterAcceptor, next.CarryOverRegisters(survivor.Decided)).ConfigureAwait(false);
         await AppendAsync(Role.Acceptor, [log]).ConfigureAwait(false);
     }
 

@@ -27,7 +27,7 @@ internal interface IClientTransport
     NodeId? Disconnected(Address address) => null;
 
     /// <summary>The learner in this process, which answers its reads that need no leader; null if there is none.</summary>
-    NodeId? Nearby => null;
+    NodeId? LocalLearner => null;
 
     /// <summary>The epoch of the newest group that has answered. It rises with a restore or recovery.</summary>
     int Epoch => 0;
@@ -51,7 +51,7 @@ internal sealed class MemberTransport(Peers peers) : IClientTransport
 
     public NodeId? Disconnected(Address address) => peers.Disconnected(address);
 
-    public NodeId? Nearby => peers.OwnLearner;
+    public NodeId? LocalLearner => peers.OwnLearner;
 
     public int Epoch => _epoch.Value;
 }

@@ -17,7 +17,7 @@ namespace Akka.Consensus.Client;
 internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan patience, int first)
 {
     /// <summary>The time between two attempts to reach a silent node.</summary>
-    public static readonly TimeSpan TrialInterval = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<NodeAddress, ContactState> _states = contacts.Distinct().ToDictionary(c => c, _ => new ContactState());
     private readonly HashSet<NodeAddress> _contacts = [.. contacts];
@@ -25,7 +25,7 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
     private int _next = first & int.MaxValue;
 
     /// <summary>Whether any node has answered and is not silent.</summary>
-    public bool IsInTouch(TimeSpan now) => _states.Values.Any(w => IsGood(w, now));
+    public bool IsAnyReachable(TimeSpan now) => _states.Values.Any(w => IsGood(w, now));
 
     /// <summary>All known nodes.</summary>
     public IReadOnlyCollection<NodeAddress> All => _states.Keys;
@@ -56,7 +56,7 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
     /// </summary>
     public IReadOnlyList<NodeAddress> Try(TimeSpan now)
     {
-        var due = _states.Where(w => !IsGood(w.Value, now) && now - w.Value.AskedAt >= TrialInterval).Select(w => w.Key).ToList();
+        var due = _states.Where(w => !IsGood(w.Value, now) && now - w.Value.AskedAt >= ProbeInterval).Select(w => w.Key).ToList();
         foreach (var node in due)
             Ask(now, node);
         return due;
@@ -72,14 +72,14 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
     }
 
     /// <summary>A node has reported that it knows no leader.</summary>
-    public void HearOfNoLeader(TimeSpan now, NodeAddress node)
+    public void MarkLeaderless(TimeSpan now, NodeAddress node)
     {
         if (_states.TryGetValue(node, out var state))
             state.LeaderlessUntil = now + patience;
     }
 
     /// <summary>A node has named a leader.</summary>
-    public void HearOfLeader(NodeAddress node)
+    public void ClearLeaderless(NodeAddress node)
     {
         if (_states.TryGetValue(node, out var state))
             state.LeaderlessUntil = TimeSpan.MinValue;

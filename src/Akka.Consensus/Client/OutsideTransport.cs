@@ -49,9 +49,9 @@ internal sealed class OutsideTransport : IClientTransport
                 return false;
             _contactPoints.Hear(node);
             if (packet.Message is Unavailable { Leader: null })
-                _contactPoints.HearOfNoLeader(Clock.Now, node);
+                _contactPoints.MarkLeaderless(Clock.Now, node);
             else if (packet.Message is Unavailable)
-                _contactPoints.HearOfLeader(node);
+                _contactPoints.ClearLeaderless(node);
             return true;
         }
     }
@@ -65,12 +65,12 @@ internal sealed class OutsideTransport : IClientTransport
     public int Epoch => _epoch.Value;
 
     /// <summary>Whether any node is answering.</summary>
-    public bool IsInTouch
+    public bool IsAnyReachable
     {
         get
         {
             lock (_lock)
-                return _contactPoints.IsInTouch(Clock.Now);
+                return _contactPoints.IsAnyReachable(Clock.Now);
         }
     }
 

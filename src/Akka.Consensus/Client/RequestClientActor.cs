@@ -135,10 +135,10 @@ internal sealed class RequestClientActor(ConsensusSettings settings, IClientTran
         if (effect.Kind == EffectKind.Send)
             transport.Send(effect.To, new Packet(RoleAddress.Client(_id.Name), effect.Message!).Local(), Self);
         else
-            Tell(effect.Outcome!);
+            Complete(effect.Outcome!);
     }
 
-    private void Tell(IOutcome outcome)
+    private void Complete(IOutcome outcome)
     {
         if (outcome is Replied replied)
         {

@@ -69,7 +69,7 @@ internal sealed class Requests : IExtension
             if (result.TrySetCanceled(cancellation))
                 _actor.Tell(new CancelRequest(number));
         });
-        return await _end.UnlessAsync(result.Task).ConfigureAwait(false);
+        return await _end.WaitUnlessTerminatedAsync(result.Task).ConfigureAwait(false);
     }
 
     /// <summary>Creates the extension.</summary>

@@ -7,7 +7,7 @@ namespace Akka.Consensus.Client;
 internal sealed class SystemTermination(Task ended)
 {
     /// <summary>Whether the ActorSystem has terminated.</summary>
-    public bool HasCome => ended.IsCompleted;
+    public bool IsTerminated => ended.IsCompleted;
 
     /// <summary>Thrown to callers after the termination.</summary>
     public static ObjectDisposedException Failure =>
@@ -19,9 +19,9 @@ internal sealed class SystemTermination(Task ended)
 
     /// <summary>Waits for an answer.</summary>
     /// <exception cref="ObjectDisposedException">The ActorSystem terminated before the answer arrived.</exception>
-    public async Task<T> UnlessAsync<T>(Task<T> answer)
+    public async Task<T> WaitUnlessTerminatedAsync<T>(Task<T> answer)
     {
-        await UnlessAsync((Task)answer).ConfigureAwait(false);
+        await WaitUnlessTerminatedAsync((Task)answer).ConfigureAwait(false);
         return answer.IsCompleted ? await answer.ConfigureAwait(false) : throw Failure;
     }
 
@@ -30,7 +30,7 @@ internal sealed class SystemTermination(Task ended)
     public bool WaitFor(Task answer, TimeSpan? limit = null) => BlockingCall.WaitFor(answer, ended, limit);
 
     /// <summary>Waits until the task has completed or the ActorSystem has terminated.</summary>
-    public async Task UnlessAsync(Task done)
+    public async Task WaitUnlessTerminatedAsync(Task done)
     {
         WaitFor(done);
         await Task.WhenAny(done, ended).ConfigureAwait(false);

@@ -39,7 +39,7 @@ internal sealed class VoterFinder(OutsideTransport transport) : UntypedActor, IW
                 transport.Learn(status);
                 transport.SendToSilent(Question(), Self);
                 break;
-            case Tick when !transport.IsInTouch:
+            case Tick when !transport.IsAnyReachable:
                 transport.SendToAll(Question(), Self);
                 break;
             case Tick when transport.TakeMissed() || Clock.Now >= _refreshAt:

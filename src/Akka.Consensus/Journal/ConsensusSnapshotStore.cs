@@ -76,7 +76,7 @@ internal sealed class ConsensusSnapshotStore : SnapshotStore
                 ? new SelectedSnapshot(new SnapshotMetadata(persistenceId, 0, DateTime.MinValue), stored)
                 : throw new InvalidDataException("the stored row is not a learner's snapshot");
         }
-        catch (Exception damage) when (!JournalFailures.MayPass(damage, _store.Rows.IsDamage))
+        catch (Exception damage) when (!JournalFailures.IsTransient(damage, _store.Rows.IsDamage))
         {
             PutAside(damage.Message);
             return null;

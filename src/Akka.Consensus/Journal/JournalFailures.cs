@@ -24,7 +24,7 @@ internal static class JournalFailures
     /// <param name="persistenceId">The role whose rows are missing.</param>
     /// <param name="last">The number of the role's last row.</param>
     /// <param name="marked">The number of the row that was on disk.</param>
-    public static JournalCorruptException CutOff(string journal, string mark, string persistenceId, long last, long marked) =>
+    public static JournalCorruptException Truncated(string journal, string mark, string persistenceId, long last, long marked) =>
         Damaged(journal,
         $"it ends with row {last} of '{persistenceId}', but by '{mark}' row {marked} was on the disk (its end is lost, or it is an older "
             + "copy)");
@@ -60,12 +60,12 @@ internal static class JournalFailures
     /// </summary>
     /// <param name="failure">The exception of the plugin.</param>
     /// <param name="isDamage">Returns whether the database itself reports damage.</param>
-    public static bool MayPass(Exception failure, Func<Exception, bool> isDamage) => failure switch
+    public static bool IsTransient(Exception failure, Func<Exception, bool> isDamage) => failure switch
     {
         DbException => !isDamage(failure),
         IOException or SocketException or TimeoutException or OperationCanceledException or OutOfMemoryException => true,
         ObjectDisposedException => true,
-        AggregateException several => several.InnerExceptions.All(e => MayPass(e, isDamage)),
-        _ => failure.InnerException is { } cause && MayPass(cause, isDamage),
+        AggregateException several => several.InnerExceptions.All(e => IsTransient(e, isDamage)),
+        _ => failure.InnerException is { } cause && IsTransient(cause, isDamage),
     };
 }

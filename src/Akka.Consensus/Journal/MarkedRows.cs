@@ -20,7 +20,7 @@ internal static class MarkedRows
             }
 
             if (role.Number < marked.Number)
-                throw JournalFailures.CutOff(journal, mark.Path, role.PersistenceId, role.Number, marked.Number);
+                throw JournalFailures.Truncated(journal, mark.Path, role.PersistenceId, role.Number, marked.Number);
         }
     }
 }

@@ -56,7 +56,7 @@ internal sealed class RoleJournal
         if (last.Number < highest)
             throw JournalFailures.Damaged(_rows.Name, $"row {highest} of '{_persistenceId}' is there and cannot be read");
         if (last.Number < _mark.Last.Number)
-            throw JournalFailures.CutOff(_rows.Name, _rows.Mark.Path, _persistenceId, last.Number, _mark.Last.Number);
+            throw JournalFailures.Truncated(_rows.Name, _rows.Mark.Path, _persistenceId, last.Number, _mark.Last.Number);
         if (last == _mark.Last)
             return;
         if (_mark.Last.Number == 0 && _rows.Mark.WasMissing)
@@ -80,7 +80,7 @@ internal sealed class RoleJournal
     }
 
     /// <summary>Why the node must stop after a journal failure; null if a restart may help.</summary>
-    public JournalException? WhyRefused(Exception failure) => JournalFailures.FindDamage(failure, _rows.IsDamage) switch
+    public JournalException? AsFatalFailure(Exception failure) => JournalFailures.FindDamage(failure, _rows.IsDamage) switch
     {
         null => null,
         JournalException known => known,

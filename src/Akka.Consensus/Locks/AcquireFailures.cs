@@ -8,7 +8,7 @@ namespace Akka.Consensus.Locks;
 internal static class AcquireFailures
 {
     /// <summary>Whether the only reason is that another owner holds the lock.</summary>
-    public static bool IsOthers(NotAcquired failure) => failure.Reason is AcquireFailure.Denied or AcquireFailure.TimedOut;
+    public static bool IsHeldByAnother(NotAcquired failure) => failure.Reason is AcquireFailure.Denied or AcquireFailure.TimedOut;
 
     public static Exception Of(NotAcquired failure, string name, TimeSpan? timeout, int maxOperations,
         CancellationToken cancellationToken) =>

@@ -51,7 +51,7 @@ internal sealed class BrokerClaim(IActorRef owner, LockBroker.Acquire request)
                 { Handle: { State: LockState.Lost } lost } =>
                     (null, new LockBroker.Failed(Name, $"'{Name}' was granted, and lost at once: {lost.Loss!.Reason}")),
                 { Handle: { } held } => (held, null),
-                { Failure: { } failure } when AcquireFailures.IsOthers(failure) =>
+                { Failure: { } failure } when AcquireFailures.IsHeldByAnother(failure) =>
                     (null, new LockBroker.Denied(Name, failure.Detail is "" ? null : failure.Detail)),
                 _ => (null, Failed(AcquireFailures.Of(result.Failure!, Name, request.Timeout, locks.Client.MaxOperations, _cancel.Token))),
             };

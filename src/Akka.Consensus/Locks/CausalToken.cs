@@ -35,7 +35,7 @@ public readonly record struct CausalToken
         token = default;
         if (text is null || !text.StartsWith(Prefix, StringComparison.Ordinal)
             || !long.TryParse(text.AsSpan(Prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-            || !Command.IsNumber(index))
+            || !Command.IsInRange(index))
             return false;
         var read = new CausalToken(new LogIndex(index));
         if (read.ToString() != text)

@@ -145,7 +145,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
                 _core.Flush(now, _effects);
                 break;
             case Call call:
-                Take(now, call);
+                OnCall(now, call);
                 if (_sentSinceAnswer < MaxUnanswered || call is not (AcquireCall or ReleaseCall or ApplyCall))
                     FlushSoon();
                 break;
@@ -155,7 +155,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
         }
     }
 
-    private void Take(TimeSpan now, Call asked)
+    private void OnCall(TimeSpan now, Call asked)
     {
         switch (asked)
         {
@@ -180,7 +180,8 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
                 break;
             case QueryCall query:
                 _calls.Add(query);
-                _core.Ask(now, query.Query, query.Timeout, _effects, query.Only ?? (query.Query.IsLinearizable ? null : _transport.Nearby));
+                _core.Ask(now, query.Query, query.Timeout, _effects,
+                    query.Only ?? (query.Query.IsLinearizable ? null : _transport.LocalLearner));
                 break;
             case StatusCall status:
                 _calls.Add(status);

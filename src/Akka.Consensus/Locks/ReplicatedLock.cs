@@ -19,7 +19,7 @@ internal sealed class ReplicatedLock(Acquire request, LockOptions options, Sessi
     public async Task<LockHandle?> TryAcquireAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default)
     {
         var result = await AskAsync(timeout, queued: null, cancellationToken).ConfigureAwait(false);
-        if (result.Failure is { } failure && !AcquireFailures.IsOthers(failure))
+        if (result.Failure is { } failure && !AcquireFailures.IsHeldByAnother(failure))
             throw AcquireFailures.Of(failure, Name, timeout, client.MaxOperations, cancellationToken);
         return result.Handle;
     }

@@ -66,7 +66,7 @@ internal sealed class SessionClient
             new TaskCompletionSource<IOutcome>(TaskCreationOptions.RunContinuationsAsynchronously));
         _actor.Tell(call);
         using var registration = CancelWith(call.Operation, call.Result, cancellationToken);
-        return await _end.UnlessAsync(call.Result.Task).ConfigureAwait(false);
+        return await _end.WaitUnlessTerminatedAsync(call.Result.Task).ConfigureAwait(false);
     }
 
     /// <summary>Revokes a lock or ends a session, in the name of an operator.</summary>
@@ -82,7 +82,7 @@ internal sealed class SessionClient
         var (id, result) = (NextId(), new TaskCompletionSource<bool?>(TaskCreationOptions.RunContinuationsAsynchronously));
         _actor.Tell(new ForceReleaseCall(id, request(), limit, result));
         using var registration = CancelWith(id, result, cancellationToken);
-        return await _end.UnlessAsync(result.Task).ConfigureAwait(false)
+        return await _end.WaitUnlessTerminatedAsync(result.Task).ConfigureAwait(false)
             ?? throw new ConsensusUnavailableException(unknown(Within(limit)));
     }
 
@@ -129,7 +129,7 @@ internal sealed class SessionClient
     {
         var closed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _actor.Tell(new CloseCall(closed));
-        await _end.UnlessAsync(closed.Task).WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _end.WaitUnlessTerminatedAsync(closed.Task).WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     // A method of its own, so that an acquire that is not measured allocates no closure.
@@ -165,7 +165,7 @@ internal sealed class SessionClient
         var owner = options.Owner ?? new LockOwner();
         if (owner.HasLost)
             return AcquireResult.Failed(AcquireFailure.OwnerLost);
-        if (_end.HasCome)
+        if (_end.IsTerminated)
             return AcquireResult.Failed(AcquireFailure.Closed);
         if (!_acquires.TryEnter())
             return AcquireResult.Failed(AcquireFailure.TooManyHere);
@@ -195,7 +195,7 @@ internal sealed class SessionClient
             _actor.Tell(new CancelCall(call.Operation));
         }
 
-        await _end.UnlessAsync((Task)call.Result.Task).ConfigureAwait(false);
+        await _end.WaitUnlessTerminatedAsync((Task)call.Result.Task).ConfigureAwait(false);
         return call.Result.Task.IsCompleted ? await call.Result.Task.ConfigureAwait(false) : AcquireResult.Failed(AcquireFailure.Closed);
     }
 
@@ -205,7 +205,7 @@ internal sealed class SessionClient
         _actor.Tell(new ReleaseCall(handle.Operation, message, result));
         if (!_end.WaitFor(result.Task, Settings.RequestTimeout))
             return result.Task;
-        return _end.UnlessAsync((Task)result.Task);
+        return _end.WaitUnlessTerminatedAsync((Task)result.Task);
     }
 
     private Task<LockHandle?> UpgradeAsync(LockHandle handle, TimeSpan? timeout, CancellationToken cancellationToken)
@@ -230,7 +230,7 @@ internal sealed class SessionClient
         using var registration = CancelWith(id, result, cancellationToken);
         if (limit < TimeSpan.MaxValue && !_end.WaitFor(result.Task, limit + BlockingGrace))
             result.TrySetResult(null);
-        return await _end.UnlessAsync(result.Task).ConfigureAwait(false);
+        return await _end.WaitUnlessTerminatedAsync(result.Task).ConfigureAwait(false);
     }
 
     /// <summary>When the caller cancels, ends its task at once, and tells the client.</summary>

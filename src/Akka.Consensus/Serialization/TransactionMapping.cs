@@ -150,7 +150,7 @@ internal static class TransactionMapping
             Number = run.Number,
             Transaction = ToProto(run.Transaction),
         };
-        if (Command.IsNumber(run.Timeout.Ticks)) // a timeout too long to be sent is no limit
+        if (Command.IsInRange(run.Timeout.Ticks)) // a timeout too long to be sent is no limit
             proto.TimeoutTicks = run.Timeout.Ticks;
         proto.Operations.AddRange(run.Operations.Select(ToProto));
         return proto;

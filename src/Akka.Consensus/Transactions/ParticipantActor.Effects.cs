@@ -47,7 +47,7 @@ public abstract partial class ParticipantActor
     {
         try
         {
-            var kept = Keep();
+            var kept = CreateCheckpoint();
             _writes.Run(() => SaveSnapshot(kept));
         }
         catch (Exception unfit)

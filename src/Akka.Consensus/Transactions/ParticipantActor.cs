@@ -148,7 +148,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
                 if (turn.Owner == this)
                     turn.Go();
                 break;
-            case Packet packet when !_wiring.LetsIn(packet, Sender):
+            case Packet packet when !_wiring.Authorizes(packet, Sender):
                 _refusals.Log(packet, Sender);
                 break;
             case Packet packet:
@@ -256,7 +256,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     private protected virtual void Replay(IEvent stored) => Role.Recover(stored);
 
     /// <summary>The state that results from the events so far.</summary>
-    private protected virtual ParticipantCheckpoint Keep() => Role.Keep();
+    private protected virtual ParticipantCheckpoint CreateCheckpoint() => Role.CreateCheckpoint();
 
     private protected virtual void Restore(ParticipantCheckpoint kept) => Role.Recover(kept);
 

@@ -41,7 +41,7 @@ internal sealed class ParticipantWiring
     /// Whether a message really comes from its stated sender. A decision counts only from a voter, or from a participant of the same
     /// transaction.
     /// </summary>
-    public bool LetsIn(Packet packet, IActorRef sender) => packet.Message is not ClientMessage
+    public bool Authorizes(Packet packet, IActorRef sender) => packet.Message is not ClientMessage
         && SenderCheck.Passes(packet.From, _consensus.Peers.OriginOf(packet, sender, new RoleAddress(Role.Participant, Name)),
             packet.Message);
 

@@ -130,11 +130,11 @@ public abstract class TransactionalActor<TState>(TState initial) : ParticipantAc
         base.Replay(stored);
     }
 
-    private protected sealed override ParticipantCheckpoint Keep()
+    private protected sealed override ParticipantCheckpoint CreateCheckpoint()
     {
         var written = Write(_next!);
         _ = (TState)Read(written); // some serializers write what they cannot read, and the events get deleted
-        return base.Keep() with { State = written };
+        return base.CreateCheckpoint() with { State = written };
     }
 
     private protected sealed override void Restore(ParticipantCheckpoint kept)

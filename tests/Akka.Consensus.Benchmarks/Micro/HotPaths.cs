@@ -51,7 +51,7 @@ public class HotPaths
     private void Apply(Command command)
     {
         _sessions.Apply(TimeSpan.Zero, new LogIndex(++_index), command, _effects);
-        _sessions.TellClients(_effects);
+        _sessions.FlushAnswers(_effects);
         _sessions.TakeChanges();
         _effects.Clear();
     }

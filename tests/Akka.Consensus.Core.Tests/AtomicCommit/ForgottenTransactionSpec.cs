@@ -31,7 +31,7 @@ public sealed class ForgottenTransactionSpec
         for (var serial = 1; serial <= 4; serial++)
             Execute(role, New(serial), vote);
         var again = new ParticipantRole("a", Settings, isOneJournal: true);
-        again.Recover(role.Keep());
+        again.Recover(role.CreateCheckpoint());
 
         foreach (var participant in new[] { role, again })
         {

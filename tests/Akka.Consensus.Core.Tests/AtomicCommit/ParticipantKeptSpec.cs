@@ -48,13 +48,13 @@ public sealed class ParticipantKeptSpec
             fromKept.Recover(stored);
         }
 
-        fromKept.Recover(_role.Keep());
+        fromKept.Recover(_role.CreateCheckpoint());
 
         Assert.Contains(_role.Branches, b => b.State == BranchState.Voting);
         Assert.Equal([BranchState.Prepared, BranchState.PreCommitted, BranchState.Finishing, BranchState.Done],
             fromKept.Branches.Select(b => b.State).Distinct().Order());
-        AssertSame(fromEvents.Keep(), fromKept.Keep());
-        AssertSame(_role.Keep(), fromKept.Keep());
+        AssertSame(fromEvents.CreateCheckpoint(), fromKept.CreateCheckpoint());
+        AssertSame(_role.CreateCheckpoint(), fromKept.CreateCheckpoint());
     }
 
     [Fact(DisplayName = "A participant recovered from a checkpoint should repeat its no, read-only and yes votes")]
@@ -65,7 +65,7 @@ public sealed class ParticipantKeptSpec
         Prepare(left, Vote.ReadOnly);
         Prepare(inDoubt, Vote.Yes);
         var kept = NewRole();
-        kept.Recover(_role.Keep());
+        kept.Recover(_role.CreateCheckpoint());
 
         Assert.Equal(Vote.No, VoteOf(kept, refused));
         Assert.Equal(Vote.ReadOnly, VoteOf(kept, left));

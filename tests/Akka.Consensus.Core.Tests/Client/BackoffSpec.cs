@@ -72,23 +72,23 @@ public sealed class BackoffSpec
     public void After_a_refusal_no_more_should_be_asked_than_was_taken_on_and_more_again_with_each_answer()
     {
         var backoff = new Backoff(Settings with { MaxUnanswered = 50 }, seed: 7);
-        Assert.Equal(50, backoff.Room);
+        Assert.Equal(50, backoff.InFlightLimit);
 
         backoff.Refuse(TimeSpan.Zero, taken: 8);
         backoff.Answer(7);
-        Assert.Equal(8, backoff.Room);
+        Assert.Equal(8, backoff.InFlightLimit);
         backoff.Answer(1);
-        Assert.Equal(9, backoff.Room);
+        Assert.Equal(9, backoff.InFlightLimit);
 
         backoff.Refuse(TimeSpan.FromSeconds(10), taken: 0);
-        Assert.Equal(4, backoff.Room);
+        Assert.Equal(4, backoff.InFlightLimit);
         for (var i = 0; i < 5; i++)
             backoff.Refuse(backoff.Until, taken: 0);
-        Assert.Equal(1, backoff.Room);
+        Assert.Equal(1, backoff.InFlightLimit);
         backoff.Answer(1 + 2 + 3);
-        Assert.Equal(4, backoff.Room);
+        Assert.Equal(4, backoff.InFlightLimit);
         backoff.Answer(100_000);
-        Assert.Equal(50, backoff.Room);
+        Assert.Equal(50, backoff.InFlightLimit);
     }
 
     [Fact]

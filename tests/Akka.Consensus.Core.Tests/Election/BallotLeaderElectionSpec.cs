@@ -229,7 +229,7 @@ public sealed class BallotLeaderElectionSpec
         var quorum = Quorum.Majority([new NodeId("a")]);
         var election = new Core.Election.BallotLeaderElection(new NodeId("a"), quorum, TimeSpan.FromSeconds(1));
         election.Tick(TimeSpan.Zero, isStalled: false, new Effects());
-        election.See(new Ballot(9, new NodeId("z")));
+        election.ObserveBallot(new Ballot(9, new NodeId("z")));
 
         Assert.Equal(new Ballot(10, new NodeId("a")), election.Tick(TimeSpan.Zero, isStalled: false, new Effects()));
     }

@@ -58,7 +58,7 @@ public sealed class ManyClaimsSpec
 
         Assert.Null(graph.FindCycle(new OwnerId(new SessionId(2 * each), 1)));
 
-        Assert.Equal(each, named.Line.Count);
+        Assert.Equal(each, named.Waiters.Count);
         Assert.InRange(graph.Steps, each, 6 * each);
     }
 
@@ -134,7 +134,7 @@ public sealed class ManyClaimsSpec
             var claim = new Claim(new RequestId(party.Session, 1), party.Id, [place], TimeSpan.Zero, value: null) { IsHeld = isHeld };
             claims.Add(claim);
             if (isHeld)
-                named.Admit(claim);
+                named.AddHolder(claim);
             else
                 named.Enqueue(claim, int.MaxValue);
         }

@@ -18,7 +18,7 @@ public sealed class LogSpec
             log.Add(Entry(i));
 
         log.TruncateAfter(new LogIndex(18));
-        log.ForgetUpTo(new LogIndex(12));
+        log.TrimUpTo(new LogIndex(12));
 
         Assert.Equal((6 * Size, 2 * Size), (log.BytesBetween(log.Start, log.Last), log.BytesBetween(new LogIndex(15), new LogIndex(17))));
         Assert.Equal(new LogIndex(14), log.StartOfLast(3 * Size, new LogIndex(17)));

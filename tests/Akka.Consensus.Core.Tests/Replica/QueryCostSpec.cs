@@ -13,7 +13,7 @@ public sealed class QueryCostSpec
     private static readonly NodeId Self = new("a");
     private static readonly ClientId Client = new("c");
 
-    private readonly GroupSettings _settings = new() { MaxLookedAt = 100, MaxAnswersInTurn = 10 };
+    private readonly GroupSettings _settings = new() { MaxScanned = 100, MaxAnswersInTurn = 10 };
     private readonly SessionTable _table = new(new LockTable(TableLimits.Standard));
     private readonly Effects _effects = new();
     private long _index;

@@ -17,7 +17,8 @@ public sealed class ChangesOfLeaderSpec
     private static readonly PlanChanges Plan = new() { Nodes = 3, Without = Enum.GetValues<Fault>(), HasUsualLimits = true };
 
     private static readonly List<ulong> Seeds =
-        [.. Enumerable.Range(1, 100).Select(s => (ulong)s).Where(s => TimeToLive(Cluster(s, LogCores.Correct)) >= LeastTimeToLive).Take(10)];
+        [.. Enumerable.Range(1, 100).Select(s => (ulong)s).Where(s => TimeToLive(Cluster(s, LogCores.Correct)) >= LeastTimeToLive)
+            .Take(10)];
 
     [Fact(DisplayName = "A dead session should expire despite repeated leader changes, and its lock go to the next waiter")]
     public void Changes_of_leader_should_not_prolong_a_dead_session() => Assert.All(Outcomes(LogCores.Correct), Assert.True);

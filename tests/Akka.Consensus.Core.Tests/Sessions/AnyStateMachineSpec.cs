@@ -42,7 +42,7 @@ public sealed class AnyStateMachineSpec
     {
         _effects.Clear();
         table.Apply(TimeSpan.Zero, new LogIndex(index), command, _effects);
-        table.TellClients(_effects);
+        table.FlushAnswers(_effects);
         return [.. _effects.Items.Select(e => e.Message!)];
     }
 

@@ -12,7 +12,7 @@ public sealed class SnapshotTransferSpec
     {
         var transfer = new SnapshotTransfer();
         var effects = new Effects();
-        transfer.AskOf(Source, effects);
+        transfer.FetchFrom(Source, effects);
         byte[] piece = [1, 2, 3];
         var chunk = new SnapshotChunk(new LogIndex(9), Fingerprint.Empty, 1 << 30, Fingerprint.Empty, 0, piece, Snapshot.ChecksumOf(piece));
 
@@ -29,7 +29,7 @@ public sealed class SnapshotTransferSpec
         var whole = Snapshot.Of(new LogIndex(9), Fingerprint.Empty, state);
         var transfer = new SnapshotTransfer();
         var effects = new Effects();
-        transfer.AskOf(Source, effects);
+        transfer.FetchFrom(Source, effects);
         Snapshot? taken = null;
         for (var (offset, length) = (0, 1); offset < state.Length; offset += length,
             length = Math.Min(2 * length + 1, state.Length - offset))
@@ -49,9 +49,9 @@ public sealed class SnapshotTransferSpec
         var other = Snapshot.Of(new LogIndex(25), Fingerprint.Empty, [3, 4, 1, 2]);
         var transfer = new SnapshotTransfer();
         var effects = new Effects();
-        transfer.AskOf(Source, effects);
+        transfer.FetchFrom(Source, effects);
         transfer.Take(Piece(begun, 0, 2), effects);
-        transfer.AskOf(new NodeId("n3"), effects);
+        transfer.FetchFrom(new NodeId("n3"), effects);
 
         var taken = Enumerable.Range(0, 3).Select(_ => transfer.Take(SnapshotTransfer.ChunkOf(other, transfer.Next, 2), effects)).ToList();
 
@@ -65,10 +65,10 @@ public sealed class SnapshotTransferSpec
         var older = Snapshot.Of(new LogIndex(20), Fingerprint.Empty, [5, 6]);
         var transfer = new SnapshotTransfer();
         var effects = new Effects();
-        transfer.AskOf(Source, effects);
+        transfer.FetchFrom(Source, effects);
         Assert.Null(transfer.Take(Piece(newer, 0, 2), effects));
 
-        transfer.AskOf(new NodeId("n3"), effects);
+        transfer.FetchFrom(new NodeId("n3"), effects);
         Assert.Null(transfer.Take(Piece(older, 0, 1), effects));
         Assert.Null(transfer.Take(Piece(newer, 2, 2), effects)); // a late chunk from the first node
         Assert.Equal(new FetchSnapshot(older.Index, 1), effects.Items[^1].Message);

@@ -147,7 +147,7 @@ public sealed class StateMachineTableSpec
         Hear(new SnapshotSaved(snapshot.Index, IsDurable: true));
         Hear(new AnswerClient(LogIndex.Zero, new StateMachineQuery(Client, 1, Name, new Value([]), IsLinearizable: false), 1));
 
-        Assert.Contains($"register {Sum.Kind} as '{Name}'", replica.Obstacle, StringComparison.Ordinal);
+        Assert.Contains($"register {Sum.Kind} as '{Name}'", replica.HaltReason, StringComparison.Ordinal);
         Assert.Equal(new Snapshotted(snapshot.Index, snapshot.Log), Assert.Single(_effects.Items).Message);
     }
 
@@ -186,7 +186,7 @@ public sealed class StateMachineTableSpec
     {
         _effects.Clear();
         table.Apply(TimeSpan.Zero, new LogIndex(++_index), new SessionRequest(Session, sequence, 0, Add(number)), _effects);
-        table.TellClients(_effects);
+        table.FlushAnswers(_effects);
         return _effects.Items.Select(e => e.Message).OfType<SessionAnswers>().Single().Items.Single().Answer;
     }
 

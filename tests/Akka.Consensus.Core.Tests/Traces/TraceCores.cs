@@ -31,7 +31,7 @@ internal sealed class TraceCores : LogCores
             BurstMax = 0,
 
             // Some clients outside the trace open sessions and get no answer.
-            Strangers = 1,
+            Attackers = 1,
         };
         var cluster = new LogCluster(world, plan, new TraceCores(), nodes);
 

@@ -91,7 +91,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
     }
 
     /// <summary>Whether a lock is in a lock delay, because its last holder was lost.</summary>
-    public bool IsKeptBack(string name) => _lines.IsKeptBack(name);
+    public bool HasLockDelay(string name) => _lines.HasLockDelay(name);
 
     /// <summary>Whether any waiter could be granted all its locks.</summary>
     public bool IsAnyoneServable => _lines.NextServable() is not null;
@@ -183,7 +183,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
         _answers.Add(new ExpectedAnswer(new RequestId(request.Session, request.Sequence), answer.Kind, answer.Whole));
     }
 
-    private bool HasRoomFor(OpenSession open) => _sessions.Count < (open.IsOperators ? limits.Sessions : limits.SessionsOfClients)
+    private bool HasRoomFor(OpenSession open) => _sessions.Count < (open.IsOperators ? limits.Sessions : limits.NonOperatorSessions)
         && _sessions.Values.Count(s => s.Client == open.Client) < limits.SessionsOfClient
         && !(_refusal.OfSession is TableLimit.BytesOfClient && IsGoodPart(BytesOf(open.Client), limits.BytesOfClient))
         && !(_refusal.OfSession is TableLimit.Bytes && IsGoodPart(_sessions.Keys.Sum(BytesOf), limits.Bytes));
@@ -227,7 +227,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
                 if (wasOpen)
                     End(end.Session, isLost: true, tokens);
                 return new EndSessionAnswer(wasOpen);
-            case Core.Locks.Acquire when WhyNoMore(request.Session, session) is { } limit:
+            case Core.Locks.Acquire when ExceededRequestLimit(request.Session, session) is { } limit:
                 return new TooManyRequests(limit);
             case Acquire acquire:
                 return Acquire(new ReferenceClaim(new RequestId(request.Session, request.Sequence), acquire));
@@ -300,7 +300,7 @@ internal sealed class ReferenceLocks(TableLimits limits)
     /// <summary>
     /// The limit that another request of a session would exceed. Revoked locks that the client may not know of count as requests.
     /// </summary>
-    private TableLimit? WhyNoMore(SessionId id, Session session)
+    private TableLimit? ExceededRequestLimit(SessionId id, Session session)
     {
         var takenAway = _sessions.Values.Sum(s => s.RevokedLocks.Count);
         if (takenAway == 0)

@@ -44,7 +44,7 @@ internal sealed class ReferenceQueues(int upgrades)
 
     public ReferenceClaim? Find(RequestId owner) => All.FirstOrDefault(c => c.Owner == owner);
 
-    public bool IsKeptBack(string name) => _keptBack.Values.Any(k => k.Name == name);
+    public bool HasLockDelay(string name) => _keptBack.Values.Any(k => k.Name == name);
 
     public void KeepBack(string name, FencingToken token, LogIndex lostAt) => _keptBack[token] = (name, lostAt);
 
@@ -65,7 +65,7 @@ internal sealed class ReferenceQueues(int upgrades)
     {
         if (Holders(name).Concat(Waiting(name)).FirstOrDefault() is { } user)
             return user.Demand(name).Permits;
-        return IsKeptBack(name) ? _formerPermits[name] : null;
+        return HasLockDelay(name) ? _formerPermits[name] : null;
     }
 
     public void Grant(ReferenceClaim claim)
@@ -115,11 +115,11 @@ internal sealed class ReferenceQueues(int upgrades)
     {
         var name = demand.Name;
         if (demand.Permits > 0)
-            return !IsKeptBack(name) && Holders(name).Sum(h => (long)h.Demand(name).Count) + demand.Count <= demand.Permits;
+            return !HasLockDelay(name) && Holders(name).Sum(h => (long)h.Demand(name).Count) + demand.Count <= demand.Permits;
         var own = Holders(name).Where(h => h.IsOf(claim)).Select(h => h.Demand(name).Mode).ToList();
         if (own.Any(m => m == LockMode.Exclusive || m == demand.Mode || demand.Mode == LockMode.Shared))
             return true;
-        return !IsKeptBack(name) && Holders(name).Where(h => !h.IsOf(claim)).All(h => AreCompatible(h.Demand(name).Mode, demand.Mode));
+        return !HasLockDelay(name) && Holders(name).Where(h => !h.IsOf(claim)).All(h => AreCompatible(h.Demand(name).Mode, demand.Mode));
     }
 
     public static bool AreCompatible(LockMode one, LockMode other) =>

@@ -50,7 +50,7 @@ internal sealed class Disaster(MembersCluster cluster, Observations seen)
         foreach (var client in World.Clients)
             client.Crash();
         log = log with { Entries = [.. log.Entries.Select(cluster.Cores.Restored)] };
-        cluster.RoleOf(first, Role.RegisterAcceptor).Disk.Begin([.. _epoch.Keep(registers)]);
+        cluster.RoleOf(first, Role.RegisterAcceptor).Disk.Begin([.. _epoch.CarryOverRegisters(registers)]);
         cluster.RoleOf(first, Role.Acceptor).Disk.Begin(log);
         cluster.Log.Restart(log, cluster.Nodes.FindAll(n => n != first));
         cluster.Nodes.RemoveAll(n => n != first);

@@ -11,7 +11,7 @@ internal sealed class ObservedStateMachine(IStateMachine inner, Action<LogIndex,
         inner.Apply(now, index, command, effects);
     }
 
-    public void TellClients(Effects effects) => inner.TellClients(effects);
+    public void FlushAnswers(Effects effects) => inner.FlushAnswers(effects);
 
     public void Answer(TimeSpan now, LogIndex applied, ClientMessage asked, Effects effects) => inner.Answer(now, applied, asked, effects);
 

@@ -24,7 +24,7 @@ internal static class TableViews
 
         public void ClearEvents() => table.TakeChanges();
 
-        public void Answer(Effects effects) => table.TellClients(effects);
+        public void Answer(Effects effects) => table.FlushAnswers(effects);
 
         public void Read(StateReader reader) => table.Read(LogIndex.Zero, reader);
 

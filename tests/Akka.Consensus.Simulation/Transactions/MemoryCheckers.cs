@@ -51,7 +51,7 @@ internal sealed class MemoryIsBounded(Bank bank) : TransactionChecker(bank)
                 Bound(role, "outcomes", participant.OutcomeCount, 2 * settings.MaxOutcomes);
                 break;
             case AcceptorRole acceptor:
-                Bound(role, "transactions with votes that wait", acceptor.Boxes, settings.MaxActive);
+                Bound(role, "transactions with votes that wait", acceptor.PendingBundles, settings.MaxActive);
                 Bound(role, "outcomes", acceptor.Votes.EndedCount, settings.MaxOutcomes);
                 break;
         }

@@ -107,5 +107,6 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
         new(name, request => new TransactionsRun(request, protocol, cores, suits).Run(request.Seed), seeds, oracle);
 
     private static Mutant New(string name, CommitProtocol protocol, Shell shell, int seeds, string oracle) => new(name,
-        request => new TransactionsRun(request with { Shell = shell }, protocol, TransactionCores.Correct).Run(request.Seed), seeds, oracle);
+        request => new TransactionsRun(request with { Shell = shell }, protocol, TransactionCores.Correct).Run(request.Seed), seeds,
+            oracle);
 }

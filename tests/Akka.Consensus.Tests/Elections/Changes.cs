@@ -1,4 +1,3 @@
-using Akka.Consensus.Tests.Owners;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Elections;

@@ -15,7 +15,7 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 /// </remarks>
 internal class AcceptorRole : Acceptor
 {
-    private readonly SortedDictionary<string, SortedDictionary<string, Value>> _boxes = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, SortedDictionary<string, Value>> _bundles = new(StringComparer.Ordinal);
     private readonly Queue<string> _order = new();
     private readonly NodeId _self;
     private readonly CommitSettings _settings;
@@ -43,7 +43,7 @@ internal class AcceptorRole : Acceptor
     public VoteState Votes => _votes;
 
     /// <summary>The number of transactions whose votes are incomplete and not stored yet.</summary>
-    public int Boxes => _boxes.Count;
+    public int PendingBundles => _bundles.Count;
 
     /// <inheritdoc/>
     public override void Start(TimeSpan now, Effects effects)
@@ -80,23 +80,23 @@ internal class AcceptorRole : Acceptor
                 break;
             case NeverBegun { Transaction: var invented } when IsAdmitted
                 && from == new RoleAddress(Role.Coordinator, invented.Coordinator.Value):
-                _boxes.Remove(VoteValue.NameOf(invented));
+                _bundles.Remove(VoteValue.NameOf(invented));
                 _votes.Drop(invented, effects);
                 break;
             case PrepareVotes { Transaction.IsSound: true } prepare when IsAdmitted
-                && AreOf(prepare.Transaction, prepare.Prepare.Instances):
+                && AllBelongTo(prepare.Transaction, prepare.Prepare.Instances):
                 if (TryBegin(now, from, prepare.Transaction, effects))
                     base.Receive(now, from, prepare.Prepare, effects);
                 break;
             case AcceptVotes { Transaction.IsSound: true } accept when IsAdmitted
-                && AreOf(accept.Transaction, accept.Accept.Proposals.Select(p => p.Instance)):
+                && AllBelongTo(accept.Transaction, accept.Accept.Proposals.Select(p => p.Instance)):
                 if (TryBegin(now, from, accept.Transaction, effects))
                     base.Receive(now, from, accept.Accept, effects);
                 break;
             case Waiting waiting when from.Role == Role.Coordinator:
-                _leftovers.IsUnderWay(waiting.Id);
+                _leftovers.ResetBackoff(waiting.Id);
                 break;
-            case GetReadiness asked when asked.Configuration == _membership.Configuration && !_votes.Open.Any(KeepsLeaving):
+            case GetReadiness asked when asked.Configuration == _membership.Configuration && !_votes.Open.Any(BlocksMemberRemoval):
                 effects.Send(from, new Ready(asked.Configuration));
                 break;
             case VotingStatus status:
@@ -129,9 +129,10 @@ internal class AcceptorRole : Acceptor
     }
 
     // Only its coordinator can end a transaction here. If that was removed, to wait for it would keep members for ever.
-    private bool KeepsLeaving(Transaction open) => open.NeedsLeaving(_membership) && _membership.Find(open.Coordinator) is not null;
+    private bool BlocksMemberRemoval(Transaction open) =>
+        open.DependsOnLeavingMember(_membership) && _membership.Find(open.Coordinator) is not null;
 
-    private static bool AreOf(Transaction transaction, IEnumerable<InstanceId> instances)
+    private static bool AllBelongTo(Transaction transaction, IEnumerable<InstanceId> instances)
     {
         var name = VoteValue.NameOf(transaction);
         return instances.All(i => i.Name == name && transaction.Participants.Contains(i.Part)) && instances.Any();
@@ -155,7 +156,7 @@ internal class AcceptorRole : Acceptor
     /// Whether the transaction may have ended here and been forgotten. False if votes or promises for it are still known.
     /// </summary>
     private bool MayHaveForgotten(Transaction transaction) =>
-        !_boxes.ContainsKey(VoteValue.NameOf(transaction)) && !_votes.Knows(transaction) && _votes.MayHaveForgotten(transaction);
+        !_bundles.ContainsKey(VoteValue.NameOf(transaction)) && !_votes.Knows(transaction) && _votes.MayHaveForgotten(transaction);
 
     private void SendUnknown(RoleAddress to, Transaction transaction, Effects effects)
     {
@@ -202,13 +203,13 @@ internal class AcceptorRole : Acceptor
             return;
         }
 
-        var box = BoxOf(instance.Name);
+        var box = BundleOf(instance.Name);
         box[from.Name] = VoteValue.Of(vote.Vote, vote.Reason);
         if (vote.Vote != Vote.No
             && !transaction.Participants.All(p => box.ContainsKey(p)
                 || State.AcceptedIn(VoteValue.InstanceOf(transaction, p)) is not null))
             return;
-        _boxes.Remove(instance.Name);
+        _bundles.Remove(instance.Name);
         Begin(now, transaction);
         Store(transaction, [.. box.Select(v => new Proposal(VoteValue.InstanceOf(transaction, v.Key), v.Value)).Where(IsOpen)], effects);
     }
@@ -220,19 +221,19 @@ internal class AcceptorRole : Acceptor
     {
         var (transaction, decision, reason) = forget;
         var name = VoteValue.NameOf(transaction);
-        _boxes.Remove(name);
+        _bundles.Remove(name);
         _votes.End(transaction, new VotesEnded(name, transaction.SerialNumber, decision, reason), effects);
     }
 
-    private SortedDictionary<string, Value> BoxOf(string name)
+    private SortedDictionary<string, Value> BundleOf(string name)
     {
-        if (_boxes.TryGetValue(name, out var known))
+        if (_bundles.TryGetValue(name, out var known))
             return known;
         var box = new SortedDictionary<string, Value>(StringComparer.Ordinal);
-        _boxes.Add(name, box);
+        _bundles.Add(name, box);
         _order.Enqueue(name);
         if (_order.Count > _settings.MaxActive)
-            _boxes.Remove(_order.Dequeue());
+            _bundles.Remove(_order.Dequeue());
         return box;
     }
 }

@@ -33,8 +33,8 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     private readonly SortedDictionary<InstanceId, Value> _chosen = [];
     private readonly SortedSet<string> _unacknowledged = new(transaction.Participants, StringComparer.Ordinal);
     private readonly List<RoleAddress> _askers = [];
-    private readonly SortedSet<NodeId> _forgetfulAcceptors = [];
-    private readonly SortedSet<string> _forgetful = new(StringComparer.Ordinal);
+    private readonly SortedSet<NodeId> _acceptorsThatForgot = [];
+    private readonly SortedSet<string> _participantsThatForgot = new(StringComparer.Ordinal);
     private Attempt? _attempt;
     private Ballot _seen = Ballot.Zero;
     private TimeSpan _notBefore;
@@ -106,13 +106,13 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
             case Decide decide when Decision is null:
                 Decide(now, decide.Decision, reason: null, effects);
                 break;
-            case Waiting waiting when waiting.Id == Transaction.Id && from == First:
+            case Waiting waiting when waiting.Id == Transaction.Id && from == InitialLeader:
                 Deadline = now + _patience;
                 break;
             case Unknown when Decision is null:
                 OnUnknown(now, from, effects);
                 break;
-            case NeverBegun when Decision is null && from == First:
+            case NeverBegun when Decision is null && from == InitialLeader:
                 IsForgotten = true;
                 break;
             case Acknowledged acknowledged:
@@ -152,14 +152,14 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
         {
             SendPrepare(Awaited, effects);
             if (Operations.Count == 0 && Deadline > now)
-                effects.Send(First, new NeedDecision(Transaction));
+                effects.Send(InitialLeader, new NeedDecision(Transaction));
         }
         else
         {
             foreach (var message in _attempt.Messages())
                 SendToAcceptors(message is SinglePaxos.Prepare prepare
                     ? new PrepareVotes(Transaction, prepare) : new AcceptVotes(Transaction, (Accept)message), effects);
-            if (_forgetfulAcceptors.Count == 0)
+            if (_acceptorsThatForgot.Count == 0)
                 return;
             foreach (var participant in Transaction.Participants)
                 effects.Send(At(participant), new NeedDecision(Transaction));
@@ -175,7 +175,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     private bool MayTakeOver(TimeSpan now) => Decision is null && _attempt is null && now >= Deadline && now >= _notBefore;
 
     /// <summary>The leader of ballot 0. It decides unless it is down.</summary>
-    private RoleAddress First => new(Role.Coordinator, Transaction.Coordinator.Value);
+    private RoleAddress InitialLeader => new(Role.Coordinator, Transaction.Coordinator.Value);
 
     /// <summary>Whether a vote of ballot 0 that these acceptors have accepted is chosen.</summary>
     protected virtual bool IsChosen(Quorum quorum, IReadOnlySet<NodeId> voters) => quorum.IsPhase2(voters);
@@ -225,13 +225,13 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     /// </summary>
     private void OnUnknown(TimeSpan now, RoleAddress from, Effects effects)
     {
-        if (from == First)
+        if (from == InitialLeader)
             IsForgotten = true; // the coordinator has already asked the others
         else if (from.Role == Role.CommitAcceptor && Transaction.Acceptors.Contains(from.Node))
-            OnForgetful(now, from.Node);
+            OnAcceptorForgot(now, from.Node);
         else if (from.Role == Role.Participant && Transaction.Participants.Contains(from.Name))
-            _forgetful.Add(from.Name);
-        if (_forgetful.Count == Transaction.Participants.Length)
+            _participantsThatForgot.Add(from.Name);
+        if (_participantsThatForgot.Count == Transaction.Participants.Length)
         {
             GiveUp(effects);
         }
@@ -243,10 +243,10 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
         }
     }
 
-    private void OnForgetful(TimeSpan now, NodeId acceptor)
+    private void OnAcceptorForgot(TimeSpan now, NodeId acceptor)
     {
-        _forgetfulAcceptors.Add(acceptor);
-        if (_forgetfulAcceptors.Count > Transaction.Acceptors.Length / 2)
+        _acceptorsThatForgot.Add(acceptor);
+        if (_acceptorsThatForgot.Count > Transaction.Acceptors.Length / 2)
             _searchingSince ??= now;
     }
 

@@ -24,7 +24,7 @@ internal sealed class Leftovers(CommitSettings settings, VoteState votes)
     }
 
     /// <summary>The coordinator is running the transaction, so it is not down: the back-off starts again.</summary>
-    public void IsUnderWay(TransactionId id)
+    public void ResetBackoff(TransactionId id)
     {
         foreach (var transaction in votes.Open.Where(t => t.Id == id))
             _tries[VoteValue.NameOf(transaction)] = 0;

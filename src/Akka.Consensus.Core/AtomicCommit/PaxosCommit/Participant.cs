@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 internal class Participant(string name, Transaction transaction, Operation operation, CommitSettings settings)
     : AtomicCommit.Participant(name, transaction, operation, settings)
 {
-    private readonly HashSet<NodeId> _unknowing = [];
+    private readonly HashSet<NodeId> _acceptorsThatForgot = [];
     private int _asked;
 
     /// <inheritdoc/>
@@ -37,8 +37,8 @@ internal class Participant(string name, Transaction transaction, Operation opera
     {
         if (!IsInDoubt || from.Role != Role.CommitAcceptor || !Transaction.Acceptors.Contains(from.Node))
             return;
-        _unknowing.Add(from.Node);
-        if (CannotBeChosen(_unknowing))
+        _acceptorsThatForgot.Add(from.Node);
+        if (CannotBeChosen(_acceptorsThatForgot))
             Learn(AtomicCommit.Decision.Abort);
     }
 
@@ -46,23 +46,23 @@ internal class Participant(string name, Transaction transaction, Operation opera
     protected virtual bool CannotBeChosen(IReadOnlySet<NodeId> unknowing) => unknowing.Count > Transaction.Acceptors.Length / 2;
 
     /// <inheritdoc/>
-    protected override RoleAddress Acknowledger() => Next();
+    protected override RoleAddress AcknowledgementTarget() => Next();
 
     /// <inheritdoc/>
-    protected override void Doubt(TimeSpan now, Effects effects)
+    protected override void InquireDecision(TimeSpan now, Effects effects)
     {
         SendVote(Vote.Yes, reason: null, effects);
         if (IsCoordinatorSilent)
-            effects.Send(NextBut(Transaction.Coordinator), new NeedDecision(Transaction));
+            effects.Send(NextOtherThan(Transaction.Coordinator), new NeedDecision(Transaction));
         else
-            base.Doubt(now, effects);
+            base.InquireDecision(now, effects);
     }
 
     /// <summary>
     /// The next node to ask: the nodes of the other acceptors in turn. Every participant starts with the same node, because two nodes
     /// finishing the transaction at once would outbid each other.
     /// </summary>
-    private RoleAddress NextBut(NodeId silent)
+    private RoleAddress NextOtherThan(NodeId silent)
     {
         var others = Transaction.Acceptors.Where(a => a != silent).Append(silent).ToList();
         return new RoleAddress(Role.Coordinator, others[_asked++ % others.Count].Value);

@@ -120,7 +120,7 @@ internal class VoteState : AcceptorState
         new VotesAccepted(_open[proposals[0].Instance.Name], ballot, proposals);
 
     /// <inheritdoc/>
-    protected override ICheckpoint Rewritten(IReadOnlyList<InstanceState> instances) =>
+    protected override ICheckpoint NewCheckpoint(IReadOnlyList<InstanceState> instances) =>
         new VotesCheckpoint(instances, [.. _open.Values], [.. _ended.Items], _forgotten.Items);
 
     private void Apply(VotesEnded ended)

@@ -76,9 +76,9 @@ internal class Participant(string name, Transaction transaction, Operation opera
     }
 
     /// <inheritdoc/>
-    protected override void Doubt(TimeSpan now, Effects effects)
+    protected override void InquireDecision(TimeSpan now, Effects effects)
     {
-        base.Doubt(now, effects);
+        base.InquireDecision(now, effects);
         if (!MayTerminate)
             AwaitOthers(effects);
         else if (now - HeardAt >= (Transaction.Participants.IndexOf(Name) + 1) * Settings.SuspicionTimeout)

@@ -12,10 +12,10 @@ internal sealed class Participant(string name, Transaction transaction, Operatio
     : AtomicCommit.Participant(name, transaction, operation, settings)
 {
     /// <inheritdoc/>
-    protected override void Doubt(TimeSpan now, Effects effects)
+    protected override void InquireDecision(TimeSpan now, Effects effects)
     {
         var asksOthers = IsCoordinatorSilent;
-        base.Doubt(now, effects);
+        base.InquireDecision(now, effects);
         if (!asksOthers)
             return;
         foreach (var peer in Transaction.Participants.Where(p => p != Name))

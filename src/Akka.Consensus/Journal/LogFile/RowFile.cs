@@ -18,7 +18,7 @@ internal sealed class RowFile : IDisposable
 
     // Writes wait for a compaction. It copies at most a fifth of the file.
     private const int DeletedPerLiveByte = 4;
-    private const long LeastDeletedBytes = 2 << 20;
+    private const long MinDeletedBytes = 2 << 20;
 
     private static readonly byte[] Zeros = new byte[256 << 10];
 
@@ -49,8 +49,8 @@ internal sealed class RowFile : IDisposable
     private SafeFileHandle Handle => _file.IsClosed && !_isDisposed ? _file = OpenHandle(_path) : _file;
 
     /// <summary>After a failure, a compaction is tried again when there is much less to copy, or more to gain.</summary>
-    private bool IsCompactionDue => _index.End - _index.Bytes >= Math.Max(LeastDeletedBytes, DeletedPerLiveByte * _index.Bytes)
-        && (_failed is not var (bytes, end) || _index.Bytes <= bytes / 2 || _index.End >= end + LeastDeletedBytes);
+    private bool IsCompactionDue => _index.End - _index.Bytes >= Math.Max(MinDeletedBytes, DeletedPerLiveByte * _index.Bytes)
+        && (_failed is not var (bytes, end) || _index.Bytes <= bytes / 2 || _index.End >= end + MinDeletedBytes);
 
     /// <summary>Creates a file without rows. It gets its name only when it is complete.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>

@@ -14,7 +14,7 @@ internal static class PostgresFailures
     public static bool IsDamage(Exception failure) => failure is DbException { SqlState: DataCorrupted or IndexCorrupted };
 
     /// <summary>Whether a failure comes from the server or the connection to it.</summary>
-    public static bool IsOfServer(Exception failure) => failure is DbException or SocketException or TimeoutException or IOException;
+    public static bool IsServerFailure(Exception failure) => failure is DbException or SocketException or TimeoutException or IOException;
 
     /// <summary>Explains a failure during a voter's start.</summary>
     /// <param name="database">The database.</param>

@@ -21,7 +21,7 @@ internal sealed class PostgresHold : IDisposable
     private const int Patience = 3;
 
     // With these settings the server detects a dead client within half a minute; its default is two hours.
-    private const string NoticeSilence = "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 4";
+    private const string EnableTcpKeepAlive = "SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 4";
 
     private static readonly string Locker = $"""
         SELECT a.pid, a.application_name FROM pg_locks l JOIN pg_stat_activity a USING (pid)
@@ -104,7 +104,7 @@ internal sealed class PostgresHold : IDisposable
         var connection = database.Open(self, Patience);
         try
         {
-            connection.Query(NoticeSilence);
+            connection.Query(EnableTcpKeepAlive);
             if (connection.Query("SELECT pg_try_advisory_lock($1)", Key) is true)
                 return connection;
         }
@@ -140,7 +140,7 @@ internal sealed class PostgresHold : IDisposable
             action();
             return true;
         }
-        catch (Exception failure) when (PostgresFailures.IsOfServer(failure) || failure is InvalidOperationException)
+        catch (Exception failure) when (PostgresFailures.IsServerFailure(failure) || failure is InvalidOperationException)
         {
             return false;
         }

@@ -76,7 +76,7 @@ internal sealed class PostgresStore : IJournalStore, IJournalRows
             hold?.Dispose();
             mark?.Dispose();
             directory.Dispose();
-            if (PostgresFailures.IsOfServer(e))
+            if (PostgresFailures.IsServerFailure(e))
                 throw PostgresFailures.Explain(database.Name, e);
             throw;
         }

@@ -25,7 +25,7 @@ internal static class JournalChecks
 
     /// <summary>Refuses a file that fails SQLite's integrity check. Reads the whole file.</summary>
     /// <exception cref="JournalCorruptException">The file is damaged.</exception>
-    public static void RequireWhole(SqliteConnection connection)
+    public static void RequireIntegrity(SqliteConnection connection)
     {
         using var command = connection.CreateCommand();
         command.CommandText = "PRAGMA integrity_check(1)";

@@ -57,7 +57,7 @@ internal sealed class JournalFile : IEmbeddedJournal
             JournalChecks.RequireFile(path, mark);
             keeper.Open();
             JournalPragmas.Apply(keeper);
-            JournalChecks.RequireWhole(keeper);
+            JournalChecks.RequireIntegrity(keeper);
             JournalSchema.RequireOurs(keeper);
             JournalChecks.RequireRows(keeper, mark);
             JournalSchema.Make(keeper);

@@ -35,12 +35,12 @@ internal sealed class SnapshotFile : IDisposable
         var path = Path.Combine(directory, FileName);
         try
         {
-            return new SnapshotFile(path, OpenWhole(path), null);
+            return new SnapshotFile(path, OpenVerified(path), null);
         }
         catch (SqliteException failure) when (SqliteFailures.IsDamagedFile(failure))
         {
             var aside = MoveAside(path);
-            return new SnapshotFile(path, OpenWhole(path), aside);
+            return new SnapshotFile(path, OpenVerified(path), aside);
         }
         catch (SqliteException failure)
         {
@@ -56,7 +56,7 @@ internal sealed class SnapshotFile : IDisposable
         {
             _keeper.Dispose();
             var aside = MoveAside(_path);
-            _keeper = OpenWhole(_path);
+            _keeper = OpenVerified(_path);
             return aside;
         }
     }
@@ -77,7 +77,7 @@ internal sealed class SnapshotFile : IDisposable
         return aside;
     }
 
-    private static SqliteConnection OpenWhole(string path)
+    private static SqliteConnection OpenVerified(string path)
     {
         var connection = JournalPragmas.Open(path);
         try

@@ -238,7 +238,7 @@ internal sealed class FreeMeansGranted(Watch watch) : LogChecker(watch)
         foreach (var name in step.Reference.Awaited)
         {
             var first = step.Reference.Waiting(name)[0];
-            var isPlain = first.Request.Others.Count == 0 && !step.Reference.IsKeptBack(name);
+            var isPlain = first.Request.Others.Count == 0 && !step.Reference.HasLockDelay(name);
             if (isPlain && !step.After.ContainsKey(name))
                 throw Broken($"after {step.Index} {step.Command} {name} is free, and {first.Owner} waits for it");
         }

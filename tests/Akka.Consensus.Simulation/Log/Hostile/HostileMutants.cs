@@ -23,8 +23,8 @@ internal sealed class CancelOfItself : LogCores
 
     private sealed class Wrong(TableLimits limits) : LockTable(limits)
     {
-        protected override bool MayFollow(long acquire, long cancel) =>
-            base.MayFollow(acquire, cancel) ? true : throw new ArgumentException($"{cancel} follows {acquire}");
+        protected override bool IsCancelAfterAcquire(long acquire, long cancel) =>
+            base.IsCancelAfterAcquire(acquire, cancel) ? true : throw new ArgumentException($"{cancel} follows {acquire}");
     }
 }
 

@@ -26,7 +26,7 @@ internal sealed class IgnoresNewLeader : LogCores
     private sealed class Wrong(ClientId self, ClientSecret secret, ClientSettings settings, Backoff backoff, long firstAttempt)
         : LockClient(self, secret, settings, backoff, firstAttempt)
     {
-        protected override bool MayFollow(TimeSpan now) => false;
+        protected override bool MayFollowRedirect(TimeSpan now) => false;
     }
 }
 

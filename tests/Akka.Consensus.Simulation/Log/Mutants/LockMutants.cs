@@ -33,7 +33,7 @@ internal sealed class DeadlockNotSeen : LogCores
 
     private sealed class Wrong(TableLimits limits) : LockTable(limits)
     {
-        protected override bool MustRefuse(RequestId waiter) => false;
+        protected override bool RefusesOnDeadlock(RequestId waiter) => false;
     }
 }
 
@@ -44,7 +44,7 @@ internal sealed class LostLockNotKeptBack : LogCores
 
     private sealed class Wrong(TableLimits limits) : LockTable(limits)
     {
-        protected override bool IsKeptBack(TimeSpan delay) => false;
+        protected override bool HasLockDelay(TimeSpan delay) => false;
     }
 }
 
@@ -93,7 +93,7 @@ internal sealed class KeptBackLockFreedWithAnyToken : LogCores
 
     private sealed class Wrong(TableLimits limits) : LockTable(limits)
     {
-        protected override bool MayFree(FencingToken kept, FencingToken shown) => true;
+        protected override bool MayEndDelay(FencingToken kept, FencingToken shown) => true;
     }
 }
 
@@ -104,7 +104,7 @@ internal sealed class PermitsThatWrap : LogCores
 
     private sealed class Wrong(TableLimits limits) : LockTable(limits)
     {
-        protected override bool AreLeft(long taken, int wanted, int permits) => unchecked((int)taken + wanted) <= permits;
+        protected override bool HasEnoughPermits(long taken, int wanted, int permits) => unchecked((int)taken + wanted) <= permits;
     }
 }
 
@@ -127,6 +127,6 @@ internal sealed class RevokedWithoutABound : LogCores
 
     private sealed class Wrong(TableLimits limits) : LockTable(limits)
     {
-        protected override int Remembered(int revoked) => 0;
+        protected override int CountedRevocations(int revoked) => 0;
     }
 }

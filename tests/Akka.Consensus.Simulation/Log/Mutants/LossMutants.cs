@@ -76,7 +76,7 @@ internal sealed class LosersStayQueued : LogCores
 
     private sealed class Wrong(TableLimits limits) : LockTable(limits)
     {
-        protected override bool MustLeave(RequestId waiter) => false;
+        protected override bool CancelsWaiterOnRevoke(RequestId waiter) => false;
     }
 }
 
@@ -87,6 +87,6 @@ internal sealed class NoteGivenToOthers : LogCores
 
     private sealed class Wrong(TableLimits limits) : LockTable(limits)
     {
-        protected override bool IsFor(bool hasOneOfTheLocks) => true;
+        protected override bool ReceivesNote(bool hasOneOfTheLocks) => true;
     }
 }

@@ -96,7 +96,7 @@ internal sealed class NewestLogIgnored : LogCores
 
     private sealed class Wrong(NodeId self, Quorum quorum, GroupSettings settings) : PhaseOne(self, quorum, settings)
     {
-        protected override Progress Newest(IReadOnlyList<Progress> promised) => promised[0];
+        protected override Progress MostUpToDate(IReadOnlyList<Progress> promised) => promised[0];
     }
 }
 

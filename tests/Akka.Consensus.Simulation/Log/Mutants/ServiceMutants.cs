@@ -14,7 +14,7 @@ internal sealed class ReleaseWithoutItsToken : LogCores
 
     private sealed class Wrong(TableLimits limits) : LockTable(limits)
     {
-        protected override RequestId Releasing(SessionId session, Release request) => HoldersOf(request.Name).FirstOrDefault().Owner;
+        protected override RequestId ReleaseTarget(SessionId session, Release request) => HoldersOf(request.Name).FirstOrDefault().Owner;
 
         protected override bool MayRelease(FencingToken held, FencingToken shown) => true;
     }
@@ -27,7 +27,7 @@ internal sealed class CancelledWaiterGranted : LogCores
 
     private sealed class Wrong(TableLimits limits) : LockTable(limits)
     {
-        protected override bool MayLeave(RequestId waiter) => false;
+        protected override bool MayCancelWaiter(RequestId waiter) => false;
     }
 }
 
@@ -106,13 +106,14 @@ internal sealed class DeadlineCountedFromTheAnswer : LogCores
     {
         private readonly ClientSettings _settings = settings;
 
-        protected override SessionKeeper Keep(SessionId session, TimeSpan openSentAt) => new WrongKeeper(session, openSentAt, _settings);
+        protected override SessionKeeper NewSessionKeeper(SessionId session, TimeSpan openSentAt) =>
+            new WrongKeeper(session, openSentAt, _settings);
     }
 
     private sealed class WrongKeeper(SessionId session, TimeSpan openSentAt, ClientSettings settings)
         : SessionKeeper(session, openSentAt, settings)
     {
-        protected override TimeSpan Counted(TimeSpan sentAt, TimeSpan answeredAt) => answeredAt;
+        protected override TimeSpan LeaseStart(TimeSpan sentAt, TimeSpan answeredAt) => answeredAt;
     }
 }
 
@@ -127,13 +128,14 @@ internal sealed class DriftNotAllowedFor : LogCores
     {
         private readonly ClientSettings _settings = settings;
 
-        protected override SessionKeeper Keep(SessionId session, TimeSpan openSentAt) => new WrongKeeper(session, openSentAt, _settings);
+        protected override SessionKeeper NewSessionKeeper(SessionId session, TimeSpan openSentAt) =>
+            new WrongKeeper(session, openSentAt, _settings);
     }
 
     private sealed class WrongKeeper(SessionId session, TimeSpan openSentAt, ClientSettings settings)
         : SessionKeeper(session, openSentAt, settings)
     {
-        protected override double Allowance => 0;
+        protected override double DriftMargin => 0;
     }
 }
 

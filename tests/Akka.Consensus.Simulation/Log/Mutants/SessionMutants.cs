@@ -22,7 +22,7 @@ internal sealed class LossesNotTold : LogCores
 
     private sealed class Wrong(TableLimits limits) : LockTable(limits)
     {
-        protected override bool IsTold(LockEventKind kind) => kind != LockEventKind.Lost;
+        protected override bool IsRecorded(LockEventKind kind) => kind != LockEventKind.Lost;
     }
 }
 
@@ -33,6 +33,6 @@ internal sealed class SessionKeptByAnybody : LogCores
 
     private sealed class Wrong : SessionMonitor
     {
-        protected override bool MayKeep(ClientSecret secret, ClientSecret shown) => true;
+        protected override bool MayKeepAlive(ClientSecret secret, ClientSecret shown) => true;
     }
 }

@@ -104,6 +104,6 @@ internal sealed class GapApplied : LogCores
     private sealed class Wrong(NodeId self, Quorum quorum, GroupSettings settings, IStateMachine state, SnapshotTransfer transfer)
         : Learner(self, quorum, settings, state, transfer)
     {
-        protected override bool IsConnected(LogIndex previous) => true;
+        protected override bool IsContiguous(LogIndex previous) => true;
     }
 }

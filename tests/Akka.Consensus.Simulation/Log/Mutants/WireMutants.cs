@@ -21,7 +21,7 @@ internal sealed class TextNotChecked : LogCores
         : LeaderRole(self, quorum, settings, cores.NewElection(self, quorum, settings), proposer, cores.NewRequests(proposer),
         [cores.NewMonitor(), cores.NewDelays()], cores.NewHandOver(settings), cores.NewQuestions(settings))
     {
-        protected override bool IsLetIn(ClientMessage message) => true;
+        protected override bool IsAcceptable(ClientMessage message) => true;
     }
 }
 

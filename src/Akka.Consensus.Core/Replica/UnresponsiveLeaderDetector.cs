@@ -7,15 +7,15 @@ namespace Akka.Consensus.Core.Replica;
 /// its learner makes no progress. Another node should lead then, because sessions would expire although their clients are alive.
 /// This lasts for an election timeout after the node is deposed, so that it does not outbid its successor. Not thread-safe.
 /// </summary>
-internal sealed class MuteLeaderDetector(TimeSpan timeout)
+internal sealed class UnresponsiveLeaderDetector(TimeSpan timeout)
 {
     // A learner stops applying entries while it writes a snapshot. With a million held locks, that takes about a second.
-    private const int TimeoutsToStandStill = 3;
+    private const int LearnerStallTimeouts = 3;
 
     private readonly StallDetector _behind = new(timeout);
-    private readonly StallDetector _standstill = new(TimeoutsToStandStill * timeout);
+    private readonly StallDetector _standstill = new(LearnerStallTimeouts * timeout);
     private (LogIndex Applied, long Finished) _learned;
-    private TimeSpan _muteUntil = TimeSpan.MinValue;
+    private TimeSpan _unresponsiveUntil = TimeSpan.MinValue;
 
     /// <summary>Reports the present state.</summary>
     /// <returns>Whether another node should lead.</returns>
@@ -26,10 +26,10 @@ internal sealed class MuteLeaderDetector(TimeSpan timeout)
         _standstill.Observe(now, isWaiting: proposer.IsEstablished && questions.HasWorkForLearner(proposer.Committed, applied),
             hasMoved: learned != _learned);
         if (_behind.IsStalled(now) || _standstill.IsStalled(now))
-            _muteUntil = now + timeout;
+            _unresponsiveUntil = now + timeout;
         else if (learned != _learned || proposer.IsEstablished)
-            _muteUntil = TimeSpan.MinValue;
+            _unresponsiveUntil = TimeSpan.MinValue;
         _learned = learned;
-        return now < _muteUntil;
+        return now < _unresponsiveUntil;
     }
 }

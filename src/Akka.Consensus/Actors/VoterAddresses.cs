@@ -8,7 +8,7 @@ namespace Akka.Consensus.Actors;
 /// <c>Cluster.State</c> is updated independently: when an event arrives the state may still be old, and no further event follows. Not
 /// thread-safe.
 /// </summary>
-internal sealed class VoterPlaces(Func<Member, NodeId?> voter)
+internal sealed class VoterAddresses(Func<Member, NodeId?> voter)
 {
     private readonly Dictionary<UniqueAddress, NodeId> _voters = [];
     private readonly HashSet<UniqueAddress> _unreachable = [];

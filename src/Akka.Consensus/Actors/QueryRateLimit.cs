@@ -4,12 +4,12 @@ namespace Akka.Consensus.Actors;
 
 /// <summary>
 /// A rate limit for questions that anyone may ask: within each <see cref="Span"/> every asker is answered once, and at most
-/// <see cref="MostAskers"/> of them. Not thread-safe.
+/// <see cref="MaxAskers"/> of them. Not thread-safe.
 /// </summary>
-internal sealed class AskLimit
+internal sealed class QueryRateLimit
 {
     /// <summary>The maximum number of askers that are answered within <see cref="Span"/>.</summary>
-    public const int MostAskers = 64;
+    public const int MaxAskers = 64;
 
     /// <summary>The length of a period. Half of an operator command's retry interval.</summary>
     public static readonly TimeSpan Span = TimeSpan.FromMilliseconds(100);
@@ -18,7 +18,7 @@ internal sealed class AskLimit
     private TimeSpan? _since;
 
     /// <summary>Whether the last period has ended. If so, a new one begins now.</summary>
-    public bool BeginsAnew(TimeSpan now)
+    public bool TryStartPeriod(TimeSpan now)
     {
         if (_since is { } since && now - since < Span)
             return false;
@@ -28,5 +28,5 @@ internal sealed class AskLimit
     }
 
     /// <summary>Whether to answer this asker.</summary>
-    public bool Admits(IActorRef asker) => _askers.Count < MostAskers && _askers.Add(asker);
+    public bool Admits(IActorRef asker) => _askers.Count < MaxAskers && _askers.Add(asker);
 }

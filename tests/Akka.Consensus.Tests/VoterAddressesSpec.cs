@@ -6,13 +6,13 @@ using Xunit;
 namespace Akka.Consensus.Tests;
 
 /// <summary>The current and former addresses of voters, in whatever order they are reported.</summary>
-public sealed class VoterPlacesSpec
+public sealed class VoterAddressesSpec
 {
     private static readonly NodeId Voter = new("node-3");
     private static readonly UniqueAddress Former = Place(4053);
     private static readonly UniqueAddress Now = Place(4063);
 
-    private readonly VoterPlaces _places = new(_ => null);
+    private readonly VoterAddresses _places = new(_ => null);
 
     public static TheoryData<int> Orders => [.. Enumerable.Range(0, 6)];
 
@@ -20,7 +20,7 @@ public sealed class VoterPlacesSpec
     [MemberData(nameof(Orders))]
     public void A_voter_that_has_come_back_elsewhere_should_be_known_to_have(int order)
     {
-        Action<VoterPlaces>[] told = [p => p.Seen(Voter, Former), p => p.Seen(Voter, Now), p => p.Missed(Former)];
+        Action<VoterAddresses>[] told = [p => p.Seen(Voter, Former), p => p.Seen(Voter, Now), p => p.Missed(Former)];
         int[] rest = order % 3 == 0 ? [1, 2] : order % 3 == 1 ? [0, 2] : [0, 1];
 
         told[order % 3](_places);
