@@ -136,12 +136,13 @@ public sealed class ComparisonSpec
     {
         Measurement[] all =
         [
-            Speed(Backups, 1.0, 1000) with { Transactions = new("<script>", null, null) },
+            Speed(Backups, 1.0, 1000),
             Speed(Paxos, 3.0, 300) with { Failover = FailoverTimeline.Since([SuccessAt(true, 1, 2)], Lost, Observed) },
         ];
 
-        var page = ComparisonPage.Of(all, CellVerdicts.Of(all, Copies), Bands.Of(all, Copies),
-            new(Strategy.OfSlide, Copies, Observed, false));
+        var cells = CellVerdicts.Of(all, Copies).Select(c => c with { Figures = "<script>" }).ToList();
+
+        var page = ComparisonPage.Of(all, cells, Bands.Of(all, Copies), new(Strategy.OfSlide, Copies, Observed, false));
 
         Assert.Equal(3, page.Split("<svg").Length - 1);
         Assert.DoesNotContain("<script", page, StringComparison.OrdinalIgnoreCase);

@@ -14,13 +14,15 @@ public sealed class LockHandleSpec
     [Fact(DisplayName = "A handle should report Held, Suspended, Held and Lost as each happens, and then end the stream")]
     public async Task A_handle_should_tell_its_states()
     {
-        using var session = new SessionLease(new SessionId(1), Clock.Now + Hour, Clock.Now + TimeSpan.FromSeconds(2));
+        var suspendedFrom = Clock.Now + TimeSpan.FromSeconds(2);
+        using var session = new SessionLease(new SessionId(1), Clock.Now + Hour, suspendedFrom);
         var handle = Handles.Of(session);
         session.Add(handle);
         await using var states = handle.StatesAsync().GetAsyncEnumerator();
 
         // On a busy machine the handle may be suspended before the first state is read.
         var first = await NextAsync(states);
+        Assert.True(first == LockState.Held || Clock.Now >= suspendedFrom);
         Assert.Equal(LockState.Suspended, first == LockState.Held ? await NextAsync(states) : first);
         session.Extend(Clock.Now + Hour, Clock.Now + Hour);
         Assert.Equal(LockState.Held, await NextAsync(states));

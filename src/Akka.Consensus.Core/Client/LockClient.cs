@@ -63,6 +63,12 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     /// <summary>Whether there is no session and nothing is pending. Ticks are not needed until the next call.</summary>
     public bool IsIdle => _session is null && _operations.Count == 0 && _queries.Count == 0 && _dead.IsEmpty;
 
+    /// <summary>
+    /// Whether a request for this lock is undecided, or its release is unconfirmed. If not, a later request is never refused because of an
+    /// acquire that was given up in this session.
+    /// </summary>
+    public bool HasUnfinished(string name) => _operations.HasUnfinished(name);
+
     /// <summary>Acquires one lock, or several at once.</summary>
     /// <param name="now">The time on the client's monotonic clock.</param>
     /// <param name="operation">The caller's number for this operation; must be unique.</param>

@@ -42,6 +42,9 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     /// <summary>Whether this client has given up a lock as lost, and the group has not confirmed the loss.</summary>
     public bool HasUnconfirmedLosses => _active.Values.Any(o => o is { State: OperationState.Releasing, IsLost: true });
 
+    /// <inheritdoc cref="LockClient.HasUnfinished"/>
+    public bool HasUnfinished(string name) => _active.Values.Any(o => o.State != OperationState.Held && o.Name == name);
+
     /// <summary>Adds an operation.</summary>
     /// <returns>False if <see cref="ClientSettings.MaxOperations"/> is reached.</returns>
     public bool TryAdd(ClientOperation operation)

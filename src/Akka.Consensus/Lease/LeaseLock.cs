@@ -14,11 +14,7 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
 {
     private AcquireFailure? _lastFailure;
 
-    // A request that got no answer may still be granted, and is then released. The next request has the same owner, so it enters that
-    // grant again instead of being refused.
-    private LockOwner _owner = new();
-
-    // An owner belongs to one session. So the grant of an unanswered request is in the way if its session has ended for the client only.
+    // An earlier request got no answer. It may still be granted, and is then released; until then it is in the way of the next one.
     private bool _isUnanswered;
 
     /// <summary>Acquires the lock.</summary>
@@ -55,25 +51,18 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
     {
         while (true)
         {
-            var mayBlockItself = _isUnanswered;
+            var mayBlockItself = _isUnanswered && await client.HasUnfinishedAsync(name).WaitAsync(timeout).ConfigureAwait(false);
             _isUnanswered = true;
-            var answer = await client.AcquireAsync(new Acquire(name, Waits: false), new LockOptions { Owner = _owner }, timeout: null,
-                queued: null, timeout).ConfigureAwait(false);
-            if (answer.Handle is not null || _owner.HasLost)
-                _owner = new LockOwner();
+            var answer = await client.AcquireAsync(new Acquire(name, Waits: false), LockOptions.Default, timeout: null, queued: null,
+                timeout).ConfigureAwait(false);
             switch (answer)
             {
                 case { Handle: { State: not LockState.Lost } granted }:
-                    _isUnanswered = false;
+                    _isUnanswered = mayBlockItself;
                     return granted;
-                case { Failure.Reason: AcquireFailure.Denied }:
+                case { Failure.Reason: AcquireFailure.Denied } when !mayBlockItself:
                     _isUnanswered = false;
-                    if (!mayBlockItself)
-                        return null;
-
-                    // By then the client has asked again to close its earlier session.
-                    await Task.Delay(2 * client.Settings.Client.RetryInterval, timeout).ConfigureAwait(false);
-                    continue;
+                    return null;
                 case { Failure.Reason: AcquireFailure.Closed }:
                     throw new LeaseException($"'{name}' cannot be acquired: the client has been closed, or its ActorSystem has ended");
             }

@@ -79,6 +79,12 @@ internal sealed record QueryCall(Query Query, TimeSpan Timeout, TaskCompletionSo
 internal sealed record StatusCall(long Query, TimeSpan Timeout, TaskCompletionSource<IQueryAnswer?> Result)
     : QuestionCall(Query, Timeout, Result);
 
+/// <summary>Asks the client itself whether a request for a lock is unfinished: see <see cref="LockClient.HasUnfinished"/>.</summary>
+internal sealed record UnfinishedCall(string Name, TaskCompletionSource<bool> Result) : Call(Number: 0)
+{
+    public override void Fail(Exception failure) => Result.TrySetException(failure);
+}
+
 /// <summary>Closes the session.</summary>
 internal sealed record CloseCall(TaskCompletionSource Result) : Call(Number: 0)
 {

@@ -187,6 +187,9 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
                 _calls.Add(status);
                 _core.QueryStatus(now, status.Query, status.Timeout, _effects);
                 break;
+            case UnfinishedCall unfinished:
+                unfinished.Result.TrySetResult(_core.HasUnfinished(unfinished.Name));
+                break;
             case CloseCall close:
                 // Before the cluster can grant the locks to others: its confirmation may be lost on the way here.
                 _lease?.Abandon();

@@ -124,6 +124,14 @@ internal sealed class SessionClient
         return answer as StatusAnswer ?? throw new ConsensusUnavailableException($"no node answered {Within(limit)}");
     }
 
+    /// <inheritdoc cref="LockClient.HasUnfinished"/>
+    public Task<bool> HasUnfinishedAsync(string name)
+    {
+        var result = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _actor.Tell(new UnfinishedCall(name, result));
+        return _end.WaitUnlessTerminatedAsync(result.Task);
+    }
+
     /// <summary>Closes the client's session and waits for the cluster's confirmation, up to the limit.</summary>
     public async Task CloseAsync(TimeSpan limit)
     {

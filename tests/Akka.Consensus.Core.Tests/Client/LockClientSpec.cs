@@ -128,6 +128,21 @@ public sealed partial class LockClientSpec
     }
 
     [Fact]
+    public void A_cancelled_acquire_should_be_unfinished_until_its_release_is_confirmed()
+    {
+        Open();
+        Acquire(1);
+        _client.Cancel(_now, 1, _effects);
+        Assert.Equal((true, false), (_client.HasUnfinished("x"), _client.HasUnfinished("y")));
+
+        Receive(Answer(1, new Granted(new FencingToken(30))));
+        Assert.True(_client.HasUnfinished("x"));
+
+        Receive(Answer(Requests().Single(r => r.Body is Release).Sequence, new Released()));
+        Assert.False(_client.HasUnfinished("x"));
+    }
+
+    [Fact]
     public void A_wait_that_took_too_long_should_end_and_be_taken_back()
     {
         Open();

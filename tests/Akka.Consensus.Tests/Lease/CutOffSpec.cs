@@ -69,15 +69,17 @@ public sealed class CutOffSpec(OwnersCluster owners)
         var (kept, late) = (LeaseSpec.Lease(process, "kept too"), LeaseSpec.Lease(process, "asked twice"));
         Assert.True(await kept.Acquire());
 
-        // The requests arrive, but the responses do not. The first is granted, and the second re-enters that grant.
+        // The requests arrive, the answers do not: the first is granted, and so the second is refused.
         await owners.CutAsync(process, ThrottleTransportAdapter.Direction.Receive);
         var acquired = late.Acquire();
-        await UntilAsync(async () => (await owners.First.DescribeAsync(ConsensusLease.LockNamePrefix + "asked twice")).Holding > 1);
+
+        // These end after one and a half request timeouts, while the lease waits for the answer to its second request.
+        var locks = ReplicatedLocks.Get(process);
+        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.Get("first").TryAcquireAsync());
+        await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.ListAsync(timeout: TimeSpan.FromMilliseconds(500)));
         await owners.HealAsync(process);
 
         Assert.True(await acquired);
-        await UntilAsync(async () => (await owners.First.DescribeAsync(ConsensusLease.LockNamePrefix + "asked twice")).Holding == 1);
-        Assert.True(late.CheckLease());
     }
 
     private ActorSystem Process(string config = "") => owners.Cluster.Outsider(LeaseSpec.LeaseClass + config);
