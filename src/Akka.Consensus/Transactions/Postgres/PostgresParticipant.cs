@@ -59,7 +59,7 @@ public sealed class PostgresParticipant : ParticipantActor
     private readonly HashSet<string> _preparedHere = [];
     private readonly SemaphoreSlim _preparers = new(MaxPreparing);
     private readonly SemaphoreSlim _enders = new(MaxEnding);
-    private readonly CancellationTokenSource _incarnation = new();
+    private readonly CancellationTokenSource _stopping = new();
     private bool _hasBegun;
 
     /// <summary>Creates a participant. Use <see cref="Props"/> instead.</summary>
@@ -116,9 +116,9 @@ public sealed class PostgresParticipant : ParticipantActor
         var inDoubt = Role.Branches.Where(b => b is { IsInDoubt: true, IsReadOnly: false }).Select(b => b.Transaction.Id).ToHashSet();
         InBackground(() => UntilDoneAsync("begin", async () =>
         {
-            await _prepared.BeginIncarnationAsync(_incarnation.Token).ConfigureAwait(false);
-            return (ErrorText: await PreparedTransactions.FindMisconfigurationAsync(_database, _incarnation.Token).ConfigureAwait(false),
-                Found: await _prepared.ListAsync(_incarnation.Token).ConfigureAwait(false));
+            await _prepared.BeginIncarnationAsync(_stopping.Token).ConfigureAwait(false);
+            return (ErrorText: await PreparedTransactions.FindMisconfigurationAsync(_database, _stopping.Token).ConfigureAwait(false),
+                Found: await _prepared.ListAsync(_stopping.Token).ConfigureAwait(false));
         }), begun =>
         {
             if (begun.ErrorText is { } complaint)
@@ -189,7 +189,7 @@ public sealed class PostgresParticipant : ParticipantActor
         // Statements in progress may still take effect. The next incarnation finds what they leave behind.
         foreach (var abort in _preparing.Values)
             _ = abort.CancelAsync();
-        _ = _incarnation.CancelAsync();
+        _ = _stopping.CancelAsync();
         base.PostStop();
     }
 
@@ -280,11 +280,11 @@ public sealed class PostgresParticipant : ParticipantActor
         var tries = 0;
         InBackground(() => UntilDoneAsync($"{(decision == Decision.Commit ? "commit" : "roll back")} '{name}'", async () =>
         {
-            await _enders.WaitAsync(_incarnation.Token).ConfigureAwait(false);
+            await _enders.WaitAsync(_stopping.Token).ConfigureAwait(false);
             try
             {
                 tries++;
-                return await _prepared.EndAsync(name, decision, _incarnation.Token).ConfigureAwait(false);
+                return await _prepared.EndAsync(name, decision, _stopping.Token).ConfigureAwait(false);
             }
             finally
             {
@@ -300,7 +300,7 @@ public sealed class PostgresParticipant : ParticipantActor
     }
 
     private void Sweep() =>
-        InBackground(() => UntilDoneAsync("look at its prepared transactions", () => _prepared.ListAsync(_incarnation.Token)), Sweep);
+        InBackground(() => UntilDoneAsync("look at its prepared transactions", () => _prepared.ListAsync(_stopping.Token)), Sweep);
 
     /// <summary>Rolls back transactions that an earlier incarnation prepared without a vote: the journal does not know them.</summary>
     private void Sweep(IReadOnlyList<string> found)
@@ -324,12 +324,12 @@ public sealed class PostgresParticipant : ParticipantActor
             {
                 return await action().ConfigureAwait(false);
             }
-            catch (Exception away) when (!_incarnation.IsCancellationRequested)
+            catch (Exception away) when (!_stopping.IsCancellationRequested)
             {
                 _log.Warning("{0} could not {1}, and tries again in {2} s: {3}", PersistenceId, what, wait.TotalSeconds, away.Message);
             }
 
-            await Task.Delay(wait, _incarnation.Token).ConfigureAwait(false);
+            await Task.Delay(wait, _stopping.Token).ConfigureAwait(false);
         }
     }
 

@@ -156,9 +156,9 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
         {
             var last = await ScalarAsync(connection, ReadIncarnation, cancellation).ConfigureAwait(false) as long? ?? 0;
             var counted = await ScalarAsync(connection, $"""
-                INSERT INTO akka_consensus_participant AS p (participant, incarnation) VALUES ('{_self}', {last + 1})
-                ON CONFLICT (participant) DO UPDATE SET incarnation = {last + 1} WHERE p.incarnation = {last}
-                RETURNING incarnation, set_config('synchronous_commit', 'on', true)
+                INSERT INTO akka_consensus_participant AS p (participant, life) VALUES ('{_self}', {last + 1})
+                ON CONFLICT (participant) DO UPDATE SET life = {last + 1} WHERE p.life = {last}
+                RETURNING life, set_config('synchronous_commit', 'on', true)
                 """, cancellation).ConfigureAwait(false);
             if (counted is long incarnation)
                 return incarnation;
