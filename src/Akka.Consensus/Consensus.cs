@@ -38,8 +38,8 @@ public sealed class Consensus : IExtension
             Show(system);
         }
 
-        var board = ActiveTransactions.Get(system);
-        Transactions = system.SystemActorOf(Props.Create(() => new TransactionsActor(board, Peers)), TransactionsActor.Name);
+        var active = ActiveTransactions.Get(system);
+        Transactions = system.SystemActorOf(Props.Create(() => new TransactionsActor(active, Peers)), TransactionsActor.Name);
         var guardian = system.SystemActorOf(Props.Create(() => new Guardian(this, isVoter)), "consensus");
         IActorRef[] watched = [guardian, Transactions];
         system.SystemActorOf(Props.Create(() => new Watchdog(this, isVoter, watched)), "consensus-watchdog");

@@ -20,7 +20,7 @@ internal sealed class ActiveTransactions : IExtension
 
     private sealed record Entry(TransactionId Id, CommitProtocol Protocol, string State, TimeSpan Since, string Awaited);
 
-    /// <summary>Gets the board of an ActorSystem.</summary>
+    /// <summary>Gets the instance of an ActorSystem.</summary>
     public static ActiveTransactions Get(ActorSystem system) => system.WithExtension<ActiveTransactions, Provider>();
 
     /// <summary>

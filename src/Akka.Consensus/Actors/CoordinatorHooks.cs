@@ -4,11 +4,11 @@ using Akka.Consensus.Core.AtomicCommit;
 namespace Akka.Consensus.Actors;
 
 /// <summary>The hooks of a coordinator: periodically records its active transactions.</summary>
-internal sealed class CoordinatorHooks(CoordinatorRole coordinator, NodeId self, ActiveTransactions board) : RoleHooks
+internal sealed class CoordinatorHooks(CoordinatorRole coordinator, NodeId self, ActiveTransactions active) : RoleHooks
 {
     private readonly string _name = $"coordinator {self}";
 
-    public override void Ticked(TimeSpan now) => board.Update(_name, coordinator.Active);
+    public override void Ticked(TimeSpan now) => active.Update(_name, coordinator.Active);
 
-    public override void Stopped() => board.Forget(_name);
+    public override void Stopped() => active.Forget(_name);
 }

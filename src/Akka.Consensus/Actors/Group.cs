@@ -45,8 +45,8 @@ internal sealed class Group : UntypedActor
             () => new SinglePaxos.Proposer(self, quorum, SinglePaxos.RegisterLimits.Standard, (ulong)Random.Shared.NextInt64()));
         Supervise(Role.RegisterLearner, () => new SinglePaxos.Learner(self, SinglePaxos.RegisterLimits.Standard));
         Supervise(Role.CommitAcceptor, () => new AcceptorRole(self, settings.Commit));
-        var board = ActiveTransactions.Get(Context.System);
-        Supervise(Role.Coordinator, _ => NewCoordinator(self, quorum, settings.Commit, board));
+        var active = ActiveTransactions.Get(Context.System);
+        Supervise(Role.Coordinator, _ => NewCoordinator(self, quorum, settings.Commit, active));
         OpenGateway();
     }
 
@@ -68,11 +68,11 @@ internal sealed class Group : UntypedActor
         return new RoleIncarnation(administered, new LeaderHooks(role, _consensus, _router, log));
     }
 
-    private static RoleIncarnation NewCoordinator(NodeId self, Quorum quorum, CommitSettings settings, ActiveTransactions board)
+    private static RoleIncarnation NewCoordinator(NodeId self, Quorum quorum, CommitSettings settings, ActiveTransactions active)
     {
         var coordinator = new CoordinatorRole(self, quorum.Members, settings, new CoordinatorState(self, settings),
             (ulong)Random.Shared.NextInt64());
-        return new RoleIncarnation(coordinator, new CoordinatorHooks(coordinator, self, board));
+        return new RoleIncarnation(coordinator, new CoordinatorHooks(coordinator, self, active));
     }
 
     protected override void OnReceive(object message)

@@ -16,15 +16,15 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
     // Only operators send these queries, so there are few.
     private const int MaxTunnels = 256;
 
-    private readonly ActiveTransactions _board;
+    private readonly ActiveTransactions _active;
     private readonly Peers _peers;
     private readonly QueryRateLimit _limit = new();
     private IReadOnlyList<TransactionStatus>? _list;
     private readonly Tunnels _tunnels = new(Context, MaxTunnels, (packet, _) => packet.Message is TransactionList);
 
-    public TransactionsActor(ActiveTransactions board, Peers peers)
+    public TransactionsActor(ActiveTransactions active, Peers peers)
     {
-        _board = board;
+        _active = active;
         _peers = peers;
     }
 
@@ -48,7 +48,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
         if (!_limit.Admits(Sender))
             return;
         var self = ((ExtendedActorSystem)Context.System).Provider.DefaultAddress;
-        _list ??= Pieces.Of(_board.List().OrderByDescending(t => t.Age), t => t.Size, maxItems: ActiveTransactions.MaxItems)
+        _list ??= Pieces.Of(_active.List().OrderByDescending(t => t.Age), t => t.Size, maxItems: ActiveTransactions.MaxItems)
             .FirstOrDefault()
             ?? [];
         Sender.Tell(new Packet(packet.From, new TransactionList(self.ToString(), _list)));

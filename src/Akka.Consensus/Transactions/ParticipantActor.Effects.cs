@@ -35,7 +35,7 @@ public abstract partial class ParticipantActor
         else if (Timers.IsTimerActive(Tick.Instance))
         {
             Timers.Cancel(Tick.Instance);
-            _wiring.Board.Forget(_wiring.Name);
+            _wiring.Active.Forget(_wiring.Name);
         }
     }
 

@@ -157,7 +157,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
                 break;
             case Tick:
                 Role.Tick(Clock.Now, _effects);
-                _wiring.Board.Update(_wiring.Name, Role.Branches);
+                _wiring.Active.Update(_wiring.Name, Role.Branches);
                 break;
             case SaveSnapshotSuccess saved:
                 _snapshots.Saved(saved.Metadata);
@@ -223,7 +223,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     /// <inheritdoc/>
     protected override void PostStop()
     {
-        _wiring.Board.Forget(_wiring.Name);
+        _wiring.Active.Forget(_wiring.Name);
         base.PostStop();
     }
 

@@ -19,7 +19,7 @@ internal sealed class ParticipantWiring
     {
         _system = (ExtendedActorSystem)context.System;
         _consensus = Consensus.Get(_system);
-        Board = ActiveTransactions.Get(_system);
+        Active = ActiveTransactions.Get(_system);
         Name = NameOf(_system, context.Self);
         _self = ParticipantSupervision.IsSupervised(context.Self) ? context.Parent : context.Self;
     }
@@ -31,7 +31,7 @@ internal sealed class ParticipantWiring
     public ConsensusSettings Settings => _consensus.Settings;
 
     /// <summary>The list of this process's transactions, for display.</summary>
-    public ActiveTransactions Board { get; }
+    public ActiveTransactions Active { get; }
 
     /// <summary>The name by which others address an actor.</summary>
     public static string NameOf(ExtendedActorSystem system, IActorRef actor) =>

@@ -12,7 +12,7 @@ internal sealed class OthersVoteAfterAmnesia : LogCores
     public override Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>
         new Wrong(self, settings, NewAcceptorState(self, quorum, incarnation));
 
-    private sealed class Wrong(NodeId self, GroupSettings settings, AcceptorState memory) : Acceptor(self, settings, memory)
+    private sealed class Wrong(NodeId self, GroupSettings settings, AcceptorState state) : Acceptor(self, settings, state)
     {
         protected override bool MayOthersVote => true;
     }

@@ -24,8 +24,8 @@ internal sealed class ParticipantsAskedAtOnce : TransactionCores
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
         new WrongRole(self, plan, NewState(self, plan.Settings), seed);
 
-    private sealed class WrongRole(NodeId self, TransactionsPlan plan, CoordinatorState memory, ulong seed)
-        : CoordinatorRole(self, plan.NodeIds, plan.Settings, memory, seed)
+    private sealed class WrongRole(NodeId self, TransactionsPlan plan, CoordinatorState state, ulong seed)
+        : CoordinatorRole(self, plan.NodeIds, plan.Settings, state, seed)
     {
         private readonly NodeId _self = self;
         private readonly CommitSettings _settings = plan.Settings;
@@ -67,8 +67,8 @@ internal sealed class InventedTransactionsAccepted : TransactionCores
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
         new Wrong(self, plan, NewState(self, plan.Settings), seed);
 
-    private sealed class Wrong(NodeId self, TransactionsPlan plan, CoordinatorState memory, ulong seed)
-        : CoordinatorRole(self, plan.NodeIds, plan.Settings, memory, seed)
+    private sealed class Wrong(NodeId self, TransactionsPlan plan, CoordinatorState state, ulong seed)
+        : CoordinatorRole(self, plan.NodeIds, plan.Settings, state, seed)
     {
         protected override bool MayExist(Transaction transaction) => true;
     }
@@ -78,8 +78,8 @@ internal sealed class InventedTransactionsAccepted : TransactionCores
 internal sealed class VotesClearedByAnybody : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
-        CoordinatorState memory) =>
-        transaction.Protocol == CommitProtocol.PaxosCommit ? new Wrong(self, transaction, settings, memory.NextBallot) : null;
+        CoordinatorState state) =>
+        transaction.Protocol == CommitProtocol.PaxosCommit ? new Wrong(self, transaction, settings, state.NextBallot) : null;
 
     private sealed class Wrong(NodeId self, Transaction transaction, CommitSettings settings, Func<Ballot, Effects, Ballot> nextBallot)
         : Paxos.Coordinator(self, transaction, settings, nextBallot, _ => TimeSpan.Zero)
@@ -92,8 +92,8 @@ internal sealed class VotesClearedByAnybody : WrongCoordinators
 internal sealed class AcknowledgementAnswered : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
-        CoordinatorState memory) =>
-        transaction.Protocol == CommitProtocol.PaxosCommit ? new Wrong(self, transaction, settings, memory.NextBallot) : null;
+        CoordinatorState state) =>
+        transaction.Protocol == CommitProtocol.PaxosCommit ? new Wrong(self, transaction, settings, state.NextBallot) : null;
 
     private sealed class Wrong(NodeId self, Transaction transaction, CommitSettings settings, Func<Ballot, Effects, Ballot> nextBallot)
         : Paxos.Coordinator(self, transaction, settings, nextBallot, _ => TimeSpan.Zero)

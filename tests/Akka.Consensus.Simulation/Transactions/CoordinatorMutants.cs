@@ -13,17 +13,17 @@ internal abstract class WrongCoordinators : TransactionCores
         new Wrong(this, self, plan, NewState(self, plan.Settings), seed);
 
     /// <summary>The faulty coordinator for a transaction; null to use the correct one.</summary>
-    protected abstract Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings, CoordinatorState memory);
+    protected abstract Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings, CoordinatorState state);
 
-    private sealed class Wrong(WrongCoordinators cores, NodeId self, TransactionsPlan plan, CoordinatorState memory, ulong seed)
-        : CoordinatorRole(self, plan.NodeIds, plan.Settings, memory, seed)
+    private sealed class Wrong(WrongCoordinators cores, NodeId self, TransactionsPlan plan, CoordinatorState state, ulong seed)
+        : CoordinatorRole(self, plan.NodeIds, plan.Settings, state, seed)
     {
         private readonly NodeId _self = self;
         private readonly CommitSettings _settings = plan.Settings;
-        private readonly CoordinatorState _memory = memory;
+        private readonly CoordinatorState _state = state;
 
         protected override Coordinator NewCoordinator(Transaction transaction) =>
-            cores.NewCoordinator(_self, transaction, _settings, _memory) ?? base.NewCoordinator(transaction);
+            cores.NewCoordinator(_self, transaction, _settings, _state) ?? base.NewCoordinator(transaction);
     }
 }
 
@@ -31,11 +31,11 @@ internal abstract class WrongCoordinators : TransactionCores
 internal sealed class ToldBeforeLogged : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
-        CoordinatorState memory) =>
-        transaction.Protocol == CommitProtocol.TwoPhase ? new Wrong(transaction, settings, memory) : null;
+        CoordinatorState state) =>
+        transaction.Protocol == CommitProtocol.TwoPhase ? new Wrong(transaction, settings, state) : null;
 
-    private sealed class Wrong(Transaction transaction, CommitSettings settings, CoordinatorState memory)
-        : Two.Coordinator(transaction, settings, memory)
+    private sealed class Wrong(Transaction transaction, CommitSettings settings, CoordinatorState state)
+        : Two.Coordinator(transaction, settings, state)
     {
         protected override void SendDecision(IEnumerable<string> participants, Effects effects)
         {
@@ -51,11 +51,11 @@ internal sealed class ToldBeforeLogged : WrongCoordinators
 internal sealed class OneVoteTooFew : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
-        CoordinatorState memory) =>
-        transaction.Protocol == CommitProtocol.TwoPhase ? new Wrong(transaction, settings, memory) : null;
+        CoordinatorState state) =>
+        transaction.Protocol == CommitProtocol.TwoPhase ? new Wrong(transaction, settings, state) : null;
 
-    private sealed class Wrong(Transaction transaction, CommitSettings settings, CoordinatorState memory)
-        : Two.Coordinator(transaction, settings, memory)
+    private sealed class Wrong(Transaction transaction, CommitSettings settings, CoordinatorState state)
+        : Two.Coordinator(transaction, settings, state)
     {
         protected override bool MayCommit(IReadOnlyCollection<string> unvoted) => unvoted.Count <= 1;
     }
@@ -65,11 +65,11 @@ internal sealed class OneVoteTooFew : WrongCoordinators
 internal sealed class PresumesWhileUndecided : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
-        CoordinatorState memory) =>
-        transaction.Protocol == CommitProtocol.TwoPhase ? new Wrong(transaction, settings, memory) : null;
+        CoordinatorState state) =>
+        transaction.Protocol == CommitProtocol.TwoPhase ? new Wrong(transaction, settings, state) : null;
 
-    private sealed class Wrong(Transaction transaction, CommitSettings settings, CoordinatorState memory)
-        : Two.Coordinator(transaction, settings, memory)
+    private sealed class Wrong(Transaction transaction, CommitSettings settings, CoordinatorState state)
+        : Two.Coordinator(transaction, settings, state)
     {
         protected override void SendUndecided(RoleAddress to, Effects effects) =>
             effects.Send(to, new Decide(Transaction, Core.AtomicCommit.Decision.Abort));
@@ -82,11 +82,11 @@ internal sealed class ForgetsTooEarly : WrongCoordinators
     public override CoordinatorState NewState(NodeId self, CommitSettings settings) => new(self, settings with { MaxOutcomes = 0 });
 
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
-        CoordinatorState memory) =>
-        transaction.Protocol == CommitProtocol.TwoPhase ? new Wrong(transaction, settings, memory) : null;
+        CoordinatorState state) =>
+        transaction.Protocol == CommitProtocol.TwoPhase ? new Wrong(transaction, settings, state) : null;
 
-    private sealed class Wrong(Transaction transaction, CommitSettings settings, CoordinatorState memory)
-        : Two.Coordinator(transaction, settings, memory)
+    private sealed class Wrong(Transaction transaction, CommitSettings settings, CoordinatorState state)
+        : Two.Coordinator(transaction, settings, state)
     {
         public override bool IsOver => Decision is not null;
     }
@@ -96,8 +96,8 @@ internal sealed class ForgetsTooEarly : WrongCoordinators
 internal sealed class MissingAcceptorCounted : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
-        CoordinatorState memory) =>
-        transaction.Protocol == CommitProtocol.PaxosCommit ? new Wrong(self, transaction, settings, memory.NextBallot) : null;
+        CoordinatorState state) =>
+        transaction.Protocol == CommitProtocol.PaxosCommit ? new Wrong(self, transaction, settings, state.NextBallot) : null;
 
     private sealed class Wrong(NodeId self, Transaction transaction, CommitSettings settings, Func<Ballot, Effects, Ballot> nextBallot)
         : Paxos.Coordinator(self, transaction, settings, nextBallot, _ => TimeSpan.Zero)
@@ -110,8 +110,8 @@ internal sealed class MissingAcceptorCounted : WrongCoordinators
 internal sealed class MissingVoteCounted : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
-        CoordinatorState memory) =>
-        transaction.Protocol == CommitProtocol.PaxosCommit ? new Wrong(self, transaction, settings, memory.NextBallot) : null;
+        CoordinatorState state) =>
+        transaction.Protocol == CommitProtocol.PaxosCommit ? new Wrong(self, transaction, settings, state.NextBallot) : null;
 
     private sealed class Wrong(NodeId self, Transaction transaction, CommitSettings settings, Func<Ballot, Effects, Ballot> nextBallot)
         : Paxos.Coordinator(self, transaction, settings, nextBallot, _ => TimeSpan.Zero)

@@ -67,8 +67,8 @@ internal sealed class OneForgetfulParticipantIsEnough : TransactionCores
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
         new WrongRole(self, plan, NewState(self, plan.Settings), seed);
 
-    private sealed class WrongRole(NodeId self, TransactionsPlan plan, CoordinatorState memory, ulong seed)
-        : CoordinatorRole(self, plan.NodeIds, plan.Settings, memory, seed)
+    private sealed class WrongRole(NodeId self, TransactionsPlan plan, CoordinatorState state, ulong seed)
+        : CoordinatorRole(self, plan.NodeIds, plan.Settings, state, seed)
     {
         private readonly NodeId _self = self;
         private readonly CommitSettings _settings = plan.Settings;
@@ -88,11 +88,11 @@ internal sealed class OneForgetfulParticipantIsEnough : TransactionCores
 internal sealed class ForgetToldBeforeStored : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
-        CoordinatorState memory) =>
-        new Wrong(transaction, settings, memory);
+        CoordinatorState state) =>
+        new Wrong(transaction, settings, state);
 
-    private sealed class Wrong(Transaction transaction, CommitSettings settings, CoordinatorState memory)
-        : Three.Coordinator(transaction, settings, memory)
+    private sealed class Wrong(Transaction transaction, CommitSettings settings, CoordinatorState state)
+        : Three.Coordinator(transaction, settings, state)
     {
         public override void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
         {
@@ -134,8 +134,8 @@ internal sealed class CountsWhatIsDecided : TransactionCores
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
         new Wrong(self, plan, NewState(self, plan.Settings), seed);
 
-    private sealed class Wrong(NodeId self, TransactionsPlan plan, CoordinatorState memory, ulong seed)
-        : CoordinatorRole(self, plan.NodeIds, plan.Settings, memory, seed)
+    private sealed class Wrong(NodeId self, TransactionsPlan plan, CoordinatorState state, ulong seed)
+        : CoordinatorRole(self, plan.NodeIds, plan.Settings, state, seed)
     {
         protected override int Load => Active.Count;
     }
@@ -147,8 +147,8 @@ internal sealed class NoSlotForLeftovers : TransactionCores
     public override CoordinatorRole NewCoordinators(NodeId self, TransactionsPlan plan, ulong seed) =>
         new Wrong(self, plan, NewState(self, plan.Settings), seed);
 
-    private sealed class Wrong(NodeId self, TransactionsPlan plan, CoordinatorState memory, ulong seed)
-        : CoordinatorRole(self, plan.NodeIds, plan.Settings, memory, seed)
+    private sealed class Wrong(NodeId self, TransactionsPlan plan, CoordinatorState state, ulong seed)
+        : CoordinatorRole(self, plan.NodeIds, plan.Settings, state, seed)
     {
         private readonly int _maxActive = plan.Settings.MaxActive;
 
@@ -180,8 +180,8 @@ internal sealed class CountsWhatIsDone : TransactionCores
 internal sealed class AbortWaitsForAll : WrongCoordinators
 {
     protected override Coordinator? NewCoordinator(NodeId self, Transaction transaction, CommitSettings settings,
-        CoordinatorState memory) =>
-        transaction.Protocol == CommitProtocol.PaxosCommit ? new Wrong(self, transaction, settings, memory.NextBallot) : null;
+        CoordinatorState state) =>
+        transaction.Protocol == CommitProtocol.PaxosCommit ? new Wrong(self, transaction, settings, state.NextBallot) : null;
 
     private sealed class Wrong(NodeId self, Transaction transaction, CommitSettings settings, Func<Ballot, Effects, Ballot> nextBallot)
         : Paxos.Coordinator(self, transaction, settings, nextBallot, _ => TimeSpan.Zero)
