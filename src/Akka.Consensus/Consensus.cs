@@ -107,17 +107,8 @@ public sealed class Consensus : IExtension
 
     private void CheckVoter(Cluster.Cluster cluster)
     {
-        var node = Settings.NodeId;
-        if (node.Value.Length == 0)
-            throw new ConsensusConfigurationException($"a node with the cluster role '{Settings.Role}' votes: set akka.consensus.node-id");
-        if (!Settings.Members.Contains(node) && !Settings.Join)
-        {
-            throw new ConsensusConfigurationException(
-                $"'{node}' is not one of akka.consensus.members ({string.Join(", ", Settings.Members)}): correct node-id or members, "
-                + "or set akka.consensus.join = on (node --join) to add this node to a running group");
-        }
-
-        RequireRole(cluster, ConsensusSettings.RoleOf(node));
+        Settings.CheckVoter();
+        RequireRole(cluster, ConsensusSettings.RoleOf(Settings.NodeId));
         if (Settings.Join)
             RequireRole(cluster, ConsensusSettings.RoleOfGroup(Settings.Group));
     }

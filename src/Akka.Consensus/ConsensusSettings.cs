@@ -213,6 +213,20 @@ public sealed class ConsensusSettings
         return settings;
     }
 
+    /// <summary>Checks what only a voter needs: an id that is a founder's, unless the node joins.</summary>
+    /// <exception cref="ConsensusConfigurationException">The node cannot vote with these settings.</exception>
+    internal void CheckVoter()
+    {
+        if (NodeId.Value.Length == 0)
+            throw new ConsensusConfigurationException($"a node with the cluster role '{Role}' votes: set akka.consensus.node-id");
+        if (!Members.Contains(NodeId) && !Join)
+        {
+            throw new ConsensusConfigurationException(
+                $"'{NodeId}' is not one of akka.consensus.members ({string.Join(", ", Members)}): correct node-id or members, "
+                + "or set akka.consensus.join = on (node --join) to add this node to a running group");
+        }
+    }
+
     private void Check()
     {
         if (Members.Append(NodeId).FirstOrDefault(m => m.Value.Length > 0 && !m.IsSound) is { Value: { } id })

@@ -76,7 +76,7 @@ public sealed class FilesSpec : IDisposable
     {
         var (data, target) = LinkTo(name);
 
-        var refused = await Tool.RunAsync(["node", "--id", "node-1", "--data", data]);
+        var refused = await Tool.RunAsync(["node", "--id", "node-1", "--data", data, "--config", ConfigWithFreePort()]);
 
         AssertRefused(refused, name, target);
     }
@@ -146,9 +146,8 @@ public sealed class FilesSpec : IDisposable
         var (made, open) = (Path.Combine(_folder, "made"), Path.Combine(_folder, "open"));
         Directory.CreateDirectory(open);
         File.SetUnixFileMode(open, ForAllToRead);
-        var (secret, plain) = (Path.Combine(_folder, "secret.conf"), Path.Combine(_folder, "plain.conf"));
+        var (secret, plain) = (Path.Combine(_folder, "secret.conf"), ConfigWithFreePort());
         await File.WriteAllTextAsync(secret, "akka.remote.dot-netty.tcp.ssl.certificate.password = x");
-        await File.WriteAllTextAsync(plain, $"akka.remote.dot-netty.tcp.port = {FreePorts.Take(1)}");
         File.SetUnixFileMode(secret, OwnerFile | UnixFileMode.GroupRead);
         File.SetUnixFileMode(plain, OwnerFile | UnixFileMode.GroupRead);
 
@@ -171,6 +170,13 @@ public sealed class FilesSpec : IDisposable
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    private string ConfigWithFreePort()
+    {
+        var file = Path.Combine(_folder, "port.conf");
+        File.WriteAllText(file, $"akka.remote.dot-netty.tcp.port = {FreePorts.Take(1)}");
+        return file;
+    }
 
     private (string Data, string Target) LinkTo(string name)
     {

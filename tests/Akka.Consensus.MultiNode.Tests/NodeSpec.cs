@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using Akka.Consensus.Cli;
 using Akka.Consensus.Serialization;
 using Xunit;
@@ -38,7 +37,7 @@ public sealed class NodeSpec(HealedCluster healed)
         await cluster.GrantAsync("x");
     }
 
-    [Theory(DisplayName = "An error in a configuration file should be reported with the name of its key")]
+    [Theory(DisplayName = "An error in a configuration file should be reported with the name of its key, before the node starts")]
     [InlineData("akka.consensus.election-time = 2s", "election-time")]
     [InlineData("akka.consensus.members = [a, b, c]", "members")]
     [InlineData("akka.remote.dot-netty.tcp.hostname = 0.0.0.0", "akka.consensus.allow-plaintext = on")]
@@ -51,6 +50,7 @@ public sealed class NodeSpec(HealedCluster healed)
         var refused = await Tool.RunAsync(["node", "--id", "node-1", "--data", Path.Combine(folder, "data"), "--config", file]);
 
         AssertRefused(refused, word);
+        Assert.False(Directory.Exists(Path.Combine(folder, "data")), "the node had begun to start");
         Directory.Delete(folder, recursive: true);
     }
 
@@ -78,16 +78,19 @@ public sealed class NodeSpec(HealedCluster healed)
     public async Task Nodes_that_take_long_should_be_waited_for()
     {
         var folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
-        using var up = Tool.Start(["up", "--nodes", "1", "--data", folder, "--base-port", $"{FreePorts.Take(1)}"]);
-        var node = int.Parse((await SaidAsync(up, "log in")).Split(", process ")[1].Split(',')[0], CultureInfo.InvariantCulture);
+        var (cluster, aside) = (new LocalCluster(Path.Combine(folder, "up"), 2, FreePorts.Take(2)), Path.Combine(folder, "aside"));
+        cluster.Write();
+        Directory.Move(cluster.Nodes[1].Folder, aside); // up does not start this founder, so nobody can lead yet
+        await using (var up = LoggedProcess.Start(Tool.Executable, "up", "--data", cluster.Folder, $"--base-port={cluster.Nodes[0].Port}"))
+        {
+            await up.SaidAsync("still waiting");
+            await using var late = LoggedProcess.StartNode("node-2", aside);
+            await up.SaidAsync("ready");
 
-        Tool.Signal(node, "STOP");
-        await SaidAsync(up, "still waiting");
-        Tool.Signal(node, "CONT");
-        await SaidAsync(up, "ready");
+            up.Signal("TERM");
+            Assert.Equal(0, await up.EndAsync());
+        }
 
-        Tool.Signal(up.Id, "TERM");
-        Assert.Equal(0, (await Tool.EndAsync(up)).ExitCode);
         Directory.Delete(folder, recursive: true);
     }
 
@@ -113,18 +116,6 @@ public sealed class NodeSpec(HealedCluster healed)
             await cluster.GrantAsync("two");
             cluster.Restart(node);
         }
-    }
-
-    private static async Task<string> SaidAsync(Process process, string word)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while (await process.StandardOutput.ReadLineAsync(patience.Token) is { } line)
-        {
-            if (line.Contains(word, StringComparison.Ordinal))
-                return line;
-        }
-
-        throw new InvalidOperationException($"'{word}' was never said");
     }
 
     private static void AssertRefused(Ended ended, string word)

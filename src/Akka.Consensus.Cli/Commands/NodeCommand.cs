@@ -23,6 +23,8 @@ internal static class NodeCommand
     /// <param name="started">Starts further actors in the node.</param>
     public static async Task<int> RunAsync(NodeSettings settings, Action<ActorSystem>? started = null)
     {
+        // Before the folder and the port are taken, whose errors would hide this one.
+        ConsensusSettings.Create(settings.Config.WithFallback(Consensus.DefaultConfig())).CheckVoter();
         using var interruption = new Interruption();
         using var pid = PidFile.Claim(settings.Id, settings.Folder);
         Permissions.Check(settings.Folder, settings.Files);
