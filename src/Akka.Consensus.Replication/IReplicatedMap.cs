@@ -9,7 +9,8 @@ namespace Akka.Consensus.Replication;
 /// </summary>
 /// <remarks>
 /// Keys have 1 to 512 characters of valid UTF-16, values up to 16 KiB. Anything else is an <see cref="ArgumentException"/>. Each value has
-/// a version: 0 if the key was never written, and a higher one after each write.
+/// a version: 0 if the key was never written, and a higher one after each write. Once the ActorSystem has terminated, calls end with an
+/// <see cref="ObjectDisposedException"/>; a write that was under way may have happened.
 /// </remarks>
 public interface IReplicatedMap
 {

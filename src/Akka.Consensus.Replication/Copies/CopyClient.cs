@@ -14,8 +14,11 @@ internal sealed class CopyClient(CopyPlaces places, TimeSpan retryInterval)
 
     /// <summary>Asks a copy once.</summary>
     /// <returns>Its answer; null if there is none in time.</returns>
+    /// <exception cref="ObjectDisposedException">The ActorSystem has terminated. The copy may have received the question.</exception>
     public async Task<MapMessage?> AskAsync(string node, MapMessage question, TimeSpan limit, CancellationToken cancellationToken)
     {
+        places.Termination.ThrowIfTerminated();
+
         // The time may have run out since the caller last looked.
         if (limit <= TimeSpan.Zero)
             return null;
@@ -27,8 +30,8 @@ internal sealed class CopyClient(CopyPlaces places, TimeSpan retryInterval)
 
         try
         {
-            return await copy.Ask<MapMessage>(places.For(node, question), limit == TimeSpan.MaxValue ? null : limit, cancellationToken)
-                .ConfigureAwait(false);
+            var answer = copy.Ask<MapMessage>(places.For(node, question), limit == TimeSpan.MaxValue ? null : limit, cancellationToken);
+            return await places.Termination.WaitUnlessTerminatedAsync(answer).ConfigureAwait(false);
         }
         catch (AskTimeoutException)
         {
@@ -41,6 +44,7 @@ internal sealed class CopyClient(CopyPlaces places, TimeSpan retryInterval)
     public async Task<IReadOnlyList<(string Node, MapMessage? Answer)>> AskAllAsync(MapMessage question, TimeSpan limit,
         CancellationToken cancellationToken)
     {
+        places.Termination.ThrowIfTerminated();
         var nodes = places.Nodes;
         var answers = await Task.WhenAll(nodes.Select(n => AskAsync(n, question, limit, cancellationToken))).ConfigureAwait(false);
         return [.. nodes.Zip(answers)];
@@ -57,6 +61,7 @@ internal sealed class CopyClient(CopyPlaces places, TimeSpan retryInterval)
         var begun = Clock.Now;
         for (var i = 0; Clock.Now - begun < limit; i++)
         {
+            places.Termination.ThrowIfTerminated();
             var nodes = places.Nodes;
             if (!nodes.IsEmpty)
             {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Replication.Wire;
 
@@ -15,6 +16,9 @@ internal sealed class CopyPlaces(ExtendedActorSystem system, Consensus consensus
     /// The ids of the nodes that have a copy, in order. A member that has no configured voters learns them from the cluster.
     /// </summary>
     public ImmutableArray<string> Nodes => [.. consensus.Peers.Founders.Select(m => m.Value)];
+
+    /// <summary>The end of this process's ActorSystem. After it no copy can be reached.</summary>
+    public SystemTermination Termination { get; } = new(system.WhenTerminated);
 
     /// <summary>The copy of a node; null if nobody knows where the node is.</summary>
     public IActorRef? Find(string node)

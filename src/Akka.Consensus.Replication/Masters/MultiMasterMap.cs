@@ -40,6 +40,7 @@ internal sealed class MultiMasterMap(MapSettings settings, ConsensusSettings con
     /// </summary>
     protected override async Task<MapResult> WriteAsync(MapCommand command, TimeSpan limit, CancellationToken cancellationToken)
     {
+        places.Termination.ThrowIfTerminated();
         var nodes = places.Nodes.Where(n => places.Find(n) is not null).ToList();
         if (nodes.Count == 0)
             throw new ConsensusUnavailableException($"nobody knows yet where a copy of '{Name}' is");

@@ -98,6 +98,16 @@ internal sealed class Resending(MasterStore store, CopyClient client)
         }
     }
 
-    private async Task<bool> TrySendAsync(string node, MergedEntries entries) =>
-        await client.AskAsync(node, new MapMessage { Merge = entries }, Patience, default).ConfigureAwait(false) is not null;
+    private async Task<bool> TrySendAsync(string node, MergedEntries entries)
+    {
+        try
+        {
+            return await client.AskAsync(node, new MapMessage { Merge = entries }, Patience, default).ConfigureAwait(false) is not null;
+        }
+        catch (ObjectDisposedException)
+        {
+            Stop(); // the ActorSystem has terminated
+            return false;
+        }
+    }
 }

@@ -53,21 +53,25 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
     };
 
     /// <inheritdoc/>
-    public override object FromBinary(byte[] bytes, string manifest)
+    public override object FromBinary(byte[] bytes, string manifest) => Read(bytes, manifest, _key);
+
+    /// <summary>Deserializes without an ActorSystem.</summary>
+    /// <exception cref="SerializationException">The bytes are not what the manifest says, or are not sealed with the key.</exception>
+    public static object Read(byte[] bytes, string manifest, GroupKey? key)
     {
         try
         {
             return manifest switch
             {
-                MessageManifest when _key is null => MapMessage.Parser.ParseFrom(bytes),
-                SealedMessageManifest when _key?.Open(bytes) is { } opened => MapMessage.Parser.ParseFrom(opened),
+                MessageManifest when key is null => MapMessage.Parser.ParseFrom(bytes),
+                SealedMessageManifest when key?.Open(bytes) is { } opened => MapMessage.Parser.ParseFrom(opened),
                 MessageManifest or SealedMessageManifest => throw new SerializationException(
                     "a message for a map was not sealed with the akka.consensus.group-key of this process: every member needs the same"),
                 Event => MapEvent.Parser.ParseFrom(bytes),
                 Command => MapCommand.Parser.ParseFrom(bytes),
                 State => MapState.Restore(SavedMap.Parser.ParseFrom(bytes)),
                 Merged => new MergedValue(MergedEntry.Parser.ParseFrom(bytes)),
-                Request => AdminRequest.Parser.ParseFrom(bytes),
+                Request => MessageCodec.Read(AdminRequest.Parser, bytes),
                 Reply => AdminReply.Parser.ParseFrom(bytes),
                 _ => throw Unknown(manifest),
             };

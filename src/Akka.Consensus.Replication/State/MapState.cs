@@ -68,5 +68,5 @@ internal sealed class MapState
 
     /// <summary>The state with these entries.</summary>
     public static MapState Of(IEnumerable<Entry> entries, long position) =>
-        new(Empty.Values.AddRange(entries.Select(e => KeyValuePair.Create(e.Key, new MapValue(e.Value.Memory, e.Version)))), position);
+        new(Empty.Values.SetItems(entries.Select(e => KeyValuePair.Create(e.Key, new MapValue(e.Value.Memory, e.Version)))), position);
 }

@@ -17,6 +17,14 @@ internal sealed class SystemTermination(Task ended)
     public static ConsensusUnavailableException Restart =>
         new("the client of this process has failed, and begun anew: what was asked may have been done; ask again");
 
+    /// <summary>For callers that would otherwise try again without end.</summary>
+    /// <exception cref="ObjectDisposedException">The ActorSystem has terminated.</exception>
+    public void ThrowIfTerminated()
+    {
+        if (IsTerminated)
+            throw Failure;
+    }
+
     /// <summary>Waits for an answer.</summary>
     /// <exception cref="ObjectDisposedException">The ActorSystem terminated before the answer arrived.</exception>
     public async Task<T> WaitUnlessTerminatedAsync<T>(Task<T> answer)

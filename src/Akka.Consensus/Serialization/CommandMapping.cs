@@ -24,7 +24,7 @@ internal static class CommandMapping
 
     public static Proto.JournalMark ToProto(JournalMark mark) => new() { Incarnation = (ulong)mark.Incarnation, Position = mark.Position };
 
-    public static JournalMark FromProto(Proto.JournalMark mark) => new((long)mark.Incarnation, mark.Position);
+    public static JournalMark FromProto(Proto.JournalMark? mark) => new((long)Whole(mark).Incarnation, mark.Position);
 
     public static void AddTo(RepeatedField<Proto.Command> field, IReadOnlyList<Command> commands)
     {

@@ -18,7 +18,7 @@ internal static class DemandMapping
 
     public static Acquire FromProto(Acquire plain, Proto.AcquireDetails? details) => details is null ? plain : plain with
     {
-        Mode = (LockMode)details.First.Mode,
+        Mode = (LockMode)CommandMapping.Whole(details.First).Mode,
         Count = details.First.Count,
         Permits = details.First.Permits,
         Others = [.. details.Others.Select(FromProto)],

@@ -106,7 +106,8 @@ internal static class EventMapping
         return proto;
     }
 
-    private static AcceptorCheckpoint FromProto(Proto.AcceptorCheckpoint trimmed) => new(FromProto(trimmed.Genesis), trimmed.Position,
+    private static AcceptorCheckpoint FromProto(Proto.AcceptorCheckpoint trimmed) => new(
+        FromProto(CommandMapping.Whole(trimmed.Genesis)), trimmed.Position,
         CommandMapping.FromProto(trimmed.Promised), CommandMapping.FromProto(trimmed.Accepted), new LogIndex(trimmed.Start),
         new Fingerprint(trimmed.Log), CommandMapping.FromProto(trimmed.Entries), new LogIndex(trimmed.Committed));
 

@@ -15,4 +15,13 @@ public sealed class FuzzSpec
         Assert.InRange(result.Read, 1_000, 29_000);
         Assert.Equal(30_000, result.Read + result.Refused);
     }
+
+    [Fact(DisplayName = "Every message with an extreme or missing field should be parsed or refused")]
+    public void Each_extreme_message_should_be_read_or_refused() => Assert.All(
+        from target in FuzzTarget.All()
+        from input in target.Inputs
+        let thrown = Record.Exception(() => target.Read(input))
+        where thrown is not null && thrown.GetType() != target.Refusal
+        select $"{target.Name}: {thrown}",
+        Assert.Fail);
 }

@@ -1,4 +1,6 @@
 using System.Runtime.Serialization;
+using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.SinglePaxos;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Wire;
@@ -24,7 +26,7 @@ public sealed class PoisonSpec
         {
             foreach (var (what, message) in kind.SelectMany(Extremes.Of))
             {
-                if (Read(message, ref applied) is { Message: ClientMessage asked })
+                if (Read(message, ref applied) is { Message: ClientMessage asked and not OperatorRequest })
                     Give(group, RoleAddress.Client(asked.Client), asked, what);
             }
 
@@ -32,6 +34,31 @@ public sealed class PoisonSpec
         }
 
         Assert.True(applied > 500, $"{applied} were applied");
+    }
+
+    [Fact(DisplayName = "Operator requests with extreme values should not make any role throw, and the group should still grant locks")]
+    public void No_request_of_an_operator_should_end_a_voter()
+    {
+        var (read, answers) = (0, new HashSet<Type>());
+        foreach (var sample in Samples.Of(Proto.Packet.Descriptor).Where(s => Read(s, ref read)?.Message is OperatorRequest))
+        {
+            foreach (var (what, message) in Extremes.Of(sample))
+            {
+                if (Read(message, ref read) is not { Message: OperatorRequest asked })
+                    continue;
+
+                // A request may rightly remove or drain a voter, so each gets a group of its own.
+                var group = new WireGroup();
+                Give(group, RoleAddress.Client(asked.Client), asked, what);
+                group.Stabilize();
+                answers.UnionWith(group.Told.Select(answer => answer.GetType()));
+                var failure = Record.Exception(group.RequireLocks);
+                Assert.True(failure is null, $"{what}: {failure}");
+            }
+        }
+
+        Assert.Superset(new HashSet<Type> { typeof(MembersAnswer), typeof(DrainAnswer), typeof(RequestRefused), typeof(VotesListed) },
+            answers);
     }
 
     [Fact(DisplayName = "A voter message with extreme values should be applied or fail an invariant, and throw nothing else")]

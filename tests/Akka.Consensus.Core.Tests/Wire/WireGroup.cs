@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.Configuration;
@@ -62,7 +63,8 @@ internal sealed class WireGroup
                 var table = new SessionTable(Chain.Beside(new LockTable(TableLimits.Standard)));
                 return new ReplicaRole(id, Settings, new Learner(id, Quorum, Settings, table, new SnapshotTransfer()), table);
             });
-            Add(Role.RegisterAcceptor, id, () => new Core.SinglePaxos.Acceptor(id));
+            Add(Role.RegisterAcceptor, id,
+                () => new RegisterAcceptor(id, new Core.SinglePaxos.Acceptor(id), Settings.OperatorSecret, RegisterLimits.PageSize));
             Add(Role.RegisterProposer, id, () => new Core.SinglePaxos.Proposer(id, Quorum, RegisterLimits.Standard, seed: 1));
             Add(Role.RegisterLearner, id, () => new Core.SinglePaxos.Learner(id, RegisterLimits.Standard));
             Add(Role.CommitAcceptor, id, () => new AcceptorRole(id, new CommitSettings()));
@@ -75,6 +77,9 @@ internal sealed class WireGroup
             Start(address);
         Stabilize();
     }
+
+    /// <summary>What clients were sent since the last check.</summary>
+    public IReadOnlyList<IMessage> Told => _told;
 
     /// <summary>Delivers a message to every role of every node.</summary>
     public void Receive(RoleAddress from, IMessage message)
@@ -90,6 +95,16 @@ internal sealed class WireGroup
     /// </summary>
     public void RequireHealthy()
     {
+        RequireLocks();
+        Decide();
+        foreach (var protocol in Enum.GetValues<CommitProtocol>())
+            Commit(protocol);
+        Invariant.Require(Host(Role.Learner, Voters[0]).Snapshot is not null, "a snapshot is taken");
+    }
+
+    /// <summary>Checks that the group grants locks, also after a restart of each node. The first node need not be a member.</summary>
+    public void RequireLocks()
+    {
         // Three entries each: enough for a snapshot.
         for (var i = 0; i <= Settings.SnapshotInterval / 3; i++)
             Lock();
@@ -101,14 +116,10 @@ internal sealed class WireGroup
         }
 
         Lock();
-        Decide();
-        foreach (var protocol in Enum.GetValues<CommitProtocol>())
-            Commit(protocol);
-        Invariant.Require(Host(Role.Learner, Voters[0]).Snapshot is not null, "a snapshot is taken");
     }
 
     /// <summary>Runs heartbeats long enough for one node to lead.</summary>
-    private void Stabilize()
+    public void Stabilize()
     {
         for (var i = 0; i < 60; i++)
         {
@@ -171,19 +182,20 @@ internal sealed class WireGroup
 
     private void Ask(Command command)
     {
-        var leader = Voters.First(v => ((LeaderRole)Host(Role.Proposer, v).Core).IsServing);
+        var leader = Voters.First(v => ((AdministeredLeader)Host(Role.Proposer, v).Core).Leader.IsServing);
         _onTheirWay.Enqueue((RoleAddress.Client(Honest), RoleAddress.Proposer(leader),
             new ClientCommands(Honest, [command]) { Secret = Secret }));
         Deliver();
     }
 
-    private static LeaderRole NewProposer(NodeId id)
+    private static AdministeredLeader NewProposer(NodeId id)
     {
         var proposer = new Proposer(id, Quorum, Settings);
-        return new LeaderRole(id, Quorum, Settings, new BallotLeaderElection(id, Quorum, Settings.ElectionTimeout), proposer,
+        var leader = new LeaderRole(id, Quorum, Settings, new BallotLeaderElection(id, Quorum, Settings.ElectionTimeout), proposer,
             new ProposalDeduplicator(proposer),
             [new SessionMonitor(), new DelayMonitor(), new StateMachineInstaller(Chain.Registered)],
             new HandOver(Settings), new ReadIndexQueue(Settings));
+        return new AdministeredLeader(id, Settings, leader, new Reconfigurer(id, leader, Settings));
     }
 
     private Process Host(Role role, NodeId node) => _hosts[new RoleAddress(role, node.Value)];

@@ -10,7 +10,7 @@ namespace Akka.Consensus.Simulation.Registers;
 /// durably accepted it in one ballot. Replays events independently of the product's code. Checks P5.
 /// </summary>
 /// <param name="world">The world of the run.</param>
-/// <param name="quorum">What makes a quorum.</param>
+/// <param name="quorum">The voters and the sizes of quorums, from the plan. The product's counting is not used.</param>
 /// <param name="acceptor">The role whose votes count. Other roles store votes of the same type.</param>
 internal sealed class RegisterFacts(World world, Quorum quorum, Role acceptor = Role.RegisterAcceptor) : Observer
 {
@@ -127,7 +127,7 @@ internal sealed class RegisterFacts(World world, Quorum quorum, Role acceptor = 
             candidates.Add(candidate = new Candidate(value));
         candidate.Voters.Add(node);
         _mostVotes[instance] = Math.Max(MostVotes(instance), candidate.Voters.Count);
-        if (!quorum.IsPhase2(candidate.Voters))
+        if (quorum.Members.Count(candidate.Voters.Contains) < quorum.Phase2)
             return;
         if (!_chosen.TryGetValue(instance, out var choice))
         {

@@ -43,7 +43,8 @@ internal sealed class Bank
         if (log is not null)
             Group.Join(log);
         Facts = new TransactionFacts(world);
-        Votes = new RegisterFacts(world, Quorum.Majority(plan.Acceptors), Role.CommitAcceptor) { Counts = i => i.Part != Attacker.Name };
+        var quorum = new Quorum(plan.Acceptors, plan.Failures + 1, plan.Failures + 1);
+        Votes = new RegisterFacts(world, quorum, Role.CommitAcceptor) { Counts = i => i.Part != Attacker.Name };
         Group.Observers.AddRange(TransactionChecker.All(this).Where(c => world.Oracles.Include(c.Id)));
         if (world.Oracles.Include("P2"))
             Group.Observers.Add(new NoVoteBelowThePromise(Votes));

@@ -139,6 +139,10 @@ internal static class Extremes
                 yield return false;
                 yield return true;
                 break;
+            case FieldType.Enum:
+                foreach (var number in new[] { -1, 0, int.MaxValue })
+                    yield return Enum.ToObject(field.EnumType.ClrType, number);
+                break;
             case FieldType.String:
                 foreach (var text in new[] { "", "\0", "\u202e\r\n\u001b[2J", new string('x', limit.MaxLength),
                     new string('語', limit.MaxLength), new string('x', limit.MaxLength + 1) })

@@ -3,6 +3,8 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Replication.Serialization;
+using Akka.Consensus.Replication.Wire;
 using Akka.Consensus.Serialization;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
@@ -21,8 +23,8 @@ internal sealed record FuzzTarget(string Name, Action<byte[]> Read, Type Refusal
     private const int Longest = 2048;
 
     /// <summary>
-    /// All types that the serializer has a manifest for, the content of sealed packets, and the state in a fetched snapshot. Packets are
-    /// first.
+    /// All that the two serializers parse, the content of sealed packets, and the state in a fetched snapshot. That includes events,
+    /// because a peer chooses the manifest. Packets are first.
     /// </summary>
     public static IReadOnlyList<FuzzTarget> All()
     {
@@ -35,8 +37,16 @@ internal sealed record FuzzTarget(string Name, Action<byte[]> Read, Type Refusal
             new("SealedPacket", bytes => MessageCodec.ReadWithReceiver(bytes), typeof(SerializationException),
                 SamplesOf(Proto.SealedPacket.Descriptor)),
             new("state", ReadState, typeof(InvariantException), States()),
+            Of(Proto.LatencyReport.Parser, LatencyReport.FromProto),
+            new("Event", bytes => MessageCodec.ReadEvent(bytes), typeof(SerializationException), SamplesOf(Proto.Event.Descriptor)),
+            OfMaps("L1", MapMessage.Descriptor), OfMaps("E1", MapEvent.Descriptor), OfMaps("C1", MapCommand.Descriptor),
+            OfMaps("S1", SavedMap.Descriptor), OfMaps("V1", MergedEntry.Descriptor), OfMaps("A1", AdminRequest.Descriptor),
+            OfMaps("R1", AdminReply.Descriptor),
         ];
     }
+
+    private static FuzzTarget OfMaps(string manifest, MessageDescriptor kind) =>
+        new(kind.Name, bytes => ReplicationSerializer.Read(bytes, manifest, key: null), typeof(SerializationException), SamplesOf(kind));
 
     private static FuzzTarget Of<T>(MessageParser<T> parser, Func<T, object> map)
         where T : class, Google.Protobuf.IMessage<T>, new()

@@ -91,6 +91,7 @@ internal static class Samples
         },
         FieldType.Fixed64 => 7UL,
         FieldType.Bool => true,
+        FieldType.Enum => Enum.ToObject(field.EnumType.ClrType, 1),
         FieldType.Bytes => ByteString.CopyFrom(1),
         FieldType.String => field.FullName == "akka.consensus.LockDemand.name" ? "other" : Name,
         FieldType.Message => Of(field.MessageType).First(),

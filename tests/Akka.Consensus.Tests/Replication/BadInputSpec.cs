@@ -1,8 +1,12 @@
+using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Replication.Copies;
+using Akka.Consensus.Replication.Serialization;
 using Akka.Consensus.Replication.Wire;
+using Google.Protobuf;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Replication;
@@ -64,6 +68,53 @@ public sealed class BadInputSpec
         Assert.Contains("multi-master", refused.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<NotSupportedException>(() => cluster[0].GetAsync("ada"));
         await Assert.ThrowsAsync<NotSupportedException>(() => cluster[0].TransactAsync([], [new("ada", default)]));
+    }
+
+    [Theory(DisplayName = "Timeouts should follow the rule of the whole API: infinite is no limit, and a negative one is rejected")]
+    [InlineData("paxos")]
+    [InlineData("master-slave")]
+    [InlineData("multi-master")]
+    [InlineData("two-phase")]
+    public async Task Timeouts_should_follow_the_rule_of_the_API(string strategy)
+    {
+        await using var cluster = await MapCluster.StartAsync($"strategy = {strategy}", voters: 1);
+        var map = cluster[0];
+        List<Func<TimeSpan, Task>> calls = [t => map.PutAsync("ada", default, t), t => map.GetAsync("ada", Consistency.Eventual, t)];
+        if (map.Guarantees.HasTransactions)
+            calls.AddRange([t => map.CompareAndSetAsync("ada", default, 0, t), t => map.TransactAsync([], [new("bob", default)], t)]);
+        if (map.Guarantees.NeedsPromotion)
+            calls.AddRange([t => map.ListCopiesAsync(t), t => map.PromoteAsync("node-1", t), t => map.ListDiscardedAsync(t)]);
+
+        foreach (var call in calls)
+        {
+            await call(Timeout.InfiniteTimeSpan).WaitAsync(Patience);
+            await call(TimeSpan.MaxValue).WaitAsync(Patience);
+            await call(TimeSpan.Zero).WaitAsync(Patience);
+            await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => call(TimeSpan.FromSeconds(-5)));
+        }
+    }
+
+    [Fact(DisplayName = "A write that waits for its copy should end when its ActorSystem terminates")]
+    public async Task A_write_should_end_with_its_system()
+    {
+        await using var cluster = await MapCluster.StartAsync("strategy = multi-master", voters: 1);
+        var map = cluster[0];
+        await map.PutAsync("ada", "100");
+        await (await cluster.Copy(0).ResolveOne(Patience)).GracefulStop(Patience);
+        var write = map.PutAsync("ada", default, Timeout.InfiniteTimeSpan);
+
+        await cluster.StopAsync(0);
+
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => write.WaitAsync(Patience));
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => map.GetAsync("ada", Consistency.Eventual).WaitAsync(Patience));
+    }
+
+    [Fact(DisplayName = "An operator's request with a field beyond its limit should be refused when it is read")]
+    public void An_operators_request_should_have_limits()
+    {
+        var request = new AdminRequest { Map = new string('m', 513) };
+
+        Assert.Throws<SerializationException>(() => ReplicationSerializer.Read(request.ToByteArray(), "A1", key: null));
     }
 
     [Fact(DisplayName = "A message that was meant for another copy, or another map, should have no effect")]

@@ -6,6 +6,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Replication;
 using Akka.Consensus.Transactions;
 using Xunit;
 using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
@@ -15,6 +16,8 @@ namespace Akka.Consensus.Tests.Transactions;
 /// <summary>A call fails if its ActorSystem has terminated or terminates during it. No caller waits forever for a stopped actor.</summary>
 public sealed class EndedSystemSpec
 {
+    private static readonly string[] Strategies = ["paxos", "master-slave", "backups", "two-phase", "three-phase", "paxos-commit"];
+
     [Fact(DisplayName = "Every call on a terminated ActorSystem should fail")]
     public async Task Every_question_to_an_ended_system_should_be_refused()
     {
@@ -63,7 +66,7 @@ public sealed class EndedSystemSpec
           coordinated-shutdown.run-by-clr-shutdown-hook = off
           consensus { members = [node-1], client.request-timeout = 1h }
         }
-        """));
+        """ + string.Concat(Strategies.Select(s => $"\nakka.consensus.maps.{s}.strategy = {s}"))));
 
     private static Dictionary<string, Func<Task>> Calls(ActorSystem system)
     {
@@ -72,7 +75,8 @@ public sealed class EndedSystemSpec
         transaction.Enlist(system.ActorOf(Props.Create(() => new Gate("some"))), new Move("ada", 1));
         var begun = new InDoubt(new Transaction(new TransactionId("begun"), 1, CommitProtocol.TwoPhase, new NodeId("node-1"), ["some"],
             ImmutableArray<NodeId>.Empty, 1));
-        return new()
+        var (machines, members) = (ReplicatedStateMachines.Get(system), ConsensusMembers.Get(system));
+        Dictionary<string, Func<Task>> calls = new()
         {
             ["acquire"] = () => locks.Get("a").AcquireAsync(),
             ["try"] = () => locks.Get("a").TryAcquireAsync(),
@@ -91,6 +95,17 @@ public sealed class EndedSystemSpec
             ["read"] = () => registers.ReadAsync("a"),
             ["commit"] = () => transaction.CommitAsync(Timeout.InfiniteTimeSpan),
             ["doubt"] = () => commit.ResolveAsync(begun, Timeout.InfiniteTimeSpan),
+            ["apply"] = () => machines.ApplyAsync("a", default),
+            ["query"] = () => machines.QueryAsync("a", default),
+            ["members"] = () => members.ListAsync(),
+            ["watch"] = () => members.WatchAsync().GetAsyncEnumerator().MoveNextAsync().AsTask(),
         };
+        foreach (var map in Strategies.Select(ReplicatedMaps.Get(system).Get))
+        {
+            calls[$"get from {map.Name}"] = () => map.GetAsync("a", timeout: Timeout.InfiniteTimeSpan);
+            calls[$"put into {map.Name}"] = () => map.PutAsync("a", default, Timeout.InfiniteTimeSpan);
+        }
+
+        return calls;
     }
 }
