@@ -112,6 +112,34 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         Assert.Equal(RoleAddress.Client(Client), Assert.IsType<Packet>(await heard.ReadAsync().AsTask().WaitAsync(Patience)).To);
     }
 
+    [Fact(DisplayName = "A follower should stop repeating the leader's answers to a client that has moved, until the leader changes")]
+    public async Task A_follower_should_leave_a_client_that_has_moved_to_the_leader()
+    {
+        var node = cluster.Node(1);
+        var router = new Router(Named, Consensus.Get(node).Peers, JournalExtension.Get(node).Store.Hold);
+        var (listener, heard) = Listen(node);
+        router.ReportLeaderChange(leads: false);
+        router.Learn(Ask(1), listener);
+
+        await UntilAsync(async () => !await IsAnsweredAsync());
+
+        // Whoever leads now may not know the client.
+        router.ReportLeaderChange(leads: true);
+        Assert.True(await IsAnsweredAsync());
+        router.ReportLeaderChange(leads: false);
+        Assert.True(await IsAnsweredAsync());
+
+        async Task<bool> IsAnsweredAsync()
+        {
+            router.Send(RoleAddress.Learner(Named), ActorRefs.Nobody, RoleAddress.Client(Client), new SessionAnswers([]));
+            router.Send(RoleAddress.Proposer(Named), ActorRefs.Nobody, RoleAddress.Client(Client), new Unavailable(null));
+            var isAnswered = await heard.ReadAsync().AsTask().WaitAsync(Patience) is Packet { Message: SessionAnswers };
+            if (isAnswered)
+                await heard.ReadAsync();
+            return isAnswered;
+        }
+    }
+
     [Fact(DisplayName = "The gateway should accept only requests that clients send under their own identity")]
     public async Task The_gateway_should_take_nothing_but_what_clients_ask()
     {

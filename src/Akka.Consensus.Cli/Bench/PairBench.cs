@@ -5,7 +5,7 @@ namespace Akka.Consensus.Cli;
 /// <summary>The extent of a measurement: until a time, or until a number of pairs has begun.</summary>
 internal sealed class BenchExtent
 {
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(2);
+    public const int UsualWarmUp = 2;
 
     private readonly long _pairs;
     private long _begun;
@@ -21,7 +21,10 @@ internal sealed class BenchExtent
 
     public TimeSpan Until { get; }
 
-    public static BenchExtent Of(TimeSpan time) => new(WarmUp, WarmUp + time, long.MaxValue);
+    /// <param name="time">How long to measure.</param>
+    /// <param name="warmUp">The seconds before that, which are not measured.</param>
+    public static BenchExtent Of(TimeSpan time, int warmUp = UsualWarmUp) =>
+        new(TimeSpan.FromSeconds(warmUp), TimeSpan.FromSeconds(warmUp) + time, long.MaxValue);
 
     public static BenchExtent Of(long pairs) => new(TimeSpan.Zero, TimeSpan.MaxValue, pairs);
 

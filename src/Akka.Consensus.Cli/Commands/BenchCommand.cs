@@ -12,7 +12,8 @@ internal static class BenchCommand
     public static Command Create()
     {
         var clients = Numbers.Option("--clients", "How many acquire and release at the same time.", 64, 1, 10_000);
-        var seconds = Numbers.Option("--seconds", "How long to measure, after two seconds of warming up.", 10, 1, 3600);
+        var seconds = Numbers.Option("--seconds", "How long to measure.", 10, 1, 3600);
+        var warmUp = Numbers.Option("--warm-up", "The seconds before that, in which code is compiled.", BenchExtent.UsualWarmUp, 0, 3600);
         var pairs = Numbers.Option("--pairs", "End after so many pairs instead, and measure all of them; 0 for no such end.", 0, 0,
             int.MaxValue);
         var hot = new Option<bool>("--hot") { Description = "All on one lock, instead of each on its own." };
@@ -20,7 +21,7 @@ internal static class BenchCommand
         var json = ClusterQuery.JsonOption();
         var locks = new Command("locks", "Measure pairs of acquire and release against a running cluster.")
         {
-            clients, seconds, pairs, hot, breakdown, json
+            clients, seconds, warmUp, pairs, hot, breakdown, json
         };
         var access = AccessOptions.Of(locks);
         locks.SetAction(async parsed =>
@@ -29,7 +30,7 @@ internal static class BenchCommand
                 parsed.GetValue(clients),
                 parsed.GetValue(pairs) is > 0 and var count
                     ? BenchExtent.Of(count)
-                    : BenchExtent.Of(TimeSpan.FromSeconds(parsed.GetValue(seconds))),
+                    : BenchExtent.Of(TimeSpan.FromSeconds(parsed.GetValue(seconds)), parsed.GetValue(warmUp)),
                 parsed.GetValue(hot),
                 parsed.GetValue(breakdown),
                 access.From(parsed));
@@ -37,7 +38,7 @@ internal static class BenchCommand
             if (figures.Breakdown is { } stages && !parsed.GetValue(json))
                 Breakdown.Print(stages);
             if (figures.StillRising && !parsed.GetValue(json))
-                Failures.Warn("the rate was still rising, as it does while code is being compiled; measure for longer.");
+                Failures.Warn("the rate was still rising, as it does while code is being compiled; give a longer --warm-up.");
             return ExitCodes.Success;
         });
         return new Command("bench", "Measure this installation.") { locks, Capacity(), Transactions() };

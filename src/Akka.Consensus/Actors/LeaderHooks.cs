@@ -15,6 +15,7 @@ internal sealed class LeaderHooks(LeaderRole proposer, Consensus consensus, Rout
 {
     private readonly RoleMeter _meter = new(consensus.Settings, Peers.NameOf(Role.Proposer));
     private Ballot _leader = Ballot.Zero;
+    private (Ballot Leader, bool IsServing) _reported;
     private IActorRef? _leaving;
 
     public override bool Receive(TimeSpan now, object message, IActorRef sender, Effects effects)
@@ -56,6 +57,12 @@ internal sealed class LeaderHooks(LeaderRole proposer, Consensus consensus, Rout
 
     public override void AfterStep()
     {
+        if (_reported != (proposer.Leader, proposer.IsServing))
+        {
+            _reported = (proposer.Leader, proposer.IsServing);
+            router.ReportLeaderChange(leads: proposer.IsServing);
+        }
+
         consensus.View.Leads = proposer.IsServing;
         consensus.View.Latency.Observe(Clock.Now, proposer is { IsServing: true, Proposer: var own }
             ? new LeaderProgress(own.Last + own.Pending.Count, own.Last, own.Written, own.Committed, proposer.Applied)

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Authorization;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
 using RoleAddress = Akka.Consensus.Core.RoleAddress;
@@ -26,12 +27,19 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1);
 
+    // A client that sends to this node does so more often than this.
+    private static readonly TimeSpan ClientMovedAfter = TimeSpan.FromSeconds(1.5);
+
     private readonly IActorRef?[] _local = new IActorRef?[Enum.GetValues<Role>().Length];
 
     // A fixed number of locks: Count takes all of them, and is read for each new client.
     private readonly ConcurrentDictionary<string, (IActorRef Reference, TimeSpan At)> _clients = new(concurrencyLevel: 4, 32);
 
     private long _failingUntil = long.MinValue;
+    private long _followingSince = long.MaxValue;
+
+    /// <summary>The leader has changed, or this node has begun or stopped to serve as the leader.</summary>
+    public void ReportLeaderChange(bool leads) => Volatile.Write(ref _followingSince, leads ? long.MaxValue : Clock.Now.Ticks);
 
     /// <summary>The acceptor could not write. For this long, the node's status says that it does not vote.</summary>
     public void ReportFailedVote(TimeSpan duration) => Volatile.Write(ref _failingUntil, Deadline.After(Clock.Now, duration).Ticks);
@@ -68,7 +76,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     /// <summary>Sends a message from a core of this node. A forwarded client message keeps the client as its sender.</summary>
     public void Send(RoleAddress from, IActorRef fromReference, RoleAddress to, IMessage message)
     {
-        var target = Find(to);
+        var target = message is SessionAnswers && IsLeftToLeader(to) ? null : Find(to);
         var stamp = peers.Identity.Stamp;
         if (target is null || !(IsOwn(to) || (hold.IsConfirmed && stamp is not null)))
             return;
@@ -104,6 +112,14 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
             return peers.Participant(to.Name);
         return IsOwn(to) ? Local(to.Role) : peers.Find(to.Node, to.Role);
     }
+
+    /// <summary>
+    /// Every learner answers the clients that its node knows, and a client's first message goes to any node. Once the client has moved to
+    /// the leader, a follower would only repeat each of the leader's answers. A client from before the last change of leader is still
+    /// answered: the new leader may not know it yet.
+    /// </summary>
+    private bool IsLeftToLeader(RoleAddress to) => _clients.TryGetValue(to.Name, out var client)
+        && client.At.Ticks >= Volatile.Read(ref _followingSince) && Clock.Now - client.At > ClientMovedAfter;
 
     private bool IsOwn(RoleAddress to) => to.Role is not (Role.Client or Role.Participant) && to.Node == self;
 

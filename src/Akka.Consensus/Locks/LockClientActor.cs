@@ -17,9 +17,7 @@ namespace Akka.Consensus.Locks;
 [SuppressMessage("Design", "CA1001", Justification = "PostStop ends the lease: nobody disposes of an actor.")]
 internal sealed class LockClientActor : UntypedActor, IWithTimers
 {
-    // With so many messages unanswered, further commands wait for the next answer or tick, and leave together (Nagle, RFC 896).
-    private const int MaxUnanswered = 2;
-
+    private readonly CommandBatching _batching = new();
     private readonly List<TaskCompletionSource> _closing = [];
     private readonly Effects _effects = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -32,7 +30,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
     private readonly RoleAddress _address;
     private readonly CurrentSession _current;
     private SessionLease? _lease;
-    private int _sentSinceAnswer;
+    private int _completed;
     private bool _isFlushDue;
     private bool _isRestarting;
 
@@ -129,7 +127,7 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
             case Packet packet when !_transport.IsAuthentic(packet, Sender, _address):
                 break; // the sender only claims to be a voter
             case Packet packet:
-                _sentSinceAnswer = 0;
+                _batching.OnAnswered();
                 _core.Receive(now, packet.From, packet.Message, _effects);
                 _core.Flush(now, _effects);
                 break;
@@ -138,15 +136,20 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
                     _core.Suspect(now, voter);
                 break;
             case Tick:
+                _batching.OnTick();
                 _core.Tick(now, _effects);
                 break;
             case Flush:
                 _isFlushDue = false;
                 _core.Flush(now, _effects);
                 break;
+            case CallersResumed:
+                _batching.OnResumed();
+                _core.Flush(now, _effects);
+                break;
             case Call call:
                 OnCall(now, call);
-                if (_sentSinceAnswer < MaxUnanswered || call is not (AcquireCall or ReleaseCall or ApplyCall))
+                if (!_batching.ShouldWait || call is not (AcquireCall or ReleaseCall or ApplyCall))
                     FlushSoon();
                 break;
             default:
@@ -224,13 +227,17 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers
             }
         }
 
+        _batching.OnCompleted(_completed, Self);
+        _completed = 0;
         _effects.Clear();
     }
 
     private void Execute(in Effect effect)
     {
         if (effect.Message is ClientCommands)
-            _sentSinceAnswer++;
+            _batching.OnSent();
+        if (effect.Outcome is Acquired or ReleaseConfirmed or CommandAnswered)
+            _completed++;
         if (effect.Kind == EffectKind.Tell)
             Complete(effect.Outcome!);
         else

@@ -17,8 +17,10 @@ internal sealed class AkkaConsensus : LockService
 
     private IEnumerable<string> Contacts => _cluster.Contacts.Select(c => $"--contact={c}");
 
-    public override Task<BenchJson> MeasureAsync(int clients, bool hot, int seconds, CancellationToken stop) => ReadAsync<BenchJson>(
-        [Tool, "bench", "locks", $"--clients={clients}", $"--seconds={seconds}", $"--hot={hot}", "--json", .. Contacts], stop);
+    public override Task<BenchJson> MeasureAsync(Load load, CancellationToken stop) => ReadAsync<BenchJson>(Bench(load), stop);
+
+    public override async Task<IReadOnlyList<StageJson>> BreakDownAsync(Load load, CancellationToken stop) =>
+        (await ReadAsync<BenchJson>([.. Bench(load), "--breakdown"], stop)).Breakdown!;
 
     protected override IEnumerable<string[]> Configure()
     {
@@ -38,4 +40,10 @@ internal sealed class AkkaConsensus : LockService
             return null;
         }
     }
+
+    private string[] Bench(Load load) =>
+    [
+        Tool, "bench", "locks", $"--clients={load.Clients}", $"--seconds={load.Seconds}", $"--warm-up={load.WarmUp}", $"--hot={load.Hot}",
+        "--json", .. Contacts,
+    ];
 }

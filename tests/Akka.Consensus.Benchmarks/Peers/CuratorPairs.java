@@ -6,7 +6,10 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryForever;
 
-/** What `akka-consensus bench locks --json` does, with Curator: one session, a thread for each client. SERVERS CLIENTS HOT SECONDS */
+/**
+ * What `akka-consensus bench locks --json` does, with Curator: one session, a thread for each client.
+ * Arguments: SERVERS CLIENTS HOT SECONDS WARM-UP
+ */
 public class CuratorPairs {
     private static final long SECOND = 1_000_000_000L;
     private static final List<Double> MILLISECONDS = Collections.synchronizedList(new ArrayList<>());
@@ -15,7 +18,7 @@ public class CuratorPairs {
         var curator = CuratorFrameworkFactory.newClient(args[0], 20_000, 3_000, new RetryForever(10));
         curator.start();
         curator.blockUntilConnected();
-        long from = System.nanoTime() + 2 * SECOND;
+        long from = System.nanoTime() + Long.parseLong(args[4]) * SECOND;
         long until = from + Long.parseLong(args[3]) * SECOND;
         var threads = new ArrayList<Thread>();
         for (int client = 0; client < Integer.parseInt(args[1]); client++) {

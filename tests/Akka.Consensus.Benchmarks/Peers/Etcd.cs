@@ -21,8 +21,9 @@ internal sealed class Etcd : LockService
 
     private string Endpoints => $"{Url(0)},{Url(1)},{Url(2)}";
 
-    public override async Task<BenchJson> MeasureAsync(int clients, bool hot, int seconds, CancellationToken stop)
+    public override async Task<BenchJson> MeasureAsync(Load load, CancellationToken stop)
     {
+        var (clients, seconds, hot, warmUp) = load;
         using var etcd = new EtcdClient(Endpoints);
         var run = Guid.NewGuid();
 
@@ -38,7 +39,7 @@ internal sealed class Etcd : LockService
                 await Retry(by => etcd.UnlockAsync(new UnlockRequest { Key = held.Key }, null, by, stop));
             };
         }));
-        return await PairBench.MeasureAsync(pairs, BenchExtent.Of(TimeSpan.FromSeconds(seconds)), hot, stop);
+        return await PairBench.MeasureAsync(pairs, BenchExtent.Of(TimeSpan.FromSeconds(seconds), warmUp), hot, stop);
 
         async Task<T> Retry<T>(Func<DateTime, Task<T>> call)
         {

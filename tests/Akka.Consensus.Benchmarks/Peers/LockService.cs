@@ -22,11 +22,15 @@ internal abstract class LockService : IDisposable
         foreach (var command in Configure())
             _members.Add(Process.Start("/bin/sh", ["-c", "exec \"$@\" >/dev/null 2>&1", "sh", .. command]));
         await LeaderAsync(stop);
-        await MeasureAsync(clients: 16, hot: false, seconds: 4 * _members.Count, stop);
+        await MeasureAsync(new Load(Clients: 16, Seconds: 3 * _members.Count), stop);
     }
 
-    /// <summary>Repeats acquire/release pairs: for two seconds of warm-up, then for the measured time.</summary>
-    public abstract Task<BenchJson> MeasureAsync(int clients, bool hot, int seconds, CancellationToken stop);
+    /// <summary>Puts the members under a load, and measures it.</summary>
+    public abstract Task<BenchJson> MeasureAsync(Load load, CancellationToken stop);
+
+    /// <summary>Where a command spends its time under a load; empty if the service does not tell.</summary>
+    public virtual Task<IReadOnlyList<StageJson>> BreakDownAsync(Load load, CancellationToken stop) =>
+        Task.FromResult<IReadOnlyList<StageJson>>([]);
 
     /// <summary>The command that runs <c>true</c> under a lock; null if the service has none.</summary>
     public virtual string[]? LockCommand => null;

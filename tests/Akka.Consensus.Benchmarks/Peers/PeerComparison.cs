@@ -8,7 +8,8 @@ internal static class PeerComparison
 {
     private const string Ours = "Akka.Consensus";
     private const int Members = 3;
-    private const int WarmUpSeconds = 2;
+    private const int IdleSeconds = 10;
+    private const int ShellRuns = 5;
     private const int StopSignal = 19;
 
     private sealed record Figure(int Round, string System, string Name, double Value);
@@ -49,37 +50,44 @@ internal static class PeerComparison
 
     private static async Task MeasureAsync(LockService service, int seconds, Action<string, double> report, CancellationToken stop)
     {
-        report("64 clients, pairs/s", (await LoadAsync(64)).Figures.PairsPerSecond);
-        var many = await LoadAsync(256);
+        report("64 clients, pairs/s", (await LoadAsync(new Load(64, seconds))).Figures.PairsPerSecond);
+        var many = await LoadAsync(new Load(256, seconds));
         report("256 clients, pairs/s", many.Figures.PairsPerSecond);
         report("256 clients, CPU ms a pair", many.CpuMs);
-        report("one hot lock, 64 clients, pairs/s", (await LoadAsync(64, hot: true)).Figures.PairsPerSecond);
-        var one = await LoadAsync(1);
+        report("one hot lock, 64 clients, pairs/s", (await LoadAsync(new Load(64, seconds, Hot: true))).Figures.PairsPerSecond);
+        var one = await LoadAsync(new Load(1, seconds));
         report("one client, p50 ms", one.Figures.P50Ms);
         report("one client, p99 ms", one.Figures.P99Ms);
         report("one client, CPU ms a pair", one.CpuMs);
         report("one client, context switches a pair", one.Switches);
 
-        await Task.Delay(TimeSpan.FromSeconds(WarmUpSeconds), stop);
-        var idle = await service.CostOfAsync(Task.Delay(TimeSpan.FromSeconds(seconds), stop));
-        report("idle member, % of a core", idle.CpuMs / 10 / seconds / Members);
-        report("idle member, context switches/s", idle.Switches / seconds / Members);
+        await Task.Delay(TimeSpan.FromSeconds(IdleSeconds / 2), stop);
+        var idle = await service.CostOfAsync(Task.Delay(TimeSpan.FromSeconds(IdleSeconds), stop));
+        report("idle member, % of a core", idle.CpuMs / 10 / IdleSeconds / Members);
+        report("idle member, context switches/s", idle.Switches / IdleSeconds / Members);
         if (service.LockCommand is { } command)
         {
             var clock = Stopwatch.StartNew();
-            await LockService.RunAsync(command, stop);
-            report("lock from a shell, s", clock.Elapsed.TotalSeconds);
+            for (var i = 0; i < ShellRuns; i++)
+                await LockService.RunAsync(command, stop);
+            report("lock from a shell, s", clock.Elapsed.TotalSeconds / ShellRuns);
+        }
+
+        foreach (var (name, load) in new[] { ("one client", new Load(1, 1)), ("256 clients", new Load(256, 1)) })
+        {
+            foreach (var stage in await service.BreakDownAsync(load, stop))
+                report($"{name}, a command's p50 ms: {stage.Stage}", stage.P50Ms);
         }
 
         report("leader frozen, slowest pair, s", await FailoverAsync(service, StopSignal, stop));
         report("leader killed, slowest pair, s", await FailoverAsync(service, Signals.Kill, stop));
 
-        async Task<(BenchJson Figures, double CpuMs, double Switches)> LoadAsync(int clients, bool hot = false)
+        async Task<(BenchJson Figures, double CpuMs, double Switches)> LoadAsync(Load load)
         {
-            var load = service.MeasureAsync(clients, hot, seconds, stop);
-            var (cpu, switches) = await service.CostOfAsync(load);
-            var figures = await load;
-            var pairs = figures.PairsPerSecond * (seconds + WarmUpSeconds);
+            var running = service.MeasureAsync(load, stop);
+            var (cpu, switches) = await service.CostOfAsync(running);
+            var figures = await running;
+            var pairs = figures.PairsPerSecond * (load.Seconds + load.WarmUp);
             return (figures, cpu / pairs, switches / pairs);
         }
     }
@@ -87,8 +95,9 @@ internal static class PeerComparison
     private static async Task<double> FailoverAsync(LockService service, int signal, CancellationToken stop)
     {
         // The client can take up to three seconds to start. The signal must still arrive within the measured time.
-        var (load, due) = (service.MeasureAsync(clients: 1, hot: false, seconds: 4, stop), Task.Delay(TimeSpan.FromSeconds(5), stop));
-        await Task.Delay(TimeSpan.FromSeconds(WarmUpSeconds), stop);
+        var load = service.MeasureAsync(new Load(Clients: 1, Seconds: 4, WarmUp: 2), stop);
+        var due = Task.Delay(TimeSpan.FromSeconds(5), stop);
+        await Task.Delay(TimeSpan.FromSeconds(2), stop);
         var leader = await service.LeaderAsync(stop);
         await due;
         Signals.Send(leader.Id, signal);

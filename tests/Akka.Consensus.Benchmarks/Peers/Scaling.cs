@@ -22,7 +22,7 @@ internal static class Scaling
 
             async Task<BenchJson> MeasureAsync(int clients)
             {
-                var figures = await service.MeasureAsync(clients, hot: false, seconds, stop);
+                var figures = await service.MeasureAsync(new Load(clients, seconds), stop);
                 Terminal.Out.Line($"{voters} voters, {clients} clients: {figures.PairsPerSecond:0} pairs/s, p50 {figures.P50Ms:0.0} ms");
                 return figures;
             }

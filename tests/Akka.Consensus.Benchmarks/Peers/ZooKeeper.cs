@@ -21,13 +21,14 @@ internal sealed class ZooKeeper : LockService
 
     private static string ClassPath => string.Join(':', Jars);
 
-    public override async Task<BenchJson> MeasureAsync(int clients, bool hot, int seconds, CancellationToken stop)
+    public override async Task<BenchJson> MeasureAsync(Load load, CancellationToken stop)
     {
+        var (clients, seconds, hot, warmUp) = load;
         if (!File.Exists($"{Folder}/CuratorPairs.class"))
             await RunAsync(["javac", "-cp", ClassPath, "-d", Folder, $"{AppContext.BaseDirectory}/Peers/CuratorPairs.java"], stop);
         var servers = string.Join(',', Servers.Select(i => $"{Host}:{_port + i}"));
         return await ReadAsync<BenchJson>(
-            ["java", "-cp", $"{ClassPath}:{Folder}", "CuratorPairs", servers, $"{clients}", $"{hot}", $"{seconds}"], stop);
+            ["java", "-cp", $"{ClassPath}:{Folder}", "CuratorPairs", servers, $"{clients}", $"{hot}", $"{seconds}", $"{warmUp}"], stop);
     }
 
     protected override IEnumerable<string[]> Configure()
