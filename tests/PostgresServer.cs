@@ -68,7 +68,7 @@ public sealed class PostgresServer : IAsyncLifetime
     }
 
     /// <summary>Stops the server. Its sessions end.</summary>
-    public void Stop() => Run("pg_ctl", "stop", "-D", Data, "-w", "-s", "-m", "fast");
+    public void Stop() => Run("pg_ctl", "stop", "-D", Data, "-w", "-t", $"{Patience.TotalSeconds}", "-s", "-m", "fast");
 
     /// <summary>Starts the server after <see cref="Stop"/>.</summary>
     public void Start() => Run("pg_ctl", "start", "-D", Data, "-w", "-s", "-l", Log);
@@ -121,7 +121,7 @@ public sealed class PostgresServer : IAsyncLifetime
     {
         using (process)
         {
-            process.WaitForExit(TimeSpan.FromMinutes(1));
+            process.WaitForExit(Patience);
             if (process.ExitCode != 0)
             {
                 throw new InvalidOperationException(

@@ -31,7 +31,7 @@ public sealed class AmnesiaSpec(HealedCluster healed)
 
         // With one of the other two down, the wiped node must not count towards a majority.
         await cluster.KillAsync("node-2");
-        var refused = await cluster.RunAsync("lock", "x", "--wait", "4s", "--", "true");
+        var refused = await Tool.RunAsync(["lock", "x", "--wait", "4s", "--", "true"], contacts: cluster.Contacts);
         Assert.True(refused.ExitCode == 75, refused.ToString());
         cluster.Restart("node-2");
         await cluster.GrantAsync("x");

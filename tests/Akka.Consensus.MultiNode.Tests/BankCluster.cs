@@ -112,7 +112,7 @@ public sealed class BankCluster : IAsyncLifetime
 
     /// <summary>Waits until every process answers and has no open transaction.</summary>
     public Task UntilNothingIsOpenAsync() => UntilAsync(async () =>
-        (await ListsAsync()).Count == _cluster.Nodes.Count + 1 && (await TransactionsAsync()).Count == 0);
+        await ListsAsync() is var lists && lists.Count == _cluster.Nodes.Count + 1 && lists.All(l => l.Items.Count == 0));
 
     /// <summary>The status of a transaction at the bank on node-2; null if the bank is not in doubt about it.</summary>
     private async Task<TransactionStatus?> DoubtOfBankAsync(string id)

@@ -97,7 +97,7 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
         var killed = new TaskCompletionSource();
         var decision = Begin("both", CommitProtocol.TwoPhase, async () =>
         {
-            await cluster.UntilInDoubtAsync("both");
+            await cluster.UntilBankHasVotedAsync("both"); // it is in doubt a moment before its vote is durable
             await cluster.KillAsync("node-1");
             await cluster.KillAsync("node-2");
             killed.SetResult();

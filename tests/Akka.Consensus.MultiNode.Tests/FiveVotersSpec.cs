@@ -39,7 +39,7 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
 
         var three = await _cluster.GrantAsync("lost");
         await _cluster.KillAsync(others[1]);
-        var two = await _cluster.RunAsync("lock", "lost", "--wait", "4s", "--", "true");
+        var two = await Tool.RunAsync(["lock", "lost", "--wait", "4s", "--", "true"], contacts: _cluster.Contacts);
         _cluster.Restart(others[1]);
         var again = await _cluster.GrantAsync("lost");
 

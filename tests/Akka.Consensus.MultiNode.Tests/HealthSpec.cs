@@ -25,7 +25,7 @@ public sealed class HealthSpec(HealedCluster healed)
         await cluster.GrantAsync("led-again");
         var gone = await HealthOfAsync(cluster, "node-2");
         var left = await PatientHealthOfAsync(cluster, "node-1");
-        var all = await cluster.RunAsync("health", "--json");
+        var all = await Tool.RunAsync(["health", "--json"], contacts: cluster.Contacts, timeout: "12s");
 
         AssertUnhealthy(gone, cluster.ContactOf("node-2"), "no voter answers");
         Assert.True(left.ExitCode == 0, left.ToString());

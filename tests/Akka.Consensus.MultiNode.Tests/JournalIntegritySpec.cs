@@ -77,6 +77,10 @@ public sealed class JournalIntegritySpec(HealedCluster healed)
             (_, _) => "akka.consensus { snapshot-interval = 100, log-tail = 10, trim-interval = 100 }");
         var load = await cluster.RunAsync("bench", "locks", "--clients", "16", "--pairs", "2000");
         Assert.True(load.ExitCode == 0, load.ToString());
+
+        // node-3 will be the only one that has the state.
+        var token = await cluster.GrantAsync("before");
+        await cluster.UntilToldAsync("node-3", "before", events => events.Any(e => e.Token.Value == token));
         await cluster.KillAsync(Victim);
         var folder = Path.Combine(cluster.Folder, Victim);
         foreach (var file in Directory.EnumerateFiles(folder, "snapshots.db*"))
@@ -87,7 +91,7 @@ public sealed class JournalIntegritySpec(HealedCluster healed)
 
         await cluster.GrantAsync("after");
         Assert.Single(Directory.EnumerateFiles(folder, "snapshots.db.damaged-*"));
-        Assert.Contains("the snapshots were damaged and are now in", cluster.LogOf(Victim), StringComparison.Ordinal);
+        await cluster.UntilLoggedAsync(Victim, "the snapshots were damaged and are now in");
     }
 
     [Fact(DisplayName = "A node that is killed repeatedly under load should recover each time, and vote")]

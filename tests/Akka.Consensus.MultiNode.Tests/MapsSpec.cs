@@ -108,8 +108,8 @@ public sealed class MapsSpec : IAsyncLifetime
     private async Task<Recording> ReadAsync(int process, IReplicatedMap map, Consistency level) => new(
         process, Access.Read("today", (await new TypedMap<long>(map).GetAsync("today", level, Patience)).Value), ++_time, ++_time);
 
-    private Task<Ended> OperateAsync(params string[] arguments) => Tool.EndAsync(
-        Tool.Start("env", ["AKKA_CONSENSUS_OPERATOR_SECRET=sesame", Tool.Executable, "map", .. arguments], contacts: _cluster.Contacts));
+    private Task<Ended> OperateAsync(params string[] arguments) => Tool.EndAsync(Tool.Start("env",
+        ["AKKA_CONSENSUS_OPERATOR_SECRET=sesame", Tool.LongTimeout, Tool.Executable, "map", .. arguments], contacts: _cluster.Contacts));
 
     private async Task<ReplicatedMaps> JoinAsync(string readFrom)
     {

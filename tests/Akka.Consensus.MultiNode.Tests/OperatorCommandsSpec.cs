@@ -59,7 +59,8 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
     public async Task Tail_should_not_overwrite_what_else_goes_to_its_file()
     {
         var file = Path.Combine(_cluster.Folder, "tail.txt");
-        using var tail = Tool.Start("sh", ["-c", "exec \"$0\" tail --name in-a-file > \"$1\" 2>&1", Tool.Executable, file],
+        using var tail = Tool.Start("env",
+            [Tool.LongTimeout, "sh", "-c", "exec \"$0\" tail --name in-a-file > \"$1\" 2>&1", Tool.Executable, file],
             contacts: _cluster.Contacts);
         using var patience = new CancellationTokenSource(Patience);
         while (!File.Exists(file) || !File.ReadAllText(file).Contains("granted", StringComparison.Ordinal))
@@ -214,7 +215,8 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
     public async Task A_grant_should_be_told_as_it_happens()
     {
         // Background processes of a shell ignore Ctrl+C. Restore the default, as in a terminal.
-        using var tail = Tool.Start("env", ["--default-signal=INT", Tool.Executable, "tail", "--name", "followed", "--json"],
+        using var tail = Tool.Start("env",
+            ["--default-signal=INT", Tool.LongTimeout, Tool.Executable, "tail", "--name", "followed", "--json"],
             contacts: _cluster.Contacts);
         Assert.Contains("following", await tail.StandardError.ReadLineAsync().WaitAsync(Patience), StringComparison.Ordinal);
 

@@ -116,7 +116,7 @@ public sealed class RealCluster : IAsyncDisposable
     /// <summary>Starts the tool against this cluster.</summary>
     /// <remarks>The answer timeout is long too, except for commands whose tests expect no answer.</remarks>
     public Process Start(params string[] arguments) =>
-        Tool.Start(WithPatience(arguments), Folder, Contacts, timeout: arguments is ["health" or "tail", ..] ? "" : "2m");
+        Tool.Start(WithPatience(arguments), Folder, Contacts, timeout: arguments is ["health", ..] ? "" : "2m");
 
     /// <summary>Starts a member in this process, and waits until it is up. The caller must terminate it.</summary>
     public async Task<Actor.ActorSystem> JoinAsync(Config further)
@@ -286,6 +286,15 @@ public sealed class RealCluster : IAsyncDisposable
         foreach (var node in Nodes.Where(n => !IsRunning(n)))
             Restart(node);
         await UntilAllVoteAsync();
+
+        // Another node may still take the previous incarnation for the member.
+        foreach (var gateway in Access.Contacts.Select(contact => new NodeGateway(Connection.System, contact)))
+        {
+            await UntilAsync(async () =>
+                await gateway.TryAskAsync<Core.StatusAnswer>((client, id) => new Core.StatusQuery(client, id), Step, default) is { } own
+                && own.Voters.Any(v => v.Node == own.Node && v.IsMember));
+        }
+
         foreach (var node in Nodes)
             await UntilSeenAsync(node, m => m is { Reachable: true, IsMember: true });
     }

@@ -10,7 +10,7 @@ public sealed class ShellLoopsSpec
     [Trait("Campaign", "yes")]
     public async Task Eight_loops_should_lose_nothing_while_nodes_are_killed()
     {
-        await using var cluster = await RealCluster.StartAsync();
+        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.LongTimeouts);
         var counting = new Counting(cluster, turns: 10);
         counting.Start();
 
@@ -19,9 +19,7 @@ public sealed class ShellLoopsSpec
         var stopped = await cluster.LeaderAsync();
         await cluster.StopAsync(stopped);
         await UntilAsync(async () => await cluster.LeaderAsync() != stopped);
-        var leads = cluster.Nodes.SelectMany(n => cluster.LogOf(n).Split('\n'))
-            .Where(l => l.Contains(" leads with ballot ", StringComparison.Ordinal)).ToList();
-        Assert.True(leads.Exists(l => l.Contains($"handed over by {stopped}", StringComparison.Ordinal)), string.Join('\n', leads));
+        await UntilAsync(() => Logs().Contains($"handed over by {stopped}", StringComparison.Ordinal), Logs);
         cluster.Restart(stopped);
 
         // The successor is killed and restarted.
@@ -36,5 +34,7 @@ public sealed class ShellLoopsSpec
         await cluster.UpAsync();
 
         await counting.JudgeAsync();
+
+        string Logs() => string.Join('\n', cluster.Nodes.Select(cluster.LogOf));
     }
 }

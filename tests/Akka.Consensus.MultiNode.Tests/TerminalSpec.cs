@@ -114,7 +114,7 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
         ("sessions", ["sessions", Hostile]),
         ("sessions", ["sessions"]),
         ("sessions end", ["sessions", "end", Hostile]),
-        ("sessions end", ["sessions", "end", "1", "--by", Hostile]),
+        ("sessions end", ["sessions", "end", "987654321", "--by", Hostile]),
         ("sessions end", ["sessions", "end", "--client", Hostile]),
         ("log", ["log"]),
         ("log", ["log", "--json"]),

@@ -14,6 +14,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 public sealed class TlsCluster : IAsyncLifetime, IDisposable
 {
     private readonly TestAuthority _authority = new("authority");
+    private readonly TestAuthority _public = new("public authority");
     private readonly int _basePort = FreePorts.Take(3);
     private readonly TcpListener _hangsUp = new(IPAddress.Loopback, 0);
     private readonly Dictionary<string, LoggedProcess> _nodes = [];
@@ -30,6 +31,9 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
 
     internal TestAuthority Authority => _authority;
 
+    /// <summary>An authority that the nodes' operating system trusts, but that their operator has not named.</summary>
+    internal TestAuthority PublicAuthority => _public;
+
     public string AddressOf(int node) => string.Create(CultureInfo.InvariantCulture, $"akka.ssl.tcp://consensus@127.0.0.1:{PortOf(node)}");
 
     public int PortOf(int node) => _basePort + node - 1;
@@ -43,6 +47,7 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
         _hangsUp.Start();
         _ = HangUpAsync();
         await File.WriteAllTextAsync(AuthorityFile, _authority.Certificate.ExportCertificatePem());
+        await File.WriteAllTextAsync(FileOf("system"), _public.Certificate.ExportCertificatePem());
         foreach (var node in Nodes)
         {
             using var certificate = _authority.Issue(node, host: "127.0.0.1");
@@ -93,7 +98,8 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
                 check-name = on }
             }
             """);
-        _nodes[node] = LoggedProcess.StartNode(node, Path.Combine(Folder, node), config);
+        _nodes[node] = LoggedProcess.Start("env", $"SSL_CERT_FILE={FileOf("system")}",
+            Tool.Executable, "node", "--id", node, "--data", Path.Combine(Folder, node), "--config", config);
     }
 
     public async Task KillAsync(string node) => await _nodes[node].KillAsync();
@@ -138,6 +144,7 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
     {
         _hangsUp.Dispose();
         _authority.Dispose();
+        _public.Dispose();
     }
 
     private string[] Options(string certificate) =>

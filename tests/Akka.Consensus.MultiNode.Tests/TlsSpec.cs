@@ -33,6 +33,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
 
     [Theory(DisplayName = "Any other certificate should be refused with one log line, however often it is tried, and do no harm")]
     [InlineData("foreign", "comes from 'CN=another authority'")]
+    [InlineData("public", "comes from 'CN=public authority'")]
     [InlineData("self-signed", "is signed by itself")]
     [InlineData("expired", "expired on")]
     [InlineData("for servers", "does not hold")]
@@ -44,6 +45,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         using var certificate = kind switch
         {
             "foreign" => another.Issue("node-1"),
+            "public" => cluster.PublicAuthority.Issue("node-1"),
             "self-signed" => TestAuthority.SelfSigned("node-1"),
             "expired" => cluster.Authority.Issue("node-1", TestAuthority.Yesterday),
             "for servers" => cluster.Authority.Issue("node-1", purposes: TestAuthority.ForServers),

@@ -15,6 +15,9 @@ public static class Tool
     /// <summary>A time to live short enough to wait for. A holder that stalls for three seconds still keeps its command.</summary>
     public const string ShortTtl = "10s";
 
+    /// <summary>For the environment of a command that must get its answer, however busy the machine is.</summary>
+    public const string LongTimeout = $"{Cli.ClusterQuery.TimeoutVariable}=2m";
+
     public static string Executable { get; } = Find();
 
     /// <summary>Starts the tool; <see cref="EndAsync"/> reads its output. An empty timeout means the tool's default.</summary>

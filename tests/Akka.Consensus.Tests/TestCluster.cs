@@ -19,10 +19,11 @@ namespace Akka.Consensus.Tests;
 public sealed class TestCluster : IAsyncLifetime
 {
     /// <summary>
-    /// Settings under <c>akka</c> that let a call without a timeout outlast a stall and an election. A test that expects a timeout sets its
-    /// own.
+    /// Settings under <c>akka</c> that let a session, and a call without a timeout, outlast a stall and an election. A test that expects a
+    /// timeout sets its own.
     /// </summary>
-    public const string LongTimeouts = "consensus.client.request-timeout = 30s, coordination.lease.consensus.lease-operation-timeout = 30s";
+    public const string LongTimeouts = "consensus.client.request-timeout = 30s, consensus.client.session-ttl = 60s, "
+        + "coordination.lease.consensus.lease-operation-timeout = 30s";
 
     // Members have the key and outside processes do not, as in a cluster that `up` starts.
     private const string Key = "group-key = \"what only members know\"";

@@ -18,6 +18,10 @@ internal sealed class TransactionBench(LocalCluster cluster, int seconds, int cl
 
     // The client learns of a commit before the participants do. They hold the account a little longer, so it is not reused at once.
     private const int AccountsInTurn = 1024;
+
+    // Of one client. A node that stalls can abort a transaction, which is not counted. Many aborts are a fault.
+    private const int MaxAborts = 3;
+
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
 
     private static readonly (CommitProtocol Protocol, int? Failures)[] Ways =
@@ -76,11 +80,13 @@ internal sealed class TransactionBench(LocalCluster cluster, int seconds, int cl
         Stopwatch clock,
         CancellationToken stop)
     {
-        var times = new List<double>();
-        while (clock.Elapsed < WarmUp + TimeSpan.FromSeconds(seconds))
+        var (times, aborts) = (new List<double>(), 0);
+        while (clock.Elapsed < WarmUp + TimeSpan.FromSeconds(seconds) || times.Count == 0)
         {
             var begun = clock.Elapsed;
             var result = await banks.OrderAsync(cluster.Nodes[0], NewOrder(protocol, failures, participants), stop);
+            if (result.Outcome == TransferOutcomes.Aborted && ++aborts <= MaxAborts)
+                continue;
             if (result.Outcome != TransferOutcomes.Committed)
                 throw new CliException($"a transaction of the measurement was {result.Outcome}: {result.Reason}");
             if (begun >= WarmUp)

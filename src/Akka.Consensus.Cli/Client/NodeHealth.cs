@@ -36,7 +36,8 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         {
             while (true)
             {
-                found = await LookAsync(gateway, contact, limit.Token) ?? Silent(contact, hasTls);
+                // What the node has said explains more than one answer that is late.
+                found = await LookAsync(gateway, contact, limit.Token) ?? found;
                 if (found.IsHealthy)
                     return found;
                 await Task.Delay(Pause, limit.Token);

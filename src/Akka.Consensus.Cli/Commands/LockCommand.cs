@@ -73,10 +73,10 @@ internal static class LockCommand
     private static async Task<int> RunAsync(
         string name, LockMode mode, int permits, string[] run, Duration wait, Duration ttl, Access access)
     {
-        var program = Executable.Find(run[0]);
+        var (program, times) = (Executable.Find(run[0]), new ClientTimes(SessionTtl: ttl.Length, Request: ClusterQuery.Patience));
         using var relay = new SignalRelay();
         using var guard = CommandGuard.Start();
-        await using var connection = ClusterConnection.Open(access, new ClientTimes(SessionTtl: ttl.Length));
+        await using var connection = ClusterConnection.Open(access, times);
         try
         {
             LockNames.Check(connection.Locks, name);

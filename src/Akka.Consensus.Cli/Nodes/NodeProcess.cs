@@ -7,7 +7,8 @@ namespace Akka.Consensus.Cli;
 /// <summary>A node in its own process, whose output goes to its <c>node.log</c>.</summary>
 internal sealed class NodeProcess : IDisposable
 {
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(5);
+    // A node limits its own shutdown to a few seconds. This is for one that hangs, not for one that is slow.
+    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(20);
 
     private readonly Process _process;
 

@@ -29,6 +29,7 @@ internal sealed class NodeView(ConsensusSettings settings)
     /// <summary>The index of the last log entry that this node's acceptor knows to be chosen.</summary>
     public long Committed
     {
+        get => Interlocked.Read(ref _committed);
         set => Interlocked.Exchange(ref _committed, value);
     }
 
@@ -40,5 +41,5 @@ internal sealed class NodeView(ConsensusSettings settings)
     }
 
     /// <summary>The number of entries that this node knows to be chosen but has not applied.</summary>
-    public long Behind => Math.Max(0, Interlocked.Read(ref _committed) - Applied);
+    public long Behind => Math.Max(0, Committed - Applied);
 }

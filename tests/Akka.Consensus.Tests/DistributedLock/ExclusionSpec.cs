@@ -213,10 +213,10 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
     public async Task What_was_forgotten_should_be_given_back(Way way)
     {
         var name = $"forgotten/{way}";
-        Forget(() => First.As(way, name).Acquire());
+        var handle = Forget(() => First.As(way, name).Acquire());
 
         var waiting = Second.As(way, name).AcquireAsync(Patience).AsTask();
-        while (!waiting.IsCompleted)
+        while (handle.IsAlive)
             await CollectAsync();
 
         await using var next = await waiting;

@@ -76,16 +76,18 @@ public sealed class ElectionSpec(OwnersCluster owners)
         var election = owners.First.GetElection("moved");
         var first = await election.CampaignAsync("first", Patience);
         await changes.ExpectAsync((Elected, LeaderOf(first)));
-        var before = (await owners.Cluster.AgreedBallotAsync()).Node.Value;
+        var before = await owners.Cluster.AgreedBallotAsync();
         var next = election.CampaignAsync("next", Patience);
         await owners.WaitingAsync(ElectionName.ToLock("moved"), 1);
 
-        var leading = owners.Cluster.Node(int.Parse(before["node-".Length..], System.Globalization.CultureInfo.InvariantCulture) - 1);
+        var leading = Enumerable.Range(0, 3).Select(owners.Cluster.Node).Single(n => Consensus.Get(n).Settings.NodeId == before.Node);
         await leading.ActorSelection("/system/consensus").Ask<LeadershipHandedOver>(HandOverLeadership.Instance, Patience);
         await first.ResignAsync();
 
         await changes.ExpectAsync((Resigned, null), (Elected, LeaderOf(await next)));
-        Assert.NotEqual(before, (await owners.Cluster.AgreedBallotAsync()).Node.Value);
+
+        // A new ballot, not always another node: if the successor stalls, the hand-over is withdrawn and the old leader may win again.
+        Assert.True(await owners.Cluster.AgreedBallotAsync() > before);
         await (await next).DisposeAsync();
     }
 

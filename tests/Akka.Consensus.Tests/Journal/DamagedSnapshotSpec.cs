@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Persistence;
 using Microsoft.Data.Sqlite;
+using Microsoft.Win32.SafeHandles;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
@@ -49,11 +50,14 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
         await using var voter = new SoleVoter(_folder, Settings);
         await voter.LockOnceAsync();
 
+        // Opened once, so that the damage never hits the new file.
+        using var file = File.OpenHandle(Path.Combine(_folder, "snapshots.db"), FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+
         // A snapshot stored at that moment may hide the damage: it is in the write-ahead log, and overwrites the damage.
         using var patience = new CancellationTokenSource(Patience);
         while (PutAside().Length == 0)
         {
-            await DamageAsync();
+            await DamageAsync(file);
             await voter.LockOnceAsync();
             await Task.Delay(10, patience.Token);
         }
@@ -94,16 +98,14 @@ public sealed class DamagedSnapshotSpec : IAsyncLifetime
     private string[] PutAside() => Directory.GetFiles(_folder, "snapshots.db.damaged-*");
 
     /// <summary>Overwrites the whole snapshot file.</summary>
-    private async Task DamageAsync()
+    private async Task DamageAsync(SafeFileHandle file)
     {
         try
         {
             Execute("PRAGMA wal_checkpoint(TRUNCATE)");
-            await using var file = new FileStream(Path.Combine(_folder, "snapshots.db"), FileMode.Open, FileAccess.Write,
-                FileShare.ReadWrite);
-            await file.WriteAsync(Enumerable.Repeat((byte)'x', (int)file.Length).ToArray());
+            await RandomAccess.WriteAsync(file, Enumerable.Repeat((byte)'x', (int)RandomAccess.GetLength(file)).ToArray(), fileOffset: 0);
         }
-        catch (Exception damaged) when (damaged is SqliteException or FileNotFoundException)
+        catch (SqliteException)
         {
             // The file is already damaged, or is being set aside.
         }

@@ -50,6 +50,7 @@ public sealed class CutOffSpec(OwnersCluster owners)
         await owners.CutAsync(process, ThrottleTransportAdapter.Direction.Receive);
         await Assert.ThrowsAsync<LeaseTimeoutException>(() => late.Acquire());
         Assert.False(late.CheckLease());
+        await UntilAsync(async () => (await owners.First.ListAsync(ConsensusLease.LockNamePrefix + "late")).Count == 1);
         Assert.False(await other.Acquire());
 
         await owners.HealAsync(process);

@@ -49,10 +49,10 @@ public sealed class OutsideLeaseSpec : LeaseSpec, IClassFixture<TestCluster>
     [Fact(DisplayName = "A heartbeat-timeout that is shorter than the session TTL should be rejected")]
     public void A_heartbeat_timeout_that_cannot_be_kept_should_be_refused()
     {
-        var refusal = Assert.Throws<ConsensusConfigurationException>(() => Make("x", heartbeatTimeout: TimeSpan.FromSeconds(9)));
+        var refusal = Assert.Throws<ConsensusConfigurationException>(() => Make("x", heartbeatTimeout: TimeSpan.FromSeconds(59)));
 
         Assert.Contains("session-ttl", refusal.Message, StringComparison.Ordinal);
-        Assert.NotNull(Make("x", heartbeatTimeout: TimeSpan.FromSeconds(10)));
+        Assert.NotNull(Make("x", heartbeatTimeout: TimeSpan.FromSeconds(60)));
     }
 
     private ConsensusLease Make(string name, TimeSpan? heartbeatTimeout = null)

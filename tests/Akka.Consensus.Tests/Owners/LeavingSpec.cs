@@ -13,14 +13,20 @@ public sealed class LeavingSpec(OwnersCluster owners)
 {
     private const string LongSession = "akka.consensus.client.session-ttl = 10m\n";
 
+    // Long enough for a stall and an election.
+    private const string PatientLeave = LongSession + """
+        akka.consensus.client.leave-timeout = 1m
+        akka.coordinated-shutdown.phases.cluster-exiting-done.timeout = 2m
+        """;
+
     [Fact(DisplayName = "An outside process should release its locks during a graceful shutdown, not when its session expires")]
     public async Task A_process_outside_should_free_its_locks() =>
-        await LeaveAsync(owners.Cluster.Outsider(LongSession), "leaving/outside");
+        await LeaveAsync(owners.Cluster.Outsider(PatientLeave), "leaving/outside");
 
     [Fact(DisplayName = "A cluster member should release its locks during a graceful shutdown, not when its session expires")]
     public async Task A_member_should_free_its_locks()
     {
-        var member = owners.Cluster.Member(LongSession);
+        var member = owners.Cluster.Member(PatientLeave);
         var up = new TaskCompletionSource();
         Cluster.Cluster.Get(member).RegisterOnMemberUp(up.SetResult);
         await up.Task.WaitAsync(Patience);

@@ -36,6 +36,22 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
         Assert.True(again.Token.Value > first);
     }
 
+    [Fact(DisplayName = "A voter should start although its server stalls for a few seconds")]
+    [Trait("Campaign", "yes")]
+    public async Task A_voter_should_start_on_a_slow_server()
+    {
+        await using (var voter = Voter())
+            await voter.LockOnceAsync();
+        var stall = Task.Run(() => server.Execute(_database, "BEGIN; LOCK TABLE akka_consensus_voter; SELECT pg_sleep(8); COMMIT"));
+        await UntilAsync(() =>
+            stall.IsCompleted || server.Execute(_database, "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'") is > 0L);
+
+        await using var next = Voter();
+
+        await next.LockOnceAsync();
+        await stall;
+    }
+
     [Fact(DisplayName = "A voter should refuse to vote from a row that was altered, and name the database")]
     public async Task A_voter_should_refuse_a_row_that_was_altered()
     {

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Akka.Consensus.Telemetry;
+using Xunit;
 
 namespace Akka.Consensus.Tests.Telemetry;
 
@@ -68,3 +69,7 @@ internal sealed class Recording : IDisposable
             _measurements.Enqueue((instrument.Name, value, all));
     }
 }
+
+/// <summary>Listeners see the whole process, and one that throws is logged by every ActorSystem. So these specs run alone.</summary>
+[CollectionDefinition(nameof(Recording), DisableParallelization = true)]
+public sealed class Listening;

@@ -57,6 +57,7 @@ public sealed class TelemetrySpec
         Assert.Equal(3, recording.Count("akka.consensus.leader"));
         Assert.True(recording.Ask("akka.consensus.log.applied", "node", leader).Single() > 0);
         Assert.Equal(3, recording.Ask("akka.consensus.log.lag").Count);
+        await UntilAsync(() => Enumerable.Range(0, 3).All(node => Consensus.Get(cluster.Node(node)).View.Committed > 0));
         await CaughtUpAsync(recording);
 
         await locks.CloseAsync();
@@ -150,6 +151,21 @@ public sealed class TelemetrySpec
         Assert.Equal(1, recording.Sum("akka.consensus.messages.dropped", "role", "acceptor"));
         Assert.Equal(1, recording.Sum("akka.consensus.journal.write.failures", "node", "n"));
         Assert.Equal(1, recording.Count("akka.consensus.journal.write.duration", "role", "acceptor"));
+    }
+
+    [Fact(DisplayName = "The lag should be the number of entries that are chosen and not applied")]
+    public void The_lag_should_be_what_is_not_applied()
+    {
+        using var recording = new Recording("lagging");
+        var settings = ConsensusSettings.Create(
+            Configuration.ConfigurationFactory.ParseString("akka.consensus.group = lagging").WithFallback(Consensus.DefaultConfig()));
+        var view = new NodeView(settings) { Committed = 7, Applied = 4 };
+
+        NodeInstruments.Started(view);
+        var lag = recording.Ask("akka.consensus.log.lag");
+        NodeInstruments.Stopped(view);
+
+        Assert.Equal([3d], lag);
     }
 
     [Fact(DisplayName = "The README should name every instrument, and none that does not exist")]

@@ -6,10 +6,15 @@ namespace Akka.Consensus.Journal.Postgres;
 internal static class PostgresCommand
 {
     /// <summary>The first value of the first row; null if there is none.</summary>
-    public static object? Query(this DbConnection connection, string sql, params object[] values)
+    public static object? Query(this DbConnection connection, string sql, params object[] values) =>
+        connection.QueryWithin(seconds: null, sql, values);
+
+    /// <summary>Like <see cref="Query"/>, with a timeout of its own; null for the connection's.</summary>
+    public static object? QueryWithin(this DbConnection connection, int? seconds, string sql, params object[] values)
     {
         using var command = connection.CreateCommand();
         command.CommandText = sql;
+        command.CommandTimeout = seconds ?? command.CommandTimeout;
         foreach (var value in values)
         {
             // unnamed, for positional placeholders: $1, $2

@@ -17,7 +17,7 @@ internal sealed class PostgresHold : IDisposable
     // "AkCs". Advisory locks are local to a database, so all voters use the same number.
     private const long Key = 0x416b4373;
 
-    // In seconds. A later answer would be useless; the next check may be answered in time.
+    // In seconds. A later answer would be useless; the next check may be answered in time. Not for the start, which creates tables.
     private const int Patience = 3;
 
     // With these settings the server detects a dead client within half a minute; its default is two hours.
@@ -60,7 +60,7 @@ internal sealed class PostgresHold : IDisposable
     public static PostgresHold Acquire(PostgresDatabase database)
     {
         var self = $"akka-consensus {Guid.NewGuid():N}";
-        return TryLock(database, self) is { } held ? new PostgresHold(database, self, held) : throw InUse(database);
+        return new PostgresHold(database, self, TryLock(database, self, patience: null) ?? throw InUse(database));
     }
 
     /// <summary>
@@ -94,14 +94,16 @@ internal sealed class PostgresHold : IDisposable
         _timer.Dispose();
         _watching.Wait();
         if (_isOurs && !State.Taken.IsCompleted)
-            Try(() => PostgresSchema.Release(Connection, _self));
-        Try(() => Connection.Query("SELECT pg_advisory_unlock_all()")); // after Dispose the session ends only when the server notices
+            Try(() => PostgresSchema.Release(Connection, _self, Patience));
+
+        // After Dispose the session ends only when the server notices.
+        Try(() => Connection.QueryWithin(Patience, "SELECT pg_advisory_unlock_all()"));
         Connection.Dispose();
     }
 
-    private static DbConnection? TryLock(PostgresDatabase database, string self)
+    private static DbConnection? TryLock(PostgresDatabase database, string self, int? patience)
     {
-        var connection = database.Open(self, Patience);
+        var connection = database.Open(self, patience);
         try
         {
             connection.Query(EnableTcpKeepAlive);
@@ -149,7 +151,7 @@ internal sealed class PostgresHold : IDisposable
     private void Confirm(DbConnection connection)
     {
         var asked = JournalHold.Now;
-        if (PostgresSchema.Holder(connection) == _self)
+        if (PostgresSchema.Holder(connection, Patience) == _self)
             State.Confirm(asked);
         else
             State.Lose(InUse(_database));
@@ -161,7 +163,7 @@ internal sealed class PostgresHold : IDisposable
     /// </summary>
     private void Regain()
     {
-        if (TryLock(_database, _self) is { } held)
+        if (TryLock(_database, _self, Patience) is { } held)
         {
             Connection.Dispose();
             Connection = held;

@@ -110,11 +110,12 @@ internal static class PostgresSchema
     }
 
     /// <summary>The process that holds the database; null for none.</summary>
-    public static string? Holder(DbConnection connection) => connection.Query("SELECT holder FROM akka_consensus_voter") as string;
+    public static string? Holder(DbConnection connection, int? seconds = null) =>
+        connection.QueryWithin(seconds, "SELECT holder FROM akka_consensus_voter") as string;
 
     /// <summary>Releases the database, if this process still holds it.</summary>
-    public static void Release(DbConnection connection, string holder) =>
-        connection.Query("UPDATE akka_consensus_voter SET holder = NULL WHERE holder = $1", holder);
+    public static void Release(DbConnection connection, string holder, int seconds) =>
+        connection.QueryWithin(seconds, "UPDATE akka_consensus_voter SET holder = NULL WHERE holder = $1", holder);
 
     private static bool IsMissing(DbConnection connection) => !Exists(connection, "akka_consensus_voter");
 
