@@ -15,6 +15,13 @@ public sealed class BenchSpec(SharedCluster shared) : IClassFixture<SharedCluste
         Assert.Equal((100, 0), (result.GetProperty("pairs").GetInt64(), result.GetProperty("errors").GetInt64()));
     }
 
+    [Fact(DisplayName = "bench locks should notice a rate that still rises, and not take noise for it")]
+    public void Bench_locks_should_notice_a_rising_rate()
+    {
+        Assert.True(Cli.PairBench.IsRising([[9, 7, 5, 5], [8, 6, 5, 5]]));
+        Assert.False(Cli.PairBench.IsRising([[6, 5, 5, 5], [5, 5, 6, 4]]));
+    }
+
     [Fact(DisplayName = "bench locks --breakdown should show each stage of a command")]
     public async Task Bench_locks_should_show_each_stage()
     {

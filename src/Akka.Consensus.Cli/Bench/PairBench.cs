@@ -68,10 +68,14 @@ internal static class PairBench
         return new BenchJson(pairs.Count, hot, took, times.Length, times.Length / took, At(times, 0.50), At(times, 0.99), errors)
         {
             MaxMs = At(times, 1),
-            StillRising = runs.Sum(run => run.Milliseconds.Take(run.Milliseconds.Count / 2).Sum())
-                > Rise * runs.Sum(run => run.Milliseconds.TakeLast(run.Milliseconds.Count / 2).Sum()),
+            StillRising = IsRising([.. runs.Select(run => run.Milliseconds)]),
         };
     }
+
+    /// <summary>Whether the second half of the pairs was clearly faster than the first.</summary>
+    /// <param name="clients">The times of each client's pairs, in their order.</param>
+    public static bool IsRising(IReadOnlyList<List<double>> clients) =>
+        clients.Sum(times => times.Take(times.Count / 2).Sum()) > Rise * clients.Sum(times => times.TakeLast(times.Count / 2).Sum());
 
     private static async Task<(List<double> Milliseconds, long Errors)> RunClientAsync(Func<Task> pair, Stopwatch clock, BenchExtent extent)
     {

@@ -61,6 +61,19 @@ public sealed class PoisonSpec
             answers);
     }
 
+    [Fact(DisplayName = "A leader should keep at most 256 operator requests, and refuse the others")]
+    public void A_flood_of_operator_requests_should_be_refused()
+    {
+        var (group, client) = (new WireGroup(), new ClientId("operator"));
+
+        group.Receive(RoleAddress.Client(client),
+            Enumerable.Range(1, 300).Select(number => new ChangeMembers(client, number, new Configuration.MembershipChange([], [], []))));
+
+        Assert.Equal(256, group.Told.OfType<MembersAnswer>().Count());
+        Assert.Contains(group.Told, answer => answer is Overloaded);
+        group.RequireHealthy();
+    }
+
     [Fact(DisplayName = "A voter message with extreme values should be applied or fail an invariant, and throw nothing else")]
     [Trait("Campaign", "yes")]
     public void A_message_of_a_voter_should_be_applied_or_stop_a_role_by_an_invariant()

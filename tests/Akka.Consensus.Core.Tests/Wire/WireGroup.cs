@@ -81,11 +81,15 @@ internal sealed class WireGroup
     /// <summary>What clients were sent since the last check.</summary>
     public IReadOnlyList<IMessage> Told => _told;
 
-    /// <summary>Delivers a message to every role of every node.</summary>
-    public void Receive(RoleAddress from, IMessage message)
+    /// <summary>Delivers messages to every role of every node, all before any message that they cause.</summary>
+    public void Receive(RoleAddress from, params IEnumerable<IMessage> messages)
     {
-        foreach (var to in _hosts.Keys)
-            _onTheirWay.Enqueue((from, to, message));
+        foreach (var message in messages)
+        {
+            foreach (var to in _hosts.Keys)
+                _onTheirWay.Enqueue((from, to, message));
+        }
+
         Deliver();
     }
 
