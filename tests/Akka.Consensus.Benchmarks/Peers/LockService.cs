@@ -10,7 +10,7 @@ internal abstract class LockService : IDisposable
 {
     protected const string Host = LocalCluster.Host;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private readonly List<Process> _members = [];
 

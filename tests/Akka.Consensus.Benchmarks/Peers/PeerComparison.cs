@@ -27,11 +27,19 @@ internal static class PeerComparison
             {
                 using var service = create();
                 await service.StartAsync(stop);
-                await MeasureAsync(service, seconds, (name, value) =>
+                try
                 {
-                    Terminal.Error.Line($"round {round} of {rounds}, {system}: {name}: {Text(value)}");
-                    figures.Add(new Figure(round, system, name, value));
-                }, stop);
+                    await MeasureAsync(service, seconds, (name, value) =>
+                    {
+                        Terminal.Error.Line($"round {round} of {rounds}, {system}: {name}: {Text(value)}");
+                        figures.Add(new Figure(round, system, name, value));
+                    }, stop);
+                }
+                catch (TimeoutException stuck) when (system != Ours)
+                {
+                    // ZooKeeper does not always recover from a frozen leader.
+                    Terminal.Out.Line($"round {round}: {stuck.Message}; its other figures of this round are left out");
+                }
             }
         }
 
@@ -94,6 +102,8 @@ internal static class PeerComparison
 
     private static async Task<double> FailoverAsync(LockService service, int signal, CancellationToken stop)
     {
+        await service.LeaderAsync(stop);
+
         // The client can take up to three seconds to start. The signal must still arrive within the measured time.
         var load = service.MeasureAsync(new Load(Clients: 1, Seconds: 4, WarmUp: 2), stop);
         var due = Task.Delay(TimeSpan.FromSeconds(5), stop);
