@@ -79,8 +79,8 @@ public sealed class JournalIntegritySpec(HealedCluster healed)
         Assert.True(load.ExitCode == 0, load.ToString());
 
         // node-3 will be the only one that has the state.
-        var token = await cluster.GrantAsync("before");
-        await cluster.UntilToldAsync("node-3", "before", events => events.Any(e => e.Token.Value == token));
+        await cluster.GrantAsync("before");
+        await cluster.UntilAppliedAsync("node-3", cluster.Locks.Seen);
         await cluster.KillAsync(Victim);
         var folder = Path.Combine(cluster.Folder, Victim);
         foreach (var file in Directory.EnumerateFiles(folder, "snapshots.db*"))

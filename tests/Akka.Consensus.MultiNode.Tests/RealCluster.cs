@@ -190,6 +190,14 @@ public sealed class RealCluster : IAsyncDisposable
         }, () => $"{node}: {string.Join('\n', told?.Events ?? [])}");
     }
 
+    /// <summary>Waits until a node itself has applied the log up to a causal token.</summary>
+    public Task UntilAppliedAsync(string node, CausalToken seen)
+    {
+        var gateway = new NodeGateway(Connection.System, Actor.Address.Parse(ContactOf(node)));
+        return UntilAsync(async () => (await gateway.TryAskAsync<LockQueryAnswer>(
+            (client, id) => new LockQuery(client, id, "none", After: "", IsLinearizable: false), Step, default))?.Applied >= seen.Index);
+    }
+
     /// <summary>Disconnects this process from the cluster until the connection is used again.</summary>
     public async Task LeaveAloneAsync()
     {
