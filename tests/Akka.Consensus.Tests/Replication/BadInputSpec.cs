@@ -136,6 +136,7 @@ public sealed class BadInputSpec
     {
         await using var cluster = await MapCluster.StartAsync("strategy = master-slave");
         await cluster[1].PutAsync("ada", "100");
+        await CompareStrategiesAsync((ExtendedActorSystem)cluster.System(1), "node-3");
         await cluster.StopAsync(2);
         cluster.StartAgain(2, "strategy = two-phase");
 
@@ -149,5 +150,21 @@ public sealed class BadInputSpec
 
         Assert.Contains("two-phase here, and master-slave at node-", refused!.Message, StringComparison.Ordinal);
         await cluster[1].PutAsync("ada", "60");
+    }
+
+    /// <summary>
+    /// Lets a node compare its strategies with another's now, and not at its next tick. Before that, it cannot tell which of them is wrong.
+    /// </summary>
+    private static async Task CompareStrategiesAsync(ExtendedActorSystem system, string other)
+    {
+        var checks = new CopyPlaces(system, Consensus.Get(system), StrategyCheck.Name);
+        var (own, question) = (await system.ActorSelection($"/system/{StrategyCheck.Name}").ResolveOne(Patience),
+            new MapMessage { Status = new StatusRequest() });
+        var client = new CopyClient(checks, TimeSpan.FromSeconds(1));
+        MapMessage? theirs = null;
+        await UntilAsync(async () => (theirs = await client.AskAsync(other, question, TimeSpan.FromSeconds(1), default)) is not null);
+
+        own.Tell(theirs, checks.Find(other));
+        await own.Ask<MapMessage>(question, Patience);
     }
 }
