@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using Akka.Configuration;
 using Akka.Consensus.Cli;
-using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Files;
 using Akka.Consensus.Locks;
 using Xunit;
@@ -14,9 +13,6 @@ namespace Akka.Consensus.MultiNode.Tests;
 /// </summary>
 public sealed class RealCluster : IAsyncDisposable
 {
-    // A request that a node does not answer within this time is retried.
-    private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
-
     // The session of this process must survive any fault of the nodes.
     private static readonly ClientTimes Patient = new(SessionTtl: TimeSpan.FromHours(1));
 
@@ -177,26 +173,8 @@ public sealed class RealCluster : IAsyncDisposable
             && isSo(status.Members.Single(m => m.Id == node)), () => $"{string.Join('\n', status?.Members ?? [])}");
     }
 
-    /// <summary>Waits until a lock's history, as reported by this node itself, satisfies the condition.</summary>
-    public async Task UntilToldAsync(string node, string name, Func<IReadOnlyList<LockEvent>, bool> isSo)
-    {
-        var gateway = new NodeGateway(Connection.System, Actor.Address.Parse(ContactOf(node)));
-        EventQueryAnswer? told = null;
-        await UntilAsync(async () =>
-        {
-            told = await gateway.TryAskAsync<EventQueryAnswer>(
-                (client, id) => new EventQuery(client, id, null, name, IsLinearizable: false), Step, CancellationToken.None);
-            return told is not null && isSo(told.Events);
-        }, () => $"{node}: {string.Join('\n', told?.Events ?? [])}");
-    }
-
-    /// <summary>Waits until a node itself has applied the log up to a causal token.</summary>
-    public Task UntilAppliedAsync(string node, CausalToken seen)
-    {
-        var gateway = new NodeGateway(Connection.System, Actor.Address.Parse(ContactOf(node)));
-        return UntilAsync(async () => (await gateway.TryAskAsync<LockQueryAnswer>(
-            (client, id) => new LockQuery(client, id, "none", After: "", IsLinearizable: false), Step, default))?.Applied >= seen.Index);
-    }
+    /// <summary>Asks one node directly, and no other.</summary>
+    internal NodeGateway GatewayOf(string node) => new(Connection.System, Actor.Address.Parse(ContactOf(node)));
 
     /// <summary>Disconnects this process from the cluster until the connection is used again.</summary>
     public async Task LeaveAloneAsync()
@@ -296,13 +274,8 @@ public sealed class RealCluster : IAsyncDisposable
         await UntilAllVoteAsync();
 
         // Another node may still take the previous incarnation for the member.
-        foreach (var gateway in Access.Contacts.Select(contact => new NodeGateway(Connection.System, contact)))
-        {
-            await UntilAsync(async () =>
-                await gateway.TryAskAsync<Core.StatusAnswer>((client, id) => new Core.StatusQuery(client, id), Step, default) is { } own
-                && own.Voters.Any(v => v.Node == own.Node && v.IsMember));
-        }
-
+        foreach (var node in Nodes)
+            await this.UntilJoinedAsync(node);
         foreach (var node in Nodes)
             await UntilSeenAsync(node, m => m is { Reachable: true, IsMember: true });
     }
