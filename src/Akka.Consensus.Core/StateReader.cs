@@ -17,10 +17,11 @@ internal sealed class StateReader(ReadOnlyMemory<byte> bytes)
     public long ReadNumber()
     {
         ulong value = 0;
+        var all = bytes.Span;
         for (var shift = 0; shift <= MaxShift; shift += 7)
         {
-            Invariant.Require(_position < bytes.Length, "a snapshot ends in the middle of a number");
-            var octet = bytes.Span[_position++];
+            Invariant.Require(_position < all.Length, "a snapshot ends in the middle of a number");
+            var octet = all[_position++];
             value |= (ulong)(octet & 0x7F) << shift;
             if (octet < 0x80)
                 return (long)(value >> 1) ^ -(long)(value & 1);

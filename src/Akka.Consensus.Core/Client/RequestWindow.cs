@@ -8,7 +8,8 @@ namespace Akka.Consensus.Core.Client;
 /// </summary>
 internal sealed class RequestWindow(SessionId session, ClientSecret secret, ClientSettings settings)
 {
-    private readonly SortedDictionary<long, Pending> _unanswered = [];
+    // Oldest first, and at most MaxUnanswered.
+    private readonly List<Pending> _unanswered = [];
     private readonly Queue<Pending> _waiting = new();
     private long _last;
 
@@ -38,7 +39,17 @@ internal sealed class RequestWindow(SessionId session, ClientSecret secret, Clie
 
     /// <summary>A request was answered.</summary>
     /// <returns>Whether this is the first answer to the request.</returns>
-    public bool Answer(long sequence) => _unanswered.Remove(sequence);
+    public bool Answer(long sequence)
+    {
+        // Answers mostly come in order, so the search ends at once.
+        var place = 0;
+        while (place < _unanswered.Count && _unanswered[place].Sequence < sequence)
+            place++;
+        if (place == _unanswered.Count || _unanswered[place].Sequence != sequence)
+            return false;
+        _unanswered.RemoveAt(place);
+        return true;
+    }
 
     /// <summary>Resends all unanswered requests at the next opportunity, because a leader is known.</summary>
     public void RetryAll() => Defer(TimeSpan.Zero);
@@ -46,7 +57,7 @@ internal sealed class RequestWindow(SessionId session, ClientSecret secret, Clie
     /// <summary>Resends all unanswered requests at this time, or earlier if already due.</summary>
     public void RetryBy(TimeSpan at)
     {
-        foreach (var pending in _unanswered.Values)
+        foreach (var pending in _unanswered)
             pending.SendAt = pending.SendAt < at ? pending.SendAt : at;
     }
 
@@ -55,7 +66,7 @@ internal sealed class RequestWindow(SessionId session, ClientSecret secret, Clie
     /// </summary>
     public void Defer(TimeSpan until)
     {
-        foreach (var pending in _unanswered.Values)
+        foreach (var pending in _unanswered)
         {
             pending.SendAt = until;
             pending.IsAwaited = false;
@@ -63,7 +74,7 @@ internal sealed class RequestWindow(SessionId session, ClientSecret secret, Clie
     }
 
     /// <summary>Whether a request was sent and not answered in time.</summary>
-    public bool IsOverdue(TimeSpan now) => _unanswered.Values.Any(p => p.IsAwaited && p.SendAt <= now);
+    public bool IsOverdue(TimeSpan now) => _unanswered.Exists(p => p.IsAwaited && p.SendAt <= now);
 
     /// <summary>The commands that are due.</summary>
     /// <param name="now">The time on the client's monotonic clock.</param>
@@ -71,10 +82,10 @@ internal sealed class RequestWindow(SessionId session, ClientSecret secret, Clie
     public List<Command> TakeDue(TimeSpan now, int room)
     {
         while (_unanswered.Count < settings.MaxUnanswered && _waiting.TryDequeue(out var next))
-            _unanswered.Add(next.Sequence, next);
+            _unanswered.Add(next);
         var due = new List<Command>();
-        var acknowledged = _unanswered.Count > 0 ? _unanswered.First().Key - 1 : _last;
-        foreach (var pending in _unanswered.Values.Take(room))
+        var acknowledged = _unanswered.Count > 0 ? _unanswered[0].Sequence - 1 : _last;
+        foreach (var pending in _unanswered.Take(room))
         {
             if (pending.Sequence > acknowledged + settings.Window)
                 break;

@@ -38,32 +38,44 @@ internal sealed class PlaceNodes
 }
 
 /// <summary>One acquire request: it waits for its locks, then holds all of them.</summary>
-/// <param name="owner">The request.</param>
-/// <param name="ownerId">The number that the session chose for the owner; 0 for none.</param>
-/// <param name="places">Its locks.</param>
-/// <param name="delay">See <see cref="Delay"/>.</param>
-/// <param name="value">See <see cref="Value"/>.</param>
-internal sealed class Claim(RequestId owner, long ownerId, Place[] places, TimeSpan delay, string? value)
+internal sealed class Claim
 {
-    private Options? _options = ownerId > 0 || delay != TimeSpan.Zero || value is not null ? new Options(ownerId, delay, value) : null;
+    private Options? _options;
+    private Place _onlyPlace;
     private TimeSpan _since = TimeSpan.MinValue;
 
+    /// <summary>Creates a claim. The caller fills in its <see cref="Places"/>.</summary>
+    /// <param name="owner">The request.</param>
+    /// <param name="ownerId">The number that the session chose for the owner; 0 for none.</param>
+    /// <param name="locks">The number of its locks.</param>
+    /// <param name="delay">See <see cref="Delay"/>.</param>
+    /// <param name="value">See <see cref="Value"/>.</param>
+    public Claim(RequestId owner, long ownerId, int locks, TimeSpan delay, string? value)
+    {
+        Owner = owner;
+        if (ownerId > 0 || locks != 1 || delay != TimeSpan.Zero || value is not null)
+            _options = new Options(ownerId, locks == 1 ? null : new Place[locks], delay, value);
+    }
+
     /// <summary>What most claims do not have. It is kept apart, so that they take less memory.</summary>
-    private sealed record Options(long OwnerId = 0, TimeSpan Delay = default, string? Value = null)
+    private sealed record Options(long OwnerId = 0, Place[]? Places = null, TimeSpan Delay = default, string? Value = null)
     {
         public string? Note { get; set; }
 
         public LinkedListNode<Claim>? OwnerNode { get; set; }
     }
 
-    public RequestId Owner => owner;
+    public RequestId Owner { get; }
 
-    public OwnerId OwnerId => new(owner.Session, _options is { OwnerId: > 0 and var id } ? id : -owner.Sequence);
+    public OwnerId OwnerId => new(Owner.Session, _options is { OwnerId: > 0 and var id } ? id : -Owner.Sequence);
 
     /// <summary>In the order of the request.</summary>
-    public Place[] Places => places;
+    public Span<Place> Places => _options?.Places ?? new Span<Place>(ref _onlyPlace);
 
     public bool IsHeld { get; set; }
+
+    /// <summary>Whether it is for one exclusive lock, and has no owner id, delay, value or note.</summary>
+    public bool IsPlain => _options is null && _onlyPlace is { Mode: LockMode.Exclusive, Count: 0 };
 
     /// <summary>Its node among the claims of its owner, if the owner may have several.</summary>
     public LinkedListNode<Claim>? OwnerNode
@@ -82,19 +94,10 @@ internal sealed class Claim(RequestId owner, long ownerId, Place[] places, TimeS
     public string? Note => _options?.Note;
 
     /// <summary>How many bytes of memory its lock delays will take if it is lost. This memory is reserved from the beginning.</summary>
-    public long DelayBytes => Delay > TimeSpan.Zero ? places.Sum(p => LockFootprint.OfDelay(p.Lock.Name)) : 0;
+    public long DelayBytes => Delay > TimeSpan.Zero ? SumOfNames(LockFootprint.OfDelay) : 0;
 
     /// <summary>How many bytes of memory it takes, including its note and the memory reserved for lock delays.</summary>
-    public long Bytes
-    {
-        get
-        {
-            var bytes = LockFootprint.OfRequest(OwnerId, Value) + Footprint.Of(Note) + DelayBytes;
-            foreach (ref readonly var place in places.AsSpan())
-                bytes += LockFootprint.OfLock(place.Lock.Name);
-            return bytes;
-        }
-    }
+    public long Bytes => LockFootprint.OfRequest(OwnerId, Value) + Footprint.Of(Note) + DelayBytes + SumOfNames(LockFootprint.OfLock);
 
     /// <summary>When it began to hold or to wait, on the clock of this replica. Only for display, and not part of a snapshot.</summary>
     public TimeSpan? Since
@@ -103,15 +106,19 @@ internal sealed class Claim(RequestId owner, long ownerId, Place[] places, TimeS
         set => _since = value ?? TimeSpan.MinValue;
     }
 
-    public FencingToken Token => places[0].Token;
+    public FencingToken Token => Places[0].Token;
 
     /// <summary>What it holds or wants of one of its locks.</summary>
-    public ref Place At(NamedLock named)
+    public ref Place At(NamedLock named) => ref Places[IndexOf(named)];
+
+    /// <summary>The position of one of its locks in <see cref="Places"/>.</summary>
+    public int IndexOf(NamedLock named)
     {
+        var places = Places;
         var i = 0;
         while (places[i].Lock != named)
             i++;
-        return ref places[i];
+        return i;
     }
 
     /// <summary>Its nodes in the lists of one of its locks.</summary>
@@ -120,5 +127,14 @@ internal sealed class Claim(RequestId owner, long ownerId, Place[] places, TimeS
     /// <summary>Keeps the note of the previous holder.</summary>
     public void SetNote(string note) => (_options ??= new Options()).Note = note;
 
-    public Granted Answer() => new(Token) { Others = places.Length == 1 ? [] : [.. places.Skip(1).Select(p => p.Token)], Note = Note };
+    public Granted Answer() =>
+        new(Token) { Others = _options?.Places is { } several ? [.. several.Skip(1).Select(p => p.Token)] : [], Note = Note };
+
+    private long SumOfNames(Func<string, long> bytesOf)
+    {
+        var bytes = 0L;
+        foreach (ref readonly var place in Places)
+            bytes += bytesOf(place.Lock.Name);
+        return bytes;
+    }
 }

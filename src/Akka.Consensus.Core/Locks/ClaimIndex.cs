@@ -2,7 +2,7 @@ using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Core.Locks;
 
-/// <summary>All claims, by request, by session and by owner.</summary>
+/// <summary>Claims by request, by session and by owner.</summary>
 internal sealed class ClaimIndex
 {
     private readonly Dictionary<SessionId, SortedBlocks<long, Claim>> _bySession = [];
@@ -12,12 +12,13 @@ internal sealed class ClaimIndex
 
     public IEnumerable<Claim> All => _bySession.Values.SelectMany(own => own.All);
 
-    public Claim? Find(RequestId owner) => _bySession.TryGetValue(owner.Session, out var own) ? own.Find(owner.Sequence) : null;
+    public Claim? Find(RequestId owner) =>
+        _bySession.TryGetValue(owner.Session, out var own) && own.TryFind(owner.Sequence, out var claim) ? claim : null;
 
     public int CountOf(SessionId session) => _bySession.TryGetValue(session, out var own) ? own.Count : 0;
 
     /// <summary>The claims of a session, oldest request first.</summary>
-    public IReadOnlyList<Claim> OfSession(SessionId session) => _bySession.TryGetValue(session, out var own) ? [.. own.All] : [];
+    public Claim[] OfSession(SessionId session) => _bySession.TryGetValue(session, out var own) ? [.. own.All] : [];
 
     /// <summary>The claims of an owner, oldest request first.</summary>
     public IReadOnlyCollection<Claim> Of(OwnerId ownerId)
@@ -30,15 +31,17 @@ internal sealed class ClaimIndex
     /// <summary>Whether its owner has no other claim. Then no earlier request can wait for this owner.</summary>
     public bool IsAlone(Claim claim) => !claim.OwnerId.IsExplicit || _byOwner[claim.OwnerId].Count == 1;
 
-    /// <summary>Adds a claim. Of several claims, the oldest must be added first.</summary>
-    public void Add(Claim claim)
+    /// <summary>Adds a claim. Of several claims of an owner, the oldest must be added first.</summary>
+    /// <returns>False if its request has one already.</returns>
+    public bool Add(Claim claim)
     {
         if (!_bySession.TryGetValue(claim.Owner.Session, out var own))
             _bySession.Add(claim.Owner.Session, own = new((other, sequence) => other.Owner.Sequence.CompareTo(sequence)));
-        Invariant.Require(own.Add(claim.Owner.Sequence, claim), "a request was applied twice");
+        if (!own.Add(claim.Owner.Sequence, claim))
+            return false;
         Count++;
         if (!claim.OwnerId.IsExplicit)
-            return;
+            return true;
         if (!_byOwner.TryGetValue(claim.OwnerId, out var claims))
             _byOwner.Add(claim.OwnerId, claims = []);
 
@@ -48,6 +51,7 @@ internal sealed class ClaimIndex
         while (before is not null && before.Value.Owner.Sequence > claim.Owner.Sequence)
             before = before.Previous;
         claim.OwnerNode = before is null ? claims.AddFirst(claim) : claims.AddAfter(before, claim);
+        return true;
     }
 
     /// <returns>Whether the claim was there.</returns>

@@ -3,20 +3,20 @@ using Akka.Consensus.Core.Sessions;
 namespace Akka.Consensus.Core.Locks;
 
 /// <summary>Checks the limits before a request may hold or wait for locks.</summary>
-internal sealed class ClaimQuota(TableLimits limits, SessionUsage usage, ClaimIndex claims)
+internal sealed class ClaimQuota(TableLimits limits, SessionUsage usage, LockStore store)
 {
     /// <summary>The limit that a claim would exceed; null if there is room.</summary>
     public TableLimit? Exceeded(Claim claim)
     {
         var session = claim.Owner.Session;
         var bytes = claim.Bytes;
-        if (claims.CountOf(session) >= limits.RequestsOfSession)
+        if (store.CountOf(session) >= limits.RequestsOfSession)
             return TableLimit.RequestsOfSession;
-        if (claims.Count >= limits.Requests)
+        if (store.ClaimCount >= limits.Requests)
             return TableLimit.Requests;
         if (usage.LocksOf(session) + bytes > limits.BytesOfSession)
             return TableLimit.BytesOfSession;
-        if (usage.BytesOf(usage.ClientOf(session)) + bytes > limits.BytesOfClient)
+        if (usage.BytesOfClient(session) + bytes > limits.BytesOfClient)
             return TableLimit.BytesOfClient;
         if (usage.Bytes + bytes > limits.Bytes)
             return TableLimit.Bytes;

@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.Locks;
 internal readonly record struct DelayChange(LockDelay Delay, bool IsOver) : IWatched;
 
 /// <summary>The lock delays, oldest grant first.</summary>
-internal sealed class DelayIndex(LockIndex locks, SessionUsage usage)
+internal sealed class DelayIndex(LockStore locks, SessionUsage usage)
 {
     private readonly SortedDictionary<FencingToken, LockDelay> _delays = [];
     private readonly List<DelayChange> _changes = [];

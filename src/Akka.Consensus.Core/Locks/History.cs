@@ -15,8 +15,9 @@ internal sealed class History(int capacity, long mostBytes = History.StandardByt
     // A ring buffer, in log order. The oldest event is at _first.
     private LockEvent[] _events = [];
 
-    // For each request that was granted or withdrawn, the first event that says so.
-    private readonly Dictionary<RequestId, LockEvent> _decisions = [];
+    // For each request that was granted or withdrawn, the number of the first event that says so. The oldest event has _forgotten.
+    private readonly Dictionary<RequestId, long> _decisions = [];
+    private long _forgotten;
     private int _first;
     private int _count;
 
@@ -42,9 +43,9 @@ internal sealed class History(int capacity, long mostBytes = History.StandardByt
             ForgetOldest();
         if (_count == _events.Length)
             Grow();
+        if (IsDecision(happened))
+            _decisions.TryAdd(happened.Owner, _forgotten + _count);
         At(_count++) = happened;
-        if (happened.Kind is LockEventKind.Granted or LockEventKind.Cancelled)
-            _decisions.TryAdd(happened.Owner, happened);
     }
 
     /// <summary>Removes all events, because the state machine restarts from a snapshot.</summary>
@@ -58,7 +59,8 @@ internal sealed class History(int capacity, long mostBytes = History.StandardByt
     /// <summary>
     /// The event that granted a request, for the first of its locks, or withdrew it; null if the history contains neither.
     /// </summary>
-    public LockEvent? DecisionOn(RequestId request) => _decisions.TryGetValue(request, out var decision) ? decision : null;
+    public LockEvent? DecisionOn(RequestId request) =>
+        _decisions.TryGetValue(request, out var number) ? At((int)(number - _forgotten)) : null;
 
     /// <summary>The events after a position. The cost depends on how many are read, not on how many there are.</summary>
     public IEnumerable<LockEvent> After(EventPosition after)
@@ -67,13 +69,16 @@ internal sealed class History(int capacity, long mostBytes = History.StandardByt
             yield return At(i);
     }
 
+    private static bool IsDecision(in LockEvent happened) => happened.Kind is LockEventKind.Granted or LockEventKind.Cancelled;
+
     private void ForgetOldest()
     {
         ref var oldest = ref At(0);
         Since = oldest.Position;
         Bytes -= LockFootprint.Of(oldest);
-        if (_decisions.TryGetValue(oldest.Owner, out var decision) && decision.Position == oldest.Position)
+        if (IsDecision(oldest) && _decisions.TryGetValue(oldest.Owner, out var number) && number == _forgotten)
             _decisions.Remove(oldest.Owner);
+        _forgotten++;
         oldest = default;
         _first = (_first + 1) % _events.Length;
         _count--;

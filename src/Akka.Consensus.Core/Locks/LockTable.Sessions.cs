@@ -7,6 +7,7 @@ namespace Akka.Consensus.Core.Locks;
 internal partial class LockTable : IRequestStateMachine
 {
     private readonly RevokedGrants _revoked;
+    private readonly Func<SessionId, string> _describe;
     private History? _history;
 
     /// <summary>The limits on the answers to queries, and on the history. Must be set before the first event.</summary>
@@ -34,7 +35,7 @@ internal partial class LockTable : IRequestStateMachine
             case Acquire _ when ExceededRequestLimit(id.Session) is { } limit:
                 return new TooManyRequests(limit);
             case Acquire acquire:
-                return Acquire(index, id, acquire, session => Usage.ClientOf(session).Value);
+                return Acquire(index, id, acquire, _describe);
             case Release release:
                 _revoked.Forget(new RequestId(id.Session, release.Sequence));
                 return Release(index, id.Session, release);

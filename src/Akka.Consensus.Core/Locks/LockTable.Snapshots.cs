@@ -8,15 +8,15 @@ internal partial class LockTable
     {
         _revoked.Write(writer);
         WriteToken(writer, _lastNumber);
-        new LockTableCodec(WriteToken).Write(writer, _locks.All, _locks.Count, _delays.All);
+        new LockTableCodec(WriteToken).Write(writer, _store.Locks, _store.LockCount, _delays.All);
     }
 
     private void Read(StateReader reader)
     {
         _lastNumber = reader.ReadNumber();
-        var (locks, claims, delays) = LockTableCodec.Read(reader);
+        var (locks, claims, delays) = LockTableCodec.Read(reader, AddPlain);
         foreach (var named in locks)
-            _locks.Add(named);
+            _store.Add(named);
         foreach (var claim in claims.OrderBy(c => c.Owner.Sequence))
             Add(claim);
         foreach (var delay in delays)
@@ -24,15 +24,21 @@ internal partial class LockTable
         _delays.ClearChanges();
     }
 
+    private void AddPlain(NamedLock named)
+    {
+        _store.AddPacked(named);
+        Usage.AddLocks(named.FirstHolder!.Owner.Session, named.FirstHolder.Bytes);
+    }
+
     /// <summary>Removes all locks, before a snapshot is read.</summary>
     public void Forget()
     {
-        foreach (var claim in _claims.All)
+        foreach (var claim in _store.Claims)
             Usage.AddLocks(claim.Owner.Session, -claim.Bytes, -claim.DelayBytes);
         _delays.Clear();
-        _locks.Clear();
-        _claims.Clear();
+        _store.Clear();
         _revoked.Clear();
+        _freed.Clear();
         _notices.Clear();
         _events.Clear();
     }

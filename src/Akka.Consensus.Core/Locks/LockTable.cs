@@ -12,10 +12,7 @@ namespace Akka.Consensus.Core.Locks;
 /// </remarks>
 internal partial class LockTable
 {
-    private const int MaxHoldersScanned = 64;
-
-    private readonly LockIndex _locks = new();
-    private readonly ClaimIndex _claims = new();
+    private readonly LockStore _store;
     private readonly DelayIndex _delays;
     private readonly List<Notice> _notices = [];
     private readonly List<LockEvent> _events = [];
@@ -31,9 +28,12 @@ internal partial class LockTable
     public LockTable(TableLimits limits)
     {
         Limits = limits;
-        _quota = new ClaimQuota(limits, Usage, _claims);
-        _delays = new DelayIndex(_locks, Usage);
+        _store = new LockStore(limits.RecentLocks);
+        _quota = new ClaimQuota(limits, Usage, _store);
+        _delays = new DelayIndex(_store, Usage);
         _revoked = new RevokedGrants(Usage);
+        _hasEnoughPermits = HasEnoughPermits;
+        _describe = session => Usage.ClientOf(session).Value;
     }
 
     /// <summary>The limits of the table.</summary>
@@ -43,10 +43,10 @@ internal partial class LockTable
     public SessionUsage Usage { get; } = new();
 
     /// <summary>The number of requests that hold or wait for a lock.</summary>
-    public int Count => _claims.Count;
+    public int Count => _store.ClaimCount;
 
     /// <summary>The names in use. A name without holders, waiters and delays is removed.</summary>
-    public IEnumerable<string> Names => _locks.All.Select(l => l.Name);
+    public IEnumerable<string> Names => _store.Locks.Select(l => l.Name);
 
     /// <summary>The lock delays, oldest grant first. After its holder was lost, a lock is not granted for a while.</summary>
     public IReadOnlyCollection<LockDelay> Delays => _delays.All;
@@ -65,47 +65,22 @@ internal partial class LockTable
     {
         if (!request.IsSound)
             return new BadName();
-        var claim = new Claim(owner, request.OwnerId, PlacesFor(request), request.Delay, request.Value) { Since = Now };
-        var ownerId = claim.OwnerId;
-        if (Refusal(request, claim) is { } refusal)
-            return refusal;
-        var isFree = claim.Places.All(p => (p.Lock.First is null || MayBypassQueue(p.Lock, ownerId)) && HasRoomFor(p.Lock, claim, p));
-        if (!isFree && !request.Waits)
-            return new Denied(BlockerOf(claim) is { } blocker ? describe(blocker) : "");
-        if (_quota.Exceeded(claim) is { } limit)
-            return new TooManyRequests(limit);
-        Register(claim);
-        if (isFree)
-        {
-            Grant(index, claim);
-            return claim.Answer();
-        }
-
-        var position = claim.Places.Max(p => p.Lock.Enqueue(claim, Limits.Upgrades));
-        if (_claims.IsAlone(claim) || new WaitForGraph(_claims.Of, Limits.DeadlockSteps).FindCycle(ownerId) is not { } cycle
-            || !RefusesOnDeadlock(owner))
-        {
-            Record(index, LockEventKind.Queued, claim);
-            return new Queued(position);
-        }
-
-        RemoveWaiter(claim);
-        GrantToWaiters(index, claim.Places);
-        var text = DeadlockText.Of(cycle, describe);
-        Record(new LockEvent(index, LockEventKind.Deadlocked, request.Name, owner, default, text));
-        return new Deadlock(text);
+        var claim = NewClaim(owner, request);
+        var answer = GrantOrQueue(index, claim, request, describe);
+        _store.PackLater(claim.Places[0].Lock);
+        return answer;
     }
 
     /// <summary>Releases all locks of an acquire, if the token is the holder's, and grants them to the next waiters.</summary>
     public Answer Release(LogIndex index, SessionId session, Release request)
     {
-        if (_claims.Find(ReleaseTarget(session, request)) is not { IsHeld: true } claim || claim.Places[0].Lock.Name != request.Name
+        if (_store.Find(ReleaseTarget(session, request)) is not { IsHeld: true } claim || claim.Places[0].Lock.Name != request.Name
             || !MayRelease(claim.Token, request.Token))
             return new NotHeld();
         Record(index, request.IsLost ? LockEventKind.Lost : LockEventKind.Released, claim, request.Note);
-        _note = request.Note is { } text ? new ReleaseNote(text, [.. claim.Places.Select(p => p.Lock)]) : null;
+        _note = request.Note is { } text ? new ReleaseNote(text, [.. claim.Places.ToArray().Select(p => p.Lock)]) : null;
         RemoveHolder(index, claim, request.IsLost);
-        GrantToWaiters(index, claim.Places);
+        GrantToWaiters(index, claim);
         _note = null;
         return new Released();
     }
@@ -114,7 +89,7 @@ internal partial class LockTable
     public Answer Cancel(LogIndex index, SessionId session, CancelAcquire request)
     {
         var owner = new RequestId(session, request.Sequence);
-        if (_claims.Find(owner) is not { } claim)
+        if (_store.Find(owner) is not { } claim)
             return new Cancelled();
         if (claim.IsHeld)
             return claim.Answer();
@@ -122,7 +97,7 @@ internal partial class LockTable
         {
             Record(index, LockEventKind.Cancelled, claim);
             RemoveWaiter(claim);
-            GrantToWaiters(index, claim.Places);
+            GrantToWaiters(index, claim);
         }
 
         return new Cancelled();
@@ -139,12 +114,12 @@ internal partial class LockTable
     /// </remarks>
     public Answer Revoke(LogIndex index, ForceRelease request)
     {
-        if (_locks.Find(request.Name) is not { } named)
+        if (_store.Find(request.Name) is not { } named)
             return new NotHeld();
         if (named.Holders.FirstOrDefault(h => h.At(named).Token == request.Token) is not { } found)
             return ForceEndDelay(index, named, request);
         var taken = named.Holders.Where(h => h.OwnerId == found.OwnerId).ToList();
-        var waiting = _claims.Of(found.OwnerId).Where(c => !c.IsHeld && CancelsWaiterOnRevoke(c.Owner)).ToList();
+        var waiting = _store.ClaimsOf(found.OwnerId).Where(c => !c.IsHeld && CancelsWaiterOnRevoke(c.Owner)).ToList();
         foreach (var claim in taken)
         {
             Record(index, LockEventKind.Revoked, claim, request.By);
@@ -159,7 +134,7 @@ internal partial class LockTable
             _notices.Add(new Notice(claim.Owner, new Revoked(request.By)));
         }
 
-        GrantToWaiters(index, taken.Concat(waiting).SelectMany(c => c.Places));
+        GrantToWaiters(index, [.. taken, .. waiting]);
         return new Released();
     }
 
@@ -169,7 +144,7 @@ internal partial class LockTable
     /// <param name="isLost">Whether the locks are lost and not released. Then lock delays apply.</param>
     public void EndSession(LogIndex index, SessionId session, bool isLost)
     {
-        var claims = _claims.OfSession(session);
+        var claims = _store.FindAll(session);
 
         // Withdraw waiting requests first: the session's locks must not pass to another request of the same session.
         foreach (var claim in claims.Where(c => !c.IsHeld))
@@ -184,7 +159,7 @@ internal partial class LockTable
             RemoveHolder(index, claim, isLost);
         }
 
-        GrantToWaiters(index, claims.SelectMany(c => c.Places));
+        GrantToWaiters(index, claims);
     }
 
     /// <summary>Ends a lock delay. Does nothing if the lock was lost again meanwhile, because that started the delay again.</summary>
@@ -194,15 +169,18 @@ internal partial class LockTable
             EndDelay(index, delay, by: null);
     }
 
+    /// <inheritdoc cref="LockStore.CountPacked"/>
+    public (int Count, long Bytes) CountPacked() => _store.CountPacked();
+
     /// <summary>The grant of a request; null if it holds no lock.</summary>
-    public Granted? GrantOf(RequestId owner) => _claims.Find(owner) is { IsHeld: true } claim ? claim.Answer() : null;
+    public Granted? GrantOf(RequestId owner) => _store.Peek(owner) is { IsHeld: true } claim ? claim.Answer() : null;
 
     /// <summary>The state of a request.</summary>
     public RequestState StateOf(RequestId owner) =>
-        _claims.Find(owner) is { } claim ? claim.IsHeld ? RequestState.Held : RequestState.Waiting : RequestState.Gone;
+        _store.Peek(owner) is { } claim ? claim.IsHeld ? RequestState.Held : RequestState.Waiting : RequestState.Gone;
 
     /// <summary>How many requests of a session hold or wait for a lock.</summary>
-    public int CountOf(SessionId session) => _claims.CountOf(session);
+    public int CountOf(SessionId session) => _store.CountOf(session);
 
     /// <summary>The held locks with names after a given name, in ordinal order.</summary>
     public IEnumerable<LockView> View(string? only, string after) =>
@@ -211,105 +189,23 @@ internal partial class LockTable
     /// <summary>The locks in use with names after a given name, in ordinal order. <c>Held</c> is null for a lock without holders.</summary>
     public IEnumerable<(string Name, LockView? Held)> Scan(string? only, string after)
     {
-        var locks = only is null ? _locks.After(after) : _locks.Find(only) is { } one ? [one] : [];
+        var locks = only is null ? _store.After(after) : _store.Peek(only) is { } one ? [one] : [];
         return locks.Select(l => (l.Name, l.Holders.Count > 0 ? LockViews.Of(l) : default(LockView?)));
     }
 
     /// <summary>The holders of a lock, in the order of their grants.</summary>
     public IEnumerable<ClaimView> HoldersOf(string name) =>
-        _locks.Find(name) is { } named ? named.Holders.Select(c => LockViews.Of(named, c)) : [];
+        _store.Peek(name) is { } named ? named.Holders.Select(c => LockViews.Of(named, c)) : [];
 
     /// <summary>The waiters for a lock, in the order of the queue.</summary>
     public IEnumerable<ClaimView> WaitingFor(string name) =>
-        _locks.Find(name) is { } named ? named.Waiters.Select(c => LockViews.Of(named, c)) : [];
+        _store.Peek(name) is { } named ? named.Waiters.Select(c => LockViews.Of(named, c)) : [];
 
     /// <summary>The delays of a lock, oldest grant first.</summary>
-    public IEnumerable<LockDelay> DelaysOf(string name) => _locks.Find(name) is { HasLockDelay: true } named ? _delays.Of(named) : [];
+    public IEnumerable<LockDelay> DelaysOf(string name) => _store.Peek(name) is { HasLockDelay: true } named ? _delays.Of(named) : [];
 
     /// <summary>The number of waiters for a lock.</summary>
-    public int CountWaiting(string name) => _locks.Find(name)?.Waiters.Count ?? 0;
-
-    /// <summary>An owner that already holds part of a lock may pass waiters that hold none: they wait for that owner anyway.</summary>
-    private static bool MayBypassQueue(NamedLock named, OwnerId ownerId) => named.IsHeldBy(ownerId);
-
-    private bool HasRoomFor(NamedLock named, Claim claim, in Place place) =>
-        MayShare(place.Mode, named.HasRoomFor(claim, place, HasEnoughPermits));
-
-    private Place[] PlacesFor(Acquire request)
-    {
-        if (request.Others.Count == 0)
-            return [PlaceFor(new LockDemand(request.Name, request.Mode) { Count = request.Count, Permits = request.Permits })];
-        return [.. request.Demands.Select(PlaceFor)];
-    }
-
-    private Place PlaceFor(LockDemand demand) => new()
-    {
-        Lock = _locks.Find(demand.Name) ?? new NamedLock(demand.Name, demand.Permits),
-        Mode = demand.Mode,
-        Count = demand.Count,
-    };
-
-    private Answer? Refusal(Acquire request, Claim claim)
-    {
-        foreach (var demand in request.Demands)
-        {
-            if (_locks.Find(demand.Name) is not { } named)
-                continue;
-            if (named.Permits != demand.Permits)
-                return new Mismatch(demand.Name, named.Permits);
-            if (named.HoldsOf(claim.OwnerId).Count >= Limits.Reentries)
-                return new TooManyReentries(demand.Name);
-        }
-
-        return null;
-    }
-
-    /// <summary>A session that blocks a claim, for display. If there are many holders, only the first are checked.</summary>
-    private static SessionId? BlockerOf(Claim claim)
-    {
-        foreach (var place in claim.Places)
-        {
-            if (place.Lock.Holders.Take(MaxHoldersScanned).FirstOrDefault(h => place.Lock.Blocks(h, claim)) is { } holder)
-                return holder.Owner.Session;
-        }
-
-        return claim.Places.Select(p => p.Lock.First ?? p.Lock.FirstHolder).FirstOrDefault(c => c is not null)?.Owner.Session;
-    }
-
-    private void Grant(LogIndex index, Claim claim)
-    {
-        foreach (ref var place in claim.Places.AsSpan())
-        {
-            var own = place.Lock.HoldsOf(claim.OwnerId);
-            place.Token = own.StrongestMode is { } best && NamedLock.Covers(best, place.Mode) ? own.Token : NextToken(index);
-            place.Lock.LeaveQueue(claim);
-            place.Lock.AddHolder(claim);
-        }
-
-        claim.IsHeld = true;
-        if (_note is { } note && ReceivesNote(claim.Places.Any(p => note.Locks.Contains(p.Lock))) && _quota.HasRoomFor(claim, note.Text))
-            Record(claim, note.Text);
-        claim.Since = Now;
-        Record(index, LockEventKind.Granted, claim);
-    }
-
-    /// <summary>Grants locks that have become free, or partly free, to their waiters.</summary>
-    private void GrantToWaiters(LogIndex index, IEnumerable<Place> places)
-    {
-        var changed = new Queue<NamedLock>(places.Select(p => p.Lock));
-        while (changed.TryDequeue(out var named))
-        {
-            while (named.First is { } first && first.Places.All(p => p.Lock.First == first && HasRoomFor(p.Lock, first, p)))
-            {
-                Grant(index, first);
-                _notices.Add(new Notice(first.Owner, first.Answer()));
-                foreach (var other in first.Places.Where(p => p.Lock != named))
-                    changed.Enqueue(other.Lock);
-            }
-
-            _locks.ForgetIfIdle(named);
-        }
-    }
+    public int CountWaiting(string name) => _store.Peek(name)?.Waiters.Count ?? 0;
 
     private void RemoveWaiter(Claim claim)
     {
@@ -346,13 +242,14 @@ internal partial class LockTable
     {
         var named = _delays.End(delay);
         Record(new LockEvent(index, LockEventKind.DelayEnded, delay.Name, default, delay.Token, by));
-        GrantToWaiters(index, [new Place { Lock = named }]);
+        _freed.Enqueue(named);
+        GrantFreed(index);
     }
 
     private void Register(Claim claim)
     {
         foreach (var place in claim.Places)
-            _locks.Add(place.Lock);
+            _store.Add(place.Lock);
         Add(claim);
     }
 
@@ -364,13 +261,13 @@ internal partial class LockTable
 
     private void Add(Claim claim)
     {
-        _claims.Add(claim);
+        _store.Add(claim);
         Usage.AddLocks(claim.Owner.Session, claim.Bytes, claim.DelayBytes);
     }
 
     private void Remove(Claim claim)
     {
-        if (_claims.Remove(claim))
+        if (_store.Remove(claim))
             Usage.AddLocks(claim.Owner.Session, -claim.Bytes, -claim.DelayBytes);
     }
 

@@ -16,7 +16,7 @@ internal sealed class LockTableCodec(Action<StateWriter, long> writeToken)
         {
             writer.Write(named.Name);
             writer.Write(named.Permits);
-            Write(writer, named, named.Holders);
+            WriteHolders(writer, named);
             Write(writer, named, named.Waiters);
         }
 
@@ -31,23 +31,33 @@ internal sealed class LockTableCodec(Action<StateWriter, long> writeToken)
         }
     }
 
-    public static (List<NamedLock> Locks, List<Claim> Claims, List<LockDelay> Delays) Read(StateReader reader)
+    /// <param name="reader">The snapshot.</param>
+    /// <param name="takePlain">Takes each plain lock at once, so that the objects of all never exist together.</param>
+    /// <returns>The other locks and their claims, and the delays.</returns>
+    public static (List<NamedLock> Locks, List<Claim> Claims, List<LockDelay> Delays) Read(StateReader reader, Action<NamedLock> takePlain)
     {
         var (locks, claims) = (new List<NamedLock>(), new List<Claim>());
         var (uses, later) = (new List<Use>(), new List<Use>());
         for (var count = reader.ReadCount(); count > 0; count--)
         {
             var named = new NamedLock(reader.ReadText(), reader.ReadInt());
-            locks.Add(named);
             uses.Clear();
-            ReadUses(reader, named, isHeld: true, uses, claims);
-            ReadUses(reader, named, isHeld: false, uses, claims);
+            ReadUses(reader, named, isHeld: true, uses);
+            ReadUses(reader, named, isHeld: false, uses);
 
             // A claim that is written with another lock may not have been read yet. The claims of a lock must be restored in order.
             if (uses.TrueForAll(use => use.Claim is not null))
                 uses.ForEach(use => use.Restore(use.Claim!));
             else
                 later.AddRange(uses);
+            if (named.IsPlain)
+            {
+                takePlain(named);
+                continue;
+            }
+
+            locks.Add(named);
+            claims.AddRange(uses.Select(use => use.Claim).OfType<Claim>());
         }
 
         var onSeveral = claims.Where(c => c.Places.Length > 1).ToDictionary(c => c.Owner);
@@ -76,16 +86,13 @@ internal sealed class LockTableCodec(Action<StateWriter, long> writeToken)
         }
     }
 
-    private static void ReadUses(StateReader reader, NamedLock named, bool isHeld, List<Use> uses, List<Claim> claims)
+    private static void ReadUses(StateReader reader, NamedLock named, bool isHeld, List<Use> uses)
     {
         for (var count = reader.ReadCount(); count > 0; count--)
         {
             var owner = new RequestId(new SessionId(reader.ReadNumber()), reader.ReadNumber());
             var place = reader.ReadInt();
-            var claim = place == 0 ? ReadClaim(reader, owner, isHeld) : null;
-            if (claim is not null)
-                claims.Add(claim);
-            uses.Add(new Use(named, owner, place, claim));
+            uses.Add(new Use(named, owner, place, place == 0 ? ReadClaim(reader, owner, isHeld) : null));
         }
     }
 
@@ -95,32 +102,42 @@ internal sealed class LockTableCodec(Action<StateWriter, long> writeToken)
         var delay = TimeSpan.FromTicks(reader.ReadNumber());
         var value = reader.ReadOptionalText();
         var note = reader.ReadOptionalText();
-        var places = new Place[reader.ReadCount()];
-        for (var i = 0; i < places.Length; i++)
-            places[i] = new Place
-            {
-                Mode = (LockMode)reader.ReadInt(),
-                Count = reader.ReadInt(),
-                Token = new FencingToken(reader.ReadNumber())
-            };
-        var claim = new Claim(owner, ownerId, places, delay, value) { IsHeld = isHeld };
+        var claim = new Claim(owner, ownerId, reader.ReadCount(), delay, value) { IsHeld = isHeld };
+        foreach (ref var place in claim.Places)
+            (place.Mode, place.Count, place.Token) = ((LockMode)reader.ReadInt(), reader.ReadInt(), new FencingToken(reader.ReadNumber()));
         if (note is not null)
             claim.SetNote(note);
         return claim;
+    }
+
+    // Most locks have one holder. A collection for each would be most of the cost of a snapshot.
+    private void WriteHolders(StateWriter writer, NamedLock named)
+    {
+        if (named.SoleHolder is not { } sole)
+        {
+            Write(writer, named, named.Holders);
+            return;
+        }
+
+        writer.Write(1);
+        Write(writer, named, sole);
     }
 
     private void Write(StateWriter writer, NamedLock named, IReadOnlyCollection<Claim> claims)
     {
         writer.Write(claims.Count);
         foreach (var claim in claims)
-        {
-            var place = Array.FindIndex(claim.Places, p => p.Lock == named);
-            writer.Write(claim.Owner.Session.Value);
-            writer.Write(claim.Owner.Sequence);
-            writer.Write(place);
-            if (place == 0)
-                Write(writer, claim);
-        }
+            Write(writer, named, claim);
+    }
+
+    private void Write(StateWriter writer, NamedLock named, Claim claim)
+    {
+        var place = claim.IndexOf(named);
+        writer.Write(claim.Owner.Session.Value);
+        writer.Write(claim.Owner.Sequence);
+        writer.Write(place);
+        if (place == 0)
+            Write(writer, claim);
     }
 
     private void Write(StateWriter writer, Claim claim)

@@ -10,15 +10,17 @@ namespace Akka.Consensus.Core.Locks;
 internal sealed class NamedLock(string name, int permits)
 {
     private Claim? _soleHolder;
-    private Lists? _lists;
-    private int _exclusive;
-    private int _upgradeable;
-    private long _taken;
+    private Lists? _lists = permits == 0 ? null : new Lists { Permits = permits };
 
     /// <summary>Most locks never have a second holder or a waiter, and a list would take more memory than the lock itself.</summary>
     private sealed class Lists
     {
+        public int Permits { get; init; }
+
         public LinkedList<Claim>? Holders { get; set; }
+
+        /// <summary>What <see cref="Holders"/> hold together.</summary>
+        public Holds Held { get; set; }
 
         public LinkedList<Claim>? Waiters { get; set; }
 
@@ -33,18 +35,32 @@ internal sealed class NamedLock(string name, int permits)
         /// <summary>In the order of their grants, so the tokens never decrease.</summary>
         public LinkedList<Claim> Claims { get; } = new();
 
-        public int Exclusive { get; set; }
+        public Holds Held { get; set; }
+    }
 
-        public int Upgradeable { get; set; }
+    /// <summary>Counts holds: all of them, those of two modes, and their permits.</summary>
+    private readonly record struct Holds(int Count, int Exclusive, int Upgradeable, long Permits)
+    {
+        public static Holds Of(in Place place) =>
+            new(1, place.Mode == LockMode.Exclusive ? 1 : 0, place.Mode == LockMode.Upgradeable ? 1 : 0, place.Count);
+
+        public static Holds operator +(Holds a, Holds b) =>
+            new(a.Count + b.Count, a.Exclusive + b.Exclusive, a.Upgradeable + b.Upgradeable, a.Permits + b.Permits);
+
+        public static Holds operator -(Holds a, Holds b) =>
+            new(a.Count - b.Count, a.Exclusive - b.Exclusive, a.Upgradeable - b.Upgradeable, a.Permits - b.Permits);
     }
 
     public string Name => name;
 
     /// <summary>The permits of a semaphore; 0 for a lock.</summary>
-    public int Permits => permits;
+    public int Permits => _lists?.Permits ?? 0;
 
     /// <summary>The holders, in the order of their grants.</summary>
     public IReadOnlyCollection<Claim> Holders => _lists?.Holders ?? (IReadOnlyCollection<Claim>)(_soleHolder is null ? [] : [_soleHolder]);
+
+    /// <summary>The only holder; null if there is none, or if the lock has had several.</summary>
+    public Claim? SoleHolder => _soleHolder;
 
     /// <summary>The claim that has held it for the longest time; null if there is none.</summary>
     public Claim? FirstHolder => _soleHolder ?? _lists?.Holders?.First?.Value;
@@ -60,6 +76,10 @@ internal sealed class NamedLock(string name, int permits)
     /// <summary>Whether a lock delay prevents the next grant.</summary>
     public bool HasLockDelay => _lists?.Delays is { Count: > 0 };
 
+    /// <summary>Whether it has nothing but a name and one plain holder, as most locks.</summary>
+    public bool IsPlain => FirstHolder is { IsPlain: true } && (_soleHolder is not null || _lists!.Held.Count == 1)
+        && First is null && !HasLockDelay && Permits == 0 && name.Length is > 0 and <= ResourceName.MaxBytes;
+
     public bool IsIdle => FirstHolder is null && First is null && !HasLockDelay;
 
     /// <summary>Whether a claim can hold the lock together with the present holders.</summary>
@@ -69,33 +89,29 @@ internal sealed class NamedLock(string name, int permits)
     /// there are.</param>
     public bool HasRoomFor(Claim claim, in Place place, Func<long, int, int, bool> areLeft)
     {
-        var others = (Holders: _lists?.Holders?.Count ?? (_soleHolder is null ? 0 : 1), Exclusive: _exclusive, Upgradeable: _upgradeable);
-        if (claim.OwnerId.IsExplicit && place.Mode != LockMode.Permits)
+        var others = _soleHolder is { } sole ? Holds.Of(sole.At(this)) : _lists?.Held ?? default;
+        if (place.Mode != LockMode.Permits && _lists?.HoldsByOwner?.GetValueOrDefault(claim.OwnerId) is { } own)
         {
-            var own = HoldsOf(claim.OwnerId);
-            if (own.StrongestMode is { } best && Covers(best, place.Mode))
+            if (Covers(StrongestOf(own.Held), place.Mode))
                 return true;
-            others = (others.Holders - own.Count, others.Exclusive - own.Exclusive, others.Upgradeable - own.Upgradeable);
+            others -= own.Held;
         }
 
         return !HasLockDelay && place.Mode switch
         {
-            LockMode.Exclusive => others.Holders == 0,
+            LockMode.Exclusive => others.Count == 0,
             LockMode.Shared => others.Exclusive == 0,
             LockMode.Upgradeable => others.Exclusive == 0 && others.Upgradeable == 0,
-            LockMode.Permits => areLeft(_taken, place.Count, permits),
+            LockMode.Permits => areLeft(others.Permits, place.Count, Permits),
             _ => throw Unknown(place.Mode),
         };
     }
 
     /// <summary>What an owner already holds of a lock, if the owner may have several claims.</summary>
-    public (int Count, int Exclusive, int Upgradeable, LockMode? StrongestMode, FencingToken Token) HoldsOf(OwnerId ownerId)
-    {
-        if (_lists?.HoldsByOwner?.GetValueOrDefault(ownerId) is not { } part)
-            return default;
-        var best = part.Exclusive > 0 ? LockMode.Exclusive : part.Upgradeable > 0 ? LockMode.Upgradeable : LockMode.Shared;
-        return (part.Claims.Count, part.Exclusive, part.Upgradeable, best, part.Claims.Last!.Value.At(this).Token);
-    }
+    public (int Count, LockMode? StrongestMode, FencingToken Token) HoldsOf(OwnerId ownerId) =>
+        _lists?.HoldsByOwner?.GetValueOrDefault(ownerId) is { } part
+            ? (part.Claims.Count, StrongestOf(part.Held), part.Claims.Last!.Value.At(this).Token)
+            : default((int, LockMode?, FencingToken));
 
     /// <summary>Whether an owner holds part of the lock.</summary>
     public bool IsHeldBy(OwnerId ownerId) => _lists?.HoldsByOwner is { } parts && parts.ContainsKey(ownerId);
@@ -106,7 +122,7 @@ internal sealed class NamedLock(string name, int permits)
 
     /// <summary>Whether this holder alone is enough to block a claim.</summary>
     public bool Blocks(Claim holder, Claim claim) =>
-        (holder.OwnerId != claim.OwnerId || permits > 0) && WeightOf(holder) >= BlockingThresholdOf(claim);
+        (holder.OwnerId != claim.OwnerId || Permits > 0) && WeightOf(holder) >= BlockingThresholdOf(claim);
 
     /// <summary>How much a holder blocks others: the number of its permits, or a weight that rises with the strength of its mode.</summary>
     public long WeightOf(Claim holder)
@@ -131,34 +147,35 @@ internal sealed class NamedLock(string name, int permits)
             LockMode.Exclusive => 1,
             LockMode.Upgradeable => 2,
             LockMode.Shared => 3,
-            LockMode.Permits => (long)permits - wanted.Count + 1,
+            LockMode.Permits => (long)Permits - wanted.Count + 1,
             _ => throw Unknown(wanted.Mode),
         };
     }
+
+    private static LockMode StrongestOf(Holds held) =>
+        held.Exclusive > 0 ? LockMode.Exclusive : held.Upgradeable > 0 ? LockMode.Upgradeable : LockMode.Shared;
 
     private static InvariantException Unknown(LockMode mode) => new($"there is no lock mode {mode}");
 
     public void AddHolder(Claim claim)
     {
-        ref var place = ref claim.At(this);
         if (_soleHolder is { } first)
         {
             _soleHolder = null;
-            first.NodesAt(this).HolderNode = ((_lists ??= new Lists()).Holders = new LinkedList<Claim>()).AddLast(first);
+            AddToHolders(first);
         }
 
-        if (_lists?.Holders is { } holders)
-            claim.NodesAt(this).HolderNode = holders.AddLast(claim);
-        else
+        if (_lists?.Holders is null)
             _soleHolder = claim;
-        Count(place, 1);
-        if (!claim.OwnerId.IsExplicit || permits > 0)
+        else
+            AddToHolders(claim);
+        if (!claim.OwnerId.IsExplicit || Permits > 0)
             return;
         var parts = (_lists ??= new Lists()).HoldsByOwner ??= [];
         if (!parts.TryGetValue(claim.OwnerId, out var part))
             parts.Add(claim.OwnerId, part = new OwnerHolds());
         claim.NodesAt(this).OwnerHoldNode = part.Claims.AddLast(claim);
-        Count(part, place.Mode, 1);
+        part.Held += Holds.Of(claim.At(this));
     }
 
     public void RemoveHolder(Claim claim)
@@ -167,17 +184,16 @@ internal sealed class NamedLock(string name, int permits)
         if (claim == _soleHolder)
             _soleHolder = null;
         else if (place.Nodes?.HolderNode is { } held)
-            _lists!.Holders!.Remove(held);
+            RemoveFromHolders(held);
         else
             return;
         var own = place.Nodes?.OwnerHoldNode;
         place.Nodes = null;
-        Count(place, -1);
         if (own is null)
             return;
         var part = _lists!.HoldsByOwner![claim.OwnerId];
         part.Claims.Remove(own);
-        Count(part, place.Mode, -1);
+        part.Held -= Holds.Of(place);
         if (part.Claims.Count == 0)
             _lists.HoldsByOwner.Remove(claim.OwnerId);
     }
@@ -227,16 +243,16 @@ internal sealed class NamedLock(string name, int permits)
         own.Nodes = null;
     }
 
-    private void Count(in Place place, int by)
+    private void AddToHolders(Claim claim)
     {
-        _exclusive += place.Mode == LockMode.Exclusive ? by : 0;
-        _upgradeable += place.Mode == LockMode.Upgradeable ? by : 0;
-        _taken += (long)by * place.Count;
+        _lists ??= new Lists();
+        claim.NodesAt(this).HolderNode = (_lists.Holders ??= new LinkedList<Claim>()).AddLast(claim);
+        _lists.Held += Holds.Of(claim.At(this));
     }
 
-    private static void Count(OwnerHolds part, LockMode mode, int by)
+    private void RemoveFromHolders(LinkedListNode<Claim> holder)
     {
-        part.Exclusive += mode == LockMode.Exclusive ? by : 0;
-        part.Upgradeable += mode == LockMode.Upgradeable ? by : 0;
+        _lists!.Holders!.Remove(holder);
+        _lists.Held -= Holds.Of(holder.Value.At(this));
     }
 }

@@ -69,7 +69,14 @@ internal sealed record Acquire(string Name, bool Waits) : LockRequest
         && Delay == TimeSpan.Zero && Value is null;
 
     /// <summary>All requested locks.</summary>
-    public IEnumerable<LockDemand> Demands => Others.Prepend(new LockDemand(Name, Mode) { Count = Count, Permits = Permits });
+    public IEnumerable<LockDemand> Demands => Others.Prepend(DemandAt(0));
+
+    /// <summary>The number of requested locks.</summary>
+    public int DemandCount => Others.Count + 1;
+
+    /// <summary>One of <see cref="Demands"/>.</summary>
+    public LockDemand DemandAt(int index) =>
+        index == 0 ? new LockDemand(Name, Mode) { Count = Count, Permits = Permits } : Others[index - 1];
 
     /// <inheritdoc/>
     public override int Size => IsPlain
@@ -77,15 +84,16 @@ internal sealed record Acquire(string Name, bool Waits) : LockRequest
         : base.Size + WireSize.Of(2, Value) + WireSize.Of(3) + Others.Sum(o => WireSize.Of(3, o.Name));
 
     /// <inheritdoc/>
-    public override bool IsBounded => base.IsBounded && IsShort(Value) && Others.Count < MaxDemands && Demands.All(d => d.IsBounded)
+    public override bool IsBounded => DemandAt(0).IsBounded && IsShort(Value)
+        && (Others.Count == 0 || (Others.Count < MaxDemands && Others.All(d => d.IsBounded)))
         && Command.IsInRange(OwnerId) && Delay >= TimeSpan.Zero && Delay <= MaxDelay;
 
     /// <summary>An owner that waits may cause a search for deadlocks.</summary>
     public override bool MayBeSlow() => Waits && OwnerId > 0;
 
     /// <summary>Whether the request is valid.</summary>
-    public bool IsSound => IsBounded && Demands.All(d => d.IsSound)
-        && (Others.Count == 0 || Demands.Select(d => d.Name).Distinct(StringComparer.Ordinal).Count() == Others.Count + 1);
+    public bool IsSound => IsBounded && DemandAt(0).IsSound
+        && (Others.Count == 0 || (Others.All(d => d.IsSound) && Demands.DistinctBy(d => d.Name).Count() == DemandCount));
 
     /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Akka.Consensus.Core.Locks;
 
 /// <summary>Items with unique keys, in the order of their keys. Not thread-safe.</summary>
@@ -8,7 +10,6 @@ namespace Akka.Consensus.Core.Locks;
 /// <param name="compare">Compares the key of an item with another key.</param>
 /// <param name="blockSize">The largest number of items in a block.</param>
 internal sealed class SortedBlocks<TKey, TItem>(Func<TItem, TKey, int> compare, int blockSize = 256)
-    where TItem : class
 {
     // No block is empty.
     private readonly List<List<TItem>> _blocks = [];
@@ -18,8 +19,13 @@ internal sealed class SortedBlocks<TKey, TItem>(Func<TItem, TKey, int> compare, 
     /// <summary>All items, in order. Do not change the collection while you read them.</summary>
     public IEnumerable<TItem> All => From(0, 0);
 
-    /// <summary>The item with a key; null if there is none.</summary>
-    public TItem? Find(TKey key) => Search(key) is (var block, var place, true) ? _blocks[block][place] : null;
+    /// <summary>Finds the item with a key.</summary>
+    public bool TryFind(TKey key, [MaybeNullWhen(false)] out TItem item)
+    {
+        var (block, place, isThere) = Search(key);
+        item = isThere ? _blocks[block][place] : default;
+        return isThere;
+    }
 
     /// <summary>The items with greater keys, in order. Do not change the collection while you read them.</summary>
     public IEnumerable<TItem> After(TKey key)
@@ -92,6 +98,10 @@ internal sealed class SortedBlocks<TKey, TItem>(Func<TItem, TKey, int> compare, 
         if (_blocks.Count == 0)
             return (0, 0, false);
         var (block, last) = (0, _blocks.Count - 1);
+
+        // Snapshots have names in order, and a session numbers its requests in order.
+        if (compare(_blocks[last][^1], key) < 0)
+            return (last, _blocks[last].Count, false);
         while (block < last)
         {
             var middle = block + (last - block) / 2;

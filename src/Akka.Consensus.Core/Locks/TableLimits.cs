@@ -41,4 +41,9 @@ internal sealed record TableLimits : SessionLimits
 
     /// <summary>How many bytes of memory the lock delays of all clients together may take.</summary>
     public long DelayBytes { get; init; } = 128 * MiB;
+
+    /// <summary>
+    /// The locks of this many latest acquires stay objects; older ones may be packed. Unlike the other limits, this changes no answer.
+    /// </summary>
+    public int RecentLocks { get; init; } = 4096;
 }

@@ -54,8 +54,11 @@ internal sealed class WaitForGraph(Func<OwnerId, IReadOnlyCollection<Claim>> cla
             {
                 if (++Steps > mostSteps)
                     return null;
-                if (!claim.IsHeld && claim.Places.Any(p => ClosesCycle(from, claim, p)))
-                    return TraceCycle(from);
+                foreach (ref readonly var place in claim.IsHeld ? [] : claim.Places)
+                {
+                    if (ClosesCycle(from, claim, place))
+                        return TraceCycle(from);
+                }
             }
         }
 

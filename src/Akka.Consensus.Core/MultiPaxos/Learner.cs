@@ -59,7 +59,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     /// <exception cref="NotSavedException">The state cannot be written now.</exception>
     public Snapshot Capture(bool isForBackup = false)
     {
-        var writer = new StateWriter(_snapshot?.State.Length ?? 0) { IsForBackup = isForBackup };
+        var writer = new StateWriter { IsForBackup = isForBackup };
         if (Membership is { } membership)
             MembershipCodec.Write(writer, membership);
         state.Write(writer);

@@ -20,7 +20,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
 
     private const long Format = 5;
 
-    private readonly SortedDictionary<SessionId, Session> _sessions = [];
+    private readonly Dictionary<SessionId, Session> _sessions = [];
     private readonly List<SessionId> _order = [];
     private readonly List<IWatched> _changes = [];
     private ClientAnswers _answers = new();
@@ -32,7 +32,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
 
         public ClientSecret Secret { get; } = secret;
 
-        public SortedDictionary<long, Answer> Answers { get; } = [];
+        public StoredAnswers Answers { get; } = new();
 
         public long AcknowledgedUpTo { get; set; }
 
@@ -49,7 +49,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
     public int Count => _sessions.Count;
 
     /// <summary>The open sessions, oldest first.</summary>
-    public IEnumerable<SessionView> Sessions => _sessions.Values.Select(s => s.View);
+    public IEnumerable<SessionView> Sessions => _order.Select(id => _sessions[id].View);
 
     /// <summary>
     /// The sessions opened after a given one, oldest first. The cost depends on how many are read, not on how many are open.
@@ -66,7 +66,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
 
     /// <inheritdoc/>
     /// <remarks>Includes the sessions' secrets. Only the leader may see them, never a client.</remarks>
-    public IReadOnlyList<IWatched> Watched() => [.. _sessions.Values.Select(IWatched (s) => s.Watched), .. inner.Watched()];
+    public IReadOnlyList<IWatched> Watched() => [.. _order.Select(IWatched (id) => _sessions[id].Watched), .. inner.Watched()];
 
     /// <inheritdoc/>
     public IReadOnlyList<IWatched> TakeChanges()
@@ -156,8 +156,9 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
     {
         writer.Write(Format);
         writer.Write(_sessions.Count);
-        foreach (var (id, session) in _sessions)
+        foreach (var id in _order)
         {
+            var session = _sessions[id];
             writer.Write(id.Value);
             writer.Write(session.View.Client.Value);
             writer.Write(session.View.TimeToLive.Ticks);
@@ -169,8 +170,8 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
             writer.Write(session.View.Idleness.At.Value);
             writer.Write(session.View.Idleness.Length.Ticks);
             writer.Write(session.AcknowledgedUpTo);
-            writer.Write(session.Answers.Count);
-            foreach (var (sequence, answer) in session.Answers)
+            writer.Write(session.Answers.All.Count);
+            foreach (var (sequence, answer) in session.Answers.All)
             {
                 writer.Write(sequence);
                 Write(writer, answer);
@@ -299,7 +300,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         if (!session.IsInWindow(request.Sequence, inner.Limits.Window))
             return;
         var id = new RequestId(request.Session, request.Sequence);
-        if (session.Answers.TryGetValue(request.Sequence, out var answer))
+        if (session.Answers.Find(request.Sequence) is { } answer)
         {
             answer = Repeat(index, request, answer);
         }
@@ -325,11 +326,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         if (acknowledged <= session.AcknowledgedUpTo)
             return;
         session.AcknowledgedUpTo = acknowledged;
-        foreach (var (sequence, answer) in session.Answers.TakeWhile(kept => kept.Key <= acknowledged).ToList())
-        {
-            session.Answers.Remove(sequence);
-            inner.Usage.AddAnswers(session.View.Session, -Footprint.Of(answer));
-        }
+        inner.Usage.AddAnswers(session.View.Session, -session.Answers.RemoveUpTo(acknowledged));
     }
 
     private void CacheAnswer(Session session, long sequence, Answer answer)
@@ -345,7 +342,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
             if (!notice.IsPreemptive)
                 QueueAnswer(notice.Owner, notice.Answer);
             else if (_sessions.TryGetValue(notice.Owner.Session, out var session)
-                && session.IsInWindow(notice.Owner.Sequence, inner.Limits.Window) && !session.Answers.ContainsKey(notice.Owner.Sequence))
+                && session.IsInWindow(notice.Owner.Sequence, inner.Limits.Window) && session.Answers.Find(notice.Owner.Sequence) is null)
                 CacheAnswer(session, notice.Owner.Sequence, notice.Answer);
         }
     }

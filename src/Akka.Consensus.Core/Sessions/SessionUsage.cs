@@ -13,17 +13,19 @@ internal sealed class SessionUsage
     private readonly Dictionary<SessionId, OfSession> _sessions = [];
     private readonly Dictionary<ClientId, OfClient> _clients = [];
 
-    private sealed class OfSession(ClientId client)
+    private sealed class OfSession(OfClient client)
     {
-        public ClientId Client { get; } = client;
+        public OfClient Client { get; } = client;
 
         public long Locks { get; set; }
 
         public long Answers { get; set; }
     }
 
-    private sealed class OfClient
+    private sealed class OfClient(ClientId id)
     {
+        public ClientId Id { get; } = id;
+
         public int Sessions { get; set; }
 
         public long Bytes { get; set; }
@@ -46,6 +48,9 @@ internal sealed class SessionUsage
     /// <summary>All bytes of a client.</summary>
     public long BytesOf(ClientId client) => _clients.TryGetValue(client, out var found) ? found.Bytes : 0;
 
+    /// <summary>All bytes of the client of a session. Faster than a search for the client's long name.</summary>
+    public long BytesOfClient(SessionId session) => _sessions.TryGetValue(session, out var found) ? found.Client.Bytes : BytesOf(default);
+
     /// <summary>The bytes of a client's lock delays, including those reserved for locks that it may still lose.</summary>
     public long DelaysOf(ClientId client) => _clients.TryGetValue(client, out var found) ? found.Delays : 0;
 
@@ -56,20 +61,21 @@ internal sealed class SessionUsage
     public bool IsOpen(SessionId session) => _sessions.ContainsKey(session);
 
     /// <summary>The client of a session; default if the session is not open.</summary>
-    public ClientId ClientOf(SessionId session) => _sessions.TryGetValue(session, out var found) ? found.Client : default;
+    public ClientId ClientOf(SessionId session) => _sessions.TryGetValue(session, out var found) ? found.Client.Id : default;
 
     /// <summary>Adds a session that was opened.</summary>
     internal void Open(SessionId session, ClientId client)
     {
-        _sessions.Add(session, new OfSession(client));
-        Count(client, Footprint.OfSession(client), sessions: 1);
+        var opened = new OfSession(Of(client));
+        _sessions.Add(session, opened);
+        Count(opened.Client, Footprint.OfSession(client), sessions: 1);
     }
 
     /// <summary>Removes a session that has ended, with its answers. Its locks must have been released before.</summary>
     internal void End(SessionId session)
     {
         if (_sessions.Remove(session, out var ended))
-            Count(ended.Client, -Footprint.OfSession(ended.Client) - ended.Locks - ended.Answers, sessions: -1);
+            Count(ended.Client, -Footprint.OfSession(ended.Client.Id) - ended.Locks - ended.Answers, sessions: -1);
     }
 
     /// <summary>Changes the bytes of the locks that a session holds or waits for.</summary>
@@ -94,7 +100,7 @@ internal sealed class SessionUsage
     }
 
     /// <summary>Changes the bytes of a client's lock delays; negative when one ends.</summary>
-    internal void AddDelay(ClientId client, long bytes) => Count(client, bytes, sessions: 0, delays: bytes);
+    internal void AddDelay(ClientId client, long bytes) => Count(Of(client), bytes, sessions: 0, delays: bytes);
 
     /// <summary>Removes everything.</summary>
     internal void Clear()
@@ -104,16 +110,21 @@ internal sealed class SessionUsage
         (Bytes, Delays) = (0, 0);
     }
 
-    private void Count(ClientId client, long bytes, int sessions, long delays = 0)
+    private OfClient Of(ClientId client)
     {
         if (!_clients.TryGetValue(client, out var found))
-            _clients.Add(client, found = new OfClient());
-        found.Bytes += bytes;
-        found.Delays += delays;
+            _clients.Add(client, found = new OfClient(client));
+        return found;
+    }
+
+    private void Count(OfClient client, long bytes, int sessions, long delays = 0)
+    {
+        client.Bytes += bytes;
+        client.Delays += delays;
         Delays += delays;
-        found.Sessions += sessions;
+        client.Sessions += sessions;
         Bytes += bytes;
-        if (found is { Bytes: 0, Sessions: 0 })
-            _clients.Remove(client);
+        if (client is { Bytes: 0, Sessions: 0 })
+            _clients.Remove(client.Id);
     }
 }

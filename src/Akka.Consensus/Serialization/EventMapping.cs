@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Runtime.Serialization;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Configuration;
@@ -112,7 +113,11 @@ internal static class EventMapping
         new Fingerprint(trimmed.Log), CommandMapping.FromProto(trimmed.Entries), new LogIndex(trimmed.Committed));
 
     public static Snapshot FromProto(Proto.Snapshot snapshot) =>
-        new(new LogIndex(snapshot.Index), new Fingerprint(snapshot.Log), snapshot.State.ToByteArray(), new Fingerprint(snapshot.Checksum));
+        new(new LogIndex(snapshot.Index), new Fingerprint(snapshot.Log), ArrayOf(snapshot.State), new Fingerprint(snapshot.Checksum));
+
+    // A state may have many megabytes. It is never modified, so it needs no copy.
+    private static byte[] ArrayOf(Google.Protobuf.ByteString bytes) =>
+        MemoryMarshal.TryGetArray(bytes.Memory, out var part) && part.Count == part.Array!.Length ? part.Array : bytes.ToByteArray();
 
     public static Proto.Snapshot ToProto(Snapshot snapshot) => new()
     {

@@ -130,8 +130,8 @@ public sealed class ManyClaimsSpec
             var isHeld = session <= each;
             var count = named.Permits == 0 ? 0 : isHeld ? session : named.Permits - each + (session - each) / 2;
             var party = new OwnerId(new SessionId(session), 1);
-            var place = new Place { Lock = named, Mode = isHeld ? held : wanted, Count = count };
-            var claim = new Claim(new RequestId(party.Session, 1), party.Id, [place], TimeSpan.Zero, value: null) { IsHeld = isHeld };
+            var claim = new Claim(new RequestId(party.Session, 1), party.Id, locks: 1, TimeSpan.Zero, value: null) { IsHeld = isHeld };
+            claim.Places[0] = new Place { Lock = named, Mode = isHeld ? held : wanted, Count = count };
             claims.Add(claim);
             if (isHeld)
                 named.AddHolder(claim);

@@ -16,7 +16,7 @@ public sealed class SortedBlocksSpec
             foreach (var (adds, key) in changes)
             {
                 var item = key.ToString(CultureInfo.InvariantCulture);
-                Assert.Equal(expected.GetValueOrDefault(key), blocks.Find(key));
+                Assert.Equal(expected.GetValueOrDefault(key), blocks.TryFind(key, out var found) ? found : null);
                 Assert.Equal(expected.Where(e => e.Key > key).Select(e => e.Value), blocks.After(key));
                 Assert.Equal(adds ? expected.TryAdd(key, item) : expected.Remove(key), adds ? blocks.Add(key, item) : blocks.Remove(key));
                 Assert.Equal(expected.Count, blocks.Count);

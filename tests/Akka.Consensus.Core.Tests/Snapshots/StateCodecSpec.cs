@@ -1,3 +1,4 @@
+using System.Text;
 using CsCheck;
 using Xunit;
 
@@ -20,6 +21,21 @@ public sealed class StateCodecSpec
             return numbers.All(n => reader.ReadNumber() == n) && texts.All(t => reader.ReadText() == t) && reader.IsAtEnd;
         });
     }
+
+    [Fact(DisplayName = "Parts of any length should round-trip, also in a large state")]
+    public void Long_parts_should_come_back() => Gen.OneOf(Gen.Int[0, 300], Gen.Int[60_000, 140_000]).Array[0, 12].Sample(lengths =>
+    {
+        var writer = new StateWriter();
+        var parts = lengths.Select((length, i) => new string((char)('a' + i), length)).ToList();
+        foreach (var part in parts)
+        {
+            writer.Write(part);
+            writer.Write(Encoding.UTF8.GetBytes(part));
+        }
+
+        var reader = new StateReader(writer.ToArray());
+        return parts.All(part => reader.ReadText() == part && Encoding.UTF8.GetString(reader.ReadBytes().Span) == part) && reader.IsAtEnd;
+    });
 
     [Fact(DisplayName = "A truncated snapshot should be refused, wherever it is truncated")]
     public void What_was_cut_should_be_refused()

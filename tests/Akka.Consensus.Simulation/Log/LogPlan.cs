@@ -123,6 +123,7 @@ internal sealed record LogPlan
                 BytesOfClient = ofClient,
                 Bytes = strangers * MostNames * (ofClient + sessions * answers) + 256 * KiB,
                 Sessions = 256,
+                RecentLocks = strangers,
             },
             Attackers = strangers,
             Faults = Faults with { FaultyTime = Math.Min(Faults.FaultyTime, 6 * Second) },
@@ -349,6 +350,7 @@ internal sealed record LogPlan
             Requests = random.Percent(20) ? (int)random.Between(4, 40) : usual.Requests,
             Reentries = random.Percent(20) ? (int)random.Between(1, 3) : usual.Reentries,
             AnswerBytes = random.Percent(20) ? (int)random.Between(1, 100) : usual.AnswerBytes,
+            RecentLocks = clients % 3,
         };
         return drawn with { Upgrades = drawn.Reentries < usual.Reentries ? drawn.Reentries : usual.Upgrades };
     }
