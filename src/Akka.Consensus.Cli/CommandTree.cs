@@ -10,36 +10,12 @@ internal static class CommandTree
 {
     private const string Name = "akka-consensus";
 
-    public static RootCommand Build()
+    /// <summary>The commands for these arguments. Scripts run <c>lock</c> often, so it does not wait until all others are built.</summary>
+    public static RootCommand Build(params string[] args)
     {
-        var root = new RootCommand("Locks that survive the machines they run on: runs, uses and inspects an Akka.Consensus cluster.")
-        {
-            NodeCommand.Create(),
-            UpCommand.Create(),
-            DemoCommand.Create(),
-            LockCommand.Create(),
-            ClusterCommand.Create(),
-            LeaderCommand.Create(),
-            MembersCommand.Create(),
-            BackupCommand.Create(),
-            NewGroupCommands.CreateRestore(),
-            NewGroupCommands.CreateRecover(),
-            HealthCommand.Create(),
-            LocksCommand.Create(),
-            SessionsCommand.Create(),
-            LogCommand.CreateLog(),
-            LogCommand.CreateHistory(),
-            TailCommand.Create(),
-            ReleaseCommand.Create(),
-            DecideCommand.Create(),
-            TransactionsCommand.Create(),
-            MapCommands.Create(),
-            BankNodeCommand.Create(),
-            GuardCommand.Create(),
-            BenchCommand.Create(),
-            CompareCommand.Create(),
-            CompareNodeCommand.Create(),
-        };
+        var root = new RootCommand("Locks that survive the machines they run on: runs, uses and inspects an Akka.Consensus cluster.");
+        foreach (var command in args is [LockCommand.Name, ..] ? [LockCommand.Create()] : All())
+            root.Add(command);
         var help = root.Options.OfType<HelpOption>().Single();
         help.Action = new HelpWithExamples((HelpAction)help.Action!);
         return root;
@@ -48,6 +24,34 @@ internal static class CommandTree
     public static string PathOf(CommandResult command) => command.Parent is CommandResult parent
         ? $"{PathOf(parent)} {command.Command.Name}"
         : Name;
+
+    private static Command[] All() =>
+    [
+        NodeCommand.Create(),
+        UpCommand.Create(),
+        DemoCommand.Create(),
+        LockCommand.Create(),
+        ClusterCommand.Create(),
+        LeaderCommand.Create(),
+        MembersCommand.Create(),
+        BackupCommand.Create(),
+        NewGroupCommands.CreateRestore(),
+        NewGroupCommands.CreateRecover(),
+        HealthCommand.Create(),
+        LocksCommand.Create(),
+        SessionsCommand.Create(),
+        LogCommand.CreateLog(),
+        LogCommand.CreateHistory(),
+        TailCommand.Create(),
+        ReleaseCommand.Create(),
+        DecideCommand.Create(),
+        TransactionsCommand.Create(),
+        MapCommands.Create(),
+        BankNodeCommand.Create(),
+        BenchCommand.Create(),
+        CompareCommand.Create(),
+        CompareNodeCommand.Create(),
+    ];
 
     private sealed class HelpWithExamples(HelpAction usual) : SynchronousCommandLineAction
     {

@@ -5,9 +5,13 @@ namespace Akka.Consensus.Cli;
 
 internal static class Program
 {
-    public static async Task<int> Main(string[] args)
+    // `lock` waits for its guard to start, so the guard does not load the parser.
+    public static int Main(string[] args) =>
+        Report(() => args is [GuardCommand.Name, var orders, var news] ? GuardCommand.Run(orders, news) : Run(args));
+
+    private static int Run(string[] args)
     {
-        var parsed = CommandTree.Build().Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        var parsed = CommandTree.Build(args).Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
         if (parsed.Action is ParseErrorAction)
         {
             // An unknown token explains more than the missing argument that it causes.
@@ -16,14 +20,16 @@ internal static class Program
             return ExitCodes.Usage;
         }
 
+        // Commands that run for a long time handle signals themselves, and report the result of their end.
+        var invocation = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null };
+        return parsed.InvokeAsync(invocation).GetAwaiter().GetResult();
+    }
+
+    private static int Report(Func<int> run)
+    {
         try
         {
-            // Commands that run for a long time handle signals themselves, and report the result of their end.
-            return await parsed.InvokeAsync(new InvocationConfiguration
-            {
-                EnableDefaultExceptionHandler = false,
-                ProcessTerminationTimeout = null,
-            });
+            return run();
         }
 #pragma warning disable CA1031 // the last handler: a person gets one line, whatever it was
         catch (Exception failure)

@@ -166,6 +166,16 @@ public sealed class ConsensusSettings
     /// <summary>The client's time settings and limits.</summary>
     internal ClientSettings Client { get; }
 
+    /// <summary>What the client of the locks needs.</summary>
+    internal LockClientSettings ForLocks => new()
+    {
+        Group = Group,
+        RequestTimeout = RequestTimeout,
+        ObserveInterval = ObserveInterval,
+        TickInterval = ClientTick,
+        Core = Client,
+    };
+
     /// <summary>The cluster role by which other nodes find the address of this voter.</summary>
     public static string RoleOf(NodeId node) => RolePrefix + node;
 
@@ -266,14 +276,7 @@ public sealed class ConsensusSettings
         return value.Length > 0 ? value : throw new ConsensusConfigurationException($"akka.consensus.{key} must not be empty");
     }
 
-    /// <summary>The secret from the configuration or, if that is empty, from the environment, so that no file need contain it.</summary>
-    private static ClientSecret OperatorSecret(Config config)
-    {
-        var text = config.GetString("operator-secret") is { Length: > 0 } configured
-            ? configured
-            : Environment.GetEnvironmentVariable("AKKA_CONSENSUS_OPERATOR_SECRET");
-        return string.IsNullOrEmpty(text) ? default : ClientSecret.Of(text);
-    }
+    private static ClientSecret OperatorSecret(Config config) => LockClientSettings.OperatorSecretOf(config.GetString("operator-secret"));
 
     private static TimeSpan Positive(Config config, string key)
     {

@@ -29,7 +29,8 @@ public sealed class LockHandle : IAsyncDisposable
         Name = request.Name;
         Mode = request.Mode;
         Token = acquired.Token;
-        Tokens = request.Demands.Select(d => d.Name).Zip(acquired.Others.Prepend(acquired.Token), KeyValuePair.Create).ToDictionary();
+        if (request.Others.Count > 0)
+            Tokens = request.Demands.Select(d => d.Name).Zip(acquired.Others.Prepend(acquired.Token), KeyValuePair.Create).ToDictionary();
         Message = acquired.Note;
         Owner = call.Owner;
         Operation = call.Operation;
@@ -54,7 +55,7 @@ public sealed class LockHandle : IAsyncDisposable
     public FencingToken Token { get; }
 
     /// <summary>The token of each acquired lock, by name. Pass each resource the token of its own lock.</summary>
-    public IReadOnlyDictionary<string, FencingToken> Tokens { get; }
+    public IReadOnlyDictionary<string, FencingToken> Tokens => field ??= new Dictionary<string, FencingToken> { [Name] = Token };
 
     /// <summary>The message that the previous holder left with its release; null if there is none.</summary>
     public string? Message { get; }

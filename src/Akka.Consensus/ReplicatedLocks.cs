@@ -14,13 +14,14 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 {
     internal ReplicatedLocks(ExtendedActorSystem system)
     {
-        Client = new SessionClient(system, ClientTransports.Get(system).Transport, "consensus-client");
+        Client = SessionClient.Start(system, ClientTransports.Get(system).Transport, "consensus-client");
         Broker = system.SystemActorOf(Props.Create(() => new BrokerActor(this)).WithDispatcher("akka.consensus.dispatcher"),
             "consensus-locks");
-        SessionShutdown.BeforeLeaving(system, Client, Client.Settings.LeaveTimeout);
+        SessionShutdown.BeforeLeaving(system, Client, Consensus.Get(system).Settings.LeaveTimeout);
     }
 
-    private ReplicatedLocks(SessionClient client, IActorRef broker) => (Client, Broker) = (client, broker);
+    /// <summary>The locks of a session. In a process without an ActorSystem, the broker is <c>Nobody</c>.</summary>
+    internal ReplicatedLocks(SessionClient client, IActorRef broker) => (Client, Broker) = (client, broker);
 
     /// <summary>The session that carries all requests.</summary>
     internal SessionClient Client { get; }
@@ -184,7 +185,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 
     /// <summary>Opens a further session of this process on the same connection, for benchmarks with many sessions.</summary>
     internal ReplicatedLocks Another(ActorSystem system, int number) =>
-        new(new SessionClient((ExtendedActorSystem)system, Client.Transport, $"consensus-client-{number}"), Broker);
+        new(SessionClient.Start((ExtendedActorSystem)system, ClientTransports.Get(system).Transport, $"consensus-client-{number}"), Broker);
 
     /// <summary>The voters drop a request with any other number, and the session's later requests would wait behind it for ever.</summary>
     private static void CheckNumber(long number, string name)

@@ -19,6 +19,17 @@ public sealed class LockCommandSpec(SharedCluster shared) : IClassFixture<Shared
         Assert.Equal(code, ended.ExitCode);
     }
 
+    [Fact(DisplayName = "lock should not load what makes it slow: an ActorSystem, or HOCON")]
+    public async Task It_should_load_only_what_it_needs()
+    {
+        // The command's parent is the guard, whose parent is `lock`.
+        var ended = await _cluster.RunAsync("lock", "light", "--", "sh", "-c", "cat /proc/$(cut -d' ' -f4 /proc/$PPID/stat)/maps");
+
+        Assert.Contains("/Google.Protobuf.dll", ended.Output, StringComparison.Ordinal);
+        Assert.All(["System.Linq.Expressions.dll", "System.Text.RegularExpressions.dll"],
+            slow => Assert.DoesNotContain(slow, ended.Output, StringComparison.Ordinal));
+    }
+
     [Fact(DisplayName = "A command that does not exist should give exit code 127 and a one-line error")]
     public async Task A_command_that_does_not_exist_should_be_127()
     {

@@ -25,7 +25,7 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
         await using var held = await connection.Locks.Get(Hostile, new LockOptions { Value = Hostile }).AcquireAsync(Patience);
         var cases = Cases(Path.Combine(_cluster.Folder, "hostile")).ToLookup(c => c.Command, c => c.Arguments);
 
-        Assert.Equal(PathsOf(CommandTree.Build(), "").Order(), cases.Select(c => c.Key).Append("tail").Order());
+        Assert.Equal(PathsOf(CommandTree.Build(), "").Append(GuardCommand.Name).Order(), cases.Select(c => c.Key).Append("tail").Order());
         foreach (var arguments in cases.SelectMany(c => c))
             AssertHarmless(arguments, await _cluster.RunAsync(arguments));
     }

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
-using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Threads;
 using Akka.Consensus.Tls;
@@ -25,8 +24,7 @@ public sealed class TlsHandshakeSpec : IDisposable
         using var foreign = new TestAuthority("foreign");
         using var own = ours.Issue("node");
         using var shown = foreign.IssueWithLink("stranger", $"http://{linked.LocalEndpoint}/issuer.cer");
-        using var system = ActorSystem.Create("tls", Settings(ours, own));
-        var handshake = TlsHandshake.Create(system, _timers)!;
+        var handshake = TlsHandshake.Create(Settings(ours, own), warn: _ => { }, _timers)!;
         using var stranger = new TcpClient();
         await stranger.ConnectAsync((IPEndPoint)node.LocalEndpoint);
         using var socket = await node.AcceptSocketAsync();

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Consensus.Locks;
 using Xunit;
 
@@ -16,7 +15,7 @@ public sealed class CommandBatchingSpec
         Assert.False(_batching.ShouldWait);
 
         _batching.OnAnswered();
-        _batching.OnCompleted(callers: 1, ActorRefs.Nobody);
+        _batching.OnCompleted(callers: 1, _ => { });
         Assert.False(_batching.ShouldWait);
     }
 
@@ -34,7 +33,7 @@ public sealed class CommandBatchingSpec
     [Fact(DisplayName = "After an answer for several callers, commands should wait until those have resumed")]
     public void Commands_should_wait_for_callers_that_resume()
     {
-        _batching.OnCompleted(callers: 2, ActorRefs.Nobody);
+        _batching.OnCompleted(callers: 2, _ => { });
         Assert.True(_batching.ShouldWait);
 
         _batching.OnResumed();
@@ -44,13 +43,13 @@ public sealed class CommandBatchingSpec
     [Fact(DisplayName = "An exhausted thread pool should delay commands for one tick, and not again until it has caught up")]
     public void An_exhausted_pool_should_delay_commands_only_once()
     {
-        _batching.OnCompleted(callers: 2, ActorRefs.Nobody);
+        _batching.OnCompleted(callers: 2, _ => { });
         _batching.OnTick();
-        _batching.OnCompleted(callers: 2, ActorRefs.Nobody);
+        _batching.OnCompleted(callers: 2, _ => { });
         Assert.False(_batching.ShouldWait);
 
         _batching.OnResumed();
-        _batching.OnCompleted(callers: 2, ActorRefs.Nobody);
+        _batching.OnCompleted(callers: 2, _ => { });
         Assert.True(_batching.ShouldWait);
     }
 }

@@ -19,6 +19,9 @@ public sealed partial class ConsensusSettingsSpec
         Assert.Equal(64 * 1024, settings.Limits.MaxBatchBytes);
     }
 
+    [Fact(DisplayName = "A client without an ActorSystem should have the defaults of reference.conf")]
+    public void The_defaults_in_code_should_be_those_of_the_file() => Assert.Equal(Create("").ForLocks, new LockClientSettings());
+
     [Theory(DisplayName = "An invalid setting should be rejected with an error that names its key")]
     [InlineData("election-time = 2s", "election-time")]
     [InlineData("client.sesion-ttl = 2s", "client.sesion-ttl")]

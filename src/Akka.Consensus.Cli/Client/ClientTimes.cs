@@ -9,6 +9,29 @@ namespace Akka.Consensus.Cli;
 /// <param name="Request">How long a request waits for its answer.</param>
 internal sealed record ClientTimes(TimeSpan? SessionTtl = null, TimeSpan? KeepAlive = null, TimeSpan? Tick = null, TimeSpan? Request = null)
 {
+    /// <summary>Enough to close the session on a healthy connection. A script should not wait for an unhealthy one.</summary>
+    public static TimeSpan Shutdown => TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The settings of a client without an ActorSystem.</summary>
+    public LockClientSettings Settings
+    {
+        get
+        {
+            var usual = new LockClientSettings();
+            return usual with
+            {
+                RequestTimeout = Request ?? usual.RequestTimeout,
+                TickInterval = Tick ?? usual.TickInterval,
+                Core = usual.Core with
+                {
+                    SessionTimeToLive = SessionTtl ?? usual.Core.SessionTimeToLive,
+                    MaxKeepAliveInterval = KeepAlive ?? usual.Core.MaxKeepAliveInterval,
+                },
+            };
+        }
+    }
+
+    /// <summary>The same for an ActorSystem, in HOCON.</summary>
     public string Configuration => string.Concat(Line("session-ttl", SessionTtl), Line("max-keep-alive-interval", KeepAlive),
         Line("tick-interval", Tick), Line("request-timeout", Request));
 

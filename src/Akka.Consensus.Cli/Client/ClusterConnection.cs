@@ -5,12 +5,9 @@ using Akka.Configuration;
 
 namespace Akka.Consensus.Cli;
 
-/// <summary>This process as a client of a cluster, without being a member.</summary>
+/// <summary>This process as a client of a cluster, with an ActorSystem that is not a member.</summary>
 internal sealed class ClusterConnection : IAsyncDisposable
 {
-    // Enough to close the session on a healthy connection. A script should not wait for an unhealthy one.
-    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromMilliseconds(500);
-
     private static readonly Config Warnings = ConfigurationFactory.ParseString("""
         akka.loglevel = WARNING
         akka.loggers = ["Akka.Consensus.Cli.TlsWarnings, akka-consensus"]
@@ -51,8 +48,8 @@ internal sealed class ClusterConnection : IAsyncDisposable
     /// <summary>Closes the session, which releases all its locks, and disconnects.</summary>
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAny(Locks.CloseAsync(), Task.Delay(ShutdownTimeout));
-        await Task.WhenAny(_system.Terminate(), Task.Delay(ShutdownTimeout));
+        await Task.WhenAny(Locks.CloseAsync(), Task.Delay(ClientTimes.Shutdown));
+        await Task.WhenAny(_system.Terminate(), Task.Delay(ClientTimes.Shutdown));
     }
 
     /// <summary>

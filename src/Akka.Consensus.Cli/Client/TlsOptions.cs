@@ -19,7 +19,6 @@ internal sealed class TlsOptions
     private const string PasswordKey = "password";
 
     private static readonly string[] FileKeys = [CertificateKey, PrivateKey, AuthorityKey];
-    private static readonly Config ChecksName = ConfigurationFactory.ParseString($"{TlsSettings.Section}.{CheckNameKey} = on");
 
     private readonly Option<string?>[] _files =
     [
@@ -36,6 +35,8 @@ internal sealed class TlsOptions
 
     /// <summary>The environment variables for these settings.</summary>
     public static IReadOnlyList<string> Variables { get; } = [.. FileKeys.Append(CheckNameKey).Append(PasswordKey).Select(VariableOf)];
+
+    private static Config ChecksName => ConfigurationFactory.ParseString($"{TlsSettings.Section}.{CheckNameKey} = on");
 
     public void AddTo(Command command)
     {

@@ -18,12 +18,17 @@ internal static class ClusterQuery
     public static Option<bool> JsonOption() => new("--json") { Description = "Print one JSON object." };
 
     public static Task<T> AskAsync<T>(Access access, Func<IReplicatedLocks, CancellationToken, Task<T>> ask) =>
-        AskAsync(access, (connection, stop) => ask(connection.Locks, stop));
+        AskAsync(access, times => new DirectConnection(access, times), (connection, stop) => ask(connection.Locks, stop));
 
-    public static async Task<T> AskAsync<T>(Access access, Func<ClusterConnection, CancellationToken, Task<T>> ask)
+    public static Task<T> AskAsync<T>(Access access, Func<ClusterConnection, CancellationToken, Task<T>> ask) =>
+        AskAsync(access, times => ClusterConnection.Open(access, times), ask);
+
+    private static async Task<T> AskAsync<TConnection, T>(Access access, Func<ClientTimes, TConnection> open,
+        Func<TConnection, CancellationToken, Task<T>> ask)
+        where TConnection : IAsyncDisposable
     {
         using var interruption = new Interruption();
-        await using var connection = ClusterConnection.Open(access, new ClientTimes(Request: Patience));
+        await using var connection = open(new ClientTimes(Request: Patience));
         try
         {
             return await ask(connection, interruption.Token);

@@ -9,6 +9,8 @@ namespace Akka.Consensus.Cli;
 /// <summary><c>lock NAME -- CMD</c>: runs a command while holding a lock.</summary>
 internal static class LockCommand
 {
+    public const string Name = "lock";
+
     private static readonly TimeSpan ReleasePatience = TimeSpan.FromSeconds(5);
 
     public static Command Create()
@@ -34,7 +36,7 @@ internal static class LockCommand
             HelpName = "N",
         };
         permits.Validators.Add(result => CheckPermits(result, shared));
-        var command = new Command("lock", "Run CMD while holding the lock NAME.") { name, run, wait, ttl, shared, permits };
+        var command = new Command(Name, "Run CMD while holding the lock NAME.") { name, run, wait, ttl, shared, permits };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => RunAsync(
             parsed.GetRequiredValue(name),
@@ -76,7 +78,7 @@ internal static class LockCommand
         var (program, times) = (Executable.Find(run[0]), new ClientTimes(SessionTtl: ttl.Length, Request: ClusterQuery.Patience));
         using var relay = new SignalRelay();
         using var guard = CommandGuard.Start();
-        await using var connection = ClusterConnection.Open(access, times);
+        await using var connection = new DirectConnection(access, times);
         try
         {
             LockNames.Check(connection.Locks, name);

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.IO.Pipes;
 using System.Runtime.InteropServices;
 using System.Text;
 using Akka.Consensus.Actors;
@@ -12,7 +11,7 @@ namespace Akka.Consensus.Cli;
 /// </summary>
 /// <param name="orders">Delivers the command and its first deadlines, then later deadlines. Ends when `lock` ends.</param>
 /// <param name="news">Takes the messages for `lock` about the command.</param>
-internal sealed partial class Guard(PipeStream orders, PipeStream news)
+internal sealed partial class Guard(FileStream orders, FileStream news)
 {
     private const short ToBeRead = 1; // POLLIN
     private const int LastSignal = 64; // SIGRTMAX
@@ -170,7 +169,7 @@ internal sealed partial class Guard(PipeStream orders, PipeStream news)
             _ = Replace((int)nothing.DangerousGetHandle(), standard);
     }
 
-    private static int Descriptor(PipeStream pipe) => (int)pipe.SafePipeHandle.DangerousGetHandle();
+    private static int Descriptor(FileStream pipe) => (int)pipe.SafeFileHandle.DangerousGetHandle();
 
     [LibraryImport("libc", EntryPoint = "setsid")]
     private static partial int NewSession();

@@ -1,6 +1,6 @@
-using System.CommandLine;
-using System.IO.Pipes;
+using System.Globalization;
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 namespace Akka.Consensus.Cli;
 
@@ -14,17 +14,10 @@ internal static class GuardCommand
     /// </summary>
     public const string ProcessName = "lock-guard";
 
-    public static Command Create()
-    {
-        var orders = new Argument<string>("ORDERS");
-        var news = new Argument<string>("NEWS");
-        var command = new Command(Name, "Run the command of `lock`, and end it if `lock` itself cannot.") { orders, news };
-        command.Hidden = true;
-        command.SetAction(parsed => Run(parsed.GetRequiredValue(orders), parsed.GetRequiredValue(news)));
-        return command;
-    }
-
-    private static int Run(string orders, string news)
+    /// <summary>Runs the command of `lock`, and ends it if `lock` itself cannot.</summary>
+    /// <param name="orders">The handle of the pipe from `lock`.</param>
+    /// <param name="news">The handle of the pipe to it.</param>
+    public static int Run(string orders, string news)
     {
         TakeName();
         ChildProcess.AdoptOrphans();
@@ -33,13 +26,17 @@ internal static class GuardCommand
         // `lock` forwards its signals to the command. Signals to the process group also arrive here, but are not for this process.
         var registrations = SignalRelay.Kinds
             .Select(kind => PosixSignalRegistration.Create(kind, context => context.Cancel = true)).ToList();
-        using var hears = new AnonymousPipeClientStream(PipeDirection.In, orders);
-        using var tells = new AnonymousPipeClientStream(PipeDirection.Out, news);
+        using var hears = Open(orders, FileAccess.Read);
+        using var tells = Open(news, FileAccess.Write);
         new Guard(hears, tells).Run();
         foreach (var registration in registrations)
             registration.Dispose();
         return ExitCodes.Success;
     }
+
+    // A PipeStream would load .NET's sockets, which takes longer than all else here.
+    private static FileStream Open(string descriptor, FileAccess access) =>
+        new(new SafeFileHandle(int.Parse(descriptor, CultureInfo.InvariantCulture), ownsHandle: true), access, bufferSize: 0);
 
     // If the system does not allow it, the process keeps the program's name. This has no other effect.
     private static void TakeName()

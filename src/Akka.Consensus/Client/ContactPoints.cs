@@ -41,12 +41,8 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
     /// <param name="target">The voter; null for any.</param>
     public NodeAddress Choose(TimeSpan now, NodeId? target)
     {
-        var living = _states.Where(w => IsGood(w.Value, now)).ToList();
-        var led = living.Where(w => now >= w.Value.LeaderlessUntil).ToList();
-        var good = (led.Count > 0 ? led : living).ConvertAll(w => w.Key);
-        var chosen = target is { } voter && _voters.TryGetValue(voter, out var wanted) && good.Contains(wanted)
-            ? wanted
-            : Next(good.Count > 0 ? good : [.. _states.Keys]);
+        var wanted = target is { } voter ? _voters.GetValueOrDefault(voter) : null;
+        var chosen = wanted is not null && KnowsLeader(_states[wanted], now) ? wanted : ChooseAmongBest(now, wanted);
         Ask(now, chosen);
         return chosen;
     }
@@ -113,6 +109,17 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
 
     private bool IsGood(ContactState state, TimeSpan now) =>
         state.HasAnswered && !(state.UnansweredFrom is { } since && now - since >= patience);
+
+    private bool KnowsLeader(ContactState state, TimeSpan now) => IsGood(state, now) && now >= state.LeaderlessUntil;
+
+    private NodeAddress ChooseAmongBest(TimeSpan now, NodeAddress? wanted)
+    {
+        List<NodeAddress> all = [.. _states.Keys];
+        var best = all.FindAll(node => KnowsLeader(_states[node], now)) is { Count: > 0 } led
+            ? led
+            : all.FindAll(node => IsGood(_states[node], now));
+        return wanted is not null && best.Contains(wanted) ? wanted : Next(best.Count > 0 ? best : all);
+    }
 
     private NodeAddress Next(List<NodeAddress> among)
     {

@@ -3,11 +3,24 @@ namespace Akka.Consensus.Client;
 /// <summary>
 /// Ends waits for an actor's answer when its ActorSystem terminates, because a terminated actor never answers. Thread-safe.
 /// </summary>
-/// <param name="ended">Completes when the ActorSystem has terminated.</param>
-internal sealed class SystemTermination(Task ended)
+internal sealed class SystemTermination
 {
+    private readonly Task _ended;
+
+    // Waits register here, not with the task: a task searches a list of all its continuations to remove one.
+    private readonly CancellationToken _terminated;
+
+    /// <param name="ended">Completes when the ActorSystem has terminated.</param>
+    public SystemTermination(Task ended)
+    {
+        var terminated = new CancellationTokenSource();
+        (_ended, _terminated) = (ended, terminated.Token);
+        ended.ContinueWith(_ => terminated.Cancel(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default);
+    }
+
     /// <summary>Whether the ActorSystem has terminated.</summary>
-    public bool IsTerminated => ended.IsCompleted;
+    public bool IsTerminated => _ended.IsCompleted;
 
     /// <summary>Thrown to callers after the termination.</summary>
     public static ObjectDisposedException Failure =>
@@ -35,13 +48,14 @@ internal sealed class SystemTermination(Task ended)
 
     /// <summary>Inside a <see cref="BlockingCall"/>, blocks until an answer arrives or the ActorSystem terminates.</summary>
     /// <returns>False if the limit expired first.</returns>
-    public bool WaitFor(Task answer, TimeSpan? limit = null) => BlockingCall.WaitFor(answer, ended, limit);
+    public bool WaitFor(Task answer, TimeSpan? limit = null) => BlockingCall.WaitFor(answer, _ended, limit);
 
     /// <summary>Waits until the task has completed or the ActorSystem has terminated.</summary>
     public async Task WaitUnlessTerminatedAsync(Task done)
     {
         WaitFor(done);
-        await Task.WhenAny(done, ended).ConfigureAwait(false);
+        if (!IsTerminated)
+            await done.WaitAsync(_terminated).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (done.IsCompleted)
             await done.ConfigureAwait(false);
     }

@@ -68,7 +68,7 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
             }
 
             _lastFailure = answer.Failure?.Reason ?? AcquireFailure.SessionLost;
-            await Task.Delay(client.Settings.Client.MinBackoff, timeout).ConfigureAwait(false);
+            await Task.Delay(client.Settings.Core.MinBackoff, timeout).ConfigureAwait(false);
         }
     }
 }

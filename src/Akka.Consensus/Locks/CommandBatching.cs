@@ -1,11 +1,10 @@
-using Akka.Actor;
 using Akka.Event;
 
 namespace Akka.Consensus.Locks;
 
 /// <summary>
 /// Decides when a client's commands wait, so that they leave together: a message costs the voters far more than one more command in it.
-/// A single caller never waits, and nobody waits beyond the client's next answer or tick. Not thread-safe: used by one actor.
+/// A single caller never waits, and nobody waits beyond the client's next answer or tick. Not thread-safe: used by one shell.
 /// </summary>
 internal sealed class CommandBatching
 {
@@ -27,17 +26,17 @@ internal sealed class CommandBatching
 
     /// <summary>
     /// Callers were given their results. They resume in the thread pool, and many send their next command at once. If they are several,
-    /// commands wait until the actor gets <see cref="CallersResumed"/>, which is queued in the pool behind them.
+    /// commands wait until the shell gets <see cref="CallersResumed"/>, which is queued in the pool behind them.
     /// </summary>
-    public void OnCompleted(int callers, IActorRef actor)
+    public void OnCompleted(int callers, Action<object> post)
     {
         if (callers < 2 || _isPoolLate)
             return;
         _resuming++;
-        ThreadPool.UnsafeQueueUserWorkItem(static actor => actor.Tell(CallersResumed.Instance), actor, preferLocal: false);
+        ThreadPool.UnsafeQueueUserWorkItem(static post => post(CallersResumed.Instance), post, preferLocal: false);
     }
 
-    /// <summary>The actor has got <see cref="CallersResumed"/>, possibly from before its restart.</summary>
+    /// <summary>The shell has got <see cref="CallersResumed"/>, possibly from before its restart.</summary>
     public void OnResumed()
     {
         _resuming = Math.Max(0, _resuming - 1);

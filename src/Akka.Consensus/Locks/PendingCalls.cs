@@ -2,7 +2,7 @@ using Akka.Consensus.Client;
 
 namespace Akka.Consensus.Locks;
 
-/// <summary>The calls that the client actor has taken and not yet answered. Not thread-safe.</summary>
+/// <summary>The calls that the client's shell has taken and not yet answered. Not thread-safe.</summary>
 /// <param name="acquires">The limit that acquires and commands count towards.</param>
 /// <param name="queries">The limit that questions and requests of operators count towards.</param>
 internal sealed class PendingCalls(CallLimit acquires, CallLimit queries)

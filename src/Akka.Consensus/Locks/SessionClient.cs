@@ -6,48 +6,66 @@ using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
+using Akka.Event;
 
 namespace Akka.Consensus.Locks;
 
 /// <summary>
-/// Turns calls into messages to a <see cref="LockClientActor"/>, and its answers into tasks. Limits, cancels and times out the calls.
+/// Turns calls into messages to a <see cref="LockClientShell"/>, and its answers into tasks. Limits, cancels and times out the calls.
 /// Locks, leases and the application's state machines share one instance, and so one session. Thread-safe.
 /// </summary>
 internal sealed class SessionClient
 {
     private static readonly TimeSpan BlockingGrace = TimeSpan.FromSeconds(1);
 
-    private readonly IActorRef _actor;
+    private readonly Action<object> _post;
     private readonly CallLimit _acquires;
     private readonly CallLimit _queries;
     private readonly SystemTermination _end;
     private long _lastId;
 
-    /// <summary>Starts the client actor, as a system actor with this name.</summary>
-    public SessionClient(ExtendedActorSystem system, IClientTransport transport, string name)
+    /// <param name="settings">The settings.</param>
+    /// <param name="log">The log for exceptions of the application's callbacks.</param>
+    /// <param name="ended">Completes when the host has stopped for good.</param>
+    /// <param name="start">Starts the host of the shell, and returns how to post a message to it.</param>
+    public SessionClient(LockClientSettings settings, ILoggingAdapter log, Task ended, Func<ShellFactory, Action<object>> start)
     {
-        Settings = Consensus.Get(system).Settings;
-        Transport = transport;
-        _end = new SystemTermination(system.WhenTerminated);
-        _acquires = new CallLimit(Settings.Client.MaxOperations);
-        _queries = new CallLimit(Settings.Client.MaxQueries);
-        var actions = new HandleActions(ReleaseAsync, ResolveAsync, UpgradeAsync, Settings.RequestTimeout)
+        Settings = settings;
+        _end = new SystemTermination(ended);
+        _acquires = new CallLimit(settings.Core.MaxOperations);
+        _queries = new CallLimit(settings.Core.MaxQueries);
+        var actions = new HandleActions(ReleaseAsync, ResolveAsync, UpgradeAsync, settings.RequestTimeout)
         {
-            Group = Settings.Group,
-            Log = system.Log,
+            Group = settings.Group,
+            Log = log,
         };
-        var client = Props.Create(() => new LockClientActor(Settings, transport, actions, _acquires, _queries, Current));
-        _actor = system.SystemActorOf(client.WithDispatcher("akka.consensus.dispatcher"), name);
+        _post = start(host => new LockClientShell(host, settings, actions, new PendingCalls(_acquires, _queries), Current));
     }
 
-    public ConsensusSettings Settings { get; }
+    /// <summary>Starts a client that runs in a system actor with this name.</summary>
+    public static SessionClient Start(ExtendedActorSystem system, IClientTransport transport, string name)
+    {
+        var settings = Consensus.Get(system).Settings.ForLocks;
+        return new SessionClient(settings, system.Log, system.WhenTerminated, shell =>
+        {
+            var props = Props.Create(() => new LockClientActor(shell, transport, settings.TickInterval));
+            var actor = system.SystemActorOf(props.WithDispatcher("akka.consensus.dispatcher"), name);
+            return message => actor.Tell(message);
+        })
+        {
+            Epoch = () => transport.Epoch,
+        };
+    }
 
-    public IClientTransport Transport { get; }
+    public LockClientSettings Settings { get; }
+
+    /// <inheritdoc cref="IClientTransport.Epoch"/>
+    public required Func<int> Epoch { get; init; }
 
     public CurrentSession Current { get; } = new();
 
     /// <summary>The maximum number of acquires that are in progress or hold their lock.</summary>
-    public int MaxOperations => Settings.Client.MaxOperations;
+    public int MaxOperations => Settings.Core.MaxOperations;
 
     /// <summary>Acquires a lock. The caller interprets a failure.</summary>
     public Task<AcquireResult> AcquireAsync(Acquire request, LockOptions options, TimeSpan? timeout, Action<int>? queued,
@@ -64,7 +82,7 @@ internal sealed class SessionClient
             return new NotAcquired(0, AcquireFailure.TooManyHere);
         var call = new ApplyCall(NextId(), request, limit,
             new TaskCompletionSource<IOutcome>(TaskCreationOptions.RunContinuationsAsynchronously));
-        _actor.Tell(call);
+        _post(call);
         using var registration = CancelWith(call.Operation, call.Result, cancellationToken);
         return await _end.WaitUnlessTerminatedAsync(call.Result.Task).ConfigureAwait(false);
     }
@@ -78,9 +96,9 @@ internal sealed class SessionClient
         cancellationToken.ThrowIfCancellationRequested();
         var limit = Limit(timeout);
         if (!_queries.TryEnter())
-            throw ConsensusOverloadedException.OfQuestions(Settings.Client.MaxQueries);
+            throw ConsensusOverloadedException.OfQuestions(Settings.Core.MaxQueries);
         var (id, result) = (NextId(), new TaskCompletionSource<bool?>(TaskCreationOptions.RunContinuationsAsynchronously));
-        _actor.Tell(new ForceReleaseCall(id, request(), limit, result));
+        _post(new ForceReleaseCall(id, request(), limit, result));
         using var registration = CancelWith(id, result, cancellationToken);
         return await _end.WaitUnlessTerminatedAsync(result.Task).ConfigureAwait(false)
             ?? throw new ConsensusUnavailableException(unknown(Within(limit)));
@@ -128,7 +146,7 @@ internal sealed class SessionClient
     public Task<bool> HasUnfinishedAsync(string name)
     {
         var result = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _actor.Tell(new UnfinishedCall(name, result));
+        _post(new UnfinishedCall(name, result));
         return _end.WaitUnlessTerminatedAsync(result.Task);
     }
 
@@ -136,7 +154,7 @@ internal sealed class SessionClient
     public async Task CloseAsync(TimeSpan limit)
     {
         var closed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _actor.Tell(new CloseCall(closed));
+        _post(new CloseCall(closed));
         await _end.WaitUnlessTerminatedAsync(closed.Task).WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -191,7 +209,7 @@ internal sealed class SessionClient
         };
         var call = new AcquireCall(NextId(), asked, terms, owner, queued,
             new TaskCompletionSource<AcquireResult>(TaskCreationOptions.RunContinuationsAsynchronously));
-        _actor.Tell(call);
+        _post(call);
         using var registration = CancelWith(call.Operation, call.Result, cancellationToken);
 
         // A thread that blocks measures the timeout itself, because the client's timers may need a thread of the pool. The grace period
@@ -200,7 +218,7 @@ internal sealed class SessionClient
             && !_end.WaitFor(call.Result.Task, (most > terms.AnswerWithin ? most : terms.AnswerWithin) + BlockingGrace)
             && call.Result.TrySetResult(AcquireResult.Failed(AcquireFailure.Unavailable)))
         {
-            _actor.Tell(new CancelCall(call.Operation));
+            _post(new CancelCall(call.Operation));
         }
 
         await _end.WaitUnlessTerminatedAsync((Task)call.Result.Task).ConfigureAwait(false);
@@ -210,7 +228,7 @@ internal sealed class SessionClient
     private Task ReleaseAsync(LockHandle handle, string? message)
     {
         var result = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _actor.Tell(new ReleaseCall(handle.Operation, message, result));
+        _post(new ReleaseCall(handle.Operation, message, result));
         if (!_end.WaitFor(result.Task, Settings.RequestTimeout))
             return result.Task;
         return _end.WaitUnlessTerminatedAsync((Task)result.Task);
@@ -232,9 +250,9 @@ internal sealed class SessionClient
         CancellationToken cancellationToken)
     {
         if (!_queries.TryEnter())
-            throw ConsensusOverloadedException.OfQuestions(Settings.Client.MaxQueries);
+            throw ConsensusOverloadedException.OfQuestions(Settings.Core.MaxQueries);
         var (id, result) = (NextId(), new TaskCompletionSource<IQueryAnswer?>(TaskCreationOptions.RunContinuationsAsynchronously));
-        _actor.Tell(call(id, result));
+        _post(call(id, result));
         using var registration = CancelWith(id, result, cancellationToken);
         if (limit < TimeSpan.MaxValue && !_end.WaitFor(result.Task, limit + BlockingGrace))
             result.TrySetResult(null);
@@ -246,7 +264,7 @@ internal sealed class SessionClient
         !token.CanBeCanceled ? default : token.Register(() =>
         {
             if (result.TrySetCanceled(token))
-                _actor.Tell(new CancelCall(operation));
+                _post(new CancelCall(operation));
         });
 
     private TimeSpan Limit(TimeSpan? timeout) => Durations.Answer(timeout, Settings.RequestTimeout, nameof(timeout));

@@ -133,6 +133,21 @@ internal sealed class TcpConnection : AssociationHandle
     public static void Start(string name, Action run) =>
         new Thread(() => run(), StackSize) { IsBackground = true, Name = name }.UnsafeStart();
 
+    /// <inheritdoc cref="Start"/>
+    /// <returns>False if the operating system allows this process no further thread.</returns>
+    public static bool TryStart(string name, Action run)
+    {
+        try
+        {
+            Start(name, run);
+            return true;
+        }
+        catch (OutOfMemoryException)
+        {
+            return false;
+        }
+    }
+
     /// <param name="listener">Receives the frames; null to discard them.</param>
     private void Read(IHandleEventListener? listener)
     {

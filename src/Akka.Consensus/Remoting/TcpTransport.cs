@@ -54,7 +54,8 @@ internal sealed class TcpTransport : Transport
                 + "akka.remote.dot-netty.tcp.transport-class = \"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\"");
         _settings = TcpSettings.Create(config);
         Alarm = new TimerThread("akka.remote.alarm", failure => Log.Error(failure, "closing a connection failed"));
-        _tls = TlsHandshake.Create(system, Alarm);
+        var tlsLog = Logging.GetLogger(system, "TLS");
+        _tls = TlsHandshake.Create(system.Settings.Config, text => tlsLog.Warning("{0}", text), Alarm);
         _inbound = new PendingConnections(Alarm, _settings.ConnectTimeout, MaxPending);
         _outbound = new PendingConnections(Alarm, _settings.ConnectTimeout, MaxPending);
         SchemeIdentifier = _tls is null ? "tcp" : "ssl.tcp";
@@ -130,7 +131,8 @@ internal sealed class TcpTransport : Transport
     /// <summary>Formats a host for an address: an IPv6 address in brackets, anything else unchanged.</summary>
     public static string HostOf(string host) => IPAddress.TryParse(host, out var address) ? HostOf(address) : host;
 
-    private static string HostOf(IPAddress address)
+    /// <inheritdoc cref="HostOf(string)"/>
+    public static string HostOf(IPAddress address)
     {
         var plain = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
         return plain.AddressFamily == AddressFamily.InterNetworkV6 ? $"[{plain}]" : plain.ToString();
@@ -188,19 +190,7 @@ internal sealed class TcpTransport : Transport
         }
     }
 
-    /// <returns>False if the operating system allows this process no further thread.</returns>
-    private static bool TryStartReader(Action read)
-    {
-        try
-        {
-            TcpConnection.Start("akka.remote.reader", read);
-            return true;
-        }
-        catch (OutOfMemoryException)
-        {
-            return false;
-        }
-    }
+    private static bool TryStartReader(Action read) => TcpConnection.TryStart("akka.remote.reader", read);
 
     private void Serve(Socket socket, IAssociationEventListener listener)
     {

@@ -13,7 +13,9 @@ namespace Akka.Consensus.Serialization;
 /// </summary>
 public sealed class ConsensusSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
-    private const string PacketManifest = "M1";
+    internal const int Id = 2711;
+    internal const string PacketManifest = "M1";
+
     private const string SealedPacketManifest = "M2";
     private const string EventManifest = "E1";
     private const string RowManifest = "R1";
@@ -34,7 +36,7 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
     private ulong _address;
 
     /// <inheritdoc/>
-    public override int Identifier => 2711;
+    public override int Identifier => Id;
 
     /// <inheritdoc/>
     public override string Manifest(object o) => o switch

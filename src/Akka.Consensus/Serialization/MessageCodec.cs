@@ -21,14 +21,14 @@ internal static class MessageCodec
 
     /// <summary>Deserializes a received message.</summary>
     /// <exception cref="SerializationException">The bytes are not a message, or a field exceeds its limit.</exception>
-    public static Packet ReadPacket(byte[] bytes)
-    {
-        var proto = Read(Proto.Packet.Parser, bytes);
-        var packet = MessageMapping.FromProto(proto);
-        if (proto.HasToClient)
-            return packet.For(new RoleAddress(Role.Client, proto.ToClient)).ForOutside();
-        return proto.HasToNode ? packet with { ToNode = new NodeId(proto.ToNode) } : packet;
-    }
+    public static Packet ReadPacket(byte[] bytes) => PacketOf(Read(Proto.Packet.Parser, bytes));
+
+    /// <summary>
+    /// Deserializes a message from a node that this process has connected to, without checking the limits of its fields. Only for a client
+    /// that must start fast: loading the limits takes a tenth of a second. The limits protect voters, and a client trusts those anyway.
+    /// </summary>
+    /// <exception cref="SerializationException">The bytes are not a message.</exception>
+    public static Packet ReadAnswer(byte[] bytes) => PacketOf(Parse(Proto.Packet.Parser, bytes));
 
     /// <summary>Serializes a message between members of the cluster, including its receiver, before it is sealed.</summary>
     /// <param name="packet">The message.</param>
@@ -69,6 +69,14 @@ internal static class MessageCodec
         var message = Parse(parser, bytes);
         MessageLimits<T>.Require(message);
         return message;
+    }
+
+    private static Packet PacketOf(Proto.Packet proto)
+    {
+        var packet = MessageMapping.FromProto(proto);
+        if (proto.HasToClient)
+            return packet.For(new RoleAddress(Role.Client, proto.ToClient)).ForOutside();
+        return proto.HasToNode ? packet with { ToNode = new NodeId(proto.ToNode) } : packet;
     }
 
     private static T Parse<T>(MessageParser<T> parser, byte[] bytes)

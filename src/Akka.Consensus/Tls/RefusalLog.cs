@@ -1,11 +1,10 @@
 using System.Diagnostics;
-using Akka.Event;
 
 namespace Akka.Consensus.Tls;
 
 /// <summary>Logs refused connections: at most once a minute for the same host and reason, because a refused peer tries again.</summary>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class RefusalLog(ILoggingAdapter log)
+internal sealed class RefusalLog(Action<string> warn)
 {
     // Bounds the memory and the log against a peer that causes a new reason each time.
     private const int MostAtATime = 256;
@@ -20,7 +19,7 @@ internal sealed class RefusalLog(ILoggingAdapter log)
     public void Refused(string peer, string reason)
     {
         if (MayBeSaid((HostOf(peer), reason)))
-            log.Warning("TLS: refused {0}: {1}", peer, reason);
+            warn($"TLS: refused {peer}: {reason}");
     }
 
     private static string HostOf(string peer) => peer.LastIndexOf(':') is > 0 and var colon ? peer[..colon] : peer;

@@ -3,8 +3,8 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Consensus.Threads;
-using Akka.Event;
 
 namespace Akka.Consensus.Tls;
 
@@ -21,20 +21,20 @@ internal sealed class TlsHandshake
     private TlsHandshake(SslStreamCertificateContext certificate, CertificateCheck check, RefusalLog refusals) =>
         (_certificate, _check, _refusals) = (certificate, check, refusals);
 
-    /// <summary>Creates an instance from the ActorSystem's <c>akka.consensus.tls</c> section.</summary>
-    /// <param name="system">The ActorSystem.</param>
+    /// <summary>Creates an instance from the section <c>akka.consensus.tls</c>.</summary>
+    /// <param name="config">The whole configuration.</param>
+    /// <param name="warn">Logs a warning.</param>
     /// <param name="alarm">Runs the repeated check for certificate expiry.</param>
     /// <returns>Null if no certificate is configured.</returns>
     /// <exception cref="ConsensusConfigurationException">The certificates cannot be used.</exception>
-    public static TlsHandshake? Create(ActorSystem system, TimerThread alarm)
+    public static TlsHandshake? Create(Config config, Action<string> warn, TimerThread alarm)
     {
-        if (TlsSettings.Create(system.Settings.Config) is not { } settings)
+        if (TlsSettings.Create(config) is not { } settings)
             return null;
         var certificate = CertificateFiles.ReadOwn(settings);
-        var log = Logging.GetLogger(system, "TLS");
-        new ExpiryNotice(settings.Certificate, certificate.NotAfter, text => log.Warning("{0}", text)).Repeat(alarm, ExpiryNotice.Interval);
+        new ExpiryNotice(settings.Certificate, certificate.NotAfter, warn).Repeat(alarm, ExpiryNotice.Interval);
         var own = SslStreamCertificateContext.Create(certificate, additionalCertificates: null, offline: true);
-        return new TlsHandshake(own, new CertificateCheck(settings), new RefusalLog(log));
+        return new TlsHandshake(own, new CertificateCheck(settings), new RefusalLog(warn));
     }
 
     /// <summary>

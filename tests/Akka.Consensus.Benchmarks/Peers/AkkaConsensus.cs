@@ -17,6 +17,10 @@ internal sealed class AkkaConsensus : LockService
 
     private IEnumerable<string> Contacts => _cluster.Contacts.Select(c => $"--contact={c}");
 
+    /// <summary>Holds a million locks on nodes of its own.</summary>
+    public static Task<CapacityJson> MeasureCapacityAsync(CancellationToken stop) =>
+        ReadAsync<CapacityJson>([Tool, "bench", "capacity", "--json"], stop);
+
     public override Task<BenchJson> MeasureAsync(Load load, CancellationToken stop) => ReadAsync<BenchJson>(Bench(load), stop);
 
     public override async Task<IReadOnlyList<StageJson>> BreakDownAsync(Load load, CancellationToken stop) =>

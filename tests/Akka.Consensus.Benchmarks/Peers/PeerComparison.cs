@@ -29,11 +29,7 @@ internal static class PeerComparison
                 await service.StartAsync(stop);
                 try
                 {
-                    await MeasureAsync(service, seconds, (name, value) =>
-                    {
-                        Terminal.Error.Line($"round {round} of {rounds}, {system}: {name}: {Text(value)}");
-                        figures.Add(new Figure(round, system, name, value));
-                    }, stop);
+                    await MeasureAsync(service, seconds, (name, value) => Report(new Figure(round, system, name, value)), stop);
                 }
                 catch (TimeoutException stuck) when (system != Ours)
                 {
@@ -41,11 +37,23 @@ internal static class PeerComparison
                     Terminal.Out.Line($"round {round}: {stuck.Message}; its other figures of this round are left out");
                 }
             }
+
+            var capacity = await AkkaConsensus.MeasureCapacityAsync(stop);
+            Report(new Figure(round, Ours, "a million locks, bytes of a member for each", capacity.MemoryPerLock));
+            Report(new Figure(round, Ours, "a million locks, of which the table", capacity.Table.BytesPerLock));
+            Report(new Figure(round, Ours, "a million locks, to acquire them, s", capacity.FillSeconds));
+            Report(new Figure(round, Ours, "a million locks, all killed until a read, s", capacity.RestartSeconds));
         }
 
         Print(figures);
         Terminal.Out.Line(
             $"one sync: {Spread(floors.Select(f => f.Sync))} ms; one round trip: {Spread(floors.Select(f => f.RoundTrip))} ms");
+
+        void Report(Figure figure)
+        {
+            Terminal.Error.Line($"round {figure.Round} of {rounds}, {figure.System}: {figure.Name}: {Text(figure.Value)}");
+            figures.Add(figure);
+        }
 
         void AddPeer(string name, bool isInstalled, string packages, Func<LockService> create)
         {

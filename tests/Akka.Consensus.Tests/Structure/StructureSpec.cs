@@ -33,7 +33,7 @@ public sealed class StructureSpec
             ["Actors"],
             ["Client"],
             ["Locks"],
-            ["Lease", "Transactions", "Administration"]));
+            ["Direct", "Lease", "Transactions", "Administration"]));
 
     [Fact]
     public void A_folder_of_the_maps_should_refer_only_to_those_below_it() => Check(

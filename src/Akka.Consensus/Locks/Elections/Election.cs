@@ -47,7 +47,7 @@ internal sealed class Election(string name, ReplicatedLocks locks) : IElection
         /// </summary>
         private static readonly TimeSpan Limit = TimeSpan.FromSeconds(1);
 
-        public int Epoch => locks.Client.Transport.Epoch;
+        public int Epoch => locks.Client.Epoch();
 
         public Task<EventPage> ReadAsync(EventPosition after, bool isNewest, CancellationToken cancellationToken) =>
             locks.ListEventsAsync(after, lockName, isNewest

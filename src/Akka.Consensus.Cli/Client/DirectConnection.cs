@@ -1,0 +1,31 @@
+using Akka.Actor;
+using Akka.Consensus.Direct;
+using Akka.Consensus.Threads;
+using Akka.Consensus.Tls;
+
+namespace Akka.Consensus.Cli;
+
+/// <summary>This process as a client of a cluster's locks. It starts much faster than a <see cref="ClusterConnection"/>.</summary>
+internal sealed class DirectConnection : IAsyncDisposable
+{
+    private readonly DirectClient _client;
+
+    /// <summary>Starts the client. Only the first request shows whether the cluster can be reached.</summary>
+    public DirectConnection(Access access, ClientTimes times)
+    {
+        var tls = access.Tls.IsEmpty ? null : TlsHandshake.Create(access.Tls, Failures.Warn, OwnThreads.Deadlines);
+        _client = new DirectClient(access.Contacts, times.Settings, tls);
+        Locks = new ReplicatedLocks(_client.Session, ActorRefs.Nobody);
+    }
+
+    public IReplicatedLocks Locks { get; }
+
+    /// <summary>Closes the session, which releases all its locks, and disconnects.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _client.Session.CloseAsync(ClientTimes.Shutdown);
+        _client.Dispose();
+        if (_client.Failure is { } failure)
+            Failures.Warn($"the client has failed: {failure.Message}");
+    }
+}

@@ -1,0 +1,187 @@
+using Akka.Consensus.Actors;
+using Akka.Consensus.Client;
+using Akka.Consensus.Core;
+using Akka.Consensus.Locks;
+using Akka.Consensus.Remoting;
+using Akka.Consensus.Serialization;
+using Akka.Consensus.Tls;
+using Akka.Event;
+using NodeAddress = Akka.Actor.Address;
+
+namespace Akka.Consensus.Direct;
+
+/// <summary>
+/// A client outside the cluster, in a process without an ActorSystem. An ActorSystem takes far longer to start than a short command
+/// takes to run. This runs the same shell and the same search for voters as the actors do, on one thread, with an
+/// <see cref="Association"/> for each node. Thread-safe.
+/// </summary>
+internal sealed class DirectClient : ILockClientHost, IDisposable
+{
+    // The nodes see two actors, as with an ActorSystem.
+    private const string ShellPath = "/system/consensus-client";
+    private const string SearchPath = "/system/consensus-contact";
+
+    // Beyond this many waiting messages, answers are dropped. The calls have limits of their own.
+    private const int MaxWaiting = 4096;
+
+    private static readonly TimeSpan ReconnectAfter = TimeSpan.FromMilliseconds(200);
+
+    // A node that hangs uses up all of it. The process has had its answers by then.
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromMilliseconds(100);
+
+    private readonly Queue<object> _mailbox = new();
+    private readonly Dictionary<NodeAddress, Association> _associations = [];
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly LockClientSettings _settings;
+    private readonly TlsHandshake? _tls;
+    private readonly KnownNodes _nodes;
+    private readonly VoterSearch _search;
+    private TimeSpan _tickAt;
+    private TimeSpan _searchAt;
+    private bool _isStopping;
+
+    /// <summary>Starts the client. Only the first request shows whether the cluster can be reached.</summary>
+    /// <param name="contacts">The nodes through which to reach the cluster.</param>
+    /// <param name="settings">The settings.</param>
+    /// <param name="tls">Null for no encryption.</param>
+    public DirectClient(IEnumerable<NodeAddress> contacts, LockClientSettings settings, TlsHandshake? tls)
+    {
+        (_settings, _tls, _nodes) = (settings, tls, new KnownNodes(contacts, settings.Core.RetryInterval));
+        _search = new VoterSearch(_nodes, (node, question) => Send(node, question, SearchPath));
+        Session = new SessionClient(settings, Log, _ended.Task, shell =>
+        {
+            TcpConnection.Start("akka.consensus.client", () => Run(shell));
+            return Post;
+        })
+        {
+            Epoch = () => _nodes.Epoch,
+        };
+    }
+
+    /// <summary>Takes the calls.</summary>
+    public SessionClient Session { get; }
+
+    /// <summary>Why the client has stopped by itself; null if it has not. Its locks are lost then, and its calls fail.</summary>
+    public Exception? Failure { get; private set; }
+
+    public ILoggingAdapter Log => NoLogger.Instance;
+
+    public NodeId? LocalLearner => null;
+
+    public void Post(object message)
+    {
+        lock (_mailbox)
+        {
+            if (_isStopping || (message is Received && _mailbox.Count >= MaxWaiting))
+                return;
+            _mailbox.Enqueue(message);
+            Monitor.Pulse(_mailbox);
+        }
+    }
+
+    void ILockClientHost.Send(RoleAddress target, Packet packet) => Send(_nodes.Choose(target.Node), packet, ShellPath);
+
+    /// <summary>Disconnects. All locks are lost, and all calls fail. To release the locks, close the session first.</summary>
+    public void Dispose()
+    {
+        lock (_mailbox)
+        {
+            _isStopping = true;
+            Monitor.Pulse(_mailbox);
+        }
+
+        _ended.Task.Wait();
+    }
+
+    private void Run(ShellFactory create)
+    {
+        LockClientShell? shell = null;
+        try
+        {
+            shell = create(this);
+            while (Take() is { } message)
+                Handle(shell, message);
+        }
+        catch (Exception failure)
+        {
+            Failure = failure;
+        }
+
+        shell?.Stop(isRestarting: false);
+        Task.WaitAll([.. _associations.Values.Select(association => association.CloseAsync())], CloseTimeout);
+        _ended.SetResult();
+    }
+
+    /// <returns>The next message, or a <see cref="Tick"/> if one is due; null when the client stops.</returns>
+    private object? Take()
+    {
+        lock (_mailbox)
+        {
+            while (!_isStopping)
+            {
+                var left = _tickAt - Clock.Now;
+                if (left <= TimeSpan.Zero)
+                    return Tick.Instance;
+                if (_mailbox.TryDequeue(out var message))
+                    return message;
+                Monitor.Wait(_mailbox, (int)Math.Ceiling(left.TotalMilliseconds));
+            }
+
+            return null;
+        }
+    }
+
+    private void Handle(LockClientShell shell, object message)
+    {
+        switch (message)
+        {
+            case Tick:
+                TickConnections();
+                shell.Receive(message);
+                _tickAt = Clock.Now + _settings.TickInterval;
+                break;
+            case Received answer when answer.Recipient.EndsWith(SearchPath, StringComparison.Ordinal):
+                _search.Receive(answer.Packet, answer.From);
+                break;
+            case Received answer:
+                if (_nodes.IsAuthentic(answer.Packet, answer.From, shell.Address))
+                    shell.Receive(answer.Packet);
+                break;
+            case AssociationEnded ended:
+                if (_nodes.Disconnected(ended.Node) is { } voter)
+                    shell.Receive(new VoterDisconnected(voter));
+                break;
+            default:
+                shell.Receive(message);
+                break;
+        }
+    }
+
+    private void TickConnections()
+    {
+        var now = Clock.Now;
+        foreach (var (node, association) in _associations)
+        {
+            if (association.EndedAt is not { } endedAt)
+                association.Tick();
+            else if (now - endedAt >= ReconnectAfter)
+                _associations.Remove(node);
+        }
+
+        if (now < _searchAt)
+            return;
+        _searchAt = now + VoterSearch.TickInterval;
+        _search.Tick();
+    }
+
+    private void Send(NodeAddress node, Packet packet, string sender)
+    {
+        if (!_associations.TryGetValue(node, out var association))
+        {
+            _associations.Add(node, association = new Association(node, _tls, Post));
+            association.Start();
+        }
+
+        association.Send(packet, sender, Peers.GatewayOf(_settings.Group));
+    }
+}

@@ -1,0 +1,33 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Client;
+
+namespace Akka.Consensus;
+
+/// <summary>
+/// What the client of the locks needs of <see cref="ConsensusSettings"/>. A process without an ActorSystem starts from the defaults here,
+/// which are those of <c>reference.conf</c>: reading that file takes a tenth of a second.
+/// </summary>
+internal sealed record LockClientSettings
+{
+    /// <inheritdoc cref="ConsensusSettings.Group"/>
+    public string Group { get; init; } = "default";
+
+    /// <inheritdoc cref="ConsensusSettings.RequestTimeout"/>
+    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <inheritdoc cref="ConsensusSettings.ObserveInterval"/>
+    public TimeSpan ObserveInterval { get; init; } = TimeSpan.FromMilliseconds(100);
+
+    /// <inheritdoc cref="ConsensusSettings.ClientTick"/>
+    public TimeSpan TickInterval { get; init; } = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>The settings of the core.</summary>
+    public ClientSettings Core { get; init; } = new() { OperatorSecret = OperatorSecretOf(configured: "") };
+
+    /// <summary>The secret from the configuration or, if that is empty, from the environment, so that no file need contain it.</summary>
+    public static ClientSecret OperatorSecretOf(string? configured)
+    {
+        var text = string.IsNullOrEmpty(configured) ? Environment.GetEnvironmentVariable("AKKA_CONSENSUS_OPERATOR_SECRET") : configured;
+        return string.IsNullOrEmpty(text) ? default : ClientSecret.Of(text);
+    }
+}

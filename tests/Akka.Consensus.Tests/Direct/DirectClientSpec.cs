@@ -1,0 +1,160 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Net;
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Consensus.Direct;
+using Akka.Consensus.Locks;
+using Akka.Event;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Direct;
+
+/// <summary>A client without an ActorSystem, and a real voter behind a proxy.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "xUnit calls DisposeAsync.")]
+public sealed class DirectClientSpec : IAsyncLifetime
+{
+    private static readonly LockClientSettings Patient = new()
+    {
+        RequestTimeout = Patience,
+        Core = new() { SessionTimeToLive = TimeSpan.FromHours(1) },
+    };
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
+    private readonly int _port = FreePorts.Take(1);
+    private readonly TcpProxy _proxy;
+    private ActorSystem _voter = null!;
+
+    public DirectClientSpec() => _proxy = new TcpProxy(_port);
+
+    private Address Contact => new("akka.tcp", "consensus", "127.0.0.1", _proxy.Port);
+
+    [Theory(DisplayName = "It should hold a lock against another client, over both Akka's transport and ours")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task It_should_hold_a_lock_against_another_client(bool hasOurTransport)
+    {
+        StartVoter(hasOurTransport);
+        using DirectClient first = Connect(), second = Connect();
+
+        var held = await LocksOf(first).Get("x").AcquireAsync(Patience);
+        Assert.Null(await LocksOf(second).Get("x").TryAcquireAsync());
+        var next = LocksOf(second).Get("x").AcquireAsync(Patience);
+        await held.ReleaseAsync().WaitAsync(Patience);
+
+        Assert.True((await next).Token > held.Token);
+    }
+
+    [Fact(DisplayName = "It should keep its lock when the voter restarts")]
+    public async Task It_should_keep_its_lock_when_the_voter_restarts()
+    {
+        StartVoter();
+        using var client = Connect();
+        var held = await LocksOf(client).Get("x").AcquireAsync(Patience);
+
+        ((ExtendedActorSystem)_voter).Abort();
+        await _voter.WhenTerminated;
+        StartVoter();
+
+        Assert.True(await held.ConfirmAsync());
+    }
+
+    [Fact(DisplayName = "It should replace a connection that has fallen silent")]
+    [Trait("Campaign", "yes")]
+    public async Task It_should_replace_a_silent_connection()
+    {
+        StartVoter();
+        using var client = Connect();
+        var held = await LocksOf(client).Get("x").AcquireAsync(Patience);
+
+        _proxy.FreezeOpen();
+
+        Assert.True(await held.ConfirmAsync());
+    }
+
+    [Theory(DisplayName = "A contact point that is no node should not keep it from the others")]
+    [InlineData(new byte[] { 0xFF, 0xFF, 0xFF, 0x7F })]
+    [InlineData(new byte[] { 3, 0, 0, 0, 0xFF, 0xFF, 0xFF })]
+    public async Task A_contact_that_is_no_node_should_be_left(byte[] nonsense)
+    {
+        using var stranger = new TcpListener(IPAddress.Loopback, 0);
+        stranger.Start();
+        using var client = Connect(Contact.WithPort(((IPEndPoint)stranger.LocalEndpoint).Port));
+        using var connection = await stranger.AcceptSocketAsync();
+
+        await connection.SendAsync(nonsense);
+        await Record.ExceptionAsync(() => new NetworkStream(connection).CopyToAsync(Stream.Null)).WaitAsync(Patience);
+        StartVoter();
+
+        Assert.Equal(LockState.Held, (await LocksOf(client).Get("x").AcquireAsync(Patience)).State);
+    }
+
+    [Fact(DisplayName = "At its end, its locks should be lost and its calls should fail")]
+    public async Task At_its_end_locks_should_be_lost_and_calls_should_fail()
+    {
+        StartVoter();
+        var client = Connect();
+        var held = await LocksOf(client).Get("x").AcquireAsync(Patience);
+        var waiting = LocksOf(client).Get("x").AcquireAsync();
+
+        client.Dispose();
+
+        Assert.Equal(LockState.Lost, held.State);
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => waiting.WaitAsync(Patience));
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => LocksOf(client).GetStatusAsync().WaitAsync(Patience));
+        Assert.Null(client.Failure);
+    }
+
+    [Fact(DisplayName = "The voter should learn that it has ended for good, so that it keeps no endpoint for it")]
+    public async Task The_voter_should_learn_that_it_has_ended()
+    {
+        StartVoter();
+        var gated = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _voter.EventStream.Subscribe<LogEvent>(_voter.ActorOf(Props.Create(() => new GateListener(gated))));
+
+        using (var client = Connect())
+            await LocksOf(client).GetStatusAsync();
+
+        Assert.Contains("has shut down", await gated.Task.WaitAsync(Patience), StringComparison.Ordinal);
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await _voter.Terminate();
+        await _proxy.DisposeAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private static ReplicatedLocks LocksOf(DirectClient client) => new(client.Session, ActorRefs.Nobody);
+
+    private DirectClient Connect(params Address[] others) => new([Contact, .. others], Patient, tls: null);
+
+    private void StartVoter(bool hasOurTransport = true)
+    {
+        _voter = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
+            akka {
+              loglevel = DEBUG
+              stdout-loglevel = OFF
+              loggers = []
+              actor.provider = cluster
+              remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_port}}, public-port = {{_proxy.Port}} }
+              coordinated-shutdown.run-by-clr-shutdown-hook = off
+              cluster { roles = ["consensus", "consensus-node.node-1"], seed-nodes = ["{{Contact}}"], downing-provider-class = "" }
+              consensus { node-id = node-1, members = [node-1], data-dir = "{{_folder}}" }
+            }
+            """).WithFallback(hasOurTransport ? Consensus.ThreadsConfig() : Config.Empty));
+        Consensus.Get(_voter);
+    }
+
+    /// <summary>Akka tells only in its log why it has gated an address: the peer has shut down, or the association has failed.</summary>
+    private sealed class GateListener(TaskCompletionSource<string> gated) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            if (((LogEvent)message).Message.ToString() is { } text && text.Contains("now gated", StringComparison.Ordinal))
+                gated.TrySetResult(text);
+        }
+    }
+}
