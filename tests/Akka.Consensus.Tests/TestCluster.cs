@@ -121,6 +121,12 @@ public sealed class TestCluster : IAsyncLifetime
     /// <summary>The ActorSystem of a node.</summary>
     public ActorSystem Node(int index) => _nodes[index];
 
+    /// <inheritdoc cref="Voting.EachVoterVotesAsync"/>
+    public Task EachVoterVotesAsync() => Voting.EachVoterVotesAsync(Outsider());
+
+    /// <summary>Lets the roles of every node fail without failing the test.</summary>
+    public void ExpectFailingRoles() => Array.ForEach(_restarts, restarts => restarts.AreExpected = true);
+
     /// <summary>The contact point of one node.</summary>
     public string ContactOf(int index) => $"{Scheme}://consensus@127.0.0.1:{_ports[index]}";
 

@@ -40,7 +40,7 @@ public sealed class UntrustedModeSpec : IDisposable
         if (isUntrusted)
             Assert.Empty(said);
         else
-            await UntilAsync(() => said.Any(e => e.Contains($"{Acceptor} was stopped, and is started again", StringComparison.Ordinal)));
+            await UntilAsync(() => said.Any(e => e.Contains("/acceptor was stopped, and is started again", StringComparison.Ordinal)));
         await using var held = await ReplicatedLocks.Get(voter).Get("still").AcquireAsync(Patience);
         Assert.False(Consensus.Get(voter).Failed.IsCompleted);
     }
@@ -196,7 +196,7 @@ public sealed class UntrustedModeSpec : IDisposable
         var said = Errors(voter);
 
         voter.ActorSelection("/system/consensus/default").Tell(PoisonPill.Instance);
-        await UntilAsync(() => said.Any(e => e.Contains("/system/consensus/default was stopped, and is started again",
+        await UntilAsync(() => said.Any(e => e.Contains("/system/consensus/default-roles was stopped, and is started again",
             StringComparison.Ordinal)));
         await using (await ReplicatedLocks.Get(voter).Get("again").AcquireAsync(Patience))
         {

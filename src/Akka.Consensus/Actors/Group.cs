@@ -10,7 +10,6 @@ using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
-using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
 using Akka.Event;
 using Akka.Pattern;
@@ -28,10 +27,10 @@ internal sealed class Group : UntypedActor
     // The children that must keep running, each with the action that starts it again.
     private readonly Dictionary<IActorRef, Action> _children = [];
 
-    public Group(Consensus consensus)
+    public Group(Consensus consensus, Router router)
     {
         _consensus = consensus;
-        _router = new Router(consensus.Settings.NodeId, consensus.Peers, JournalExtension.Get(Context.System).Store.Hold);
+        _router = router;
         var settings = consensus.Settings;
         var self = settings.NodeId;
         var quorum = settings.Join ? Quorum.None : Quorum.Majority(settings.Members);
@@ -49,6 +48,9 @@ internal sealed class Group : UntypedActor
         Supervise(Role.Coordinator, _ => NewCoordinator(self, quorum, settings.Commit, active));
         OpenGateway();
     }
+
+    /// <summary>The actor's name. The name of the group itself belongs to an <see cref="Inlet"/>.</summary>
+    public static string NameOf(string group) => $"{group}-roles";
 
     private RoleIncarnation NewAcceptor(NodeId self, Quorum quorum, GroupSettings limits, ILoggingAdapter log)
     {
@@ -153,6 +155,7 @@ internal sealed class Group : UntypedActor
         var latency = _consensus.View.Latency;
         var props = Props.Create(() => new ClientGateway(router, settings.NodeId, settings.MaxBacklog, latency));
         var gateway = Context.ActorOf(props.WithDispatcher("akka.consensus.dispatcher"), ClientGateway.Name);
+        _router.Gateway = gateway;
         _children.Add(Context.Watch(gateway), OpenGateway);
     }
 }

@@ -1,14 +1,15 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Consensus.Core;
+using Akka.Consensus.Journal;
 using Akka.Event;
 using Akka.Remote;
 
 namespace Akka.Consensus.Actors;
 
 /// <summary>
-/// The actor <c>/system/consensus</c>. Maintains the voters' addresses from cluster membership, and runs the <see cref="Group"/> as a child
-/// on a voter. As a system actor it outlives the node's departure from the cluster.
+/// The actor <c>/system/consensus</c>. Maintains the voters' addresses from cluster membership, and on a voter runs the <see cref="Group"/>
+/// and its <see cref="Inlet"/>s. As a system actor it outlives the node's departure from the cluster.
 /// </summary>
 internal sealed class Guardian : UntypedActor, IWithTimers
 {
@@ -18,6 +19,8 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     private readonly VoterAddresses _places;
     private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly Router? _router;
+    private readonly IActorRef _inlets = ActorRefs.Nobody;
     private IActorRef _group = ActorRefs.Nobody;
     private bool _isStopping;
 
@@ -28,7 +31,9 @@ internal sealed class Guardian : UntypedActor, IWithTimers
         if (!isVoter)
             return;
         consensus.Peers.Add(consensus.Settings.NodeId, _cluster.SelfAddress);
+        _router = new Router(consensus.Settings.NodeId, consensus.Peers, JournalExtension.Get(Context.System).Store.Hold);
         StartGroup();
+        _inlets = Context.Watch(Context.ActorOf(Inlet.OfGroup(consensus, _router), consensus.Settings.Group));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -40,6 +45,14 @@ internal sealed class Guardian : UntypedActor, IWithTimers
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         if (!_group.IsNobody())
             Timers.StartPeriodicTimer(Seek.Instance, Seek.Instance, SeekInterval);
+    }
+
+    /// <summary>A restart creates the inlets again, and other nodes would not reach the new ones.</summary>
+    protected override void PreRestart(Exception reason, object message)
+    {
+        if (_router is not null)
+            Watchdog.ReportStopped(_inlets, _consensus, isVoter: true);
+        base.PreRestart(reason, message);
     }
 
     protected override void PostStop()
@@ -87,14 +100,21 @@ internal sealed class Guardian : UntypedActor, IWithTimers
             case Terminated ended when ended.ActorRef.Equals(_group):
                 Stopped();
                 break;
+            case Terminated ended:
+                Watchdog.ReportStopped(ended.ActorRef, _consensus, isVoter: true);
+                break;
             default:
                 Unhandled(message);
                 break;
         }
     }
 
-    private void StartGroup() =>
-        _group = Context.Watch(Context.ActorOf(Props.Create(() => new Group(_consensus)), _consensus.Settings.Group));
+    private void StartGroup()
+    {
+        var (consensus, router) = (_consensus, _router!);
+        var props = Props.Create(() => new Group(consensus, router));
+        router.Group = _group = Context.Watch(Context.ActorOf(props, Group.NameOf(consensus.Settings.Group)));
+    }
 
     /// <summary>The group should stop only together with this actor, or when this node must not vote any more.</summary>
     private void Stopped()

@@ -48,6 +48,9 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     /// <summary>The group of this node.</summary>
     public GroupIdentity Identity { get; } = new(() => system.Log);
 
+    /// <summary>The way to the participants of transactions.</summary>
+    public ParticipantRoutes Participants { get; } = new(system);
+
     /// <summary>The voters as far as this process knows, ordered by id. A process that is only a client may include others.</summary>
     public ImmutableArray<NodeId> Voters => Current is { IsKnown: true } membership
         ? membership.Voters
@@ -102,6 +105,8 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
             _ => from.Node != settings.NodeId && !packet.IsForAnotherNode(settings.NodeId) && Identity.Accepts(packet, self)
                 && (IsSealedElsewhere(packet, place) || IsVoterAt(from.Node, place, packet.IsSealed)),
         };
+        if (isThere && packet.HasRelay)
+            Participants.AddRelay(place);
         return (isThere, from.Role) switch
         {
             (false, _) => Origin.Elsewhere,
@@ -131,16 +136,13 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     /// <summary>The address of a voter; null if unknown.</summary>
     public NodeAddress? Find(NodeId node) => _places.TryGetValue(node, out var place) ? place.Address : null;
 
-    /// <summary>
-    /// The actor of a voter's role; null if the voter's address is unknown. The reference contains only the path, so it reaches the actor's
-    /// current incarnation.
-    /// </summary>
+    /// <summary>The <see cref="Inlet"/> of a voter's role; null if the voter's address is unknown.</summary>
     public IActorRef? Find(NodeId node, Role role)
     {
         return Find(node) is { } address ? At(address, role) : null;
     }
 
-    /// <summary>The actor of a role at an address, whichever node runs there.</summary>
+    /// <summary>The inlet of a role at an address, whichever node runs there.</summary>
     /// <remarks>
     /// References to remote actors are cached. A reference to an actor of this system is not, because it is valid only if that actor had
     /// already started.
@@ -164,13 +166,6 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
 
     /// <summary>The known addresses of voters.</summary>
     public IEnumerable<NodeAddress> Places => _places.Values.Select(p => p.Address);
-
-    /// <summary>A participant's actor; null if the text is not an actor path.</summary>
-    /// <remarks>
-    /// Parses the path first: given a string, the provider would cache the reference, and would not find a local actor again after it was
-    /// recreated.
-    /// </remarks>
-    public IActorRef? Participant(string path) => ActorPath.TryParse(path, out var parsed) ? system.Provider.ResolveActorRef(parsed) : null;
 
     /// <summary>The connection to an address was closed. <see cref="Any"/> avoids its voter for an election timeout.</summary>
     /// <returns>The voter at that address; null if none is known.</returns>
@@ -201,11 +196,10 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     public bool IsPresent(NodeId node) => _places.TryGetValue(node, out var place)
         && (place.IsMembers || Current.IsVoter(node) || Clock.Now - place.HeardAt < settings.Limits.ElectionTimeout);
 
-    /// <summary>The path of a role's actor, without the node's address.</summary>
-    /// <remarks>This is the role's actor, not its supervisor: that would add a mailbox to each message's way.</remarks>
+    /// <summary>The path of a role's <see cref="Inlet"/>, without the node's address.</summary>
     public static string PathOf(string group, Role role) => $"/system/consensus/{group}/{NameOf(role)}/{RoleActor.Name}";
 
-    /// <summary>The path of the <see cref="ClientGateway"/>, without the node's address.</summary>
+    /// <summary>The path of the inlet of the <see cref="ClientGateway"/>, without the node's address.</summary>
     public static string GatewayOf(string group) => $"/system/consensus/{group}/{ClientGateway.Name}";
 
     /// <summary>The name of the supervisor of a role's actor.</summary>
@@ -292,7 +286,6 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
         ActorPath.TryParse(path, out var parsed) && parsed.Address == sender.Path.Address
             && parsed.ToStringWithoutAddress() == sender.Path.ToStringWithoutAddress();
 
-    // Parses the path first, as <see cref="Participant"/> does, so that a recreated local actor is found.
     private IActorRef Resolve((NodeAddress Address, Role Role) key) =>
         system.Provider.ResolveActorRef(ActorPath.Parse(PathOf(key.Address, key.Role)));
 

@@ -38,6 +38,12 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     private long _failingUntil = long.MinValue;
     private long _followingSince = long.MaxValue;
 
+    /// <summary>The present incarnation of this node's <see cref="Actors.Group"/>.</summary>
+    public IActorRef? Group { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>The present incarnation of this node's <see cref="ClientGateway"/>.</summary>
+    public IActorRef? Gateway { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>The leader has changed, or this node has begun or stopped to serve as the leader.</summary>
     public void ReportLeaderChange(bool leads) => Volatile.Write(ref _followingSince, leads ? long.MaxValue : Clock.Now.Ticks);
 
@@ -76,14 +82,17 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     /// <summary>Sends a message from a core of this node. A forwarded client message keeps the client as its sender.</summary>
     public void Send(RoleAddress from, IActorRef fromReference, RoleAddress to, IMessage message)
     {
-        var target = message is SessionAnswers && IsLeftToLeader(to) ? null : Find(to);
         var stamp = peers.Identity.Stamp;
-        if (target is null || !(IsOwn(to) || (hold.IsConfirmed && stamp is not null)))
+        if ((message is SessionAnswers && IsLeftToLeader(to)) || !(IsOwn(to) || (hold.IsConfirmed && stamp is not null)))
             return;
         var sender = message is ClientMessage passedOn && _clients.TryGetValue(passedOn.Client.Value, out var client)
             ? client.Reference
             : fromReference;
-        target.Tell(new Packet(from, message is StatusAnswer status ? Locate(status) : message) { Stamp = stamp }.Local().For(to), sender);
+        var packet = new Packet(from, message is StatusAnswer status ? Locate(status) : message) { Stamp = stamp }.Local().For(to);
+        if (to.Role == Role.Participant)
+            peers.Participants.Send(to.Name, packet, sender);
+        else
+            Find(to)?.Tell(packet, sender);
     }
 
     /// <summary>Forgets the clients that have been silent for so long that their sessions must have expired.</summary>
@@ -108,8 +117,6 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     {
         if (to.Role == Role.Client)
             return _clients.TryGetValue(to.Name, out var client) ? client.Reference : null;
-        if (to.Role == Role.Participant)
-            return peers.Participant(to.Name);
         return IsOwn(to) ? Local(to.Role) : peers.Find(to.Node, to.Role);
     }
 

@@ -6,7 +6,7 @@ namespace Akka.Consensus.Actors;
 
 /// <summary>
 /// Answers queries for the active transactions of this process. Forwards each query to the other members of the cluster, and to voters that
-/// have not joined it.
+/// have not joined it. Is also the relay to this process's participants: see <see cref="ParticipantRoutes"/>.
 /// </summary>
 internal sealed class TransactionsActor : UntypedActor, IWithTimers
 {
@@ -36,6 +36,8 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
     {
         if (message is Tick)
             _tunnels.Sweep();
+        else if (message is Packet { RelayTo: not null } relayed)
+            _peers.Participants.Relay(relayed, Sender);
         else if (message is Packet { Message: ListTransactions asked } packet)
             Answer(packet, asked);
     }

@@ -24,20 +24,23 @@ internal sealed class Watchdog : UntypedActor
     public static bool IsShuttingDown(ActorSystem system) =>
         CoordinatedShutdown.Get(system).ShutdownReason is not null || system.WhenTerminated.IsCompleted;
 
-    protected override void OnReceive(object message)
+    /// <summary>Reports that an essential actor has stopped while its ActorSystem runs. Call this from an actor.</summary>
+    public static void ReportStopped(IActorRef gone, Consensus consensus, bool isVoter)
     {
-        if (message is not Terminated gone)
-        {
-            Unhandled(message);
-            return;
-        }
-
         if (IsShuttingDown(Context.System))
             return;
-        var reason = $"the actor {gone.ActorRef.Path.ToStringWithoutAddress()} was stopped while the node runs: start the node again, and "
+        var reason = $"the actor {gone.Path.ToStringWithoutAddress()} was stopped while the node runs: start the node again, and "
             + "find out who stopped it";
         Context.GetLogger().Error("{0}", reason);
-        if (_isVoter)
-            _consensus.Fail(reason);
+        if (isVoter)
+            consensus.Fail(reason);
+    }
+
+    protected override void OnReceive(object message)
+    {
+        if (message is Terminated gone)
+            ReportStopped(gone.ActorRef, _consensus, _isVoter);
+        else
+            Unhandled(message);
     }
 }

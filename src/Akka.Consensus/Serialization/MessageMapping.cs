@@ -9,7 +9,9 @@ internal static class MessageMapping
 {
     public static Proto.Packet ToProto(Packet packet)
     {
-        var proto = new Proto.Packet { FromRole = (int)packet.From.Role, FromName = packet.From.Name };
+        var proto = new Proto.Packet { FromRole = (int)packet.From.Role, FromName = packet.From.Name, HasRelay = packet.HasRelay };
+        if (packet.RelayTo is { } participant)
+            proto.RelayTo = participant;
         if (packet.Stamp is { } stamp)
             proto.Stamp = MembershipMapping.ToProto(stamp);
         if (packet.Message is ClientMessage asked)
@@ -36,7 +38,12 @@ internal static class MessageMapping
             message = query with { AtLeast = new LogIndex(proto.AtLeast) };
         if (message is ReplicaAnswer answer)
             message = answer with { Applied = new LogIndex(proto.Applied) };
-        return new Packet(from, message) { Stamp = proto.Stamp is { } stamp ? MembershipMapping.FromProto(stamp) : null };
+        return new Packet(from, message)
+        {
+            Stamp = proto.Stamp is { } stamp ? MembershipMapping.FromProto(stamp) : null,
+            RelayTo = proto.HasRelayTo ? proto.RelayTo : null,
+            HasRelay = proto.HasRelay,
+        };
     }
 
     private static IMessage Read(Proto.Packet proto) => proto.BodyCase switch

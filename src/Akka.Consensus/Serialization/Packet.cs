@@ -21,6 +21,12 @@ internal sealed record Packet(RoleAddress From, IMessage Message)
     /// <summary>The node for which a message was meant that arrived unsealed; null if it does not say so.</summary>
     public NodeId? ToNode { get; init; }
 
+    /// <summary>The path of the participant to which the receiver passes the message on; null if it is for the receiver.</summary>
+    public string? RelayTo { get; init; }
+
+    /// <summary>Whether the sender is a participant whose process understands <see cref="RelayTo"/>.</summary>
+    public bool HasRelay { get; init; }
+
     /// <summary>The group and version of the sender; null from clients, participants, and nodes of version 1.</summary>
     public Stamp? Stamp { get; init; }
 

@@ -48,8 +48,12 @@ internal sealed class ParticipantWiring
     /// <summary>Sends a message from the participant. If it cannot be sent it is lost, and a retry follows.</summary>
     public void Send(RoleAddress to, IMessage message)
     {
-        var target = to.Role == Role.Participant ? _consensus.Peers.Participant(to.Name) : _consensus.Peers.Find(to.Node, to.Role);
-        target?.Tell(new Packet(new RoleAddress(Role.Participant, Name), message).Local().For(to), _self);
+        var hasRelay = !_consensus.Transactions.IsNobody();
+        var packet = new Packet(new RoleAddress(Role.Participant, Name), message) { HasRelay = hasRelay }.Local().For(to);
+        if (to.Role == Role.Participant)
+            _consensus.Peers.Participants.Send(to.Name, packet, _self);
+        else
+            _consensus.Peers.Find(to.Node, to.Role)?.Tell(packet, _self);
     }
 
     /// <summary>Deserializes an operation into the application's type.</summary>

@@ -1,0 +1,48 @@
+using Akka.Actor;
+using Akka.Consensus.Core;
+
+namespace Akka.Consensus.Actors;
+
+/// <summary>
+/// Stands at a path to which other processes send, for as long as the node runs, and forwards each message to the present incarnation of an
+/// actor. Akka.Remote caches the actor that it has found at a path. So an actor that is created again under its name never hears another
+/// process again: its messages go to its dead predecessor.
+/// </summary>
+/// <remarks>The paths are part of the protocol between versions.</remarks>
+internal sealed class Inlet : UntypedActor
+{
+    private readonly Consensus _consensus;
+    private readonly Func<IActorRef?> _target;
+
+    /// <param name="consensus">Stops voting if an inlet below this one is stopped.</param>
+    /// <param name="target">Returns the actor behind this one; null while there is none. The cores tolerate message loss.</param>
+    /// <param name="below">The inlets whose paths continue this one's.</param>
+    public Inlet(Consensus consensus, Func<IActorRef?> target, (string Name, Props Props)[] below)
+    {
+        _consensus = consensus;
+        _target = target;
+        foreach (var (name, props) in below)
+            Context.Watch(Context.ActorOf(props, name));
+    }
+
+    /// <summary>All inlets of a voter: those of <see cref="Peers.PathOf(string, Role)"/> and <see cref="Peers.GatewayOf"/>.</summary>
+    public static Props OfGroup(Consensus consensus, Router router)
+    {
+        var roles = Enum.GetValues<Role>().Except([Role.Client, Role.Participant]);
+        return To(() => router.Group, [(ClientGateway.Name, To(() => router.Gateway)), .. roles.Select(OfRole)]);
+
+        (string, Props) OfRole(Role role) =>
+            (Peers.NameOf(role), To(() => router.Local(role), (RoleActor.Name, To(() => router.Local(role)))));
+
+        Props To(Func<IActorRef?> target, params (string, Props)[] below) => Props.Create(() => new Inlet(consensus, target, below))
+            .WithDispatcher("akka.consensus.dispatcher").WithMailbox(InletMailbox.Id);
+    }
+
+    protected override void OnReceive(object message)
+    {
+        if (message is Terminated gone)
+            Watchdog.ReportStopped(gone.ActorRef, _consensus, isVoter: true);
+        else
+            _target()?.Forward(InletMailbox.Unwrap(message));
+    }
+}
