@@ -8,7 +8,7 @@ namespace Akka.Consensus.Tests;
 /// <summary>The check with which every test ends that has injected a fault into several nodes. A majority hides a silent voter.</summary>
 internal static class Voting
 {
-    /// <summary>Appends to the log, and waits until the leader has the vote of each voter for that entry.</summary>
+    /// <summary>Appends to the log, and waits until the leader has the vote of each voter for that entry, and finds it healthy.</summary>
     /// <param name="client">A process that reaches the group.</param>
     /// <param name="lost">The voters that the test has removed for good, or has damaged on purpose.</param>
     public static async Task EachVoterVotesAsync(ActorSystem client, params IReadOnlyCollection<string> lost)
@@ -25,6 +25,6 @@ internal static class Voting
             return silent.Count == 0;
         }, () => $"no vote for entry {entry} from {string.Join(", ", silent)}");
 
-        bool HasVoted(MemberProgress voter) => voter.IsHeard && voter.Reached >= entry;
+        bool HasVoted(MemberProgress voter) => voter.Reached >= entry && HealthReading.HealthOf(voter) == MemberHealth.Healthy;
     }
 }

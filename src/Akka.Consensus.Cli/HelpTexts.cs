@@ -129,6 +129,8 @@ internal static class HelpTexts
         """;
 
     private const string Show = """
+        A voter is up, joining (not yet in the Akka cluster), unreachable, or unhealthy: silent, not-admitted, not-voting, not-applying.
+
         Examples:
           akka-consensus cluster show
           akka-consensus cluster show --json --contact akka.tcp://consensus@10.0.0.7:4053
@@ -145,14 +147,16 @@ internal static class HelpTexts
         """;
 
     private const string Health = """
-        A node is healthy if it votes, hears a majority and its leader, and a read that goes through it is confirmed by a quorum. It has
-        5 s for that, so a change of leader alone does not make it unhealthy. Of several contacts each must be: name one to check that node.
+        A voter is healthy if it is admitted, its votes arrive at the leader, and it applies the log; a learner, if it has caught up. A
+        read through the node must be confirmed by a quorum too. It has 5 s for that, so a change of leader alone does not make it
+        unhealthy. Of several contacts each must be: name one to check that node. The answer says how many more failures the group bears.
 
         Examples:
           akka-consensus health --contact akka.tcp://consensus@10.0.0.7:4053
           akka-consensus health                                              all nodes of a local cluster
 
-        Exit codes: 0 votes and reaches a quorum; 1 answers, and does not vote; 64 wrong usage; 75 does not answer, or reaches no quorum.
+        Exit codes: 0 healthy; 1 answers, and does not vote or does not apply the log; 64 wrong usage;
+          75 does not answer, or reaches no quorum.
         """;
 
     private const string Locks = """

@@ -42,7 +42,11 @@ internal sealed record StatusQuery(ClientId Client, long Id) : ClientMessage(Cli
 /// <param name="IsHeard">Whether the voter was heard from within the election timeout.</param>
 /// <param name="Location">Where the voter runs, if that is known. Only the shell can tell, not the cores.</param>
 /// <param name="IsMember">Whether the voter is a member of the cluster. Only the shell can tell.</param>
-internal sealed record VoterStatus(NodeId Node, bool IsHeard, string? Location, bool IsMember);
+internal sealed record VoterStatus(NodeId Node, bool IsHeard, string? Location, bool IsMember)
+{
+    /// <summary>The voter's health; null from a release that does not report it.</summary>
+    public MemberHealth? Health { get; init; }
+}
 
 /// <summary>What a node knows about the group.</summary>
 internal sealed record StatusAnswer(long Id, NodeId Node, Ballot Leader, bool IsLeaderHeard, IReadOnlyList<VoterStatus> Voters)
@@ -50,4 +54,7 @@ internal sealed record StatusAnswer(long Id, NodeId Node, Ballot Leader, bool Is
 {
     /// <summary>The newest version whose formats the members may write.</summary>
     public int Level { get; init; } = 1;
+
+    /// <summary>The health of the answering node, which need not be a voter; null from a release that does not report it.</summary>
+    public MemberHealth? Health { get; init; }
 }

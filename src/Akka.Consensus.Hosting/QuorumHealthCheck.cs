@@ -1,16 +1,22 @@
+using System.Diagnostics;
+using Akka.Actor;
+using Akka.Consensus.Client;
 using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Consensus.Hosting;
 
 /// <summary>
-/// The check <c>akka.consensus.quorum</c>. Healthy while a quorum of the voters answers a linearizable read in time. Degraded if a quorum
-/// answers, but this node was a voter and has permanently stopped voting.
+/// The check <c>akka.consensus.quorum</c>. Healthy while a quorum of the voters answers a linearizable read in time, and this node does its
+/// part if it is a voter or a learner: see <see cref="MemberHealth"/>. The result's data has <c>toleratedFailures</c>, the number of
+/// further voters that may fail.
 /// </summary>
 public sealed class QuorumHealthCheck : IAkkaHealthCheck
 {
     /// <summary>Its name.</summary>
     public const string Name = "akka.consensus.quorum";
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     private readonly TimeSpan _timeout;
 
@@ -27,20 +33,43 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
     public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(context);
+        var (consensus, locks) = (Consensus.Get(context.ActorSystem), ReplicatedLocks.Get(context.ActorSystem));
         try
         {
-            await ReplicatedLocks.Get(context.ActorSystem)
-                .ListAsync(QuorumProbe.Lock, timeout: _timeout, cancellationToken: cancellationToken)
-                .ConfigureAwait(false);
+            await locks.ListAsync(QuorumProbe.Lock, timeout: _timeout, cancellationToken: cancellationToken).ConfigureAwait(false);
+            if (consensus.IsVoter && !consensus.Failed.IsCompleted)
+                return await CheckOwnNodeAsync(context.ActorSystem, consensus.Settings, cancellationToken).ConfigureAwait(false);
+            var tolerated = (await locks.GetStatusAsync(_timeout, cancellationToken).ConfigureAwait(false)).ToleratedFailures;
+            return Answered(consensus.Failed.IsCompleted ? await consensus.Failed.ConfigureAwait(false) : null, tolerated);
         }
         catch (Exception missing) when (missing is ConsensusUnavailableException or ConsensusOverloadedException or ObjectDisposedException)
         {
-            return new HealthCheckResult(context.Registration.FailureStatus, $"no quorum of the voters answered: {missing.Message}");
+            return Result(context.Registration.FailureStatus, $"no quorum of the voters answered: {missing.Message}", tolerated: 0);
+        }
+    }
+
+    /// <summary>A verdict needs a heartbeat to arrive. So a node that has just started, or has a new leader, is asked again.</summary>
+    private async Task<HealthCheckResult> CheckOwnNodeAsync(ActorSystem system, ConsensusSettings settings, CancellationToken cancellation)
+    {
+        var gateway = new NodeGateway(system, ((ExtendedActorSystem)system).Provider.DefaultAddress);
+        var patience = _timeout > TimeSpan.Zero && _timeout < settings.RequestTimeout ? _timeout : settings.RequestTimeout;
+        var begun = Stopwatch.GetTimestamp();
+        while (await gateway.TryGetStatusAsync(patience, cancellation).ConfigureAwait(false) is { } status)
+        {
+            var (health, waited) = (status.OwnHealth(), Stopwatch.GetElapsedTime(begun));
+            if (health == MemberHealth.Healthy || waited >= patience || waited >= settings.Limits.ElectionTimeout / 2)
+                return Answered(health == MemberHealth.Healthy ? null : HealthReading.Fault(health), status.ToleratedFailures());
+            await Task.Delay(Pause, cancellation).ConfigureAwait(false);
         }
 
-        var failed = Consensus.Get(context.ActorSystem).Failed;
-        return failed.IsCompleted
-            ? HealthCheckResult.Degraded($"a quorum of the voters answers, without this node: {await failed.ConfigureAwait(false)}")
-            : HealthCheckResult.Healthy("a quorum of the voters answers");
+        return Answered("its own voter does not answer: its log says why", tolerated: 0);
     }
+
+    // Not degraded, which ASP.NET Core answers with 200: a rollout would go on to the next voter, and take the majority away.
+    private static HealthCheckResult Answered(string? fault, int tolerated) => fault is null
+        ? Result(HealthStatus.Healthy, "a quorum of the voters answers", tolerated)
+        : Result(HealthStatus.Unhealthy, $"a quorum of the voters answers, without this node: {fault}", tolerated);
+
+    private static HealthCheckResult Result(HealthStatus status, string description, int tolerated) => new(status,
+        $"{description}; {HealthReading.Tolerance(tolerated)}", data: new Dictionary<string, object> { ["toleratedFailures"] = tolerated });
 }

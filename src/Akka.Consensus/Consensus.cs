@@ -29,7 +29,7 @@ public sealed class Consensus : IExtension
             return;
 
         var cluster = Cluster.Cluster.Get(system);
-        var isVoter = cluster.SelfRoles.Contains(Settings.Role);
+        var isVoter = IsVoter = cluster.SelfRoles.Contains(Settings.Role);
         if (isVoter)
         {
             CheckVoter(cluster);
@@ -59,6 +59,9 @@ public sealed class Consensus : IExtension
     public Task<string> Failed => _failed.Task;
 
     internal Peers Peers { get; }
+
+    /// <summary>Whether this node runs the roles of a voter. In its group it may be a learner, or not a member.</summary>
+    internal bool IsVoter { get; }
 
     /// <summary>The actor that lists the cluster's transactions in progress; <c>Nobody</c> outside a cluster.</summary>
     internal IActorRef Transactions { get; } = ActorRefs.Nobody;

@@ -107,7 +107,10 @@ public sealed class ConsensusMembers : IConsensusMembers
     private static GroupMembers Describe(MembersAnswer answer) => new(answer.Membership.Configuration, answer.Leader.Value,
         answer.Membership.IsChanging,
         [.. answer.Membership.Members.Zip(answer.Progress, (member, progress) => new GroupMember(member.Id.Value, member.Role,
-            member.Since.Value, progress.IsHeard, Math.Max(0, answer.Committed - progress.Reached)))],
+            member.Since.Value, progress.IsHeard, Math.Max(0, answer.Committed - progress.Reached))
+        {
+            Health = HealthReading.HealthOf(progress),
+        })],
         [.. answer.Membership.Retired.Select(id => id.Value)]);
 
     private async Task RepeatAsync<T>(Func<Task<T>> ask, Predicate<T> isDone, string refusal, CancellationToken cancellationToken)

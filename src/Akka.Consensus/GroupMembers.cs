@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Configuration;
 
 namespace Akka.Consensus;
@@ -9,7 +10,12 @@ namespace Akka.Consensus;
 /// <param name="Members">The members, ordered by id.</param>
 /// <param name="Removed">The ids of former members, which cannot be used again.</param>
 public sealed record GroupMembers(long Configuration, string Leader, bool IsChanging, IReadOnlyList<GroupMember> Members,
-    IReadOnlyList<string> Removed);
+    IReadOnlyList<string> Removed)
+{
+    /// <summary>How many more voters may fail while a majority stays healthy.</summary>
+    public int ToleratedFailures =>
+        HealthMonitor.ToleratedFailures([.. Members.Where(m => m.Role == MemberRole.Voter).Select(m => m.Health)]);
+}
 
 /// <summary>A member of the group.</summary>
 /// <param name="Id">Its id.</param>
@@ -17,4 +23,8 @@ public sealed record GroupMembers(long Configuration, string Leader, bool IsChan
 /// <param name="Since">The index of the log entry that gave it this role; 0 for a founder.</param>
 /// <param name="Answers">Whether it has answered the leader within the election timeout. False if it has lost its journal.</param>
 /// <param name="Behind">How many chosen entries it lacked when it last answered.</param>
-public sealed record GroupMember(string Id, MemberRole Role, long Since, bool Answers, long Behind);
+public sealed record GroupMember(string Id, MemberRole Role, long Since, bool Answers, long Behind)
+{
+    /// <summary>Whether the member does its part.</summary>
+    public MemberHealth Health { get; init; }
+}

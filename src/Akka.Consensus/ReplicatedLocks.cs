@@ -166,7 +166,10 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
         var status = await Client.StatusAsync(timeout, cancellationToken).ConfigureAwait(false);
         var leader = status.IsLeaderHeard ? status.Leader.Node.Value : null;
         var members = status.Voters.Select(v => new MemberStatus(v.Node.Value, v.Location, v.IsHeard, v.IsMember,
-            v.Node.Value == leader ? "leader" : "follower"));
+            v.Node.Value == leader ? "leader" : "follower")
+        {
+            Health = status.HealthOf(v),
+        });
         return new GroupStatus(Client.Settings.Group, leader, leader is null ? null : status.Leader.ToString(), status.Node.Value,
             [.. members])
         {

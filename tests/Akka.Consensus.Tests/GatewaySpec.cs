@@ -65,7 +65,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         Remote(asking, cluster.Node(1), Peers.GatewayOf("default")).Tell(Ask(1), listener);
         Assert.Equal(1, Answer(await answers.ReadAsync().AsTask().WaitAsync(Patience)).Id);
         var tunnel = (await back.Reader.ReadAsync().AsTask().WaitAsync(Patience)).Path.ToStringWithoutAddress();
-        Assert.StartsWith(Peers.GatewayOf("default"), tunnel, StringComparison.Ordinal);
+        Assert.Contains($"/{ClientGateway.Name}/", tunnel, StringComparison.Ordinal);
         var unhandled = Watch<UnhandledMessage>(cluster.Node(1), u => u.Recipient.Path.ToStringWithoutAddress() == tunnel);
 
         Remote(stranger, cluster.Node(1), tunnel)

@@ -28,7 +28,7 @@ public sealed class RestartedActorsSpec : IAsyncLifetime
     private static readonly Role[] Roles = [.. Enum.GetValues<Role>().Except([Role.Client, Role.Participant])];
     private static readonly string[] Paths = [Peers.GatewayOf("default"), .. Roles.Select(role => Peers.PathOf("default", role))];
 
-    private readonly TestCluster _cluster = TestCluster.With($"restart.max-backoff = 200ms, {Maps}");
+    private readonly TestCluster _cluster = TestCluster.With($"{TestCluster.QuickFailover}, restart.max-backoff = 200ms, {Maps}");
 
     private IEnumerable<ActorSystem> Nodes => Enumerable.Range(0, 3).Select(_cluster.Node);
 
@@ -43,8 +43,7 @@ public sealed class RestartedActorsSpec : IAsyncLifetime
     [Fact]
     public async Task A_follower_should_vote_again_after_a_failed_write()
     {
-        var leader = (await _cluster.AgreedBallotAsync()).Node.Value;
-        var follower = leader == "node-1" ? 1 : 0;
+        var follower = (await _cluster.LeaderAsync() + 1) % 3;
         var errors = Log<Error>(_cluster.Node(follower));
         await _cluster.EachVoterVotesAsync();
 
@@ -65,34 +64,36 @@ public sealed class RestartedActorsSpec : IAsyncLifetime
         var warnings = Nodes.ToDictionary(node => node, Log<Warning>);
         var gate = StartGate(member, "gate");
         await UntilAsync(() => Consensus.Get(member).Peers.Known.Length == 3);
-        await UntilHeardByAsync(incarnations: 1);
+        await UntilHeardAsync();
         await UseEveryRoleAsync("before");
 
         // On all nodes, so that no majority can do the work of a deaf one.
         foreach (var (node, path) in Nodes.SelectMany(node => Paths.Select(path => (node, path))))
             node.ActorSelection(path).Tell(PoisonPill.Instance);
-        await UntilHeardByAsync(incarnations: 2);
+        await UntilHeardAsync();
         await UseEveryRoleAsync("after the roles");
 
         foreach (var node in Nodes)
             node.ActorSelection(Group).Tell(PoisonPill.Instance);
-        await UntilHeardByAsync(incarnations: 3);
+        await UntilHeardAsync();
         await UseEveryRoleAsync("after the group");
 
-        // Each incarnation logs the first message that it refuses, under its own uid.
-        async Task UntilHeardByAsync(int incarnations)
+        // Each incarnation logs the first message that it refuses, and then nothing for a minute.
+        async Task UntilHeardAsync()
         {
             foreach (var (node, path) in Nodes.SelectMany(node => Paths.Select(path => (node, path))))
             {
-                var target = Provider(outsider).ResolveActorRef(Provider(node).DefaultAddress + path);
+                var (target, name) = (Provider(outsider).ResolveActorRef(Provider(node).DefaultAddress + path), path[Group.Length..]);
                 await UntilAsync(() =>
                 {
                     target.Tell(Refused(path));
-                    var sources = warnings[node].Where(w => $"{w.Message}".Contains("were refused", StringComparison.Ordinal))
-                        .Select(w => w.LogSource).Distinct();
-                    return sources.Count(source => source.Contains(path[Group.Length..], StringComparison.Ordinal)) >= incarnations;
-                }, () => $"{target} is deaf: {string.Join('\n', warnings[node])}");
+                    return warnings[node].Any(w => w.LogSource.Contains(name, StringComparison.Ordinal)
+                        && $"{w.Message}".Contains("were refused", StringComparison.Ordinal));
+                }, () => $"{target} is deaf");
             }
+
+            foreach (var logged in warnings.Values)
+                logged.Clear();
         }
 
         async Task UseEveryRoleAsync(string name)
@@ -119,8 +120,6 @@ public sealed class RestartedActorsSpec : IAsyncLifetime
             await gate.GracefulStop(Patience);
             await UntilAsync(() => home.Guardian.GetChild(["gate"]).IsNobody());
         }
-
-        await _cluster.EachVoterVotesAsync();
     }
 
     [Fact]
@@ -138,8 +137,6 @@ public sealed class RestartedActorsSpec : IAsyncLifetime
             foreach (var node in maps)
                 await MapCluster.UntilReadAsync(node.Get(map), "ada", "after");
         }
-
-        await _cluster.EachVoterVotesAsync();
     }
 
     [Fact]

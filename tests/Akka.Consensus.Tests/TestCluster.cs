@@ -3,7 +3,6 @@ using Akka.Configuration;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
@@ -14,7 +13,8 @@ using Xunit;
 namespace Akka.Consensus.Tests;
 
 /// <summary>
-/// Three voters in this process, each with its own ActorSystem, port, and journal on disk; and a client outside the cluster.
+/// Three voters in this process, each with its own ActorSystem, port, and journal on disk; and a client outside the cluster. If a test
+/// has injected a fault, disposal ends the fault and checks that each voter votes.
 /// </summary>
 public sealed class TestCluster : IAsyncLifetime
 {
@@ -25,18 +25,27 @@ public sealed class TestCluster : IAsyncLifetime
     public const string LongTimeouts = "consensus.client.request-timeout = 30s, consensus.client.session-ttl = 60s, "
         + "coordination.lease.consensus.lease-operation-timeout = 30s";
 
+    /// <summary>
+    /// A setting under <c>akka.consensus</c> for tests that stop or cut off voters. In the others, a busy machine must not depose a leader.
+    /// </summary>
+    public const string QuickFailover = "election-timeout = 1s";
+
     // Members have the key and outside processes do not, as in a cluster that `up` starts.
     private const string Key = "group-key = \"what only members know\"";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-    private readonly int[] _ports;
-    private readonly ActorSystem[] _nodes;
-    private readonly RestartWatch[] _restarts;
+    private readonly List<int> _ports;
+    private readonly Dictionary<int, ActorSystem> _nodes = [];
+    private readonly Dictionary<int, RestartWatch> _restarts = [];
+    private readonly HashSet<int> _lost = [];
+    private readonly HashSet<ActorSystem> _throttled = [];
     private readonly List<ActorSystem> _clients = [];
     private readonly string _settings;
     private readonly string _membership;
     private readonly string _adapters;
     private readonly Config _further;
+    private readonly int _founders;
+    private bool _hasFaults;
 
     public TestCluster()
         : this("")
@@ -46,12 +55,12 @@ public sealed class TestCluster : IAsyncLifetime
     private TestCluster(string settings, string membership = "", string adapters = "", int voters = 3, Config? further = null)
     {
         _ports = [.. Enumerable.Range(FreePorts.Take(voters), voters)];
-        (_nodes, _restarts) = (new ActorSystem[voters], new RestartWatch[voters]);
+        _founders = voters;
         _settings = settings;
         _membership = membership;
         _adapters = adapters;
         _further = further ?? Config.Empty;
-        for (var i = 0; i < _nodes.Length; i++)
+        for (var i = 0; i < voters; i++)
             Start(i, settings);
     }
 
@@ -64,28 +73,20 @@ public sealed class TestCluster : IAsyncLifetime
         using var patience = new CancellationTokenSource(Patience);
         while (true)
         {
-            if ((await Task.WhenAll(_nodes.Select(LeaderOfAsync))).Distinct().ToList() is [{ } agreed])
+            if ((await Task.WhenAll(_nodes.Values.Select(LeaderOfAsync))).Distinct().ToList() is [{ } agreed])
                 return agreed;
             await Task.Delay(50, patience.Token);
         }
     }
 
+    /// <summary>The index of the node that leads.</summary>
+    public async Task<int> LeaderAsync() => IndexOf((await AgreedBallotAsync()).Node.Value);
+
     /// <summary>
-    /// Waits until one node has applied the log up to a causal token. An ordinary read may be answered by any other node.
+    /// Waits until every running node has applied the log up to a causal token. A caller has its answer before the followers know of it.
     /// </summary>
-    public async Task UntilAppliedAsync(int index, CausalToken seen)
-    {
-        var locks = (ReplicatedLocks)ReplicatedLocks.Get(_nodes[index]);
-        using var patience = new CancellationTokenSource(Patience);
-        while (true)
-        {
-            var answer = await locks.Client.AskAsync<LockQueryAnswer>(id => new LockQuery(default, id, "any", "", IsLinearizable: false),
-                Consistency.Eventual, Patience, patience.Token, new NodeId($"node-{index + 1}"));
-            if (answer.Applied >= seen.Index)
-                return;
-            await Task.Delay(20, patience.Token);
-        }
-    }
+    public Task UntilAppliedAsync(CausalToken seen) =>
+        UntilAsync(() => _nodes.Values.All(n => n.WhenTerminated.IsCompleted || Consensus.Get(n).View.Applied >= seen.Index.Value));
 
     private static async Task<Ballot?> LeaderOfAsync(ActorSystem node)
     {
@@ -118,14 +119,28 @@ public sealed class TestCluster : IAsyncLifetime
     /// </summary>
     public const string Swift = "gossip-interval = 100ms, leader-actions-interval = 100ms, periodic-tasks-initial-delay = 50ms";
 
+    /// <summary>The id of a node.</summary>
+    public static string IdOf(int index) => $"node-{index + 1}";
+
+    private static int IndexOf(string id) => id[^1] - '1';
+
     /// <summary>The ActorSystem of a node.</summary>
     public ActorSystem Node(int index) => _nodes[index];
 
     /// <inheritdoc cref="Voting.EachVoterVotesAsync"/>
-    public Task EachVoterVotesAsync() => Voting.EachVoterVotesAsync(Outsider());
+    public Task EachVoterVotesAsync()
+    {
+        var lost = _nodes.Keys.Where(i => _lost.Contains(i) || Consensus.Get(_nodes[i]).Failed.IsCompleted).ToList();
+        return Voting.EachVoterVotesAsync(_nodes[_nodes.Keys.Except(lost).First()], [.. lost.Select(IdOf)]);
+    }
 
     /// <summary>Lets the roles of every node fail without failing the test.</summary>
-    public void ExpectFailingRoles() => Array.ForEach(_restarts, restarts => restarts.AreExpected = true);
+    public void ExpectFailingRoles()
+    {
+        _hasFaults = true;
+        foreach (var restarts in _restarts.Values)
+            restarts.AreExpected = true;
+    }
 
     /// <summary>The contact point of one node.</summary>
     public string ContactOf(int index) => $"{Scheme}://consensus@127.0.0.1:{_ports[index]}";
@@ -134,14 +149,16 @@ public sealed class TestCluster : IAsyncLifetime
     public async Task SetThrottleAsync(ActorSystem process, ThrottleTransportAdapter.Direction direction, ThrottleMode mode)
     {
         var transport = ProviderOf(process).Transport;
-        foreach (var node in _nodes)
+        _hasFaults = true;
+        _throttled.Add(process);
+        foreach (var node in _nodes.Values)
             Assert.True(await transport.ManagementCommand(new SetThrottle(ProviderOf(node).DefaultAddress, direction, mode)));
     }
 
     private static IRemoteActorRefProvider ProviderOf(ActorSystem process) =>
         (IRemoteActorRefProvider)((ExtendedActorSystem)process).Provider;
 
-    private string Seeds => string.Join(", ", Enumerable.Range(0, _ports.Length).Select(i => $"\"{ContactOf(i)}\""));
+    private string Seeds => string.Join(", ", Enumerable.Range(0, _ports.Count).Select(i => $"\"{ContactOf(i)}\""));
 
     private string Scheme => _adapters.Length == 0 ? "akka.tcp" : $"akka.{_adapters}.tcp";
 
@@ -153,11 +170,11 @@ public sealed class TestCluster : IAsyncLifetime
         """;
 
     /// <summary>The folder of a node.</summary>
-    public string DataOf(int index) => Path.Combine(_folder, $"node-{index + 1}");
+    public string DataOf(int index) => Path.Combine(_folder, IdOf(index));
 
     private void Start(int index, string settings)
     {
-        var id = $"node-{index + 1}";
+        var (id, joins) = (IdOf(index), index >= _founders);
         var system = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = WARNING
@@ -165,7 +182,7 @@ public sealed class TestCluster : IAsyncLifetime
               actor.provider = cluster
               remote {{Remote(_ports[index])}}
               cluster {
-                roles = ["consensus", "consensus-node.{{id}}"]
+                roles = ["consensus", "consensus-node.{{id}}"{{(joins ? ", \"consensus-group.default\"" : "")}}]
                 seed-nodes = [{{Seeds}}]
                 seed-node-timeout = 1s
                 retry-unsuccessful-join-after = 1s
@@ -175,13 +192,31 @@ public sealed class TestCluster : IAsyncLifetime
                 {{_membership}}
               }
               coordinated-shutdown.run-by-clr-shutdown-hook = off
-              consensus { node-id = {{id}}, members = [{{string.Join(", ", _ports.Select((_, i) => $"node-{i + 1}"))}}] }
+              consensus { node-id = {{id}}, members = [{{string.Join(", ", Enumerable.Range(0, _founders).Select(IdOf))}}] }
+              consensus { join = {{(joins ? "on" : "off")}}, election-timeout = 5s }
               consensus { data-dir = "{{DataOf(index)}}", {{RestartWatch.Patient}}, {{Key}}, {{settings}} }
             }
             """).WithFallback(_further).WithFallback(Consensus.ThreadsConfig()));
         _restarts[index] = new RestartWatch(system);
         Consensus.Get(system);
         _nodes[index] = system;
+    }
+
+    /// <summary>Starts a further node, which waits to be added to the group.</summary>
+    /// <returns>Its index.</returns>
+    public int StartSpare()
+    {
+        _ports.Add(FreePorts.Take(1));
+        Start(_ports.Count - 1, _settings);
+        return _ports.Count - 1;
+    }
+
+    /// <summary>Stops a node and empties its folder. It is not expected to vote again.</summary>
+    public async Task LoseAsync(int index)
+    {
+        await StopAsync(index);
+        Directory.Delete(DataOf(index), recursive: true);
+        _lost.Add(index);
     }
 
     /// <summary>Stops a node without notifying the others, and restarts it with its journal.</summary>
@@ -198,8 +233,8 @@ public sealed class TestCluster : IAsyncLifetime
     {
         // Errors that its roles log after this point are not test failures.
         _restarts[index].AssertNone();
-        ((ExtendedActorSystem)_nodes[index]).Abort();
-        await _nodes[index].WhenTerminated;
+        _hasFaults = true;
+        await AbortAsync(_nodes[index]);
     }
 
     /// <summary>Starts a node that was stopped, with its journal.</summary>
@@ -254,10 +289,34 @@ public sealed class TestCluster : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        await Task.WhenAll(_clients.Select(c => c.Terminate()));
-        await Task.WhenAll(_nodes.Select(n => n.Terminate()));
-        Directory.Delete(_folder, recursive: true);
-        foreach (var restarts in _restarts)
-            restarts.AssertNone();
+        try
+        {
+            _hasFaults |= _nodes.Values.Any(n => n.WhenTerminated.IsCompleted || Consensus.Get(n).Failed.IsCompleted);
+            if (_hasFaults && _nodes.Count > 1)
+                await HealAsync();
+            foreach (var restarts in _restarts.Values)
+                restarts.AssertNone();
+        }
+        finally
+        {
+            // Leaving the cluster in order takes seconds.
+            await Task.WhenAll(_clients.Concat(_nodes.Values).Select(AbortAsync));
+            Directory.Delete(_folder, recursive: true);
+        }
+    }
+
+    private async Task HealAsync()
+    {
+        foreach (var process in _throttled.Where(p => !p.WhenTerminated.IsCompleted).ToList())
+            await SetThrottleAsync(process, ThrottleTransportAdapter.Direction.Both, Unthrottled.Instance);
+        foreach (var index in _nodes.Keys.Except(_lost).Where(i => _nodes[i].WhenTerminated.IsCompleted).ToList())
+            StartAgain(index);
+        await EachVoterVotesAsync();
+    }
+
+    private static Task AbortAsync(ActorSystem system)
+    {
+        ((ExtendedActorSystem)system).Abort();
+        return system.WhenTerminated;
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Akka.Actor;
+using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Threads;
 

@@ -1,11 +1,12 @@
 using Akka.Actor;
+using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using NodeAddress = Akka.Actor.Address;
 
 namespace Akka.Consensus.Cli;
 
-/// <summary>Whether one node is a voter that can reach a quorum.</summary>
+/// <summary>Whether one node does its part and reaches a quorum.</summary>
 /// <param name="Contact">Its address.</param>
 /// <param name="Node">Its id; null if it did not answer.</param>
 /// <param name="Leader">The id of the leader that it knows; null if it knows none.</param>
@@ -19,6 +20,9 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
     // A message can be lost, and a connection takes a moment. If there is no answer by then, the query is repeated.
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>How many more voters may fail according to the node; null if it did not answer.</summary>
+    public int? ToleratedFailures { get; init; }
 
     public bool IsHealthy => ExitCode == ExitCodes.Success;
 
@@ -51,11 +55,12 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
 
     private static async Task<NodeHealth?> LookAsync(NodeGateway gateway, NodeAddress contact, CancellationToken stop)
     {
-        if (await gateway.TryAskAsync<StatusAnswer>((client, id) => new StatusQuery(client, id), Step, stop) is not { } status)
+        if (await gateway.TryGetStatusAsync(Step, stop) is not { } status)
             return null;
         var (node, leader) = (status.Node.Value, status.IsLeaderHeard ? status.Leader.Node.Value : null);
-        if (status.Voters.FirstOrDefault(v => v.Node == status.Node) is not { IsHeard: true })
-            return Ill("it answers, and does not vote: its log says for whom it waits, or why it may not", ExitCodes.Failure);
+        var (health, tolerated) = (status.OwnHealth(), status.ToleratedFailures());
+        if (health is MemberHealth.NotAdmitted or MemberHealth.NotVoting or MemberHealth.NotApplying)
+            return Ill(HealthReading.Fault(health), ExitCodes.Failure);
 
         var heard = status.Voters.Where(v => v.IsHeard).Select(v => v.Node).ToList();
         if (heard.Count * 2 <= status.Voters.Count)
@@ -66,6 +71,8 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
 
         if (leader is null)
             return Ill("it hears a majority, and of no leader; if that lasts, the nodes' logs say why");
+        if (health != MemberHealth.Healthy)
+            return Ill(HealthReading.Fault(health));
 
         // What a node has heard may be slightly old. A read through it that a quorum confirms is up to date.
         var read = await gateway.TryAskAsync<LockQueryAnswer>(
@@ -73,11 +80,13 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         if (read is null)
             return Ill($"it hears a majority, led by {leader}, but no quorum confirmed a read; if that lasts, the nodes' logs say why");
 
-        var leads = leader == node ? "it" : leader;
-        return new NodeHealth(contact, node, leader, $"{node} votes and reaches a quorum; {leads} leads", ExitCodes.Success);
+        var does = status.Voters.Any(v => v.Node == status.Node) ? "votes" : "learns";
+        return Found($"{node} {does} and reaches a quorum; {(leader == node ? "it" : leader)} leads", "", ExitCodes.Success);
 
-        NodeHealth Ill(string why, int exitCode = ExitCodes.Unavailable) =>
-            new(contact, node, leader, $"{node} at {contact}: {why}.", exitCode);
+        NodeHealth Ill(string why, int exitCode = ExitCodes.Unavailable) => Found($"{node} at {contact}: {why}", ".", exitCode);
+
+        NodeHealth Found(string says, string end, int exitCode) =>
+            new(contact, node, leader, $"{says}; {HealthReading.Tolerance(tolerated)}{end}", exitCode) { ToleratedFailures = tolerated };
     }
 
     private static NodeHealth Silent(NodeAddress contact, bool hasTls)

@@ -37,15 +37,19 @@ internal static class ClusterCommand
         ]);
         Terminal.Out.Line($"Count: {status.Members.Count} nodes");
         Terminal.Out.Line($"Level: {status.Level}");
+        Terminal.Out.Line(HealthWords.Tolerance(status.ToleratedFailures));
     }
 
     private static ClusterJson ToJson(GroupStatus status) => new(
         status.Group, status.Leader, status.AnsweredBy, status.Members.Count,
-        [.. status.Members.Select(m => new MemberJson(m.Id, m.Address, StatusOf(m), m.Role))], status.Level);
+        [.. status.Members.Select(m => new MemberJson(m.Id, m.Address, StatusOf(m), m.Role, HealthWords.Of(m.Health)))], status.Level,
+        status.ToleratedFailures);
 
     private static string StatusOf(MemberStatus member) => member switch
     {
+        { Health: MemberHealth.NotAdmitted } => HealthWords.Of(member.Health),
         { Reachable: false } => "unreachable",
+        { Health: not (MemberHealth.Healthy or MemberHealth.Unknown) } => HealthWords.Of(member.Health),
         { IsMember: false } => "joining",
         _ => "up",
     };

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Akka.Consensus.Cli;
 
-/// <summary><c>health</c>: tells whether a node is a voter that can reach a quorum; for health checks of containers and services.</summary>
+/// <summary><c>health</c>: tells whether a node does its part and reaches a quorum; for health checks of containers and services.</summary>
 internal static class HealthCommand
 {
     public static Command Create()
@@ -20,8 +20,10 @@ internal static class HealthCommand
             Task.WhenAll(access.Contacts.Select(contact => NodeHealth.OfAsync(connection.System, contact, !access.Tls.IsEmpty, stop))));
         if (json)
         {
-            Terminal.Out.Line(Json.Text(new HealthsJson(nodes.Length, nodes.All(n => n.IsHealthy),
-                [.. nodes.Select(n => new HealthJson(n.Node, n.Contact.ToString(), n.IsHealthy, n.Leader, n.IsHealthy ? null : n.Says))])));
+            var each = nodes.Select(n =>
+                new HealthJson(n.Node, n.Contact.ToString(), n.IsHealthy, n.Leader, n.IsHealthy ? null : n.Says, n.ToleratedFailures));
+            Terminal.Out.Line(Json.Text(
+                new HealthsJson(nodes.Length, nodes.All(n => n.IsHealthy), [.. each], nodes.Min(n => n.ToleratedFailures))));
         }
 
         foreach (var node in nodes)

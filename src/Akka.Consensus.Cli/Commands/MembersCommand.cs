@@ -102,8 +102,10 @@ internal static class MembersCommand
     {
         if (json)
         {
-            Terminal.Out.Line(Json.Text(new MembersJson(group.Configuration, group.Leader, group.IsChanging,
-                [.. group.Members.Select(m => new GroupMemberJson(m.Id, NameOf(m.Role), m.Since, m.Answers, m.Behind))], group.Removed)));
+            var members = group.Members.Select(m =>
+                new GroupMemberJson(m.Id, NameOf(m.Role), m.Since, m.Answers, m.Behind, HealthWords.Of(m.Health)));
+            Terminal.Out.Line(Json.Text(new MembersJson(group.Configuration, group.Leader, group.IsChanging, [.. members], group.Removed,
+                group.ToleratedFailures)));
             return;
         }
 
@@ -112,13 +114,15 @@ internal static class MembersCommand
             ["ID", "ROLE", "SINCE", "STATUS", "BEHIND"],
             .. group.Members.Select(m => new[]
             {
-                m.Id, NameOf(m.Role), $"{m.Since}", m.Id == group.Leader ? "leads" : m.Answers ? "up" : "silent",
+                m.Id, NameOf(m.Role), $"{m.Since}",
+                m.Health != MemberHealth.Healthy ? HealthWords.Of(m.Health) : m.Id == group.Leader ? "leads" : "up",
                 m.Answers ? $"{m.Behind}" : "-",
             }),
         ]);
         Terminal.Out.Line($"Configuration: {group.Configuration}{(group.IsChanging ? ", a change is under way" : "")}");
         if (group.Removed.Count > 0)
             Terminal.Out.Line($"Removed: {string.Join(", ", group.Removed)}");
+        Terminal.Out.Line(HealthWords.Tolerance(group.ToleratedFailures));
     }
 
     private static string NameOf(MemberRole role) => role switch

@@ -23,19 +23,19 @@ internal static class Json
 internal sealed record LeaderJson(string Leader, string? Address, string? Ballot, string AnsweredBy);
 
 /// <summary>Whether one node votes and reaches a quorum. Id is null if it did not answer. Reason is null if it is healthy.</summary>
-internal sealed record HealthJson(string? Id, string Address, bool Healthy, string? Leader, string? Reason);
+internal sealed record HealthJson(string? Id, string Address, bool Healthy, string? Leader, string? Reason, int? ToleratedFailures);
 
-internal sealed record HealthsJson(int Count, bool Healthy, IReadOnlyList<HealthJson> Nodes);
+internal sealed record HealthsJson(int Count, bool Healthy, IReadOnlyList<HealthJson> Nodes, int? ToleratedFailures);
 
-internal sealed record MemberJson(string Id, string? Address, string Status, string Role);
+internal sealed record MemberJson(string Id, string? Address, string Status, string Role, string Health);
 
 internal sealed record ClusterJson(string Group, string? Leader, string AnsweredBy, int Count, IReadOnlyList<MemberJson> Members,
-    int Level);
+    int Level, int ToleratedFailures);
 
 internal sealed record MembersJson(long Configuration, string Leader, bool IsChanging, IReadOnlyList<GroupMemberJson> Members,
-    IReadOnlyList<string> Removed);
+    IReadOnlyList<string> Removed, int ToleratedFailures);
 
-internal sealed record GroupMemberJson(string Id, string Role, long Since, bool Answers, long Behind);
+internal sealed record GroupMemberJson(string Id, string Role, long Since, bool Answers, long Behind, string Health);
 
 /// <summary>A lock with its first holder. If the lock was requested by name, also all its holders and waiters.</summary>
 internal sealed record LockJson(

@@ -6,7 +6,8 @@ using Akka.Consensus.Core.Sessions;
 namespace Akka.Consensus.Core.Administration;
 
 /// <summary>
-/// A <see cref="LeaderRole"/> that also serves operators: it changes members, transfers the leadership, and drains its node.
+/// A <see cref="LeaderRole"/> that also serves operators: it changes members, transfers the leadership, drains its node, and
+/// reports health.
 /// </summary>
 internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, LeaderRole leader, Reconfigurer reconfigurer) : IRole
 {
@@ -14,6 +15,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
     private const int MaxRequests = 256;
 
     private readonly ReadIndexQueue _requests = new(settings with { MaxQuestions = MaxRequests });
+    private readonly HealthMonitor _health = new(self, settings, leader, reconfigurer);
     private Ballot _ballot = Ballot.Zero;
     private TimeSpan _drainedAt;
     private bool _mayStop;
@@ -33,6 +35,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
     /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
+        leader.Election.Health = _health.Tick(now);
         leader.Tick(now, effects);
         if (leader.IsServing)
             reconfigurer.Tick(now, effects);
@@ -46,6 +49,16 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
         {
             case MembershipApplied or MemberReport or Ready:
                 reconfigurer.Receive(now, from, message);
+                break;
+            case LearnerHalted:
+                _health.IsHalted = true;
+                break;
+            case LearnerStarted:
+                _health.IsHalted = false;
+                leader.Receive(now, from, message, effects);
+                break;
+            case StatusQuery { IsSound: true } query:
+                effects.Send(RoleAddress.Client(query.Client), _health.Status(now, query.Id));
                 break;
             case OperatorRequest request:
                 OnOperatorRequest(now, request, effects);
@@ -108,7 +121,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
             ? reconfigurer.Begin(now, change.Change, effects)
             : Transfer(now, ((TransferLeadership)request).To, effects);
         effects.Send(RoleAddress.Client(request.Client),
-            refusal is null ? reconfigurer.Describe(now, request.Number) : new RequestRefused(request.Number, refusal));
+            refusal is null ? _health.Describe(now, request.Number) : new RequestRefused(request.Number, refusal));
     }
 
     private string? Transfer(TimeSpan now, NodeId to, Effects effects)

@@ -35,7 +35,11 @@ internal sealed record DrainAnswer(long Number, bool MayStop) : IReply;
 /// <param name="Id">The member.</param>
 /// <param name="IsHeard">Whether it has answered lately, with its registered journal.</param>
 /// <param name="Reached">How much of the log it is known to have.</param>
-internal sealed record MemberProgress(NodeId Id, bool IsHeard, LogIndex Reached);
+internal sealed record MemberProgress(NodeId Id, bool IsHeard, LogIndex Reached)
+{
+    /// <summary>Its health; null from a release that does not report it.</summary>
+    public MemberHealth? Health { get; init; }
+}
 
 /// <summary>The members, after a quorum round.</summary>
 internal sealed record MembersAnswer(long Number, Membership Membership, NodeId Leader, LogIndex Committed,

@@ -34,6 +34,12 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     /// <summary>Whether this node tells the others that it is drained.</summary>
     public bool IsDrained { get; set; }
 
+    /// <summary>What this node tells the others about health.</summary>
+    public HealthReport? Health { get; set; }
+
+    /// <summary>What another node last told about health; null if it has told nothing.</summary>
+    public HealthReport? HealthReportOf(NodeId node) => _heard.GetValueOrDefault(node).Reply?.Health;
+
     /// <summary>Whether another node is heard, and is not drained.</summary>
     public bool IsAliveAndUndrained(TimeSpan now, NodeId node) => node != self && Hears(now, node) && !_heard[node].Reply.IsDrained;
 
@@ -201,7 +207,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
 
     /// <summary>After a new ballot the reply waits for the disk: a ballot is stored before other nodes hear of it.</summary>
     private void Reply(NodeId to, Effects effects) => effects.SendWhenDurable(RoleAddress.Proposer(to),
-        new HeartbeatReply(Ballot, Leader, IsContent) { Configuration = quorum.Configuration, IsDrained = IsDrained });
+        new HeartbeatReply(Ballot, Leader, IsContent) { Configuration = quorum.Configuration, IsDrained = IsDrained, Health = Health });
 
     /// <summary>
     /// Whether a node was heard within a calm tick and a half. Only then may it get a reply that it has not asked for: it takes a reply as

@@ -22,7 +22,19 @@ internal sealed record HeartbeatReply(Ballot Ballot, Ballot Leader, bool IsConte
 
     /// <summary>Whether an operator has drained the answering node, and so may stop it at any moment.</summary>
     public bool IsDrained { get; init; }
+
+    /// <summary>What the answering node knows about health; null from a release that does not report it.</summary>
+    public HealthReport? Health { get; init; }
 }
+
+/// <summary>What a node tells the others about health. Nothing but the answers to health checks depends on it.</summary>
+/// <param name="Applied">The last entry that the node has applied.</param>
+/// <param name="IsHalted">Whether the node cannot apply the next one.</param>
+/// <param name="Verdicts">The health of every member if the node serves as the leader; otherwise empty.</param>
+internal sealed record HealthReport(LogIndex Applied, bool IsHalted, IReadOnlyList<HealthVerdict> Verdicts);
+
+/// <summary>The health of a member according to the leader.</summary>
+internal sealed record HealthVerdict(NodeId Member, MemberHealth Health);
 
 /// <summary>The leader of a ballot is about to stop, and asks the receiver to take over, even if the receiver is content.</summary>
 /// <param name="Ballot">The ballot of the leader that hands over. A receiver that knows a later leader refuses.</param>

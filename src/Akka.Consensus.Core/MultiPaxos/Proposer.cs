@@ -65,6 +65,9 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     /// <summary>The progress of the other acceptors, ordered by id; empty while this proposer is idle.</summary>
     public IEnumerable<Progress> Followers => _progress.Values.Where(p => p.Member != self);
 
+    /// <summary>The progress of any acceptor, this node's too; null while this proposer is idle.</summary>
+    public Progress? ProgressOf(NodeId voter) => _progress.GetValueOrDefault(voter);
+
     private BallotLog? Log => Phase.Adopted?.Log;
 
     /// <summary>Restores a stored event.</summary>

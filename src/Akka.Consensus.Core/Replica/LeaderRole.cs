@@ -24,6 +24,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <summary>The membership that is durable on this node.</summary>
     public Membership Membership { get; private set; } = Membership.Unknown;
 
+    /// <summary>Whether the group has registered this node's journal.</summary>
+    public bool IsAdmitted => _isAdmitted;
+
     /// <summary>The election.</summary>
     public BallotLeaderElection Election => election;
 
@@ -132,7 +135,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             case ClientMessage asked when !IsAcceptable(asked):
                 break;
             case StatusQuery query:
-                AnswerStatus(now, query, effects);
+                effects.Send(RoleAddress.Client(query.Client), Status(now, query.Id));
                 break;
             case Query { IsLinearizable: false } query when _applied >= FloorOf(query) && !quorum.Members.IsEmpty:
                 Ask(FloorOf(query), query, questions.HasRoomAtLearner(isForLeader: false), effects);
@@ -366,14 +369,12 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             effects.Send(RoleAddress.Client(ask.Client), new Unavailable(knowsLeader ? leader : null));
     }
 
-    private void AnswerStatus(TimeSpan now, StatusQuery query, Effects effects)
+    /// <summary>What this node knows about the voters and their leader.</summary>
+    public StatusAnswer Status(TimeSpan now, long id)
     {
         var voters = quorum.Members.Select(m => new VoterStatus(m, m == self ? _isAdmitted : election.Hears(now, m), null, IsMember: false))
             .ToList();
         var leads = election.IsContent && (election.Leader.Node != self || proposer.IsEstablished);
-        effects.Send(RoleAddress.Client(query.Client), new StatusAnswer(query.Id, self, election.Leader, leads, voters)
-        {
-            Level = Membership.Level,
-        });
+        return new StatusAnswer(id, self, election.Leader, leads, voters) { Level = Membership.Level };
     }
 }

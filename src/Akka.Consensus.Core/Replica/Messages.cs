@@ -10,6 +10,9 @@ internal sealed record Subscribe : IMessage;
 /// <summary>The learner has started. It has lost all earlier requests.</summary>
 internal sealed record LearnerStarted : IMessage;
 
+/// <summary>The learner cannot apply the next entry in this incarnation. It says so at each tick.</summary>
+internal sealed record LearnerHalted : IMessage;
+
 /// <summary>Asks the learner to answer a client, once it has applied the log up to an index.</summary>
 /// <param name="At">The index.</param>
 /// <param name="Asked">The client's message.</param>

@@ -55,6 +55,8 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
         _backups.Tick(now);
         if (HaltReason is null)
             AnswerNextBatch(now, effects);
+        else
+            effects.Send(RoleAddress.Proposer(self), new LearnerHalted());
     }
 
     /// <inheritdoc/>

@@ -152,10 +152,6 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr)
     {
         _meter.WriteFailed();
-
-        // Long enough to last until the next attempt, so that a health check does not pass in between.
-        if (_self.Role == Role.Acceptor)
-            _router.ReportFailedVote(2 * _consensus.Settings.MaxBackoff);
         if (_journal.AsFatalFailure(cause) is { } refusal)
             GiveUp(refusal);
         else

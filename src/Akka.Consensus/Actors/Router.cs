@@ -35,7 +35,6 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     // A fixed number of locks: Count takes all of them, and is read for each new client.
     private readonly ConcurrentDictionary<string, (IActorRef Reference, TimeSpan At)> _clients = new(concurrencyLevel: 4, 32);
 
-    private long _failingUntil = long.MinValue;
     private long _followingSince = long.MaxValue;
 
     /// <summary>The present incarnation of this node's <see cref="Actors.Group"/>.</summary>
@@ -46,9 +45,6 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
 
     /// <summary>The leader has changed, or this node has begun or stopped to serve as the leader.</summary>
     public void ReportLeaderChange(bool leads) => Volatile.Write(ref _followingSince, leads ? long.MaxValue : Clock.Now.Ticks);
-
-    /// <summary>The acceptor could not write. For this long, the node's status says that it does not vote.</summary>
-    public void ReportFailedVote(TimeSpan duration) => Volatile.Write(ref _failingUntil, Deadline.After(Clock.Now, duration).Ticks);
 
     /// <summary>The actor of this node's role; null if it is not running.</summary>
     public IActorRef? Local(Role role) => Volatile.Read(ref _local[(int)role]);
@@ -130,12 +126,5 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
 
     private bool IsOwn(RoleAddress to) => to.Role is not (Role.Client or Role.Participant) && to.Node == self;
 
-    private StatusAnswer Locate(StatusAnswer status)
-    {
-        var votes = Clock.Now.Ticks >= Volatile.Read(ref _failingUntil);
-        return status with
-        {
-            Voters = [.. status.Voters.Select(v => peers.Describe(v with { IsHeard = v.IsHeard && (votes || v.Node != self) }))],
-        };
-    }
+    private StatusAnswer Locate(StatusAnswer status) => status with { Voters = [.. status.Voters.Select(peers.Describe)] };
 }

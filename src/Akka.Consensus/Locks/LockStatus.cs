@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 
@@ -84,6 +85,9 @@ public sealed record GroupStatus(string Group, string? Leader, string? Ballot, s
 {
     /// <summary>The newest version whose formats the members write. It rises once all voters have a new version.</summary>
     public int Level { get; init; }
+
+    /// <summary>How many more voters may fail while a majority stays healthy. 0 if no leader is known.</summary>
+    public int ToleratedFailures => HealthMonitor.ToleratedFailures([.. Members.Select(m => m.Health)]);
 }
 
 /// <summary>What one node knows of a voter.</summary>
@@ -92,4 +96,8 @@ public sealed record GroupStatus(string Group, string? Leader, string? Ballot, s
 /// <param name="Reachable">Whether the answering node heard from it within an election timeout.</param>
 /// <param name="IsMember">Whether it is a cluster member. Only then can clients outside the cluster connect through it.</param>
 /// <param name="Role"><c>leader</c> or <c>follower</c>.</param>
-public sealed record MemberStatus(string Id, string? Address, bool Reachable, bool IsMember, string Role);
+public sealed record MemberStatus(string Id, string? Address, bool Reachable, bool IsMember, string Role)
+{
+    /// <summary>Whether the voter does its part.</summary>
+    public MemberHealth Health { get; init; }
+}

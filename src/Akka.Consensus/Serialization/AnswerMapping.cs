@@ -63,6 +63,8 @@ internal static class AnswerMapping
                     Level = status.Level,
                 };
                 to.StatusAnswer.Voters.AddRange(status.Voters.Select(ToProto));
+                if (status.Health is { } health)
+                    to.StatusAnswer.Health = (int)health;
                 return true;
             case StateMachineQueryAnswer answer:
                 to.StateMachineQueryAnswer = new Proto.StateMachineQueryAnswer
@@ -100,10 +102,10 @@ internal static class AnswerMapping
         Body.RequestQueryAnswer => FromProto(from.RequestQueryAnswer),
         Body.StatusAnswer => new StatusAnswer(from.StatusAnswer.Id, new NodeId(from.StatusAnswer.Node),
             CommandMapping.FromProto(from.StatusAnswer.Leader), from.StatusAnswer.IsLeaderHeard,
-            [.. from.StatusAnswer.Voters.Select(v =>
-                new VoterStatus(new NodeId(v.Node), v.IsHeard, v.HasLocation ? v.Location : null, v.IsMember))])
+            [.. from.StatusAnswer.Voters.Select(FromProto)])
         {
             Level = Math.Max(Versions.First, from.StatusAnswer.Level),
+            Health = from.StatusAnswer.HasHealth ? HealthMapping.FromProto(from.StatusAnswer.Health) : null,
         },
         Body.StateMachineQueryAnswer => new StateMachineQueryAnswer(from.StateMachineQueryAnswer.Id,
             StateMachineMapping.FromProto(from.StateMachineQueryAnswer.Answer)),
@@ -224,6 +226,14 @@ internal static class AnswerMapping
         var proto = new Proto.VoterStatus { Node = voter.Node.Value, IsHeard = voter.IsHeard, IsMember = voter.IsMember };
         if (voter.Location is { } location)
             proto.Location = location;
+        if (voter.Health is { } health)
+            proto.Health = (int)health;
         return proto;
     }
+
+    private static VoterStatus FromProto(Proto.VoterStatus voter) =>
+        new(new NodeId(voter.Node), voter.IsHeard, voter.HasLocation ? voter.Location : null, voter.IsMember)
+        {
+            Health = voter.HasHealth ? HealthMapping.FromProto(voter.Health) : null,
+        };
 }

@@ -108,6 +108,7 @@ internal static class LogMapping
                     Configuration = reply.Configuration,
                     Version = reply.Version,
                     IsDrained = reply.IsDrained,
+                    Health = HealthMapping.ToProto(reply.Health),
                 };
                 return true;
             case TakeOver request:
@@ -158,6 +159,7 @@ internal static class LogMapping
             Configuration = from.HeartbeatReply.Configuration,
             Version = Math.Max(Versions.First, from.HeartbeatReply.Version),
             IsDrained = from.HeartbeatReply.IsDrained,
+            Health = HealthMapping.FromProto(from.HeartbeatReply.Health),
         },
         Body.TakeOver => new TakeOver(CommandMapping.FromProto(from.TakeOver)),
         Body.TakeOverRefused => new TakeOverRefused(CommandMapping.FromProto(from.TakeOverRefused)),

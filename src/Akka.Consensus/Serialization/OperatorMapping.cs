@@ -46,7 +46,7 @@ internal static class OperatorMapping
         AnswerBody.Refused => new RequestRefused(from.Number, from.Refused),
         AnswerBody.Members => new MembersAnswer(from.Number, MembershipMapping.FromProto(from.Members.Membership),
             new NodeId(from.Members.Leader), new LogIndex(from.Members.Committed),
-            [.. from.Members.Progress.Select(p => new MemberProgress(new NodeId(p.Id), p.IsHeard, new LogIndex(p.Reached)))]),
+            [.. from.Members.Progress.Select(FromProto)]),
         AnswerBody.MayStop => new DrainAnswer(from.Number, from.MayStop),
         AnswerBody.BackupChunk => new BackupChunk(from.Number, LogMapping.Read(from.BackupChunk)),
         AnswerBody.Votes => new VotesListed(from.Number, RegisterMapping.FromProto(from.Votes)),
@@ -93,9 +93,20 @@ internal static class OperatorMapping
         Membership = MembershipMapping.ToProto(answer.Membership),
         Leader = answer.Leader.Value,
         Committed = answer.Committed.Value,
-        Progress =
-        {
-            answer.Progress.Select(p => new Proto.MemberProgress { Id = p.Id.Value, IsHeard = p.IsHeard, Reached = p.Reached.Value }),
-        },
+        Progress = { answer.Progress.Select(ToProto) },
     };
+
+    private static Proto.MemberProgress ToProto(MemberProgress member)
+    {
+        var proto = new Proto.MemberProgress { Id = member.Id.Value, IsHeard = member.IsHeard, Reached = member.Reached.Value };
+        if (member.Health is { } health)
+            proto.Health = (int)health;
+        return proto;
+    }
+
+    private static MemberProgress FromProto(Proto.MemberProgress member) =>
+        new(new NodeId(member.Id), member.IsHeard, new LogIndex(member.Reached))
+        {
+            Health = member.HasHealth ? HealthMapping.FromProto(member.Health) : null,
+        };
 }

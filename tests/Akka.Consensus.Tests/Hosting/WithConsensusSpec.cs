@@ -38,7 +38,8 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
         var report = await voter.Host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
 
         Assert.Equal(HealthStatus.Healthy, report.Status);
-        Assert.Equal("a quorum of the voters answers", report.Entries["akka.consensus.quorum"].Description);
+        Assert.Equal("a quorum of the voters answers; the group bears no further failure",
+            report.Entries["akka.consensus.quorum"].Description);
         Assert.Equal("Held", report.Entries["akka.consensus.session"].Data["session"]);
         Assert.Contains("ready", report.Entries["akka.consensus.quorum"].Tags);
     }

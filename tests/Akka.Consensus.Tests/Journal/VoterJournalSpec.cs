@@ -77,7 +77,7 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
     }
 
     [Fact(DisplayName = "A temporarily unwritable journal should be retried and stay in use")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task A_journal_that_cannot_be_written_for_a_while_should_be_tried_again()
     {
         Copy();
@@ -104,25 +104,29 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
         Assert.False(next.Consensus.Failed.IsCompleted);
     }
 
-    [Fact(DisplayName = "A voter whose journal cannot be written should report in its status that it does not vote")]
+    [Fact(DisplayName = "A voter whose journal cannot be written should report in its status that it is not healthy")]
     public async Task A_voter_that_cannot_write_should_say_that_it_does_not_vote()
     {
         Copy();
-        await using var voter = new SoleVoter(_folder, "restart.max-backoff = 10m");
+        await using var voter = new SoleVoter(_folder);
         await voter.LockOnceAsync();
         voter.Restarts.AreExpected = true;
         var locks = ReplicatedLocks.Get(voter.System);
         var errors = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         voter.System.EventStream.Subscribe(voter.System.ActorOf(Props.Create(() => new Listener(errors))), typeof(Error));
-        Assert.True((await locks.GetStatusAsync(Patience)).Members[0].Reachable);
+        await UntilHealthyAsync(true);
         using var other = Open();
         using var writing = other.BeginTransaction();
         var waiting = voter.LockOnceAsync();
         await errors.Task.WaitAsync(Patience);
+
+        await UntilHealthyAsync(false);
         writing.Rollback();
         await waiting;
+        await UntilHealthyAsync(true);
 
-        Assert.False((await locks.GetStatusAsync(Patience)).Members[0].Reachable);
+        Task UntilHealthyAsync(bool isSo) =>
+            UntilAsync(async () => (await locks.GetStatusAsync(Patience)).Members[0].Health == MemberHealth.Healthy == isSo);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

@@ -1,11 +1,10 @@
 using Akka.Actor;
 using Akka.Consensus.Actors;
-using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Serialization;
 using NodeAddress = Akka.Actor.Address;
 
-namespace Akka.Consensus.Cli;
+namespace Akka.Consensus.Client;
 
 /// <summary>
 /// Sends queries to one node, and never to another in its place, so an answer shows what that node knows and can reach. Not thread-safe.
@@ -23,6 +22,11 @@ internal sealed class NodeGateway(ActorSystem system, NodeAddress node)
     public Task<LatencyReport> GetLatencyAsync(TimeSpan patience, CancellationToken stop) =>
         _gateway.Ask<LatencyReport>(new GetLatencyReport(), patience, stop);
 
+    /// <summary>Asks once what the node knows about the group.</summary>
+    /// <returns>Null if no answer arrived in time.</returns>
+    public Task<StatusAnswer?> TryGetStatusAsync(TimeSpan patience, CancellationToken stop) =>
+        TryAskAsync<StatusAnswer>((client, id) => new StatusQuery(client, id), patience, stop);
+
     /// <summary>Sends a query once.</summary>
     /// <returns>Null if no such answer arrived in time. The message may have been lost, so the query can be repeated.</returns>
     public async Task<T?> TryAskAsync<T>(Func<ClientId, long, ClientMessage> question, TimeSpan patience, CancellationToken stop)
@@ -31,7 +35,8 @@ internal sealed class NodeGateway(ActorSystem system, NodeAddress node)
         var asked = question(_self.Name, ++_last) with { Secret = _self.Secret };
         try
         {
-            var answer = await _gateway.Ask<Packet>(new Packet(Core.RoleAddress.Client(_self.Name), asked), patience, stop);
+            var answer = await _gateway.Ask<Packet>(new Packet(Core.RoleAddress.Client(_self.Name), asked), patience, stop)
+                .ConfigureAwait(false);
             return answer.Message as T;
         }
         catch (AskTimeoutException)
