@@ -36,6 +36,13 @@ internal abstract record Command
     public virtual IMessage? FindRefusal() => null;
 }
 
+/// <summary>An entry that an earlier version wrote. It keeps its fingerprint, and is applied as a command of this version.</summary>
+internal interface IMigratedEntry
+{
+    /// <summary>The command to apply.</summary>
+    Command Command { get; }
+}
+
 /// <summary>
 /// Identifies a command of a client, so that retries are recognized. It includes the secret: a command that another client sends in this
 /// client's name must not count as the client's own.

@@ -165,7 +165,8 @@ internal partial class LockTable
     /// <summary>Ends a lock delay. Does nothing if the lock was lost again meanwhile, because that started the delay again.</summary>
     public void EndDelay(LogIndex index, EndDelay end)
     {
-        if (_delays.Find(end.Token) is { } delay && delay.At == end.At)
+        // Format 1 stored the index of a loss neither in snapshots nor in this command.
+        if (_delays.Find(end.Token) is { } delay && (delay.At == end.At || delay.At == LogIndex.Zero || end.At == LogIndex.Zero))
             EndDelay(index, delay, by: null);
     }
 

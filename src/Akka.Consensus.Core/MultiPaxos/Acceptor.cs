@@ -31,6 +31,9 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     {
     }
 
+    /// <summary>See <see cref="AcceptorState.Migrate"/>. Null if the journal cannot be of an earlier version.</summary>
+    public Func<IReadOnlyList<Command>, IReadOnlyList<Command>?>? Migration { get; init; }
+
     /// <summary>The promised ballot: lower ballots are refused. Never decreases (P1).</summary>
     public Ballot Promised => state.Promised;
 
@@ -67,6 +70,8 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     public void Start(TimeSpan now, Effects effects)
     {
         state.Begin(effects);
+        if (Migration is not null)
+            state.Migrate(Migration, effects);
         Admission.Ask(effects);
         SendVotingStatus(effects);
         if (Membership.Revision > 0)

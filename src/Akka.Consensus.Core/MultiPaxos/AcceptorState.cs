@@ -69,6 +69,19 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
             Admission.RequireSameFounders();
     }
 
+    /// <summary>Stores the recovered log in the format of this version. Call this before any other change.</summary>
+    /// <param name="migration">Returns the same entries in another form; null if they stay as they are.</param>
+    /// <param name="effects">Takes the event.</param>
+    public void Migrate(Func<IReadOnlyList<Command>, IReadOnlyList<Command>?> migration, Effects effects)
+    {
+        if (migration(_log.After(_log.Start)) is not { } entries)
+            return;
+        _log.TruncateAfter(_log.Start);
+        foreach (var entry in entries)
+            _log.Add(entry);
+        PersistCheckpoint(effects);
+    }
+
     /// <summary>Stores the commit index now, because the membership depends on it.</summary>
     public virtual void StoreCommitted(Effects effects) => Persist(new Appended(Accepted, _log.Last, [], Committed), effects);
 

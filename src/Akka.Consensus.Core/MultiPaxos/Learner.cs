@@ -234,7 +234,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         _bytesSince += entry.Size;
         if (entry is Reconfigure change)
             Membership = change.Next;
-        state.Apply(now, index, entry, effects);
+        state.Apply(now, index, entry is IMigratedEntry migrated ? migrated.Command : entry, effects);
     }
 
     private static Snapshotted Describe(Snapshot snapshot) =>

@@ -5,6 +5,7 @@ using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.Format1;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
@@ -54,7 +55,7 @@ internal sealed class Group : UntypedActor
 
     private RoleIncarnation NewAcceptor(NodeId self, Quorum quorum, GroupSettings limits, ILoggingAdapter log)
     {
-        var acceptor = new Acceptor(self, quorum, limits, Random.Shared.NextInt64());
+        var acceptor = new Acceptor(self, quorum, limits, Random.Shared.NextInt64()) { Migration = Format1Entry.Migrate };
         return new RoleIncarnation(acceptor, new AcceptorHooks(acceptor, _consensus, log));
     }
 

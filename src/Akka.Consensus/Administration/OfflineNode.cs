@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Format1;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Journal;
 using SinglePaxos = Akka.Consensus.Core.SinglePaxos;
@@ -42,6 +43,7 @@ internal sealed class OfflineNode : IAsyncDisposable
         var decided = new List<SinglePaxos.Proposal>();
         Snapshot? snapshot = null;
         await UseAsync(Role.Acceptor, acceptor.Recover, []).ConfigureAwait(false);
+        acceptor.Migrate(Format1Entry.Migrate, new Effects()); // a recovery stores the whole log again
         await UseAsync(Role.Learner, stored => snapshot = (Snapshot)stored, []).ConfigureAwait(false);
         await UseAsync(Role.RegisterLearner, stored => decided.AddRange(((SinglePaxos.Learned)stored).Values), []).ConfigureAwait(false);
         return new Survivor(acceptor, snapshot is { IsWhole: true } ? snapshot : null, decided);

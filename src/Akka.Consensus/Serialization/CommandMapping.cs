@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.Serialization;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Format1;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
@@ -80,6 +81,7 @@ internal static class CommandMapping
         },
         BeginEpoch begin => new Proto.Command { BeginEpoch = begin.Epoch },
         EndDelay end => new Proto.Command { EndDelay = end.Token.Value, EndDelayAt = end.At.Value },
+        Format1Entry old => new Proto.Command { OfFirstRelease = Wrap(ToProto(old.Command)) },
         _ => throw new SerializationException($"{command.GetType()} is not a known command"),
     };
 
@@ -107,7 +109,26 @@ internal static class CommandMapping
         Proto.Command.BodyOneofCase.Reconfigure =>
             new Reconfigure(MembershipMapping.FromProto(command.Reconfigure.Next), command.Reconfigure.IsStopSign),
         Proto.Command.BodyOneofCase.BeginEpoch => new BeginEpoch(command.BeginEpoch),
+        Proto.Command.BodyOneofCase.OfFirstRelease => new Format1Entry(FromProto(Unwrap(command.OfFirstRelease))),
         _ => throw Unknown("command"),
+    };
+
+    private static Proto.EntryOfFirstRelease Wrap(Proto.Command command) => command.BodyCase switch
+    {
+        Proto.Command.BodyOneofCase.OpenSession => new() { OpenSession = command.OpenSession },
+        Proto.Command.BodyOneofCase.CloseSession => new() { CloseSession = command.CloseSession },
+        Proto.Command.BodyOneofCase.Request => new() { Request = command.Request },
+        Proto.Command.BodyOneofCase.EndDelay => new() { EndDelay = command.EndDelay },
+        _ => throw Unknown("command of format 1"),
+    };
+
+    private static Proto.Command Unwrap(Proto.EntryOfFirstRelease old) => old.BodyCase switch
+    {
+        Proto.EntryOfFirstRelease.BodyOneofCase.OpenSession => new() { OpenSession = old.OpenSession },
+        Proto.EntryOfFirstRelease.BodyOneofCase.CloseSession => new() { CloseSession = old.CloseSession },
+        Proto.EntryOfFirstRelease.BodyOneofCase.Request => new() { Request = old.Request },
+        Proto.EntryOfFirstRelease.BodyOneofCase.EndDelay => new() { EndDelay = old.EndDelay },
+        _ => throw Unknown("command of format 1"),
     };
 
     private static Proto.SessionRequest ToProto(SessionRequest request)

@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Format1;
 using Akka.Consensus.Fencing;
 using Akka.Serialization;
 using Google.Protobuf;
@@ -118,9 +119,10 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
     {
         try
         {
-            return MessageCodec.ReadEvent(bytes);
+            var stored = MessageCodec.ReadEvent(bytes);
+            return stored is Snapshot snapshot ? Format1Snapshot.Migrate(snapshot) : stored;
         }
-        catch (SerializationException)
+        catch (Exception unreadable) when (unreadable is SerializationException or InvariantException)
         {
             return Snapshot.Unreadable;
         }

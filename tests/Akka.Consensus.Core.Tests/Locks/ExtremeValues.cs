@@ -14,7 +14,7 @@ internal sealed class ExtremeValues(Random random)
 
     private static readonly Dictionary<Type, Type[]> Kinds = new Type[] { typeof(Command), typeof(Request) }
         .ToDictionary(t => t, t => t.Assembly.GetTypes().Where(s => s.IsSubclassOf(t)
-        && !s.IsAbstract).OrderBy(s => s.Name, StringComparer.Ordinal).ToArray());
+        && !s.IsAbstract && !s.IsAssignableTo(typeof(IMigratedEntry))).OrderBy(s => s.Name, StringComparer.Ordinal).ToArray());
 
     /// <summary>A command of any kind.</summary>
     public Command Command() => (Command)Any(typeof(Command), mayBeNull: false)!;

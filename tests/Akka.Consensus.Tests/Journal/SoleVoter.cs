@@ -6,16 +6,17 @@ namespace Akka.Consensus.Tests.Journal;
 /// <summary>A cluster of one voter in this process, with optional settings under <c>akka.consensus</c>.</summary>
 internal sealed class SoleVoter : IAsyncDisposable
 {
-    public SoleVoter(string folder, string settings = "")
+    public SoleVoter(string folder, string settings = "", string id = "node-1")
     {
         System = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
             akka {
               loglevel = ERROR
               actor.provider = cluster
               remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
-              cluster { roles = ["consensus", "consensus-node.node-1"], log-info = off, downing-provider-class = "", {{TestCluster.Swift}} }
+              cluster.roles = ["consensus", "consensus-node.{{id}}", "consensus-group.default"]
+              cluster { log-info = off, downing-provider-class = "", {{TestCluster.Swift}} }
               coordinated-shutdown.run-by-clr-shutdown-hook = off
-              consensus { node-id = node-1, members = [node-1], data-dir = "{{folder}}", restart.max-backoff = 200ms
+              consensus { node-id = {{id}}, members = [{{id}}], data-dir = "{{folder}}", restart.max-backoff = 200ms
                 client.session-ttl = 10m, {{RestartWatch.Patient}}, {{settings}} }
             }
             """));

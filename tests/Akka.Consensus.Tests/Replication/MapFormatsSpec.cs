@@ -12,8 +12,8 @@ using Xunit;
 namespace Akka.Consensus.Tests.Replication;
 
 /// <summary>
-/// Compares the bytes that map copies send and store with the checked-in bytes. To change a format on purpose, run this spec with
-/// AKKA_CONSENSUS_REWRITE_FORMATS=1, which writes the current bytes, and review the diff before committing it.
+/// Compares the bytes that map copies send and store with the checked-in bytes. After adding a sample, run this spec with
+/// AKKA_CONSENSUS_REWRITE_FORMATS=1, which appends its bytes. It never changes a line: released bytes stay.
 /// </summary>
 public sealed class MapFormatsSpec : IDisposable
 {
@@ -91,9 +91,9 @@ public sealed class MapFormatsSpec : IDisposable
         var now = Samples.Select(Describe).ToList();
         var file = Path.GetFullPath(Path.Combine(Here(), "..", "..", "testdata", "map-formats.txt"));
         if (Environment.GetEnvironmentVariable("AKKA_CONSENSUS_REWRITE_FORMATS") == "1")
-            File.WriteAllLines(file, now);
+            File.AppendAllLines(file, [.. now.Except(File.ReadAllLines(file))]);
 
-        Assert.Equal(File.ReadAllLines(file), now);
+        Assert.Equal(File.ReadAllLines(file).Order(), now.Order());
         foreach (var sample in Samples)
         {
             Assert.Same(serializer, _system.Serialization.FindSerializerFor(sample));

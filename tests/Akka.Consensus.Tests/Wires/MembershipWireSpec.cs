@@ -2,8 +2,11 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.Format1;
+using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.Sessions;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Wires;
@@ -40,6 +43,15 @@ public sealed class MembershipWireSpec
         new Ready(3),
         new Heartbeat(3),
         new HeartbeatReply(Ballot, Ballot, IsContent: true) { Configuration = 3, IsDrained = true },
+        new HeartbeatReply(Ballot, Ballot, IsContent: true)
+        {
+            Health = new HealthReport(Index, IsHalted: true, [new HealthVerdict(A, MemberHealth.NotVoting)]),
+        },
+        new StatusAnswer(1, A, Ballot, IsLeaderHeard: true, [new VoterStatus(B, true, null, true) { Health = MemberHealth.Unknown }])
+        {
+            Health = MemberHealth.NotApplying,
+        },
+        new MembersAnswer(2, Membership, A, Index, [new MemberProgress(A, IsHeard: true, Index) { Health = MemberHealth.Healthy }]),
         new ChangeMembers(Client, 1, new MembershipChange([A], [B], [new NodeId("c")])) { IsForwarded = true },
         new TransferLeadership(Client, 2, A) { Operator = new ClientSecret(1, 2) },
         new Drain(Client, 3, B),
@@ -50,6 +62,13 @@ public sealed class MembershipWireSpec
         new MembersAnswer(1, Membership, A, Index, [new MemberProgress(A, IsHeard: true, Index)]),
         new BackupChunk(4, new SnapshotChunk(Index, new Fingerprint(1), 7, new Fingerprint(2), 5, [1, 2], new Fingerprint(3))),
         new Appended(Ballot, Index, [new BeginEpoch(1), new Reconfigure(Membership, IsStopSign: true)], Index),
+        new Appended(Ballot, Index,
+        [
+            new Format1Entry(new OpenSession(Client, 1, TimeSpan.FromSeconds(1))),
+            new Format1Entry(new CloseSession(Client, new SessionId(1))),
+            new Format1Entry(new SessionRequest(new SessionId(1), 1, 0, new Acquire("a", Waits: true))),
+            new Format1Entry(new EndDelay(new FencingToken(2), LogIndex.Zero)),
+        ], Index),
         new AcceptorCheckpoint(new Genesis(A, [], 1), 2, Ballot, Ballot, Index, new Fingerprint(1), [], Index) { Membership = Membership },
         new AcceptorCheckpoint(new Genesis(A, [], 1), 2, Ballot, Ballot, Index, new Fingerprint(1), [], Index) { IsAdmitted = false },
         Snapshot.Of(Index, new Fingerprint(1), MembershipCodec.ToBytes(Membership)),

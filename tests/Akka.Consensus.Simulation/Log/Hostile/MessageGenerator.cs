@@ -15,6 +15,7 @@ internal sealed class MessageGenerator(Prng random, Palette palette)
 
     private static readonly Type[] Concrete = [.. typeof(IMessage).Assembly.GetTypes()
         .Where(t => t is { IsAbstract: false, IsInterface: false } && !t.ContainsGenericParameters)
+        .Where(t => !t.IsAssignableTo(typeof(IMigratedEntry))) // it contains any command, also itself
             .OrderBy(t => t.FullName, StringComparer.Ordinal)];
 
     private static readonly Dictionary<Type, Type[]> Kinds = [];

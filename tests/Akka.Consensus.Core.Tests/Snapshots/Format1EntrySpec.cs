@@ -1,0 +1,29 @@
+using Akka.Consensus.Core.Format1;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Sessions;
+using Xunit;
+
+namespace Akka.Consensus.Core.Tests.Snapshots;
+
+/// <summary>Which logs are migrated. That a migrated one works is shown with a folder of the first release, in ReleasedDataSpec.</summary>
+public sealed class Format1EntrySpec
+{
+    private static readonly OpenSession Open = new(new ClientId("c"), 1, TimeSpan.FromSeconds(10));
+    private static readonly Command[] Old = [Open, new ExpireSession(new SessionId(1)), new EndDelay(new FencingToken(2), LogIndex.Zero)];
+
+    [Fact]
+    public void A_log_of_the_first_release_should_be_migrated_once()
+    {
+        var migrated = Format1Entry.Migrate(Old);
+
+        Assert.Equal([new Format1Entry(Old[0]), Old[1], new Format1Entry(Old[2])], migrated);
+        Assert.Null(Format1Entry.Migrate(migrated!));
+    }
+
+    [Fact]
+    public void A_log_that_a_later_release_has_continued_should_keep_its_fingerprints() =>
+        Assert.Null(Format1Entry.Migrate([.. Old, Open with { Secret = new ClientSecret(1, 2) }]));
+
+    [Fact]
+    public void No_client_should_be_able_to_send_a_migrated_entry() => Assert.False(new Format1Entry(Open).IsSoundFrom(Open.Client));
+}

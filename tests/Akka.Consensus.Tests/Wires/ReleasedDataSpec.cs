@@ -1,0 +1,135 @@
+using System.IO.Compression;
+using Akka.Configuration;
+using Akka.Consensus.Administration;
+using Akka.Consensus.Client;
+using Akka.Consensus.Replication;
+using Akka.Consensus.Tests.Journal;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Wires;
+
+/// <summary>
+/// What released versions have stored opens. The files in testdata/released were written by those versions, and are never written again:
+/// format 1 by a0398e3, which had no backups, and format 2 by 94e72c09. Each folder is that of a sole voter that was killed. It has a
+/// snapshot with the lock "early", a trimmed log with the lock "late", and a register. That of format 1 has also coordinated transactions,
+/// and has each kind of lock below "in snapshot/" and below "in log/".
+/// </summary>
+public sealed class ReleasedDataSpec : IDisposable
+{
+    private static readonly string Released = Path.Combine(Repository.Root, "tests", "Akka.Consensus.Tests", "testdata", "released");
+
+    private static readonly string Settings = $"""
+        client.request-timeout = 1m, maps.stock.strategy = paxos
+        state-machines.counter = "{typeof(ReadmeStateMachine.Counter).AssemblyQualifiedName}"
+        """;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData(1, 55)]
+    [InlineData(2, 30)]
+    public async Task A_voter_should_go_on_from_the_folder_of_a_released_format(int format, long lastToken)
+    {
+        await ZipFile.ExtractToDirectoryAsync(Path.Combine(Released, $"format-{format}.zip"), _folder);
+
+        // The second start reads what this version has written behind the old rows.
+        for (var start = 0; start < 2; start++)
+        {
+            await using var voter = new SoleVoter(_folder, Settings);
+            var locks = ReplicatedLocks.Get(voter.System);
+            await voter.LockOnceAsync();
+
+            var held = await locks.ListAsync();
+            Assert.Equal([("early", 2), ("late", lastToken)], held.Where(l => !l.Name.Contains('/')).Select(l => (l.Name, l.Token.Value)));
+            if (format == 1)
+                await Task.WhenAll(AssertEachKindOfLockAsync(locks, "in snapshot"), AssertEachKindOfLockAsync(locks, "in log"));
+            await using var next = await locks.Get("next").AcquireAsync(Patience);
+            Assert.InRange(next.Token.Value, lastToken + 1, long.MaxValue);
+            await AssertStateAsync(voter, hasStateMachines: format > 1);
+        }
+    }
+
+    [Fact]
+    public async Task A_group_should_be_recovered_from_a_folder_of_format_1()
+    {
+        await ZipFile.ExtractToDirectoryAsync(Path.Combine(Released, "format-1.zip"), _folder);
+        await using (var offline = Offline("node-1", _folder))
+        {
+            var survivor = await offline.ReadAsync();
+            Assert.Equal(survivor.Snapshot!.Log, survivor.Acceptor.Log.FingerprintAt(survivor.Snapshot.Index));
+            await offline.RecoverAsync(survivor, epoch: 1);
+        }
+
+        await using var voter = new SoleVoter(_folder, Settings);
+        await voter.LockOnceAsync();
+        await AssertStateAsync(voter, hasStateMachines: false);
+    }
+
+    [Fact]
+    public async Task A_released_backup_should_be_restored_and_so_should_a_backup_of_the_result()
+    {
+        var (backup, token) = (BackupFile.Read(Path.Combine(Released, "format-2.backup")), 30L);
+        for (var epoch = 1; epoch <= 2; epoch++)
+        {
+            var (id, folder) = ($"restored-{epoch}", Path.Combine(_folder, $"{epoch}"));
+            await using (var offline = Offline(id, folder))
+                await offline.RestoreAsync(backup, epoch);
+
+            await using var voter = new SoleVoter(folder, $"join = on, members = []\n{Settings}", id);
+            await voter.LockOnceAsync();
+            var early = await ReplicatedLocks.Get(voter.System).Get("early").AcquireAsync(Patience);
+            Assert.InRange(early.Token.Value, token + 1, long.MaxValue);
+            await AssertStateAsync(voter, hasStateMachines: true);
+
+            var file = Path.Combine(_folder, "backup");
+            BackupFile.Write(file, await Backup.TakeAsync(new OperatorClient(Requests.Get(voter.System), Patience), _ => { }, default));
+            (backup, token) = (BackupFile.Read(file), early.Token.Value);
+        }
+    }
+
+    [Fact]
+    public async Task A_program_of_the_first_release_should_compile_and_run()
+    {
+        await using var voter = new SoleVoter(_folder, Settings);
+        await voter.LockOnceAsync();
+
+        var said = await FirstReleaseProgram.Shop.RunAsync(voter.System, Patience);
+
+        Assert.Equal("Held, Bergen, here, akka.consensus.locks, HoldLocks", said);
+    }
+
+    private static OfflineNode Offline(string id, string folder) =>
+        new(ConfigurationFactory.ParseString($"akka.consensus {{ node-id = {id}, join = on, data-dir = \"{folder}\" }}"));
+
+    private static async Task AssertEachKindOfLockAsync(IReplicatedLocks locks, string place)
+    {
+        var expected = new Dictionary<string, (int Holders, int Waiters, int Permits, int Delays)>
+        {
+            ["shared"] = (2, 1, 0, 0),
+            ["permits"] = (1, 0, 3, 0),
+            ["one"] = (1, 0, 0, 0),
+            ["other"] = (1, 0, 0, 0),
+            ["kept back"] = (0, 0, 0, 1),
+            ["after a delay"] = (1, 0, 0, 0),
+        };
+        foreach (var (name, state) in expected)
+        {
+            var found = await locks.DescribeAsync($"{place}/{name}");
+            Assert.Equal((place, name, state), (place, name, (found.Holding, found.Waiting, found.Permits, found.KeptBack.Count)));
+        }
+
+        Assert.Equal("a value", (await locks.DescribeAsync($"{place}/one")).Holders[0].Value);
+    }
+
+    private static async Task AssertStateAsync(SoleVoter voter, bool hasStateMachines)
+    {
+        Assert.Equal("first", await ConsensusRegister.Get(voter.System).DecideAsync("decided", "second"));
+        if (!hasStateMachines)
+            return;
+        var stock = new TypedMap<int>(ReplicatedMaps.Get(voter.System).Get("stock"));
+        Assert.Equal((7, 9), ((await stock.GetAsync("apples")).Value, (await stock.GetAsync("pears")).Value));
+        Assert.Equal(42, await ReplicatedStateMachines.Get(voter.System).Get<int, long>("counter").QueryAsync(0));
+    }
+}
