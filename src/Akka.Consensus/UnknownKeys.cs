@@ -7,18 +7,42 @@ namespace Akka.Consensus;
 internal static class UnknownKeys
 {
     /// <summary>Sections that are passed on unchanged. Their keys are not checked.</summary>
-    private static readonly string[] Foreign = ["journal", "dispatcher", "state-dispatcher", "state-machines", "maps"];
+    private static readonly string[] Foreign = ["dispatcher", "state-dispatcher", "state-machines", "maps"];
+
+    /// <summary>What Akka.Persistence reads from the section of any journal plugin.</summary>
+    private static readonly string[] OfPersistence = Below("journal", """
+        circuit-breaker event-adapter-bindings event-adapters max-message-batch-size replay-dispatcher replay-filter serializer
+        supervisor-strategy
+        """);
+
+    /// <summary>What only the first release read. Its journal was that of Akka.Persistence.Sql.</summary>
+    private static readonly string[] Retired =
+    [
+        "journal-dispatcher", "client.cluster-client",
+        .. Below("snapshot-store", "auto-initialize materializer-dispatcher plugin-id read-isolation-level use-clone-connection"),
+        .. Below("journal", """
+            auto-initialize batch-size buffer-size dao db-round-trip-max-batch-size db-round-trip-max-tag-batch-size default
+            delete-compatibility-mode initialization-retry-delay materializer-dispatcher max-row-by-row-size parallelism plugin-id
+            postgresql prefer-parameters-on-multirow-insert provider-name read-isolation-level replay-batch-size sqlite table-mapping
+            tag-separator tag-write-mode use-clone-connection warn-on-auto-init-fail write-isolation-level
+            """),
+    ];
+
+    private static readonly string[] Unchecked = [.. Foreign, .. OfPersistence, .. Retired];
 
     public static void Refuse(Config actual, Config known)
     {
         var keys = Keys(known.Root, "").ToHashSet(StringComparer.Ordinal);
         foreach (var key in Keys(actual.Root, ""))
         {
-            if (keys.Contains(key) || Foreign.Any(f => key == f || key.StartsWith(f + ".", StringComparison.Ordinal)))
+            if (keys.Contains(key) || Unchecked.Any(f => key == f || key.StartsWith(f + ".", StringComparison.Ordinal)))
                 continue;
             throw new ConsensusConfigurationException($"akka.consensus.{key} is not a setting{Suggestion(key, keys)}");
         }
     }
+
+    private static string[] Below(string section, string keys) =>
+        [.. keys.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Select(key => $"{section}.{key}")];
 
     /// <summary>Suggests the known key with the longest common prefix, since most mistakes are at the end of a key.</summary>
     private static string Suggestion(string key, IEnumerable<string> known)

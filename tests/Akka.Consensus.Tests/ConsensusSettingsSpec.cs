@@ -113,6 +113,7 @@ public sealed partial class ConsensusSettingsSpec
     [Theory(DisplayName = "The error for a misspelled key should suggest the intended key")]
     [InlineData("election-time = 2s", "did you mean akka.consensus.election-timeout?")]
     [InlineData("client.sesion-ttl = 2s", "did you mean akka.consensus.client.session-ttl?")]
+    [InlineData("journal.stor = sqlite", "did you mean akka.consensus.journal.store?")]
     [InlineData("zzz = 1", "reference.conf")]
     public void A_mistake_in_a_key_should_be_answered_with_the_key_that_was_meant(string mistake, string answer)
     {
@@ -121,8 +122,14 @@ public sealed partial class ConsensusSettingsSpec
         Assert.Contains(answer, refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact(DisplayName = "Settings of the journal plugin should be left to the plugin")]
-    public void Settings_of_the_journal_should_be_left_to_the_plugin() => Create("journal.anything = 1");
+    [Theory(DisplayName = "Keys that Akka.Persistence reads, or that a released version knew, should be accepted and change nothing")]
+    [InlineData("journal.replay-filter.window-size = 50")]
+    [InlineData("journal { batch-size = 100, parallelism = 1, table-mapping = default }")]
+    [InlineData("journal-dispatcher.dedicated-thread-pool.thread-count = 4")]
+    [InlineData("snapshot-store.auto-initialize = on")]
+    [InlineData("client.cluster-client.buffer-size = 128")]
+    public void Keys_of_others_and_of_released_versions_should_be_accepted(string setting) =>
+        Assert.Equal(Everything(Create("")), Everything(Create(setting)));
 
     [GeneratedRegex(@"^[\d.]+(ms|s|m|h|d)$")]
     private static partial Regex Duration();

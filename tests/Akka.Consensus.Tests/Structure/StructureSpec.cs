@@ -16,7 +16,7 @@ public sealed class StructureSpec
             ["Sessions"],
             ["StateMachines"],
             ["Locks"],
-            ["Replica"],
+            ["Replica", "Format1"],
             ["AtomicCommit", "Administration"],
             ["Authorization"],
             ["Client"]));
@@ -25,7 +25,7 @@ public sealed class StructureSpec
     public void A_folder_of_the_library_should_refer_only_to_those_below_it() => Check(
         "Akka.Consensus.dll",
         new Layers("Akka.Consensus",
-            ["Names", "Threads", "Files", "Telemetry", "Fencing"],
+            ["Names", "Threads", "Files", "Telemetry", "Fencing", "Elections", "Events", "Registers"],
             ["Tls"],
             ["Remoting"],
             ["Serialization"],
