@@ -9,7 +9,7 @@ namespace Akka.Consensus.Tests;
 
 /// <summary>
 /// Runs the tests of one assembly at a time on the whole machine. <c>dotnet test</c> starts all assemblies at once, and processes that wait
-/// for each other fail spuriously when they are starved of CPU. Also ends the assembly when a test hangs, and names that test.
+/// for each other fail spuriously when they are starved of CPU. Also ends the assembly when tests hang, and names them.
 /// </summary>
 public sealed class OneAssemblyAtATime(IMessageSink messages) : XunitTestFramework(messages)
 {
@@ -49,14 +49,21 @@ public sealed class OneAssemblyAtATime(IMessageSink messages) : XunitTestFramewo
         }
     }
 
-    /// <summary>Exits the process when a test runs far longer than any should. Nothing else can stop such a test.</summary>
+    /// <summary>
+    /// Exits the process when a test runs far longer than any should: nothing else can stop such a test. Cancels the run when several tests
+    /// have waited in vain: if no cluster starts, every further test would wait as long.
+    /// </summary>
     private sealed class Watch : LongLivedMarshalByRefObject, IMessageSink, IDisposable
     {
+        private const int MaxVainWaits = 4;
+
         private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+        private static readonly TimeSpan VainWait = TimeSpan.FromMinutes(1);
 
         private readonly ConcurrentDictionary<ITest, long> _running = [];
         private readonly IMessageSink _next;
         private readonly Timer _timer;
+        private int _vainWaits;
 
         public Watch(IMessageSink next)
         {
@@ -70,7 +77,9 @@ public sealed class OneAssemblyAtATime(IMessageSink messages) : XunitTestFramewo
                 _running[starting] = Stopwatch.GetTimestamp();
             else if (message is ITestFinished { Test: var finished })
                 _running.TryRemove(finished, out _);
-            return _next.OnMessage(message);
+            else if (message is ITestFailed failed && Stopwatch.GetElapsedTime(_running[failed.Test]) > VainWait)
+                Interlocked.Increment(ref _vainWaits);
+            return _next.OnMessage(message) && Volatile.Read(ref _vainWaits) < MaxVainWaits;
         }
 
         public void Dispose() => _timer.Dispose();

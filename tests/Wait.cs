@@ -4,7 +4,7 @@ namespace Akka.Consensus.Tests;
 internal static class Wait
 {
     /// <summary>Far longer than anything in these tests takes, even on a busy machine. A test that hangs fails after this time.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 

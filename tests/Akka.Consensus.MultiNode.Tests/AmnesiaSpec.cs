@@ -4,16 +4,15 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>A node whose folder was emptied has lost its promises.</summary>
-[Collection(Healed.Name)]
-public sealed class AmnesiaSpec(HealedCluster healed)
+[Trait("Tier", "gate")]
+public sealed class AmnesiaSpec(HealedCluster healed) : HealedSpec(healed)
 {
     private const string Victim = "node-3";
 
     [Fact(DisplayName = "A wiped node should report that it does not vote, keep learning, and vote again when its journal is restored")]
-    [Trait("Campaign", "yes")]
     public async Task A_wiped_node_should_not_vote_and_say_so()
     {
-        var cluster = await healed.WholeAsync();
+        var cluster = await WholeAsync();
         await cluster.KillAsync(Victim);
         var aside = Directory.CreateDirectory(Path.Combine(cluster.Folder, "aside")).FullName;
         Move(Directory.EnumerateFiles(cluster.FolderOf(Victim)).Where(f => !f.EndsWith(".conf", StringComparison.Ordinal)), aside);
@@ -24,6 +23,8 @@ public sealed class AmnesiaSpec(HealedCluster healed)
         var health = await cluster.RunAsync("health", "--contact", cluster.ContactOf(Victim));
         Assert.True(health.ExitCode == 1, health.ToString());
         Assert.Contains("does not vote", health.Error, StringComparison.Ordinal);
+
+        await UntilAsync(async () => (await cluster.DoAsync("members")).Contains("bears no further failure", StringComparison.Ordinal));
 
         var token = await cluster.GrantAsync("learnt");
         await cluster.UntilToldAsync(Victim, "learnt",

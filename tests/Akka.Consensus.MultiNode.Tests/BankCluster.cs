@@ -51,6 +51,9 @@ public sealed class BankCluster : IAsyncLifetime
             await Banks.WaitForAsync(Node(node), patience.Token);
     }
 
+    /// <inheritdoc cref="RealCluster.EachVoterVotesAsync"/>
+    public Task EachVoterVotesAsync() => _cluster.EachVoterVotesAsync();
+
     /// <summary>A participant in this process.</summary>
     public IActorRef Participant(string name, Func<Task> beforeVote, Action<Decision> decided) =>
         _member.ActorOf(Props.Create(() => new TimedParticipant(name, beforeVote, decided)), name);

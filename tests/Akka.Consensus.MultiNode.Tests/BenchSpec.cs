@@ -4,6 +4,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>Small runs of the benchmarks: they complete and report their counts.</summary>
+[Trait("Tier", "gate")]
 public sealed class BenchSpec(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     [Fact(DisplayName = "bench locks should measure pairs on one hot lock")]
@@ -35,10 +36,10 @@ public sealed class BenchSpec(SharedCluster shared) : IClassFixture<SharedCluste
     }
 
     [Fact(DisplayName = "bench capacity should hold the requested number of locks")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "long")]
     public async Task Bench_capacity_should_hold_as_many_locks()
     {
-        var ended = await Tool.RunAsync(["bench", "capacity", "--locks", "1000", "--sessions", "5", "--json"]);
+        var ended = await Tool.RunLongAsync(["bench", "capacity", "--locks", "1000", "--sessions", "5", "--json"]);
 
         var result = Result(ended);
         Assert.Equal((1000, 5), (result.GetProperty("locks").GetInt32(), result.GetProperty("sessions").GetInt32()));
@@ -46,10 +47,10 @@ public sealed class BenchSpec(SharedCluster shared) : IClassFixture<SharedCluste
     }
 
     [Fact(DisplayName = "bench transactions should measure each protocol")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "long")]
     public async Task Bench_transactions_should_measure_each_protocol()
     {
-        var ended = await Tool.RunAsync(["bench", "transactions", "--seconds", "1", "--json"]);
+        var ended = await Tool.RunLongAsync(["bench", "transactions", "--seconds", "1", "--json"]);
 
         var figures = Result(ended).GetProperty("figures").EnumerateArray().ToList();
         Assert.All(["2pc", "3pc", "paxos-commit"],

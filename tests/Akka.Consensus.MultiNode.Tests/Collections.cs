@@ -1,7 +1,7 @@
 using Xunit;
 
 // These tests mostly wait for processes to start or for a time to live to pass, so they run in parallel.
-[assembly: CollectionBehavior(MaxParallelThreads = 2)]
+[assembly: CollectionBehavior(MaxParallelThreads = 3)]
 
 namespace Akka.Consensus.MultiNode.Tests;
 

@@ -9,6 +9,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 /// The outcome of a transaction when its coordinator, a participant or both are killed, on real processes, at each protocol step that
 /// matters. The coordinator is node-1. The participants are a bank on node-2 and a local actor that votes when the test allows it.
 /// </summary>
+[Trait("Tier", "gate")]
 public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<BankCluster>
 {
     // A participant in doubt asks every 250 ms.
@@ -154,5 +155,6 @@ public sealed class CommitFailuresSpec(BankCluster cluster) : IClassFixture<Bank
     {
         await cluster.WaitForAllAsync();
         await cluster.UntilNothingIsOpenAsync();
+        await cluster.EachVoterVotesAsync();
     }
 }

@@ -5,17 +5,20 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary><c>akka-consensus compare</c>, with all strategies of the reference slide, for a few seconds each.</summary>
-[Trait("Campaign", "yes")]
 [Collection(Alone.Name)]
+[Trait("Tier", "long")]
 public sealed class CompareSpec
 {
+    // A phase in which the machine stands still measures nothing.
+    private const string Seconds = "5";
+
     [Fact(DisplayName = "compare should measure every cell of the table, and write a page")]
     public async Task Compare_should_measure_every_cell()
     {
         var page = Path.GetTempFileName();
         try
         {
-            var ended = await Tool.RunAsync(["compare", "--seconds", "2", "--json", "--report", page]);
+            var ended = await Tool.RunLongAsync(["compare", "--seconds", Seconds, "--json", "--report", page]);
 
             Assert.True(ended.ExitCode == 0, ended.ToString());
             var result = JsonDocument.Parse(ended.Output).RootElement;
@@ -36,8 +39,8 @@ public sealed class CompareSpec
     public async Task Compare_should_notice_a_broken_strategy()
     {
         var ended = await Tool.EndAsync(Tool.Start("env",
-            [$"{MapCallActor.BrokenVariable}=1", Tool.Executable, "compare", "--strategies=paxos", "--seconds=2", "--lose-disk",
-                "--json"]));
+            [$"{MapCallActor.BrokenVariable}=1", Tool.Executable, "compare", "--strategies=paxos", "--seconds", Seconds,
+                "--lose-disk", "--json"]), Tool.LongWork);
 
         Assert.True(LossOfPaxos(ended) is Verdicts.Some or Verdicts.Lots, $"{ended}");
     }

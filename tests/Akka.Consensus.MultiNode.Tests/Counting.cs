@@ -26,7 +26,7 @@ internal sealed class Counting(RealCluster cluster, int turns)
         File.WriteAllText(_tokens, "");
         var loop = $"for i in $(seq {turns}); do '{Tool.Executable}' lock counter --wait 5m --ttl 30s -- sh -c '{Turn}' || exit; done";
         _loops = [.. Enumerable.Range(0, Loops)
-            .Select(_ => Tool.EndAsync(Tool.Start("sh", ["-c", loop], cluster.Folder, cluster.Contacts)))];
+            .Select(_ => Tool.EndAsync(Tool.Start("sh", ["-c", loop], cluster.Folder, cluster.Contacts), Tool.LongWork))];
     }
 
     /// <summary>Waits until the given number of turns is complete.</summary>

@@ -1,17 +1,19 @@
 using System.Text.RegularExpressions;
 using Akka.Actor;
+using Akka.Configuration;
+using Akka.Consensus.Cli;
 using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>Voters that restart while Akka's membership cannot admit them.</summary>
-[Collection(Healed.Name)]
-public sealed partial class DeadMemberSpec(HealedCluster healed)
+[Trait("Tier", "gate")]
+public sealed partial class DeadMemberSpec(HealedCluster healed) : HealedSpec(healed)
 {
     [Fact(DisplayName = "A voter that restarts while another is dead should serve clients that have it as their only contact")]
     public async Task A_voter_that_comes_back_while_another_is_dead_should_serve()
     {
-        var cluster = await healed.WholeAsync();
+        var cluster = await WholeAsync();
         await cluster.KillAsync("node-2");
         await cluster.KillAsync("node-3");
         cluster.Restart("node-3");
@@ -28,7 +30,7 @@ public sealed partial class DeadMemberSpec(HealedCluster healed)
     [Fact(DisplayName = "A voter that restarts on another port should rejoin with its new address")]
     public async Task A_voter_that_comes_back_at_another_port_should_be_let_in()
     {
-        var cluster = await healed.WholeAsync();
+        var cluster = await WholeAsync();
         await cluster.KillAsync("node-3");
 
         await cluster.RestartElsewhereAsync("node-3");
@@ -37,7 +39,7 @@ public sealed partial class DeadMemberSpec(HealedCluster healed)
     }
 
     [Fact(DisplayName = "A client that tails events should continue after all nodes move, if it knows one of the new addresses")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "long")]
     public async Task A_client_should_go_on_when_all_nodes_have_moved()
     {
         await using var cluster = await RealCluster.StartAsync();
@@ -70,6 +72,8 @@ public sealed partial class DeadMemberSpec(HealedCluster healed)
 
         Assert.False(tail.HasExited);
         tail.Kill();
+        await using var client = ClusterConnection.Open(new Access([.. moved.Select(Address.Parse)], Config.Empty));
+        await Voting.EachVoterVotesAsync(client.System);
     }
 
     [GeneratedRegex(@"tcp\.port = \d+")]

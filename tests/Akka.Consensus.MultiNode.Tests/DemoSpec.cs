@@ -6,23 +6,19 @@ namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary><c>akka-consensus demo</c> must report success when the run is correct, and failure when it is not.</summary>
 [Collection(Alone.Name)]
-[Trait("Campaign", "yes")]
+[Trait("Tier", "long")]
 public sealed partial class DemoSpec
 {
-    [Fact(DisplayName = "The demo should end with a verdict in figures and a matching exit code")]
+    [Fact(DisplayName = "The demo should find every figure right, and exit with 0")]
     public async Task The_demo_should_end_with_a_verdict()
     {
-        var ended = await Tool.RunAsync(["demo", "--json"]);
+        var ended = await Tool.RunLongAsync(["demo", "--json"]);
 
         var result = JsonDocument.Parse(ended.Output).RootElement;
         var figures = result.GetProperty("figures").EnumerateArray().ToDictionary(f => f.GetProperty("name").GetString()!,
             f => (Value: f.GetProperty("value").GetInt64(), Right: f.GetProperty("right").GetBoolean()));
-        Assert.Equal(figures.Values.All(f => f.Right), result.GetProperty("right").GetBoolean());
-        Assert.Equal(result.GetProperty("right").GetBoolean() ? 0 : 1, ended.ExitCode);
-
-        // The longest gap between grants depends on the load of the machine.
-        var others = figures.Where(f => !f.Key.StartsWith("longest gap", StringComparison.Ordinal));
-        Assert.All(others, f => Assert.True(f.Value.Right, f.ToString()));
+        Assert.True(ended.ExitCode == 0 && result.GetProperty("right").GetBoolean(), $"{ended}");
+        Assert.All(figures, f => Assert.True(f.Value.Right, f.ToString()));
         Assert.True(figures["grants"].Value > 0);
         Assert.Equal((8, 2, 0), (figures["workers served"].Value, figures["leader kills"].Value, figures["owners that overlapped"].Value));
     }
@@ -36,7 +32,7 @@ public sealed partial class DemoSpec
         // Write to the file without holding the lock, so that the checker sees an overlap that the lock service did not cause.
         var file = await FirstSharedFileAsync(folder);
         await File.AppendAllLinesAsync(file, ["enter intruder 1 1", "enter other-intruder 1 1"]);
-        var ended = await Tool.EndAsync(demo);
+        var ended = await Tool.EndAsync(demo, Tool.LongWork);
 
         Assert.Equal(1, ended.ExitCode);
         Assert.Matches(OverlapFound(), ended.Output);

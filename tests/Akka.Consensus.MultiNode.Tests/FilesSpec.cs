@@ -112,7 +112,7 @@ public sealed class FilesSpec : IDisposable
     }
 
     [Fact(DisplayName = "A node should rotate its own log, even after up is killed")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "long")]
     public async Task A_node_should_bound_its_log_itself()
     {
         await using var cluster = await RealCluster.StartAsync(nodes: 1);

@@ -24,6 +24,7 @@ public sealed class FiveVoters : IAsyncLifetime
 }
 
 /// <summary>Five voters tolerate two that are killed, paused or partitioned.</summary>
+[Trait("Tier", "long")]
 public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>, IAsyncLifetime
 {
     private readonly RealCluster _cluster = five.Cluster;
@@ -68,7 +69,6 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
     }
 
     [Fact(DisplayName = "A leader in a minority partition should grant nothing, its holder lose the lock, and all agree after healing")]
-    [Trait("Campaign", "yes")]
     public async Task A_leader_that_is_cut_off_should_grant_nothing()
     {
         var (leader, cut) = await LeaderAndAnotherAsync();
@@ -98,13 +98,14 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
         await near.Terminate();
     }
 
-    /// <summary>Each test begins with all five voters running and in agreement.</summary>
-    public Task InitializeAsync() => _cluster.HealAsync();
+    public Task InitializeAsync() => Task.CompletedTask;
 
-    public Task DisposeAsync()
+    /// <summary>Each test ends with all five voters running and voting.</summary>
+    public async Task DisposeAsync()
     {
+        five.Partition.Heal();
+        await _cluster.HealAsync();
         _cluster.AssertNoRoleFailed();
-        return Task.CompletedTask;
     }
 
     private async Task<(string Leader, string[] Both)> LeaderAndAnotherAsync()

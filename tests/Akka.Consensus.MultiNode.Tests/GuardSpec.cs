@@ -9,6 +9,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 /// A command run by <c>lock</c> never continues without its lock, whatever happens to <c>lock</c> itself and however the command's
 /// processes detach.
 /// </summary>
+[Trait("Tier", "gate")]
 public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     private readonly RealCluster _cluster = shared.Cluster;
@@ -17,7 +18,6 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     [InlineData("KILL", false)]
     [InlineData("STOP", false)]
     [InlineData("KILL", true)]
-    [Trait("Campaign", "yes")]
     public async Task When_lock_is_killed_its_command_should_be_gone(string signal, bool isByName)
     {
         var name = $"guarded-{signal}-{isByName}";
@@ -36,7 +36,6 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     }
 
     [Fact(DisplayName = "A stopped guard that resumes after the lock has expired should kill the command without a SIGTERM first")]
-    [Trait("Campaign", "yes")]
     public async Task A_guard_that_comes_too_late_should_not_ask()
     {
         var asked = Path.Combine(_cluster.Folder, "asked");
@@ -79,7 +78,6 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     }
 
     [Fact(DisplayName = "A guard that resumes after the lock was lost should not start the command")]
-    [Trait("Campaign", "yes")]
     public async Task A_guard_that_comes_too_late_should_not_start_the_command()
     {
         var started = Path.Combine(_cluster.Folder, "started");
@@ -100,16 +98,15 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     }
 
     [Fact(DisplayName = "A guard that was stopped should act on the latest message from lock, not on the age of an earlier one")]
-    [Trait("Campaign", "yes")]
     public async Task A_guard_that_was_stopped_should_go_by_the_last_word()
     {
-        using var holder = _cluster.Start("lock", "heard", "--ttl", "10s", "--", "sh", "-c", "echo runs; read line; exit 3");
+        using var holder = _cluster.Start("lock", "heard", "--ttl", Tool.ShortTtl, "--", "sh", "-c", "echo runs; read line; exit 3");
         await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience);
         var guard = ChildrenOf(holder.Id).Single();
 
         // Longer than the lock stays valid without a renewal. The delay is the subject of the test, not a wait for a condition.
         Tool.Signal(guard, "STOP");
-        await Task.Delay(TimeSpan.FromSeconds(11));
+        await Task.Delay(TimeSpan.FromSeconds(16));
         Tool.Signal(guard, "CONT");
         await holder.StandardInput.WriteLineAsync();
 
@@ -173,13 +170,12 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     ];
 
     [Fact(DisplayName = "When lock is killed, a command with a cleared environment should end before the lock is granted again")]
-    [Trait("Campaign", "yes")]
     public Task When_lock_is_killed_a_command_without_environment_should_be_gone() => Task.WhenAll(Cleared.Select(BeGoneAsync));
 
     private async Task BeGoneAsync(string script)
     {
         var mark = $"mark-{Guid.NewGuid():N}";
-        using var holder = await StartClearedAsync(mark, script);
+        using var holder = await StartClearedAsync(mark, script, Tool.ShortTtl);
 
         Tool.Signal(holder.Id, "KILL");
         var next = await _cluster.RunAsync("lock", NameFor(mark), "--",
@@ -279,9 +275,9 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     // Not the marker itself, because `lock` has the name in its own command line.
     private static string NameFor(string mark) => $"cleared-{mark}";
 
-    private async Task<Process> StartClearedAsync(string mark, string script)
+    private async Task<Process> StartClearedAsync(string mark, string script, string ttl = "5m")
     {
-        var holder = _cluster.Start("lock", NameFor(mark), "--ttl", Tool.ShortTtl, "--", "env", "-i", "PATH=/usr/bin:/bin",
+        var holder = _cluster.Start("lock", NameFor(mark), "--ttl", ttl, "--", "env", "-i", "PATH=/usr/bin:/bin",
             "sh", "-c", script.Replace("{0}", mark, StringComparison.Ordinal), mark);
         Assert.Equal("ready", await holder.StandardOutput.ReadLineAsync().WaitAsync(Patience));
         return holder;

@@ -5,14 +5,13 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary><c>akka-consensus health</c>, as used by a container health check. For a lost journal, see <see cref="AmnesiaSpec"/>.</summary>
-[Collection(Healed.Name)]
-public sealed class HealthSpec(HealedCluster healed)
+public sealed class HealthSpec(HealedCluster healed) : HealedSpec(healed)
 {
     [Fact(DisplayName = "A node should be healthy while it reaches a quorum, and unhealthy when it is alone or down")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task A_node_should_be_healthy_while_it_reaches_a_quorum()
     {
-        var cluster = await healed.WholeAsync();
+        var cluster = await WholeAsync();
         foreach (var node in cluster.Nodes)
         {
             var healthy = await PatientHealthOfAsync(cluster, node);
@@ -21,8 +20,11 @@ public sealed class HealthSpec(HealedCluster healed)
             Assert.StartsWith($"{node} votes and reaches a quorum", line, StringComparison.Ordinal);
         }
 
+        await UntilAllSayAsync(cluster, "bears 1 more failure");
+
         await cluster.KillAsync("node-2");
         await cluster.GrantAsync("led-again");
+        await UntilAllSayAsync(cluster, "bears no further failure");
         var gone = await HealthOfAsync(cluster, "node-2");
         var left = await PatientHealthOfAsync(cluster, "node-1");
         var all = await Tool.RunAsync(["health", "--json"], contacts: cluster.Contacts, timeout: "12s");
@@ -32,6 +34,7 @@ public sealed class HealthSpec(HealedCluster healed)
         Assert.Equal(75, all.ExitCode);
         var found = JsonDocument.Parse(all.Output).RootElement;
         Assert.False(found.GetProperty("healthy").GetBoolean());
+        Assert.Equal(0, found.GetProperty("toleratedFailures").GetInt32());
         var nodes = found.GetProperty("nodes").EnumerateArray().ToList();
         Assert.Equal([true, false, true], nodes.Select(n => n.GetProperty("healthy").GetBoolean()));
         Assert.Contains(cluster.ContactOf("node-2"), nodes[1].GetProperty("reason").GetString(), StringComparison.Ordinal);
@@ -42,6 +45,7 @@ public sealed class HealthSpec(HealedCluster healed)
     }
 
     [Fact(DisplayName = "The first node of a new group should be unhealthy with exit code 1, and log which nodes it waits for")]
+    [Trait("Tier", "gate")]
     public async Task The_first_node_of_a_new_group_should_be_unhealthy()
     {
         var folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
@@ -73,7 +77,13 @@ public sealed class HealthSpec(HealedCluster healed)
         var help = await Tool.RunAsync(["health", "--help"]);
 
         Assert.Equal(0, help.ExitCode);
-        Assert.Contains("Exit codes: 0 votes and reaches a quorum; 1 answers, and does not vote;", help.Output, StringComparison.Ordinal);
+        Assert.Contains("Exit codes: 0 healthy; 1 answers, and does not vote or", help.Output, StringComparison.Ordinal);
+    }
+
+    private static async Task UntilAllSayAsync(RealCluster cluster, string tolerance)
+    {
+        foreach (var command in new[] { "cluster show", "members", $"health --contact {cluster.ContactOf("node-1")}" })
+            await UntilAsync(async () => (await cluster.RunAsync(command.Split(' '))).Output.Contains(tolerance, StringComparison.Ordinal));
     }
 
     private static Task<Ended> HealthOfAsync(RealCluster cluster, string node) =>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Xunit;
 
@@ -5,6 +6,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>The behaviour of idle nodes.</summary>
 [Collection(Steady.Name)]
+[Trait("Tier", "long")]
 public sealed class IdleSpec(SteadyCluster steady)
 {
     private const int Seconds = 10;
@@ -19,6 +21,7 @@ public sealed class IdleSpec(SteadyCluster steady)
         await cluster.UntilMembersAsync(group => group.Members.All(m => m.Behind == 0));
         await cluster.LeaveAloneAsync();
         var before = await SettledJournalsAsync(cluster);
+        var watched = Stopwatch.StartNew();
         var threads = cluster.Nodes.ToDictionary(n => n, n => ThreadsOf(cluster.ProcessOf(n)));
 
         // Measures for a fixed time. The delay is the subject of the test, not a wait for a condition.
@@ -29,8 +32,8 @@ public sealed class IdleSpec(SteadyCluster steady)
         Assert.All(threads, node =>
         {
             var now = ThreadsOf(cluster.ProcessOf(node.Key));
-            Assert.InRange(PerSecond(node.Value, now, t => t.WokenUp), 0, 300);
-            Assert.InRange(PerSecond(node.Value, now, t => t.Interrupted), 0, 2_000);
+            Assert.InRange(PerSecond(node.Value, now, watched.Elapsed, t => t.WokenUp), 0, 300);
+            Assert.InRange(PerSecond(node.Value, now, watched.Elapsed, t => t.Interrupted), 0, 2_000);
         });
         Assert.Equal(before, Journals(cluster));
         cluster.AssertNoRoleFailed();
@@ -52,8 +55,8 @@ public sealed class IdleSpec(SteadyCluster steady)
     /// <summary>
     /// Threads that started in the interval count in full. Threads that ended do not count, because their counters are gone.
     /// </summary>
-    private static long PerSecond(Dictionary<string, Switches> before, Dictionary<string, Switches> now, Func<Switches, long> count) =>
-        now.Sum(t => count(t.Value) - count(before.GetValueOrDefault(t.Key))) / Seconds;
+    private static long PerSecond(Dictionary<string, Switches> before, Dictionary<string, Switches> now, TimeSpan time,
+        Func<Switches, long> count) => now.Sum(t => count(t.Value) - count(before.GetValueOrDefault(t.Key))) / (long)time.TotalSeconds;
 
     /// <summary>The context switches of each thread of a process.</summary>
     /// <returns>Empty if the operating system does not report them.</returns>

@@ -4,8 +4,8 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>Damage to the journal on one node's disk, and how that node and the others react.</summary>
-[Collection(Healed.Name)]
-public sealed class JournalIntegritySpec(HealedCluster healed)
+[Trait("Tier", "gate")]
+public sealed class JournalIntegritySpec(HealedCluster healed) : HealedSpec(healed)
 {
     private const string Victim = "node-2";
     private const string ResourceName = "integrity/1";
@@ -27,7 +27,7 @@ public sealed class JournalIntegritySpec(HealedCluster healed)
     [Fact(DisplayName = "A node with a damaged journal should refuse to start and give the reason, while the other two continue")]
     public async Task A_damaged_journal_should_be_noticed_at_start()
     {
-        var cluster = await healed.WholeAsync();
+        var cluster = await WholeAsync();
         var folder = cluster.FolderOf(Victim);
         var journal = Path.Combine(folder, "journal.dat");
 
@@ -69,7 +69,7 @@ public sealed class JournalIntegritySpec(HealedCluster healed)
     }
 
     [Fact(DisplayName = "A node with damaged snapshots should move them aside, fetch a snapshot from another node, and vote")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "long")]
     public async Task A_node_whose_snapshots_are_damaged_should_vote()
     {
         // Keep so few entries that catching up needs a snapshot.
@@ -92,10 +92,11 @@ public sealed class JournalIntegritySpec(HealedCluster healed)
         await cluster.GrantAsync("after");
         Assert.Single(Directory.EnumerateFiles(folder, "snapshots.db.damaged-*"));
         await cluster.UntilLoggedAsync(Victim, "the snapshots were damaged and are now in");
+        await cluster.EachVoterVotesAsync();
     }
 
     [Fact(DisplayName = "A node that is killed repeatedly under load should recover each time, and vote")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "long")]
     public async Task A_node_that_is_killed_again_and_again_should_come_back()
     {
         await using var cluster = await RealCluster.StartNodesAsync();
@@ -112,8 +113,7 @@ public sealed class JournalIntegritySpec(HealedCluster healed)
         }
 
         load.Kill();
-        await cluster.KillAsync("node-1");
-        await cluster.GrantAsync("again");
+        await cluster.EachVoterVotesAsync();
     }
 
     /// <summary>Waits until a node has changed the content of a file.</summary>

@@ -4,6 +4,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary><c>akka-consensus lock</c> as a script sees it: its exit code and the effects of its command.</summary>
+[Trait("Tier", "gate")]
 public sealed class LockCommandSpec(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     private readonly RealCluster _cluster = shared.Cluster;

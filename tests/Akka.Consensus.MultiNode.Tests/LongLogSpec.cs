@@ -5,6 +5,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>A node's disk and memory use stay bounded while the log grows. The bounds hold for any number of commands.</summary>
 [Collection(Alone.Name)]
+[Trait("Tier", "long")]
 public sealed class LongLogSpec
 {
     private const long Megabyte = 1024 * 1024;
@@ -15,11 +16,9 @@ public sealed class LongLogSpec
     private static readonly string[] Voters = ["node-1", "node-2"];
 
     [Fact(DisplayName = "100,000 commands should leave small files, low memory use and fast restarts, and a lagging node should catch up")]
-    [Trait("Campaign", "yes")]
     public Task A_hundred_thousand_commands_should_leave_little_behind() => LeaveLittleAsync(100_000);
 
     [Fact(DisplayName = "A million commands, a day's load on a large system, should stay within the same bounds")]
-    [Trait("Campaign", "yes")]
     public Task A_million_commands_should_leave_little_behind() => LeaveLittleAsync(1_000_000);
 
     private static async Task LeaveLittleAsync(int commands)
@@ -27,13 +26,14 @@ public sealed class LongLogSpec
         await using var cluster = await RealCluster.StartNodesAsync();
         await cluster.KillAsync("node-3");
 
-        var load = await cluster.RunAsync("bench", "locks", "--clients", "256", "--pairs", $"{commands / 2}");
+        var load = await Tool.EndAsync(cluster.Start("bench", "locks", "--clients", "256", "--pairs", $"{commands / 2}"), Tool.LongWork);
         Assert.True(load.ExitCode == 0 && load.Output.Contains("0 errors", StringComparison.Ordinal), load.ToString());
 
         foreach (var node in Voters)
         {
-            var folder = new DirectoryInfo(cluster.FolderOf(node));
-            Assert.InRange(folder.EnumerateFiles("*.db*").Sum(f => f.Length), 1, 200 * Megabyte);
+            var files = new DirectoryInfo(cluster.FolderOf(node)).GetFiles();
+            Assert.Contains(files, f => f.Name == "journal.dat");
+            Assert.InRange(files.Sum(f => f.Length), 1, 200 * Megabyte);
             Assert.InRange(ResidentBytes(cluster.ProcessOf(node)), 1, 400 * Megabyte);
         }
 
@@ -53,6 +53,7 @@ public sealed class LongLogSpec
         await cluster.KillAsync("node-1");
         cluster.Restart("node-2");
         Assert.InRange(await cluster.GrantAsync("x"), served + 1, long.MaxValue);
+        await cluster.EachVoterVotesAsync();
     }
 
     private static long ResidentBytes(int process)

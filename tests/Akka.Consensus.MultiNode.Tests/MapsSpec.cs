@@ -10,8 +10,8 @@ using Recording = Akka.Consensus.Checkers.Operation<Akka.Consensus.Checkers.Acce
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>Replicated maps with each copy in its own process.</summary>
-[Trait("Campaign", "yes")]
 [Collection(Alone.Name)]
+[Trait("Tier", "long")]
 public sealed class MapsSpec : IAsyncLifetime
 {
     private const string Settings = """
@@ -64,6 +64,7 @@ public sealed class MapsSpec : IAsyncLifetime
         }
 
         Assert.Matches("Count: 0 writes", (await OperateAsync("discarded", "stock")).Output);
+        await _cluster.EachVoterVotesAsync(lost: "node-1");
     }
 
     [Fact(DisplayName = "Reads at a partitioned copy should pass the checker of their level, and fail a stronger one")]
@@ -93,6 +94,8 @@ public sealed class MapsSpec : IAsyncLifetime
         Assert.Equal(Verdict.Illegal, Linearizable([.. writes, old, own]));
         Assert.Equal(Verdict.Legal, CausalChecker.Check([.. writes, causal], 0L).Verdict);
         Assert.Equal(Verdict.Illegal, CausalChecker.Check([.. writes, eventual], 0L).Verdict);
+        Network.Heal();
+        await _cluster.EachVoterVotesAsync();
     }
 
     private static Verdict Linearizable(IEnumerable<Recording> history) => LinearizabilityChecker.Check(new RegisterModel<long>(0),
@@ -113,8 +116,9 @@ public sealed class MapsSpec : IAsyncLifetime
 
     private async Task<ReplicatedMaps> JoinAsync(string readFrom)
     {
+        // After the retry interval a read goes to another copy. A stall of the machine must not cause that.
         var member = await _cluster.JoinAsync(ConfigurationFactory.ParseString(
-            $"{Settings}\nakka.consensus {{ maps.news.read-from = {readFrom}, client {{ retry-interval = 3s, session-ttl = 60s }} }}"));
+            $"{Settings}\nakka.consensus {{ maps.news.read-from = {readFrom}, client {{ retry-interval = 15s, session-ttl = 10m }} }}"));
         _members.Add(member);
         return ReplicatedMaps.Get(member);
     }

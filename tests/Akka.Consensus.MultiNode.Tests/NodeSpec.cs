@@ -6,13 +6,12 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>Nodes that are misconfigured or disrupted. For damaged journals, see <see cref="JournalIntegritySpec"/>.</summary>
-[Collection(Healed.Name)]
-public sealed class NodeSpec(HealedCluster healed)
+public sealed class NodeSpec(HealedCluster healed) : HealedSpec(healed)
 {
     [Fact(DisplayName = "A second process on a node's folder should be refused in one line, and the first should keep running")]
     public async Task A_second_process_should_be_refused()
     {
-        var cluster = await healed.WholeAsync();
+        var cluster = await WholeAsync();
         var first = cluster.ProcessOf("node-1");
 
         var second = await Tool.RunAsync(["node", "--id", "node-1", "--data", cluster.FolderOf("node-1")]);
@@ -23,9 +22,10 @@ public sealed class NodeSpec(HealedCluster healed)
     }
 
     [Fact(DisplayName = "Another node's journal should be refused and left unchanged")]
+    [Trait("Tier", "gate")]
     public async Task Another_nodes_journal_should_be_refused()
     {
-        var cluster = await healed.WholeAsync();
+        var cluster = await WholeAsync();
         await cluster.KillAsync("node-1");
 
         var other = await Tool.RunAsync(["node", "--id", "node-3", "--data", cluster.FolderOf("node-1")]);
@@ -74,7 +74,7 @@ public sealed class NodeSpec(HealedCluster healed)
     }
 
     [Fact(DisplayName = "up should keep waiting for nodes that are slow to elect a leader")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "long")]
     public async Task Nodes_that_take_long_should_be_waited_for()
     {
         var folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
@@ -95,6 +95,7 @@ public sealed class NodeSpec(HealedCluster healed)
     }
 
     [Fact(DisplayName = "Ctrl+C should stop up and all its nodes, with exit code 0 and nothing left running")]
+    [Trait("Tier", "gate")]
     public async Task Ctrl_C_should_end_up_and_all_its_nodes()
     {
         await using var cluster = await RealCluster.StartAsync(nodes: 2);
@@ -109,7 +110,7 @@ public sealed class NodeSpec(HealedCluster healed)
     [Fact(DisplayName = "Any two of three nodes should keep granting locks")]
     public async Task Two_nodes_of_three_should_be_enough()
     {
-        var cluster = await healed.WholeAsync();
+        var cluster = await WholeAsync();
         foreach (var node in cluster.Nodes)
         {
             await cluster.KillAsync(node);

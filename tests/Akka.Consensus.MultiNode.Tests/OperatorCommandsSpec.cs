@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>Operator commands: holders, waiters, history and revocation.</summary>
+[Trait("Tier", "gate")]
 public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     private const string UntilTold = "echo $AKKA_CONSENSUS_TOKEN; read line";
@@ -105,7 +106,6 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
     }
 
     [Fact(DisplayName = "sessions end should end the command with 74, free its locks at once, be logged, and fail for an unknown id")]
-    [Trait("Campaign", "yes")]
     public async Task A_session_that_is_ended_should_end_its_command()
     {
         using var holder = _cluster.Start("lock", "of-ended", "--ttl", "10m", "--", "sh", "-c",

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Akka.Configuration;
 using Akka.Consensus.Cli;
+using Akka.Consensus.Client;
 using Akka.Consensus.Files;
 using Akka.Consensus.Locks;
 using Xunit;
@@ -21,6 +22,7 @@ public sealed class RealCluster : IAsyncDisposable
     private readonly Dictionary<string, LoggedProcess> _lastStarted = [];
     private readonly IReadOnlyList<string> _environment;
     private readonly string _command;
+    private readonly int _founders;
     private ClusterConnection? _connection;
     private LoggedProcess? _up;
 
@@ -29,6 +31,7 @@ public sealed class RealCluster : IAsyncDisposable
         _ports = [.. Enumerable.Range(FreePorts.Take(nodes + spares), nodes + spares)];
         _environment = environment ?? [];
         _command = command;
+        _founders = nodes;
         Nodes = [.. Enumerable.Range(1, nodes).Select(i => $"node-{i}")];
     }
 
@@ -105,7 +108,7 @@ public sealed class RealCluster : IAsyncDisposable
 
     /// <summary>Runs the tool against this cluster.</summary>
     /// <remarks>
-    /// Without <c>--wait</c>, a lock is awaited for <see cref="Patience"/>, so that the load of the machine does not matter.
+    /// Without <c>--wait</c> and <c>--ttl</c>, both are long, so that the load of the machine does not matter.
     /// </remarks>
     public Task<Ended> RunAsync(params string[] arguments) => Tool.EndAsync(Start(arguments));
 
@@ -266,11 +269,25 @@ public sealed class RealCluster : IAsyncDisposable
         Restart(node);
     }
 
+    /// <summary>Restarts the stopped nodes, and checks that each voter votes.</summary>
+    /// <param name="lost">The nodes that the test has removed for good, or has damaged on purpose.</param>
+    public Task EachVoterVotesAsync(params string[] lost)
+    {
+        foreach (var node in Nodes.Except(lost).Where(n => !IsRunning(n)))
+            Restart(node, IndexOf(node) < _founders ? [] : ["--join"]);
+        return Voting.EachVoterVotesAsync(Connection.System, lost);
+    }
+
     /// <summary>Restarts all stopped nodes, and waits until all nodes vote and are cluster members.</summary>
     public async Task HealAsync()
     {
-        foreach (var node in Nodes.Where(n => !IsRunning(n)))
-            Restart(node);
+        await EachVoterVotesAsync();
+        await UntilWholeAsync();
+    }
+
+    /// <summary>Waits until all nodes are healthy and are cluster members. This works with nodes of version 1 too.</summary>
+    public async Task UntilWholeAsync()
+    {
         await UntilAllVoteAsync();
 
         // Another node may still take the previous incarnation for the member.
@@ -338,10 +355,15 @@ public sealed class RealCluster : IAsyncDisposable
 
     private int IndexOf(string node) => Nodes.ToList().IndexOf(node);
 
-    private static string[] WithPatience(string[] arguments) =>
-        arguments is ["lock", var name, ..] && !arguments.Contains("--wait") && arguments.Contains("--")
-        ? ["lock", name, "--wait", "5m", .. arguments[2..]]
-        : arguments;
+    // A stall of the machine must not cost a holder its lock, unless the test is about that.
+    private static string[] WithPatience(string[] arguments)
+    {
+        if (arguments is not ["lock", var name, ..] || !arguments.Contains("--"))
+            return arguments;
+        return ["lock", name, .. Unless("--wait"), .. Unless("--ttl"), .. arguments[2..]];
+
+        string[] Unless(string option) => arguments.Contains(option) ? [] : [option, "5m"];
+    }
 
     /// <summary>
     /// The processes that were started for a folder or a subfolder. This does not use <c>node.pid</c>: after a kill, that id is stale or

@@ -4,14 +4,13 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary><c>akka-consensus decide</c>, and the durability of a decision.</summary>
-[Collection(Healed.Name)]
-public sealed class RegisterCommandSpec(HealedCluster healed)
+[Trait("Tier", "gate")]
+public sealed class RegisterCommandSpec(HealedCluster healed) : HealedSpec(healed)
 {
     [Fact(DisplayName = "decide should keep the first value across node failures, work without a leader, and fail without a majority")]
-    [Trait("Campaign", "yes")]
     public async Task Decide_should_print_what_was_decided_first()
     {
-        var cluster = await healed.WholeAsync();
+        var cluster = await WholeAsync();
         Assert.Equal(1, (await cluster.RunAsync("decide", "site")).ExitCode);
         Assert.Equal("Bergen", (await cluster.RunAsync("decide", "site", "Bergen")).Output.Trim());
         Assert.Equal("Bergen", (await cluster.RunAsync("decide", "site", "Oslo")).Output.Trim());

@@ -6,7 +6,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 public sealed class SharedCluster : IAsyncLifetime
 {
     private static readonly SemaphoreSlim Gate = new(1, 1);
-    private static RealCluster? _running;
+    private static Task<RealCluster>? _running;
     private static int _users;
 
     public RealCluster Cluster { get; private set; } = null!;
@@ -16,7 +16,8 @@ public sealed class SharedCluster : IAsyncLifetime
         await Gate.WaitAsync();
         try
         {
-            Cluster = _running ??= await RealCluster.StartNodesAsync();
+            // A start that has failed is not tried again by each spec.
+            Cluster = await (_running ??= RealCluster.StartNodesAsync((_, _) => "akka.consensus.election-timeout = 10s"));
             _users++;
         }
         finally
@@ -30,9 +31,9 @@ public sealed class SharedCluster : IAsyncLifetime
         await Gate.WaitAsync();
         try
         {
-            if (--_users > 0)
+            if (Cluster is null || --_users > 0)
                 return;
-            await _running!.DisposeAsync();
+            await Cluster.DisposeAsync();
             _running = null;
         }
         finally
@@ -45,18 +46,53 @@ public sealed class SharedCluster : IAsyncLifetime
 /// <summary>One cluster for the specs that kill or damage nodes. They run one at a time.</summary>
 public sealed class HealedCluster : IAsyncLifetime
 {
-    private RealCluster _cluster = null!;
+    private Task<RealCluster>? _cluster;
+    private bool _isUsed;
 
-    public async Task InitializeAsync() => _cluster = await RealCluster.StartNodesAsync();
+    public Task InitializeAsync() => Task.CompletedTask;
 
-    /// <summary>Heals the cluster and returns it with all nodes running.</summary>
-    public async Task<RealCluster> WholeAsync()
+    /// <summary>The cluster, with all nodes running. The first test that needs it starts it.</summary>
+    public Task<RealCluster> WholeAsync()
     {
-        await _cluster.HealAsync();
-        return _cluster;
+        _isUsed = true;
+        return _cluster ??= RealCluster.StartNodesAsync();
     }
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    /// <summary>Ends the faults of a test, and checks that each voter votes. If not, the next test gets a new cluster.</summary>
+    public async Task HealAsync()
+    {
+        if (!_isUsed || _cluster is not { IsCompletedSuccessfully: true })
+            return;
+        _isUsed = false;
+        try
+        {
+            await (await _cluster).HealAsync();
+        }
+        catch
+        {
+            await DisposeAsync();
+            throw;
+        }
+    }
+
+    public async Task DisposeAsync()
+    {
+        if (_cluster is { IsCompletedSuccessfully: true })
+            await (await _cluster).DisposeAsync();
+        _cluster = null;
+    }
+}
+
+/// <summary>A spec whose tests may kill or damage the nodes of a shared cluster. Each test ends with a healed cluster.</summary>
+[Collection(Healed.Name)]
+public abstract class HealedSpec(HealedCluster healed) : IAsyncLifetime
+{
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => healed.HealAsync();
+
+    /// <inheritdoc cref="HealedCluster.WholeAsync"/>
+    protected Task<RealCluster> WholeAsync() => healed.WholeAsync();
 }
 
 /// <summary>The specs that share a cluster, which is healed between tests.</summary>

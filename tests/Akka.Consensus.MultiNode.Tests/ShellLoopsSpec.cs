@@ -7,7 +7,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 public sealed class ShellLoopsSpec
 {
     [Fact(DisplayName = "Eight loops should lose no increment and get increasing tokens while leaders stop and all nodes are killed")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task Eight_loops_should_lose_nothing_while_nodes_are_killed()
     {
         await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.LongTimeouts);
@@ -34,6 +34,7 @@ public sealed class ShellLoopsSpec
         await cluster.UpAsync();
 
         await counting.JudgeAsync();
+        await cluster.EachVoterVotesAsync();
 
         string Logs() => string.Join('\n', cluster.Nodes.Select(cluster.LogOf));
     }

@@ -88,8 +88,8 @@ public sealed class SplitApplication : IAsyncLifetime
 }
 
 /// <summary>Cluster Singleton, Cluster Sharding and lease-majority downing with our lease, on real processes in a partition.</summary>
-[Trait("Campaign", "yes")]
 [Collection(Alone.Name)]
+[Trait("Tier", "long")]
 public sealed class SplitApplicationSpec(SplitApplication application) : IClassFixture<SplitApplication>
 {
     [Fact(DisplayName = "The side with most voters should survive despite having fewer members, and the other should shut down")]

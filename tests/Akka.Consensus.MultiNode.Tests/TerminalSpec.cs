@@ -10,6 +10,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 /// <summary>
 /// Names from applications, other processes or the command line must not inject terminal control sequences or forge output lines.
 /// </summary>
+[Trait("Tier", "gate")]
 public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     // A line break, a colour, a bell, a bidi override, a bidi isolate, a one-character CSI, a right-to-left mark and a line separator.
@@ -18,7 +19,6 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
     private readonly RealCluster _cluster = shared.Cluster;
 
     [Fact(DisplayName = "No command should print a hostile name unescaped, in text, JSON or errors")]
-    [Trait("Campaign", "yes")]
     public async Task No_command_should_show_a_hostile_name_as_it_is()
     {
         await using var connection = ClusterConnection.Open(_cluster.Access);

@@ -3,6 +3,8 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Akka.Configuration;
+using Akka.Consensus.Cli;
 using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
@@ -122,6 +124,17 @@ public sealed class TlsCluster : IAsyncLifetime, IDisposable
         var contact = AddressOf(Nodes.ToList().IndexOf(node) + 1);
         await UntilAsync(async () => (health = await RunAsync(node, "health", "--contact", contact)).ExitCode == 0,
             () => $"{health}\n{string.Join('\n', _nodes[node].Lines)}");
+    }
+
+    /// <inheritdoc cref="Voting.EachVoterVotesAsync"/>
+    public async Task EachVoterVotesAsync()
+    {
+        var tls = ConfigurationFactory.ParseString($$"""
+            akka.consensus.tls { certificate = "{{FileOf("node-1")}}", key = "{{KeyOf("node-1")}}", authority = "{{AuthorityFile}}" }
+            """);
+        var contacts = Nodes.Select((_, i) => Actor.Address.Parse(AddressOf(i + 1)));
+        await using var client = ClusterConnection.Open(new Access([.. contacts], tls));
+        await Voting.EachVoterVotesAsync(client.System);
     }
 
     /// <summary>Waits until a lock is granted.</summary>

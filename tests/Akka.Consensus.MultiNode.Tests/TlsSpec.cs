@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>Three nodes with TLS: which peers are accepted, which are refused, and that refused peers do no harm.</summary>
+[Trait("Tier", "gate")]
 public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
 {
     [Fact(DisplayName = "A trusted certificate should be accepted, as PEM from options or as PKCS#12 from the environment")]
@@ -38,7 +39,6 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
     [InlineData("expired", "expired on")]
     [InlineData("for servers", "does not hold")]
     [InlineData("none", "it has no certificate")]
-    [Trait("Campaign", "yes")]
     public async Task Any_other_certificate_should_be_refused(string kind, string reason)
     {
         using var another = new TestAuthority("another authority");
@@ -76,7 +76,6 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
     }
 
     [Fact(DisplayName = "A command without TLS should report that the contact needs it, and plaintext should not disturb a node")]
-    [Trait("Campaign", "yes")]
     public async Task A_command_without_TLS_should_be_told()
     {
         var told = await Tool.RunAsync(["leader", "--contact", cluster.AddressOf(1)]);
@@ -91,7 +90,6 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
     }
 
     [Fact(DisplayName = "A node that restarts with a foreign certificate should be refused and logged, while the others continue")]
-    [Trait("Campaign", "yes")]
     public async Task A_node_with_a_foreign_certificate_should_stay_out()
     {
         using var another = new TestAuthority("a third authority");
@@ -107,12 +105,11 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         Assert.True(cluster.IsRunning(1) && cluster.IsRunning(2));
         await cluster.KillAsync("node-3");
         cluster.Start("node-3", "node-3");
-        await cluster.UntilVotesAsync("node-3"); // two nodes grant a lock, but the next test needs all three
-        await cluster.ReadyAsync();
+        await cluster.EachVoterVotesAsync();
     }
 
     [Fact(DisplayName = "Certificates and then the authority should be renewable node by node, while locks stay held and are granted")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "long")]
     public async Task Certificates_should_be_renewed_node_by_node()
     {
         using var successor = new TestAuthority("successor");
@@ -137,6 +134,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
 
         await holder.StandardInput.WriteLineAsync();
         Assert.Equal(3, (await Tool.EndAsync(holder)).ExitCode);
+        await cluster.EachVoterVotesAsync();
     }
 
     [Fact(DisplayName = "A peer that closes the connection during a handshake should not stop any node")]

@@ -12,11 +12,14 @@ public sealed record Ended(int ExitCode, string Output, string Error)
 /// <summary>The command-line tool, run as a user runs it: the built executable, in its own process.</summary>
 public static class Tool
 {
-    /// <summary>A time to live short enough to wait for. A holder that stalls for three seconds still keeps its command.</summary>
-    public const string ShortTtl = "10s";
+    /// <summary>A time to live short enough to wait for. A holder that stalls for ten seconds still keeps its command.</summary>
+    public const string ShortTtl = "15s";
 
     /// <summary>For the environment of a command that must get its answer, however busy the machine is.</summary>
     public const string LongTimeout = $"{Cli.ClusterQuery.TimeoutVariable}=2m";
+
+    /// <summary>How long to wait for a process that has minutes of work.</summary>
+    public static readonly TimeSpan LongWork = TimeSpan.FromMinutes(8);
 
     public static string Executable { get; } = Find();
 
@@ -43,13 +46,16 @@ public static class Tool
     public static async Task<Ended> RunAsync(IEnumerable<string> arguments, string? folder = null, string? contacts = null,
         string timeout = "") => await EndAsync(Start(arguments, folder, contacts, timeout));
 
-    /// <summary>Waits for a process to end.</summary>
-    public static async Task<Ended> EndAsync(Process process)
+    /// <summary>Runs a command that starts its own cluster, and may take minutes.</summary>
+    public static Task<Ended> RunLongAsync(IEnumerable<string> arguments) => EndAsync(Start(arguments), LongWork);
+
+    /// <summary>Waits for a process to end, by default for <see cref="Patience"/>.</summary>
+    public static async Task<Ended> EndAsync(Process process, TimeSpan? limit = null)
     {
         using var ended = process;
         var output = process.StandardOutput.ReadToEndAsync();
         var error = process.StandardError.ReadToEndAsync();
-        using var patience = new CancellationTokenSource(Patience);
+        using var patience = new CancellationTokenSource(limit ?? Patience);
         try
         {
             await process.WaitForExitAsync(patience.Token);
@@ -68,7 +74,7 @@ public static class Tool
         {
             try
             {
-                return await reading.WaitAsync(Patience / 5, CancellationToken.None);
+                return await reading.WaitAsync(Patience, CancellationToken.None);
             }
             catch (TimeoutException late)
             {

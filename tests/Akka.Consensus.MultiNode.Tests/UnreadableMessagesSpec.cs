@@ -11,6 +11,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>How a node logs messages that it cannot deserialize.</summary>
+[Trait("Tier", "gate")]
 public sealed class UnreadableMessagesSpec(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     private const string Said = "Deserialization failed for message";

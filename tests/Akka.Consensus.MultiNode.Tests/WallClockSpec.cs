@@ -14,7 +14,7 @@ public sealed class SteadyCluster : IAsyncLifetime
     public WallClock Clock { get; } = new();
 
     public async Task InitializeAsync() =>
-        Cluster = await RealCluster.StartNodesAsync((_, _) => "akka.consensus.election-timeout = 10s", Clock.Environment);
+        Cluster = await RealCluster.StartNodesAsync((_, _) => "akka.consensus.election-timeout = 20s", Clock.Environment);
 
     public async Task DisposeAsync()
     {
@@ -32,13 +32,13 @@ public sealed class Steady : ICollectionFixture<SteadyCluster>
 
 /// <summary>Wall clock jumps, as from an operator or NTP, on nodes and holders.</summary>
 [Collection(Steady.Name)]
+[Trait("Tier", "long")]
 public sealed class WallClockSpec(SteadyCluster steady)
 {
     private const string Ttl = "8s";
     private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(8);
 
     [Fact(DisplayName = "Moving the wall clock forward and back by an hour should not affect holders, waiters or the leader")]
-    [Trait("Campaign", "yes")]
     public async Task A_wall_clock_that_is_set_should_change_nothing()
     {
         var (cluster, clock) = (steady.Cluster, steady.Clock);

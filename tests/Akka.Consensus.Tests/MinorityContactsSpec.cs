@@ -61,7 +61,7 @@ public abstract class MinorityContactsSpec(int[] firstContacts)
 
     public sealed class FromTheFirstNode() : MinorityContactsSpec([0]);
 
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public sealed class FromTheOtherNodes() : MinorityContactsSpec([1, 2, 3, 4]);
 
     /// <summary>

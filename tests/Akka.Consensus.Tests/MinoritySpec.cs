@@ -7,7 +7,7 @@ namespace Akka.Consensus.Tests;
 /// <summary>Outside clients that reach all voters, while one voter is cut off from the other voters.</summary>
 public sealed class MinoritySpec : IAsyncLifetime
 {
-    private readonly TestCluster _cluster = TestCluster.ThatCanBeCut();
+    private readonly TestCluster _cluster = TestCluster.ThatCanBeCut(TestCluster.QuickFailover);
 
     public Task InitializeAsync() => _cluster.InitializeAsync();
 

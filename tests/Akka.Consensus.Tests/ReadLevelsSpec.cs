@@ -20,8 +20,8 @@ public sealed class ReadLevelsSpec : IAsyncLifetime
 {
     private const string Name = "counter";
 
-    private readonly TestCluster _cluster =
-        TestCluster.ThatCanBeCut($"state-machines.{Name} = \"{typeof(Counter).FullName}, Akka.Consensus.Tests\"");
+    private readonly TestCluster _cluster = TestCluster.ThatCanBeCut(
+        $"{TestCluster.QuickFailover}, state-machines.{Name} = \"{typeof(Counter).FullName}, Akka.Consensus.Tests\"");
 
     private long _time;
 

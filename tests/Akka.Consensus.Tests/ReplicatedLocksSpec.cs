@@ -54,7 +54,7 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
     }
 
     [Fact(DisplayName = "However short the wait, a held lock should be reported as held, and never as an unavailable cluster")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task However_short_a_wait_is_a_held_lock_should_be_held()
     {
         await using var held = await cluster.Client().Get("short").AcquireAsync(Patience);

@@ -11,7 +11,7 @@ public sealed class SilentConnectionsSpec
     [Theory(DisplayName = "A silent connection should be replaced with a new one, by both Akka's transport and ours")]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task A_connection_that_has_fallen_silent_should_be_given_up(bool hasThreadsOfItsOwn)
     {
         var threads = hasThreadsOfItsOwn ? Consensus.ThreadsConfig() : Config.Empty;

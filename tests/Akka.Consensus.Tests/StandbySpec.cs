@@ -40,6 +40,7 @@ public sealed class StandbySpec(OwnersCluster owners) : IClassFixture<OwnersClus
     }
 
     [Fact(DisplayName = "A waiter that was granted the lock during an outage and lost it unknowingly should keep waiting and get it")]
+    [Trait("Tier", "gate")]
     public async Task Who_was_granted_the_lock_during_an_outage_should_go_on_waiting()
     {
         var holder = _cluster.Client("session-ttl = 60s");

@@ -19,7 +19,7 @@ namespace Akka.Consensus.Tests;
 /// </summary>
 public sealed class UntrustedModeSpec : IDisposable
 {
-    private const string Acceptor = "/system/consensus/default/acceptor";
+    private const string Acceptor = "/system/consensus/default-roles/acceptor";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly List<ActorSystem> _systems = [];
@@ -40,7 +40,7 @@ public sealed class UntrustedModeSpec : IDisposable
         if (isUntrusted)
             Assert.Empty(said);
         else
-            await UntilAsync(() => said.Any(e => e.Contains("/acceptor was stopped, and is started again", StringComparison.Ordinal)));
+            await UntilAsync(() => said.Any(e => e.Contains($"{Acceptor} was stopped, and is started again", StringComparison.Ordinal)));
         await using var held = await ReplicatedLocks.Get(voter).Get("still").AcquireAsync(Patience);
         Assert.False(Consensus.Get(voter).Failed.IsCompleted);
     }
@@ -117,7 +117,7 @@ public sealed class UntrustedModeSpec : IDisposable
     }
 
     [Fact(DisplayName = "Downing the former address of a voter should not move the voter back there")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task Downing_a_former_address_should_not_move_the_voter()
     {
         var voter = await VoterAsync(isUntrusted: true);

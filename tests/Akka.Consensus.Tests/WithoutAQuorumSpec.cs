@@ -6,7 +6,7 @@ namespace Akka.Consensus.Tests;
 /// <summary>Only one of three voters is left.</summary>
 public sealed class WithoutAQuorumSpec : IAsyncLifetime
 {
-    private readonly TestCluster _cluster = new();
+    private readonly TestCluster _cluster = TestCluster.With(TestCluster.QuickFailover);
 
     public Task InitializeAsync() => _cluster.InitializeAsync();
 
@@ -18,9 +18,9 @@ public sealed class WithoutAQuorumSpec : IAsyncLifetime
         // Sessions expire through the log, so none ends without a quorum.
         var locks = _cluster.Client($"contact-points = [\"{_cluster.ContactOf(0)}\"], session-ttl = 1h");
         var held = await locks.Get("left").AcquireAsync(Patience);
-        await _cluster.UntilAppliedAsync(0, locks.Seen);
+        await _cluster.UntilAppliedAsync(locks.Seen);
 
-        await Task.WhenAll(_cluster.Node(1).Terminate(), _cluster.Node(2).Terminate());
+        await Task.WhenAll(_cluster.StopAsync(1), _cluster.StopAsync(2));
         var seen = Assert.Single(await locks.ListAsync("left", Consistency.Eventual, Patience));
         var refusal = await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.ListAsync("left",
             timeout: TimeSpan.FromSeconds(2)));

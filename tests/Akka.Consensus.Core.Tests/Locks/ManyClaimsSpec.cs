@@ -31,7 +31,7 @@ public sealed class ManyClaimsSpec
     }
 
     [Fact(DisplayName = "Upgraders should queue in arrival order, ahead of other waiters up to the upgrade limit")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public void Those_who_have_a_part_should_stand_in_the_order_in_which_they_came()
     {
         const int readers = 4000;

@@ -23,7 +23,7 @@ public sealed class PackedLocksSpec
     public void A_table_that_packs_should_answer_and_save_what_one_does_that_never_packs()
     {
         var packed = 0;
-        Gen.Select(Gen.Int[0, 3], Steps.List[1, 80]).Sample((recent, steps) =>
+        Gen.Select(Gen.Int[0, 3], Steps.List[1, 80]).SampleSeeded((recent, steps) =>
         {
             var (packing, plain) = (TableWith(recent), TableWith(int.MaxValue));
             foreach (var step in steps)
@@ -66,7 +66,7 @@ public sealed class PackedLocksSpec
 
     [Fact]
     public void Packed_locks_should_never_take_more_memory_than_is_counted_for_them() =>
-        Gen.Select(Gen.Int[4, ResourceName.MaxBytes], Gen.Select(Gen.Bool, Gen.Int[0, 999]).List[2000]).Sample((length, changes) =>
+        Gen.Select(Gen.Int[4, ResourceName.MaxBytes], Gen.Select(Gen.Bool, Gen.Int[0, 999]).List[2000]).SampleSeeded((length, changes) =>
         {
             var locks = TableWith(recent: 0);
             var names = Enumerable.Range(1000, 1000).Select(number => $"{number}".PadRight(length, 'x')).ToList();

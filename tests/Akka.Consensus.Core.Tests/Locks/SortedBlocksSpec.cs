@@ -9,7 +9,7 @@ public sealed class SortedBlocksSpec
 {
     [Fact]
     public void Any_additions_and_removals_should_give_what_a_sorted_dictionary_gives() =>
-        Gen.Select(Gen.Int[2, 9], Gen.Select(Gen.Bool, Gen.Int[0, 60]).List[0, 300]).Sample((blockSize, changes) =>
+        Gen.Select(Gen.Int[2, 9], Gen.Select(Gen.Bool, Gen.Int[0, 60]).List[0, 300]).SampleSeeded((blockSize, changes) =>
         {
             var blocks = new SortedBlocks<int, string>((item, key) => int.Parse(item, CultureInfo.InvariantCulture) - key, blockSize);
             var expected = new SortedDictionary<int, string>();

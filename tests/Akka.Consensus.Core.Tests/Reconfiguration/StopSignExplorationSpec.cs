@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.Tests.Reconfiguration;
 public sealed class StopSignExplorationSpec
 {
     [Fact]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public void One_log_should_be_chosen_in_every_state() => Assert.Null(Explorer.Run(new StopSignSpec()).Counterexample);
 
     [Fact]

@@ -9,6 +9,7 @@ public sealed class FreshSeedsSpec
     [InlineData("run")]
     [InlineData("registers")]
     [InlineData("transactions --protocol TwoPhase")]
+    [Trait("Tier", "long")]
     public void A_campaign_of_fresh_seeds_should_print_the_command_that_runs_the_same_seeds_again(string campaign)
     {
         var fresh = Run($"{campaign} --fresh --seeds 2 --parallel 1");
@@ -20,6 +21,7 @@ public sealed class FreshSeedsSpec
     }
 
     [Fact]
+    [Trait("Tier", "long")]
     public void Fresh_seeds_should_be_others_each_time()
     {
         Assert.NotEqual(Run("run --fresh --seeds 1")[1], Run("run --fresh --seeds 1")[1]);

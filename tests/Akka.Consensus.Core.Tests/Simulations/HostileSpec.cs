@@ -18,6 +18,7 @@ public sealed class HostileSpec() : SubjectSpec(new HostileSubject(), seeds: 25)
     public void A_command_for_an_unknown_state_machine_should_be_no_violation() => Assert.Null(new HostileSubject().Run(39).Failure);
 
     [Fact(DisplayName = "The messages of malicious clients should appear in the trace")]
+    [Trait("Tier", "gate")]
     public void What_strangers_say_should_be_written_down()
     {
         var trace = new StringWriter(CultureInfo.InvariantCulture);

@@ -15,7 +15,7 @@ public sealed class MutantsSpec
     [InlineData("release without its token", "L7")]
     [InlineData("trimmed too early", "S2")]
     [InlineData("more permits than there are", "L1")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public void A_mutant_should_survive_when_its_oracle_is_deleted(string name, string oracle)
     {
         var mutant = LogMutants.All.Single(m => m.Name == name);

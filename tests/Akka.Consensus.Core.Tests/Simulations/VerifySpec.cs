@@ -7,6 +7,7 @@ public sealed class VerifySpec
 {
     /// <summary>String hashes are randomized per process, so a dependency on them shows only when two processes are compared.</summary>
     [Fact]
+    [Trait("Tier", "gate")]
     public void Each_seed_should_give_the_same_trace_in_two_processes()
     {
         var output = new StringWriter();

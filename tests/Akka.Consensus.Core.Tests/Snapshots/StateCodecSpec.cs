@@ -9,7 +9,7 @@ public sealed class StateCodecSpec
     [Fact(DisplayName = "Numbers and strings should round-trip")]
     public void What_was_written_should_come_back()
     {
-        Gen.Select(Gen.Long.Array[0, 20], Gen.String.Where(IsText).Array[0, 10]).Sample((numbers, texts) =>
+        Gen.Select(Gen.Long.Array[0, 20], Gen.String.Where(IsText).Array[0, 10]).SampleSeeded((numbers, texts) =>
         {
             var writer = new StateWriter();
             foreach (var number in numbers)
@@ -23,7 +23,7 @@ public sealed class StateCodecSpec
     }
 
     [Fact(DisplayName = "Parts of any length should round-trip, also in a large state")]
-    public void Long_parts_should_come_back() => Gen.OneOf(Gen.Int[0, 300], Gen.Int[60_000, 140_000]).Array[0, 12].Sample(lengths =>
+    public void Long_parts_should_come_back() => Gen.OneOf(Gen.Int[0, 300], Gen.Int[60_000, 140_000]).Array[0, 12].SampleSeeded(lengths =>
     {
         var writer = new StateWriter();
         var parts = lengths.Select((length, i) => new string((char)('a' + i), length)).ToList();

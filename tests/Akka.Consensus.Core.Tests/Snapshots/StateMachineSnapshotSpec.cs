@@ -62,7 +62,7 @@ public sealed class StateMachineSnapshotSpec
             BytesOfClient = 5_000,
             Bytes = 9_000,
         };
-        Gen.Select(AnyCommand.Array[0, 60], AnyCommand.Array[0, 40]).Sample((before, after) =>
+        Gen.Select(AnyCommand.Array[0, 60], AnyCommand.Array[0, 40]).SampleSeeded((before, after) =>
         {
             var original = new SessionTable(new LockTable(limits));
             Apply(original, [.. Opened, .. before], 1);

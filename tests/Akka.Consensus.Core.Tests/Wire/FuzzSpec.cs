@@ -17,6 +17,7 @@ public sealed class FuzzSpec
     }
 
     [Fact(DisplayName = "Every message with an extreme or missing field should be parsed or refused")]
+    [Trait("Tier", "gate")]
     public void Each_extreme_message_should_be_read_or_refused() => Assert.All(
         from target in FuzzTarget.All()
         from input in target.Inputs

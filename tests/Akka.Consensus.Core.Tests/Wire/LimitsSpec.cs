@@ -37,6 +37,7 @@ public sealed class LimitsSpec
     }
 
     [Fact(DisplayName = "Each field should refuse some extreme value, unless all its values are valid")]
+    [Trait("Tier", "gate")]
     public void Each_field_should_have_a_value_that_is_refused()
     {
         // Any value is valid for random numbers, fingerprints, booleans and the ids of application serializers.

@@ -17,6 +17,7 @@ namespace Akka.Consensus.Core.Tests.Wire;
 public sealed class PoisonSpec
 {
     [Fact(DisplayName = "Client messages with extreme values should not make any role throw, and the group should stay healthy")]
+    [Trait("Tier", "gate")]
     public void No_message_of_a_client_should_end_a_voter()
     {
         var group = new WireGroup();
@@ -37,6 +38,7 @@ public sealed class PoisonSpec
     }
 
     [Fact(DisplayName = "Operator requests with extreme values should not make any role throw, and the group should still grant locks")]
+    [Trait("Tier", "gate")]
     public void No_request_of_an_operator_should_end_a_voter()
     {
         var (read, answers) = (0, new HashSet<Type>());
@@ -75,7 +77,7 @@ public sealed class PoisonSpec
     }
 
     [Fact(DisplayName = "A voter message with extreme values should be applied or fail an invariant, and throw nothing else")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public void A_message_of_a_voter_should_be_applied_or_stop_a_role_by_an_invariant()
     {
         var applied = 0;

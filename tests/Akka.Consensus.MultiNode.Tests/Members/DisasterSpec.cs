@@ -9,7 +9,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>Disaster recovery: a backup is restored elsewhere, or one survivor starts a new group.</summary>
-[Trait("Campaign", "yes")]
+[Trait("Tier", "long")]
 public sealed class DisasterSpec
 {
     private const string Maps = "akka.consensus.maps.news.strategy = paxos";
@@ -85,6 +85,7 @@ public sealed class DisasterSpec
         Assert.Equal(ExitCodes.Failure, await cluster.Restart("node-2").EndAsync());
         await cluster.UntilLoggedAsync("node-1", "node-2 is refused");
         await cluster.UntilLoggedAsync("node-2", "node-2 is refused");
+        await cluster.EachVoterVotesAsync("node-2", "node-3");
     }
 
     private static Task<Ended> RecoverAsync(RealCluster cluster, string typed) => Tool.EndAsync(

@@ -5,10 +5,10 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>Membership changes on real processes.</summary>
+[Trait("Tier", "long")]
 public sealed class MembersSpec
 {
     [Fact]
-    [Trait("Campaign", "yes")]
     public async Task A_lost_disk_should_be_healed_as_the_log_advises_while_the_group_serves()
     {
         await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.LongTimeouts, spares: 1);
@@ -29,10 +29,10 @@ public sealed class MembersSpec
         Assert.Equal("red", await cluster.DoAsync($"decide colour blue --contact {cluster.ContactOf("node-4")}"));
         await cluster.DoAsync("members replace node-2 --with node-4");
         Assert.Equal(1, (await cluster.Members.ListAsync()).Configuration);
+        await cluster.EachVoterVotesAsync(lost: "node-2");
     }
 
     [Fact]
-    [Trait("Campaign", "yes")]
     public async Task Five_voters_should_shrink_to_three_and_grow_again_until_no_founder_is_left()
     {
         await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.LongTimeouts, nodes: 5, spares: 2);
@@ -55,10 +55,10 @@ public sealed class MembersSpec
         await cluster.RestartElsewhereAsync("node-7");
         Assert.Equal("red", await cluster.DoAsync("decide colour blue"));
         await UntilAsync(async () => (await cluster.Locks.GetStatusAsync(Patience)).Members.All(m => m.IsMember));
+        await cluster.EachVoterVotesAsync(lost: [.. cluster.Nodes.Take(5)]);
     }
 
     [Fact]
-    [Trait("Campaign", "yes")]
     public async Task A_learner_should_answer_reads_and_take_the_place_of_a_silent_voter()
     {
         await using var cluster = await RealCluster.StartNodesAsync(
@@ -70,16 +70,18 @@ public sealed class MembersSpec
         await using var changes = cluster.Members.WatchAsync(patience.Token).GetAsyncEnumerator();
         await changes.MoveNextAsync();
         Assert.Equal(MemberRole.Learner, changes.Current.Members[3].Role);
+        var health = await cluster.DoAsync($"health --contact {cluster.ContactOf("node-4")}");
+        Assert.StartsWith("node-4 learns", health, StringComparison.Ordinal);
 
         await cluster.KillAsync("node-3");
         while (changes.Current.Removed.Count == 0)
             await changes.MoveNextAsync();
 
         Assert.Equal(["node-1", "node-2", "node-4"], changes.Current.Members.Where(m => m.Role == MemberRole.Voter).Select(m => m.Id));
+        await cluster.EachVoterVotesAsync(lost: "node-3");
     }
 
     [Fact]
-    [Trait("Campaign", "yes")]
     public async Task Without_a_group_key_a_voter_should_be_replaced_at_its_own_address()
     {
         await using var cluster = await RealCluster.StartNodesAsync(
@@ -91,10 +93,10 @@ public sealed class MembersSpec
         await cluster.KillAsync("node-1");
 
         await cluster.GrantAsync("needs the new voter");
+        await cluster.EachVoterVotesAsync(lost: "node-2");
     }
 
     [Fact]
-    [Trait("Campaign", "yes")]
     public async Task Up_should_grow_the_group_of_its_folder()
     {
         await using var cluster = await RealCluster.StartAsync(nodes: 1, spares: 2);
@@ -108,7 +110,6 @@ public sealed class MembersSpec
     }
 
     [Fact]
-    [Trait("Campaign", "yes")]
     public async Task A_wrong_request_should_be_refused_in_one_line_and_change_nothing()
     {
         await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.LongTimeouts, spares: 1);
@@ -132,10 +133,10 @@ public sealed class MembersSpec
         await cluster.KillAsync("node-2");
         Operating.AssertRefused(await Tool.RunAsync(["members", "remove", "node-3"], contacts: cluster.Contacts), "quorum",
             ExitCodes.Unavailable);
+        await cluster.EachVoterVotesAsync(lost: "node-4");
     }
 
     [Fact]
-    [Trait("Campaign", "yes")]
     public async Task Without_the_operator_secret_a_client_should_only_see_the_members()
     {
         await using var cluster = await RealCluster.StartNodesAsync((_, _) => "akka.consensus.operator-secret = sesame", nodes: 1);

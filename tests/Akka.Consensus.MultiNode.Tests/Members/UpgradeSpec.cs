@@ -1,35 +1,86 @@
+using Akka.Configuration;
 using Akka.Consensus.Cli;
+using Akka.Consensus.Cli.Wire;
 using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>A rolling upgrade from the commit in <c>previous-version.txt</c>, which this test builds.</summary>
-[Trait("Campaign", "yes")]
-[Trait("History", "needed")]
+/// <summary>Rolling upgrades from earlier commits, which these tests build. They need a clone with its history.</summary>
 [Collection(Alone.Name)]
-public sealed class UpgradeSpec : IDisposable
+[Trait("Tier", "long")]
+public sealed class UpgradeSpec
 {
     // Small intervals, so that snapshots and checkpoints are written and exchanged between the versions.
     private const string Settings = "akka.consensus { election-timeout = 2s, snapshot-interval = 20, log-tail = 5, trim-interval = 10 }";
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-previous-");
+    private const string Release = "94e72c09";
+    private const string LastOfVersion1 = "49ee2c719919b4a46dc4dd5e74481329cb83dc60";
 
     [Fact]
-    public async Task A_group_should_be_upgraded_node_by_node_without_losing_a_lock()
+    public async Task A_group_should_go_from_the_last_release_to_this_version_and_back_without_losing_a_lock()
     {
-        var previous = await BuildPreviousAsync();
+        var release = await BuildAsync(Release);
+        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Settings, program: release);
+        var load = await LockLoad.StartAsync(cluster);
+        await cluster.DoAsync("decide colour red");
+
+        // Each version leads the other in turn, and each version's tool asks the nodes of both.
+        foreach (var program in new[] { Tool.Executable, release })
+        {
+            foreach (var node in cluster.Nodes)
+            {
+                await RestartAsync(cluster, load, node, program);
+                Assert.True(File.Exists(Path.Combine(cluster.FolderOf(node), "journal.dat")));
+                var health = await Tool.EndAsync(Tool.Start("env", [Tool.LongTimeout, release, "health"], contacts: cluster.Contacts));
+                Assert.True(health.ExitCode == 0, $"{health}");
+                await cluster.DoAsync($"leader transfer {node}");
+                await cluster.EachVoterVotesAsync();
+            }
+        }
+
+        await load.JudgeAsync(cluster);
+        Assert.Equal("red", await cluster.DoAsync("decide colour blue"));
+    }
+
+    [Fact]
+    public async Task Transactions_should_commit_between_nodes_of_the_last_release_and_of_this_version()
+    {
+        await using var cluster = await RealCluster.StartNodesAsync(command: BankNodeCommand.Name, program: await BuildAsync(Release));
+        await cluster.StopAsync("node-1");
+        cluster.Program = Tool.Executable;
+        await cluster.HealAsync();
+        using var member = await cluster.JoinAsync(Config.Empty);
+        var banks = new BankClient(member);
+        List<LocalNode> nodes = [.. cluster.Nodes.Select(id => new LocalNode(id, cluster.PortOf(id), cluster.FolderOf(id)))];
+        foreach (var node in nodes)
+            await banks.WaitForAsync(node, default).WaitAsync(Patience);
+
+        foreach (var (i, coordinator) in nodes.Index())
+        {
+            var account = $"account-{i + 1}";
+            var parts = nodes.Take(2).Select(node => new TransferPart { Bank = BankClient.BankOf(node), Account = account, Amount = 1 });
+            var order = new TransferOrder { Id = $"{i}", Milliseconds = (long)Patience.TotalMilliseconds, Parts = { parts } };
+
+            Assert.Equal(TransferOutcomes.Committed, (await banks.OrderAsync(coordinator, order, default)).Outcome);
+        }
+    }
+
+    [Fact]
+    public async Task A_group_of_version_1_should_be_upgraded_node_by_node_and_raise_its_level()
+    {
+        var previous = await BuildAsync(LastOfVersion1);
         await using var cluster = await RealCluster.StartNodesAsync((_, _) => Settings, program: previous);
         var load = await LockLoad.StartAsync(cluster);
         await cluster.DoAsync("decide colour red");
 
         // Until the last node is upgraded, any node can be rolled back.
-        await RestartAsync("node-1", Tool.Executable);
-        await RestartAsync("node-1", previous);
-        await RestartAsync("node-1", Tool.Executable);
-        await RestartAsync("node-2", Tool.Executable);
-        await RestartAsync("node-3", previous);
+        await RestartAsync(cluster, load, "node-1", Tool.Executable);
+        await RestartAsync(cluster, load, "node-1", previous);
+        await RestartAsync(cluster, load, "node-1", Tool.Executable);
+        await RestartAsync(cluster, load, "node-2", Tool.Executable);
+        await RestartAsync(cluster, load, "node-3", previous);
         Assert.Contains("Level: 1", await cluster.DoAsync("cluster show"), StringComparison.Ordinal);
-        await RestartAsync("node-3", Tool.Executable);
+        await RestartAsync(cluster, load, "node-3", Tool.Executable);
         await cluster.UntilLevelIsRaisedAsync();
         var token = await cluster.GrantAsync("after");
         await cluster.UntilToldAsync("node-3", "after", events => events.Any(e => e.Token.Value == token));
@@ -46,27 +97,30 @@ public sealed class UpgradeSpec : IDisposable
 
         await load.JudgeAsync(cluster);
         Assert.Equal("red", await cluster.DoAsync("decide colour blue"));
-
-        async Task RestartAsync(string node, string program)
-        {
-            await cluster.StopAsync(node);
-            await load.GoesOnAsync();
-            cluster.Program = program;
-            await cluster.HealAsync();
-            await load.GoesOnAsync();
-        }
     }
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    private static async Task RestartAsync(RealCluster cluster, LockLoad load, string node, string program)
+    {
+        await cluster.StopAsync(node);
+        await load.GoesOnAsync();
+        cluster.Program = program;
+        cluster.Restart(node);
+        await cluster.UntilWholeAsync();
+        await load.GoesOnAsync();
+    }
 
-    private async Task<string> BuildPreviousAsync()
+    /// <summary>Builds the tool of a commit, unless an earlier run has done so.</summary>
+    private static async Task<string> BuildAsync(string commit)
     {
         const string Script = """
-            git -C "$0" archive "$(cat "$0/tests/Akka.Consensus.MultiNode.Tests/previous-version.txt")" | tar -x &&
-            dotnet build src/Akka.Consensus.Cli -c Release -p:RunAnalyzers=false -p:NuGetAudit=false --disable-build-servers
+            [ -e "$2/akka-consensus" ] && exit
+            work=$(mktemp -d) && trap 'rm -rf "$work"' EXIT && cd "$work" && git -C "$0" archive "$1" | tar -x &&
+            dotnet build src/Akka.Consensus.Cli -c Release -p:RunAnalyzers=false -p:NuGetAudit=false --disable-build-servers &&
+            mkdir -p "$(dirname "$2")" && mv src/Akka.Consensus.Cli/bin/Release/net10.0 "$2"
             """;
-        var built = await Tool.EndAsync(Tool.Start("sh", ["-c", Script, Repository.Root], _folder.FullName));
+        var folder = Path.Combine(Repository.Root, "artifacts", commit);
+        var built = await Tool.EndAsync(Tool.Start("sh", ["-c", Script, Repository.Root, commit, folder]), Tool.LongWork);
         Assert.True(built.ExitCode == 0, $"this test needs a clone with its history: {built}");
-        return Path.Combine(_folder.FullName, "src", "Akka.Consensus.Cli", "bin", "Release", "net10.0", "akka-consensus");
+        return Path.Combine(folder, "akka-consensus");
     }
 }

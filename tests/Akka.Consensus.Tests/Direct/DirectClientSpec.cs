@@ -60,7 +60,7 @@ public sealed class DirectClientSpec : IAsyncLifetime
     }
 
     [Fact(DisplayName = "It should replace a connection that has fallen silent")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task It_should_replace_a_silent_connection()
     {
         StartVoter();

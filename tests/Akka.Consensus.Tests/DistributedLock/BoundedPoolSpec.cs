@@ -10,6 +10,7 @@ public sealed class BoundedPool;
 
 /// <summary>The blocking methods, when they block every thread of the thread pool.</summary>
 [Collection(nameof(BoundedPoolSpec))]
+[Trait("Tier", "gate")]
 public sealed class BoundedPoolSpec(TestCluster cluster) : IClassFixture<TestCluster>
 {
     private const int Threads = 10;

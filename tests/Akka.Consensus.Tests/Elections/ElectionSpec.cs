@@ -92,6 +92,7 @@ public sealed class ElectionSpec(OwnersCluster owners)
     }
 
     [Fact(DisplayName = "A partitioned leader should lose leadership by its own clock before another is elected; observers see the loss")]
+    [Trait("Tier", "gate")]
     public async Task A_leader_that_is_cut_off_should_know_first()
     {
         var process = owners.Cluster.Outsider("akka.consensus.client.session-ttl = 10s");

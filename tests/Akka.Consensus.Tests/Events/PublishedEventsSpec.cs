@@ -13,7 +13,7 @@ public sealed class PublishedEventsSpec
     public async Task What_happens_to_a_lock_should_be_published()
     {
         // The long timeout makes a leader change on a busy machine unlikely. A leader change can duplicate or drop an event.
-        await using var cluster = TestCluster.With("publish-events = on, election-timeout = 5s");
+        await using var cluster = TestCluster.With("publish-events = on");
         await cluster.InitializeAsync();
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         var member = cluster.Member();

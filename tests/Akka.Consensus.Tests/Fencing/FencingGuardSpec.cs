@@ -13,7 +13,7 @@ public sealed class FencingGuardSpec
     [Fact(DisplayName = "A guard should accept exactly the tokens that are at least as new as all earlier ones")]
     public void A_guard_should_accept_what_is_as_new_as_all_before()
     {
-        Gen.Long[1, 10].Array[0, 30].Sample(tokens =>
+        Gen.Long[1, 10].Array[0, 30].SampleSeeded(tokens =>
         {
             var guard = new FencingGuard();
             var newest = 0L;

@@ -1,3 +1,5 @@
+using Akka.Actor;
+using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Fencing;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Tests.DistributedLock;
@@ -14,18 +16,21 @@ public sealed class FencingLockSpec(TestCluster cluster)
     {
         using var database = new SqlDatabase();
         var guard = new FencingGuard();
-        var process = cluster.Outsider("akka.consensus.client.session-ttl = 1s");
+        var process = cluster.Outsider("akka.consensus.client.session-ttl = 3s");
         var expired = await ReplicatedLocks.Get(process).Get("fenced").AcquireAsync(Patience);
         guard.Accept(expired.Token);
         await database.WriteAsync("fenced", expired.Token);
 
-        // terminates without releasing: the lock is free once the session's TTL has expired
-        await process.Terminate();
-        await using var next = await cluster.Client().Get("fenced").AcquireAsync(Patience);
+        // A process that terminates in order would close its session.
+        ((ExtendedActorSystem)process).Abort();
+        var locks = cluster.Client();
+        await using var next = await locks.Get("fenced").AcquireAsync(Patience);
         guard.Accept(next.Token);
         await database.WriteAsync("fenced", next.Token);
 
-        Assert.Equal(LockState.Lost, expired.State);
+        var events = (await locks.ListEventsAsync(name: "fenced")).Events;
+        Assert.Contains(events, e => e.Kind == LockEventKind.Lost && e.Token == expired.Token);
+        await UntilAsync(() => expired.State == LockState.Lost);
         Assert.False(guard.TryAccept(expired.Token));
         var refusal = await Assert.ThrowsAsync<StaleTokenException>(() => database.WriteAsync("fenced", expired.Token));
         Assert.Equal(next.Token, refusal.Newest);

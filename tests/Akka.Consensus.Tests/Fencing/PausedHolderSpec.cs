@@ -13,7 +13,7 @@ namespace Akka.Consensus.Tests.Fencing;
 /// Lock holders increment a counter: they read it, check their handle, and write. Occasionally a holder pauses right after the check, until
 /// its lock is lost and other holders have written. Runs in virtual time, with message loss and slow disks; each seed is deterministic.
 /// </summary>
-[Trait("Campaign", "yes")]
+[Trait("Tier", "gate")]
 public sealed class PausedHolderSpec
 {
     private const ulong Seeds = 12;

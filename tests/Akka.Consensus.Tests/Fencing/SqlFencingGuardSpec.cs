@@ -22,7 +22,7 @@ public sealed class SqlFencingGuardSpec : IDisposable
     {
         using var connection = _database.Open();
         var run = 0;
-        await Gen.Select(Gen.Long[1, 10], Gen.Bool).Array[0, 10].SampleAsync(async steps =>
+        await Gen.Select(Gen.Long[1, 10], Gen.Bool).Array[0, 10].SampleSeededAsync(async steps =>
         {
             var resource = $"resource {run++}";
             var newest = 0L;
@@ -38,7 +38,7 @@ public sealed class SqlFencingGuardSpec : IDisposable
 
             await using var last = connection.BeginTransaction();
             Assert.Equal(newest, (await Guard.FindNewestAsync(last, resource))?.Value ?? 0);
-        }, iter: 50, threads: 1);
+        }, iter: 50);
     }
 
     [Fact(DisplayName = "A refusal should report the stale token and the newest one")]

@@ -55,6 +55,7 @@ public sealed class DirectoryHoldSpec : IDisposable
     [Theory(DisplayName = "A third process should also wait if the second was killed while it waited for the first")]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Tier", "gate")]
     public void A_third_process_should_wait_for_the_first(bool hasWaited)
     {
         using var first = JournalDirectory.Acquire(_folder);

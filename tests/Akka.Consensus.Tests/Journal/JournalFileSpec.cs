@@ -210,7 +210,7 @@ public sealed class JournalFileSpec : IDisposable
     [Theory(DisplayName = "A flipped byte anywhere should be rejected, or not affect what is read")]
     [InlineData(false)]
     [InlineData(true)]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public void A_flipped_byte_should_be_refused_or_change_nothing(bool inLog)
     {
         _folder.Live(inLog ? 1 : Rows);

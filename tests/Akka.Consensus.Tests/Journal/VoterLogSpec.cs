@@ -67,7 +67,7 @@ public sealed class VoterLogSpec : IDisposable
     }
 
     [Fact]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task A_voter_should_compact_its_file_and_start_again_from_it()
     {
         const string Settings = "snapshot-interval = 100, log-tail = 10, trim-interval = 100";

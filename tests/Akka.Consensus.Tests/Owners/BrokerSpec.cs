@@ -182,6 +182,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
     }
 
     [Fact(DisplayName = "An actor in a partitioned process should receive Suspended, and Resumed when the partition heals")]
+    [Trait("Tier", "gate")]
     public async Task An_actor_should_be_told_of_a_suspension()
     {
         // The lock is suspended after half of the TTL. The other half is a margin for a busy machine.

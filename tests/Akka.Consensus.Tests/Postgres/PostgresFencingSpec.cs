@@ -32,7 +32,7 @@ public sealed class PostgresFencingSpec : IAsyncLifetime
     {
         await using var connection = await _source.OpenConnectionAsync();
         var run = 0;
-        await Gen.Select(Gen.Long[1, 10], Gen.Bool).Array[0, 10].SampleAsync(async steps =>
+        await Gen.Select(Gen.Long[1, 10], Gen.Bool).Array[0, 10].SampleSeededAsync(async steps =>
         {
             var resource = $"resource {run++}";
             var newest = 0L;
@@ -48,7 +48,7 @@ public sealed class PostgresFencingSpec : IAsyncLifetime
 
             await using var last = await connection.BeginTransactionAsync();
             Assert.Equal(newest, (await _guard.FindNewestAsync(last, resource))?.Value ?? 0);
-        }, iter: 30, threads: 1);
+        }, iter: 30);
     }
 
     [Theory(DisplayName = "On PostgreSQL an older token should wait for a newer one's transaction, and pass only if that rolls back")]

@@ -18,7 +18,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
     private readonly string _database = server.CreateDatabase();
 
     [Fact(DisplayName = "A process that is cut off from the database should stop voting and responding before another replaces it")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task A_process_that_is_cut_off_should_have_stopped()
     {
         await using var proxy = new TcpProxy(server.Port);
@@ -45,6 +45,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact(DisplayName = "A hold on an unreachable database should lapse, and be confirmed again if no other process has taken over")]
+    [Trait("Tier", "gate")]
     public async Task A_process_whose_database_is_away_should_not_answer()
     {
         await using var proxy = new TcpProxy(server.Port);
@@ -61,6 +62,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact(DisplayName = "A process should wait before it reads a database only if the previous holder did not release it")]
+    [Trait("Tier", "gate")]
     public void A_process_should_wait_for_a_database_that_was_not_given_back()
     {
         using (var first = PostgresStore.Open(Settings("first", server.Port)))
@@ -115,7 +117,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task A_batch_that_a_power_cut_has_left_open_should_not_keep_its_locks()
     {
         PostgresStore.Open(Settings("first", server.Port)).Dispose();

@@ -37,7 +37,7 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
     }
 
     [Fact(DisplayName = "A voter should start although its server stalls for a few seconds")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task A_voter_should_start_on_a_slow_server()
     {
         await using (var voter = Voter())
@@ -68,7 +68,7 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
     }
 
     [Fact(DisplayName = "A voter should survive the loss of its database sessions and still hold the database exclusively")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task A_voter_should_outlive_the_end_of_its_sessions()
     {
         await using var voter = Voter();

@@ -12,7 +12,8 @@ using Xunit;
 namespace Akka.Consensus.Tests.Replication;
 
 /// <summary>Invalid input is rejected with a clear one-line message, and no data is lost.</summary>
-public sealed class BadInputSpec
+[Collection(nameof(AllMaps))]
+public sealed class BadInputSpec(AllMaps shared)
 {
     [Theory(DisplayName = "An invalid configuration should be rejected with an error that names the setting")]
     [InlineData("accounts { strategy = raft }", "strategy must be one of paxos, master-slave")]
@@ -38,8 +39,7 @@ public sealed class BadInputSpec
     [Fact(DisplayName = "Keys, values and transactions beyond their limits should be refused at the call")]
     public async Task What_is_too_large_should_be_refused()
     {
-        await using var cluster = await MapCluster.StartAsync("strategy = paxos");
-        var map = cluster[0];
+        var map = shared[0, "paxos"];
 
         await Assert.ThrowsAsync<ArgumentException>("key", () => map.GetAsync(""));
         await Assert.ThrowsAsync<ArgumentException>("key", () => map.GetAsync(new string('k', 513)));
@@ -50,24 +50,23 @@ public sealed class BadInputSpec
             map.TransactAsync([], [new("a", new byte[16 * 1024]), new("b", new byte[16 * 1024])]));
         await Assert.ThrowsAsync<ArgumentException>("reads", () => map.TransactAsync([new("a", -1)], []));
         await Assert.ThrowsAsync<NotSupportedException>(() => map.PromoteAsync("node-2"));
-        Assert.Contains("accounts", Assert.Throws<ArgumentException>(() => ReplicatedMaps.Get(cluster.System(0)).Get("stock")).Message,
-            StringComparison.Ordinal);
+        Assert.Contains("master-slave", Assert.Throws<ArgumentException>(() => shared[0, "stock"]).Message, StringComparison.Ordinal);
 
         var longest = string.Concat(Enumerable.Repeat('\u20ac', 512));
         await map.PutAsync(longest, new byte[16 * 1024], timeout: Patience);
-        Assert.Equal(16 * 1024, (await cluster[1].GetAsync(longest, timeout: Patience)).Value.Length);
+        Assert.Equal(16 * 1024, (await shared[1, "paxos"].GetAsync(longest, timeout: Patience)).Value.Length);
     }
 
     [Fact(DisplayName = "An operation that a strategy does not support should be rejected with the reason")]
     public async Task What_is_not_offered_should_be_refused()
     {
-        await using var cluster = await MapCluster.StartAsync("strategy = multi-master");
+        var map = shared[0, "multi-master"];
 
-        var refused = await Assert.ThrowsAsync<NotSupportedException>(() => cluster[0].CompareAndSetAsync("ada", default, 0));
+        var refused = await Assert.ThrowsAsync<NotSupportedException>(() => map.CompareAndSetAsync("ada", default, 0));
 
         Assert.Contains("multi-master", refused.Message, StringComparison.Ordinal);
-        await Assert.ThrowsAsync<NotSupportedException>(() => cluster[0].GetAsync("ada"));
-        await Assert.ThrowsAsync<NotSupportedException>(() => cluster[0].TransactAsync([], [new("ada", default)]));
+        await Assert.ThrowsAsync<NotSupportedException>(() => map.GetAsync("ada"));
+        await Assert.ThrowsAsync<NotSupportedException>(() => map.TransactAsync([], [new("ada", default)]));
     }
 
     [Theory(DisplayName = "Timeouts should follow the rule of the whole API: infinite is no limit, and a negative one is rejected")]
@@ -77,11 +76,10 @@ public sealed class BadInputSpec
     [InlineData("two-phase")]
     public async Task Timeouts_should_follow_the_rule_of_the_API(string strategy)
     {
-        await using var cluster = await MapCluster.StartAsync($"strategy = {strategy}", voters: 1);
-        var map = cluster[0];
-        List<Func<TimeSpan, Task>> calls = [t => map.PutAsync("ada", default, t), t => map.GetAsync("ada", Consistency.Eventual, t)];
+        var map = shared[0, strategy];
+        List<Func<TimeSpan, Task>> calls = [t => map.PutAsync("eve", default, t), t => map.GetAsync("eve", Consistency.Eventual, t)];
         if (map.Guarantees.HasTransactions)
-            calls.AddRange([t => map.CompareAndSetAsync("ada", default, 0, t), t => map.TransactAsync([], [new("bob", default)], t)]);
+            calls.AddRange([t => map.CompareAndSetAsync("eve", default, 0, t), t => map.TransactAsync([], [new("fay", default)], t)]);
         if (map.Guarantees.NeedsPromotion)
             calls.AddRange([t => map.ListCopiesAsync(t), t => map.PromoteAsync("node-1", t), t => map.ListDiscardedAsync(t)]);
 
@@ -132,6 +130,7 @@ public sealed class BadInputSpec
     }
 
     [Fact(DisplayName = "A node with a different strategy should report the mismatch and not affect the other nodes")]
+    [Trait("Tier", "gate")]
     public async Task A_node_with_another_strategy_should_say_so()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = master-slave");

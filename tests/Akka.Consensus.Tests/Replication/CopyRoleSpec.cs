@@ -67,6 +67,6 @@ public abstract class CopyRoleSpec(int seeds)
 
     public sealed class WithFewSeeds() : CopyRoleSpec(20);
 
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public sealed class WithManySeeds() : CopyRoleSpec(200);
 }

@@ -13,6 +13,7 @@ using Xunit;
 namespace Akka.Consensus.Tests.Replication;
 
 /// <summary>The loss of the most important node, and how an operator recovers from it.</summary>
+[Trait("Tier", "gate")]
 public sealed class FailoverSpec
 {
     private static readonly TimeSpan Short = TimeSpan.FromSeconds(1);
@@ -160,7 +161,6 @@ public sealed class FailoverSpec
     }
 
     [Fact(DisplayName = "With several masters, a node that has an id but no copy should write to another copy when one is silent")]
-    [Trait("Campaign", "yes")]
     public async Task A_node_without_a_copy_should_fail_over()
     {
         await using var cluster = await MapCluster.StartAsync("strategy = multi-master");
@@ -183,7 +183,6 @@ public sealed class FailoverSpec
     [InlineData("backups")]
     [InlineData("multi-master")]
     [InlineData("three-phase")]
-    [Trait("Campaign", "yes")]
     public async Task A_map_should_survive_all_its_nodes(string strategy)
     {
         await using var cluster = await MapCluster.StartAsync($"strategy = {strategy}");
@@ -268,7 +267,7 @@ public sealed class FailoverSpec
     [Theory(DisplayName = "The journal should not grow with the number of writes")]
     [InlineData("master-slave")]
     [InlineData("multi-master")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "long")]
     public async Task The_journal_should_not_grow(string strategy)
     {
         const int writers = 100;

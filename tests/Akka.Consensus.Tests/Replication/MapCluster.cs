@@ -33,7 +33,7 @@ public sealed class MapCluster : IAsyncDisposable
     public static async Task<MapCluster> StartAsync(string map, bool canBeCut = false, int voters = 3, string further = "",
         Config? config = null)
     {
-        var settings = $"{SettingsOf(map)}\n{further}";
+        var settings = $"{TestCluster.QuickFailover}\n{SettingsOf(map)}\n{further}";
         var cluster = new MapCluster(canBeCut ? TestCluster.ThatCanBeCut(settings)
             : TestCluster.With(settings, voters: voters, further: config));
         for (var i = 0; i < voters; i++)
@@ -118,8 +118,8 @@ public sealed class MapCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
-    /// <summary>For Paxos: waits until a node's copy has applied the log up to a causal token.</summary>
-    public Task UntilAppliedAsync(int node, CausalToken seen) => _cluster.UntilAppliedAsync(node, seen);
+    /// <summary>For Paxos: waits until every copy has applied the log up to a causal token.</summary>
+    public Task UntilAppliedAsync(CausalToken seen) => _cluster.UntilAppliedAsync(seen);
 
     /// <summary>For a single master: waits until every copy reports that it has a version.</summary>
     public static Task UntilShippedAsync(IReplicatedMap map, long version) =>

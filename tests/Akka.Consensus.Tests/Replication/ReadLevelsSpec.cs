@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Consensus.Tests.Replication;
 
 /// <summary>What a read at each consistency level may and may not miss, at a copy that is cut off from the others.</summary>
+[Trait("Tier", "gate")]
 public sealed class ReadLevelsSpec
 {
     private static readonly TimeSpan Short = TimeSpan.FromSeconds(1);
@@ -16,7 +17,7 @@ public sealed class ReadLevelsSpec
     {
         await using var cluster = await MapCluster.StartAsync($"strategy = {strategy}", canBeCut: true);
         var old = await cluster[0].PutAsync("ada", "old");
-        await (strategy == "paxos" ? cluster.UntilAppliedAsync(2, cluster[0].Seen) : MapCluster.UntilShippedAsync(cluster[2], old));
+        await (strategy == "paxos" ? cluster.UntilAppliedAsync(cluster[0].Seen) : MapCluster.UntilShippedAsync(cluster[2], old));
         await cluster.CutAsync(2);
         await cluster[0].PutAsync("ada", "new");
         var told = cluster[0].Seen;

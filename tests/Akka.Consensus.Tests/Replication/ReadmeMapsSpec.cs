@@ -24,7 +24,6 @@ public abstract class ReadmeMapsSpec(int voters)
     [Theory(DisplayName = "The README's failover should let another copy serve")]
     [InlineData("strategy = master-slave")]
     [InlineData("strategy = backups, backup-interval = 100ms")]
-    [Trait("Campaign", "yes")]
     public async Task The_failover_should_let_another_copy_serve(string map)
     {
         // The list of what was discarded waits this long for the node that is lost.
@@ -46,8 +45,9 @@ public abstract class ReadmeMapsSpec(int voters)
         Assert.Equal("2 apples".Length, await ReadmeMaps.FillCartAsync(cluster.System(2), default));
     }
 
+    [Trait("Tier", "gate")]
     public sealed class OnThreeNodes() : ReadmeMapsSpec(3);
 
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "long")]
     public sealed class OnFiveNodes() : ReadmeMapsSpec(5);
 }

@@ -12,14 +12,14 @@ public sealed class ReplicatedCounterSpec : IAsyncLifetime
     // Small enough that a restarted node must load its state from a snapshot.
     private readonly TestCluster _cluster = TestCluster.With(
         $"state-machines.{Name} = \"{typeof(Counter).FullName}, Akka.Consensus.Tests\", "
-        + "snapshot-interval = 100, log-tail = 10, trim-interval = 100");
+        + $"snapshot-interval = 100, log-tail = 10, trim-interval = 100, {TestCluster.QuickFailover}");
 
     public Task InitializeAsync() => _cluster.InitializeAsync();
 
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact(DisplayName = "Each increment should be counted once while leaders are killed and restarted")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task Each_increment_should_be_counted_once()
     {
         const int workers = 8;
@@ -64,13 +64,14 @@ public sealed class ReplicatedCounterSpec : IAsyncLifetime
         Assert.Equal(1, await CountAsync());
         var lacking = await LeaderAsync();
 
-        await _cluster.CrashAsync(lacking, settings: "");
+        await _cluster.CrashAsync(lacking, settings: TestCluster.QuickFailover);
         Assert.Equal(2, await CountAsync());
 
         // One of the remaining voters lacks the state machine, and may become leader first.
         await _cluster.CrashAsync(Enumerable.Range(0, 3).First(i => i != lacking));
         Assert.Equal(3, await CountAsync());
         Assert.False(Consensus.Get(_cluster.Node(lacking)).Failed.IsCompleted);
+        await _cluster.CrashAsync(lacking);
     }
 
     private async Task<int> LeaderAsync()

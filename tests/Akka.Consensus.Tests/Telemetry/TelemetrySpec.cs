@@ -20,8 +20,7 @@ public sealed class TelemetrySpec
     public async Task A_cluster_and_its_clients_should_tell_what_happens()
     {
         using var recording = new Recording(Group);
-        // The long timeout keeps a busy machine from changing the leader between a query and the value that it is compared with.
-        await using var cluster = TestCluster.With($"group = {Group}, election-timeout = 5s");
+        await using var cluster = TestCluster.With($"group = {Group}");
         await cluster.InitializeAsync();
         var process = cluster.Outsider($"akka.consensus.group = {Group}");
         var locks = ReplicatedLocks.Get(process);
@@ -57,7 +56,7 @@ public sealed class TelemetrySpec
         Assert.Equal(3, recording.Count("akka.consensus.leader"));
         Assert.True(recording.Ask("akka.consensus.log.applied", "node", leader).Single() > 0);
         Assert.Equal(3, recording.Ask("akka.consensus.log.lag").Count);
-        await UntilAsync(() => Enumerable.Range(0, 3).All(node => Consensus.Get(cluster.Node(node)).View.Committed > 0));
+        await cluster.UntilAppliedAsync(locks.Seen);
         await CaughtUpAsync(recording);
 
         await locks.CloseAsync();
@@ -83,17 +82,18 @@ public sealed class TelemetrySpec
     }
 
     [Fact(DisplayName = "A session that reaches no voter should be counted as lost, with its locks")]
+    [Trait("Tier", "gate")]
     public async Task A_session_that_nobody_hears_should_count_as_lost()
     {
         using var recording = new Recording("cut");
-        await using var cluster = TestCluster.With("group = cut");
+        await using var cluster = TestCluster.With($"group = cut, {TestCluster.QuickFailover}");
         await cluster.InitializeAsync();
         var process = cluster.Outsider("akka.consensus { group = cut, client { session-ttl = 6s, request-timeout = 1s } }");
         var locks = ReplicatedLocks.Get(process);
         await using var held = await locks.Get("cut").AcquireAsync(Patience);
 
         for (var i = 0; i < 3; i++)
-            await cluster.Node(i).Terminate();
+            await cluster.StopAsync(i);
         await LostAsync(held);
         await Assert.ThrowsAsync<ConsensusUnavailableException>(() => locks.Get("cut/other").AcquireAsync(TimeSpan.FromSeconds(1)));
 

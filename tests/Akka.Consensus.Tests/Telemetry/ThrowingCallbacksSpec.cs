@@ -56,7 +56,7 @@ public sealed class ThrowingCallbacksSpec(ThrowingGroup throwing) : IClassFixtur
     }
 
     [Fact(DisplayName = "An upgraded lock should be fully released even if a callback on its lost token throws")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task An_upgraded_lock_should_be_given_back_as_a_whole()
     {
         // Only the read lock is lost. The write lock can be released only by its holder.

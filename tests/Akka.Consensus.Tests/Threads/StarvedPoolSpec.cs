@@ -16,15 +16,16 @@ public sealed class StarvedPool
 /// An application has exhausted the .NET thread pool. Its process runs a client and all voters, with dedicated threads for Akka.
 /// </summary>
 [Collection(StarvedPool.Name)]
+[Trait("Tier", "gate")]
 public sealed class StarvedPoolSpec : IAsyncLifetime
 {
     // More than the number of threads that the pool adds during the test.
     private const int Blockers = 2_000;
     private const int KeepAlives = 4;
-    private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxHold = TimeSpan.FromSeconds(6);
 
     // A leader that is only waiting for a CPU core must not be replaced.
-    private readonly TestCluster _cluster = TestCluster.With("election-timeout = 10s");
+    private readonly TestCluster _cluster = TestCluster.With("election-timeout = 30s");
 
     public Task InitializeAsync() => _cluster.InitializeAsync();
 
@@ -34,16 +35,16 @@ public sealed class StarvedPoolSpec : IAsyncLifetime
     public async Task A_process_whose_pool_is_used_up_should_keep_its_locks()
     {
         var ballot = await _cluster.AgreedBallotAsync();
-        var client = _cluster.Outsider($"akka.consensus.client.session-ttl = {TimeToLive.TotalSeconds}s");
+        var client = _cluster.Outsider();
         var (locks, blocking) = (ReplicatedLocks.Get(client), new ConsensusDistributedSynchronizationProvider(client));
         var held = await locks.Get("starved").AcquireAsync();
-        var overheld = await locks.Get("overheld", new LockOptions { MaxHold = 1.1 * TimeToLive }).AcquireAsync();
+        var overheld = await locks.Get("overheld", new LockOptions { MaxHold = MaxHold }).AcquireAsync();
         using var told = new ManualResetEventSlim();
         overheld.Lost.Register(told.Set);
         using var toldByMessage = new ManualResetEventSlim();
         var granted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var owner = client.ActorOf(Props.Create(() => new Owner(granted, toldByMessage)).WithDispatcher("akka.consensus.dispatcher"));
-        locks.Broker.Tell(new LockBroker.Acquire("overheld by an actor", new LockOptions { MaxHold = TimeToLive }), owner);
+        locks.Broker.Tell(new LockBroker.Acquire("overheld by an actor", new LockOptions { MaxHold = MaxHold }), owner);
         await granted.Task.WaitAsync(Patience);
         Exception? failure = null;
 

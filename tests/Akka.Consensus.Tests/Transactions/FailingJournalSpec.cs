@@ -33,6 +33,7 @@ public sealed class FailingJournalSpec(TransactionNode node) : IClassFixture<Tra
     [InlineData(CommitProtocol.TwoPhase)]
     [InlineData(CommitProtocol.ThreePhase)]
     [InlineData(CommitProtocol.PaxosCommit)]
+    [Trait("Tier", "gate")]
     public async Task A_participant_that_cannot_write_the_decision_should_start_again(CommitProtocol protocol)
     {
         var name = $"decision-{protocol}";

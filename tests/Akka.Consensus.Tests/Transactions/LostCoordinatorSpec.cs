@@ -13,7 +13,7 @@ public sealed class LostCoordinatorSpec
     [Fact(DisplayName = "A member should learn the outcome when its coordinator stops, and begin later transactions on other voters")]
     public async Task A_member_should_hear_what_became_of_its_transaction()
     {
-        var cluster = new TestCluster();
+        var cluster = TestCluster.With(TestCluster.QuickFailover);
         await cluster.InitializeAsync();
         try
         {
@@ -46,7 +46,7 @@ public sealed class LostCoordinatorSpec
     [Fact(DisplayName = "A node whose own voter has stopped permanently should begin transactions through another")]
     public async Task A_node_whose_voter_has_stopped_should_begin_transactions()
     {
-        var cluster = new TestCluster();
+        var cluster = TestCluster.With(TestCluster.QuickFailover);
         await cluster.InitializeAsync();
         try
         {

@@ -121,7 +121,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
     }
 
     [Fact(DisplayName = "A participant that starts while its database is down should apply the decision and vote once it is back")]
-    [Trait("Campaign", "yes")]
+    [Trait("Tier", "gate")]
     public async Task A_participant_should_go_on_when_its_database_is_there()
     {
         var bank = Bank();

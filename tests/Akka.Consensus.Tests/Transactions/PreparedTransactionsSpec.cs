@@ -30,7 +30,7 @@ public sealed class PreparedTransactionsSpec : IAsyncLifetime
     [Fact(DisplayName = "Transaction names should be short, safe in SQL, and unique for each participant and id")]
     public void Names_should_be_short_safe_and_different() =>
         Gen.Select(Gen.String[1, 128], Gen.String[1, 128], Gen.String[1, 20], Gen.String[1, 20])
-        .Sample((id, otherId, participant, otherParticipant) =>
+        .SampleSeeded((id, otherId, participant, otherParticipant) =>
         {
             var name = new PreparedTransactions(_source, participant).NameOf(new(id));
             var other = new PreparedTransactions(_source, otherParticipant).NameOf(new(otherId));

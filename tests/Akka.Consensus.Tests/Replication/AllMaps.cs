@@ -1,0 +1,42 @@
+using Akka.Actor;
+using Akka.Consensus.Replication;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Replication;
+
+/// <summary>
+/// One cluster for the tests of maps that destroy nothing. It has a map of each strategy, named after it. Each test uses its own keys.
+/// </summary>
+public sealed class AllMaps : IAsyncLifetime
+{
+    private static readonly string[] Strategies =
+        ["paxos", "master-slave", "backups", "multi-master", "two-phase", "three-phase", "paxos-commit"];
+
+    private readonly TestCluster _cluster = TestCluster.With(Settings(""));
+    private ActorSystem _member = null!;
+
+    /// <summary>The map of a voter.</summary>
+    public IReplicatedMap this[int node, string strategy] => ReplicatedMaps.Get(System(node)).Get(strategy);
+
+    /// <summary>The ActorSystem of a voter.</summary>
+    public ActorSystem System(int node) => _cluster.Node(node);
+
+    /// <summary>The map of a member that has no copy, and reads from that of the third voter.</summary>
+    public IReplicatedMap OfMember(string strategy) => ReplicatedMaps.Get(_member).Get(strategy);
+
+    public async Task InitializeAsync()
+    {
+        _member = _cluster.Member($"akka.consensus {{ {Settings("read-from = node-3")} }}");
+        foreach (var system in Enumerable.Range(0, 3).Select(System).Append(_member))
+            ReplicatedMaps.Get(system);
+        await _cluster.InitializeAsync();
+    }
+
+    public Task DisposeAsync() => _cluster.DisposeAsync();
+
+    private static string Settings(string further) =>
+        $"maps {{ {string.Join('\n', Strategies.Select(name => $"{name} {{ strategy = {name}\n{further} }}"))} }}";
+}
+
+[CollectionDefinition(nameof(AllMaps))]
+public sealed class AllMapsSpecs : ICollectionFixture<AllMaps>;
