@@ -14,11 +14,11 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
 {
     private readonly RealCluster _cluster = shared.Cluster;
 
-    [Theory(DisplayName = "When lock is stopped or killed, even by name, its command should end before the lock is granted again")]
-    [InlineData("KILL", false)]
-    [InlineData("STOP", false)]
-    [InlineData("KILL", true)]
-    public async Task When_lock_is_killed_its_command_should_be_gone(string signal, bool isByName)
+    [Fact(DisplayName = "When lock is stopped or killed, even by name, its command should end before the lock is granted again")]
+    public Task When_lock_is_killed_its_command_should_be_gone() =>
+        Task.WhenAll(SignalAsync("KILL", isByName: false), SignalAsync("STOP", isByName: false), SignalAsync("KILL", isByName: true));
+
+    private async Task SignalAsync(string signal, bool isByName)
     {
         var name = $"guarded-{signal}-{isByName}";
         using var holder = _cluster.Start("lock", name, "--ttl", Tool.ShortTtl, "--", "sh", "-c",

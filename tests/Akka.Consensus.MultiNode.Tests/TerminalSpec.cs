@@ -19,6 +19,7 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
     private readonly RealCluster _cluster = shared.Cluster;
 
     [Fact(DisplayName = "No command should print a hostile name unescaped, in text, JSON or errors")]
+    [Trait("Tier", "long")]
     public async Task No_command_should_show_a_hostile_name_as_it_is()
     {
         await using var connection = ClusterConnection.Open(_cluster.Access);

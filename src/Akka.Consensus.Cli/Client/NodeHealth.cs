@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Consensus.Client;
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using NodeAddress = Akka.Actor.Address;
 

@@ -17,7 +17,7 @@ public sealed class ExpectedResultsSpec
     [InlineData(CommitProtocol.TwoPhase)]
     [InlineData(CommitProtocol.ThreePhase)]
     [InlineData(CommitProtocol.PaxosCommit)]
-    [Trait("Tier", "gate")]
+    [Trait("Tier", "long")]
     public void A_campaign_should_keep_everything(CommitProtocol protocol)
     {
         var campaign = new Campaign(new TransactionsSubject(protocol), new CampaignOptions { Seeds = Seeds }).Run();

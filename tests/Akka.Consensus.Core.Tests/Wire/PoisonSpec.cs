@@ -38,7 +38,7 @@ public sealed class PoisonSpec
     }
 
     [Fact(DisplayName = "Operator requests with extreme values should not make any role throw, and the group should still grant locks")]
-    [Trait("Tier", "gate")]
+    [Trait("Tier", "long")]
     public void No_request_of_an_operator_should_end_a_voter()
     {
         var (read, answers) = (0, new HashSet<Type>());

@@ -18,7 +18,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
     private readonly string _database = server.CreateDatabase();
 
     [Fact(DisplayName = "A process that is cut off from the database should stop voting and responding before another replaces it")]
-    [Trait("Tier", "gate")]
+    [Trait("Tier", "long")]
     public async Task A_process_that_is_cut_off_should_have_stopped()
     {
         await using var proxy = new TcpProxy(server.Port);
@@ -117,7 +117,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Tier", "gate")]
+    [Trait("Tier", "long")]
     public async Task A_batch_that_a_power_cut_has_left_open_should_not_keep_its_locks()
     {
         PostgresStore.Open(Settings("first", server.Port)).Dispose();
