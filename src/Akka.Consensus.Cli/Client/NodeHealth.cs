@@ -80,7 +80,8 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
             return Ill($"it hears a majority, led by {leader}, but no quorum confirmed a read; if that lasts, the nodes' logs say why");
 
         var does = status.Voters.Any(v => v.Node == status.Node) ? "votes" : "learns";
-        return Found($"{node} {does} and reaches a quorum; {(leader == node ? "it" : leader)} leads", "", ExitCodes.Success);
+        var doubt = status.Health is null ? " (unconfirmed: its release does not check whose votes arrive; ask an upgraded node)" : "";
+        return Found($"{node} {does} and reaches a quorum; {(leader == node ? "it" : leader)} leads", doubt, ExitCodes.Success);
 
         NodeHealth Ill(string why, int exitCode = ExitCodes.Unavailable) => Found($"{node} at {contact}: {why}", ".", exitCode);
 

@@ -53,6 +53,9 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
             case LearnerHalted:
                 _health.IsHalted = true;
                 break;
+            case WriteFailed failed:
+                _health.FailsUntil = Deadline.After(now, failed.RetriedWithin);
+                break;
             case LearnerStarted:
                 _health.IsHalted = false;
                 leader.Receive(now, from, message, effects);

@@ -23,6 +23,9 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
     /// <summary>Whether this node's learner has said that it cannot go on.</summary>
     public bool IsHalted { get; set; }
 
+    /// <summary>Until when this node's acceptor may still be unable to write. It counts only if the leader judges nobody.</summary>
+    public TimeSpan FailsUntil { get; set; } = TimeSpan.MinValue;
+
     /// <summary>Records the votes since the last tick. Call this before the leader's tick, which forgets them.</summary>
     /// <returns>The report for the next heartbeats.</returns>
     public HealthReport Tick(TimeSpan now)
@@ -61,6 +64,8 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
                 return MemberHealth.NotAdmitted;
             if (node == self && IsHalted)
                 return MemberHealth.NotApplying;
+            if (node == self && verdicts is null && now < FailsUntil)
+                return MemberHealth.NotVoting;
             return verdicts?.FirstOrDefault(v => v.Member == node)?.Health ?? WithoutVerdict(isHeard, hasOlderLeader: verdicts is null);
         }
     }

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Core.Format1;
@@ -14,14 +15,18 @@ internal sealed record Format1Entry(Command Command) : Command, IMigratedEntry
     public override int Size => WireSize.Nesting + Command.Size;
 
     /// <summary>
-    /// Marks the entries of a log that only the first release has written. A log that a later release has continued stays as it is: that
-    /// release has given today's fingerprints to all its entries.
+    /// Marks the entries of a log that the first release has trimmed. Any other log stays as it is, and has today's fingerprints from its
+    /// first entry on: the second release has opened it in that way, perhaps on other voters only.
     /// </summary>
     /// <returns>Null if nothing changes.</returns>
-    public static IReadOnlyList<Command>? Migrate(IReadOnlyList<Command> log) =>
-        log.All(entry => HadOtherFingerprint(entry) || entry is ExpireSession or ReportSessionIdle) && log.Any(HadOtherFingerprint)
-            ? [.. log.Select(entry => HadOtherFingerprint(entry) ? new Format1Entry(entry) : entry)]
+    public static IReadOnlyList<Command>? Migrate(ChainedLog log)
+    {
+        var entries = log.After(log.Start);
+        var isOld = entries.All(entry => HadOtherFingerprint(entry) || entry is ExpireSession or ReportSessionIdle);
+        return log.Start > LogIndex.Zero && isOld && entries.Any(HadOtherFingerprint)
+            ? [.. entries.Select(entry => HadOtherFingerprint(entry) ? new Format1Entry(entry) : entry)]
             : null;
+    }
 
     /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)

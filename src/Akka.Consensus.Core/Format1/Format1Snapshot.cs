@@ -11,14 +11,12 @@ internal sealed class Format1Snapshot
 
     private Format1Snapshot(byte[] state) => _old = new StateReader(state);
 
-    /// <summary>The translation of an intact snapshot of format 1, whose checksum covers only the state; any other as it is.</summary>
-    public static Snapshot Migrate(Snapshot stored)
-    {
-        // Numbers are zigzag-encoded. Looking at the first saves a pass over a large snapshot of this version.
-        if (stored.State is not [2 * (int)OldLayout, ..] || stored.Checksum != Snapshot.ChecksumOf(stored.State))
-            return stored;
-        return Snapshot.Of(stored.Index, stored.Log, new Format1Snapshot(stored.State).Translate());
-    }
+    /// <summary>The translation of an intact snapshot of format 1, whose checksum covers only the state; null for any other.</summary>
+    /// <remarks>It has the old fingerprint of the log, so it fits only a log that <see cref="Format1Entry.Migrate"/> has marked.</remarks>
+    public static Snapshot? Migrate(Snapshot stored) =>
+        stored.Checksum == Snapshot.ChecksumOf(stored.State) && new StateReader(stored.State).ReadNumber() == OldLayout
+            ? Snapshot.Of(stored.Index, stored.Log, new Format1Snapshot(stored.State).Translate())
+            : null;
 
     private byte[] Translate()
     {

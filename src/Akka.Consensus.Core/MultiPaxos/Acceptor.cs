@@ -32,7 +32,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     }
 
     /// <summary>See <see cref="AcceptorState.Migrate"/>. Null if the journal cannot be of an earlier version.</summary>
-    public Func<IReadOnlyList<Command>, IReadOnlyList<Command>?>? Migration { get; init; }
+    public Func<ChainedLog, IReadOnlyList<Command>?>? Migration { get; init; }
 
     /// <summary>The promised ballot: lower ballots are refused. Never decreases (P1).</summary>
     public Ballot Promised => state.Promised;

@@ -72,9 +72,9 @@ internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
     /// <summary>Stores the recovered log in the format of this version. Call this before any other change.</summary>
     /// <param name="migration">Returns the same entries in another form; null if they stay as they are.</param>
     /// <param name="effects">Takes the event.</param>
-    public void Migrate(Func<IReadOnlyList<Command>, IReadOnlyList<Command>?> migration, Effects effects)
+    public void Migrate(Func<ChainedLog, IReadOnlyList<Command>?> migration, Effects effects)
     {
-        if (migration(_log.After(_log.Start)) is not { } entries)
+        if (migration(_log) is not { } entries)
             return;
         _log.TruncateAfter(_log.Start);
         foreach (var entry in entries)

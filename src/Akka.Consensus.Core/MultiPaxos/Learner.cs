@@ -18,6 +18,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     private Fingerprint _log = Fingerprint.Empty;
     private Snapshot? _snapshot;
     private Snapshot? _saving;
+    private Snapshot? _migrated;
     private Snapshotted? _stored;
     private long _bytesSince;
     private int _nextPeer;
@@ -55,6 +56,9 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
             (quorum, _nextPeer) = (membership.ToQuorum(), 0);
     }
 
+    /// <summary>Translates a snapshot of an earlier format, or returns null. It is used only if the log here is trimmed.</summary>
+    public Func<Snapshot, Snapshot?>? Migration { get; init; }
+
     /// <summary>A snapshot of the present state.</summary>
     /// <exception cref="NotSavedException">The state cannot be written now.</exception>
     public Snapshot Capture(bool isForBackup = false)
@@ -70,7 +74,11 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     public void Recover(Snapshot snapshot)
     {
         if (!IsSound(snapshot))
+        {
+            _migrated = Migration?.Invoke(snapshot);
             return;
+        }
+
         RestoreFrom(snapshot);
         _snapshot = snapshot;
         _stored = Describe(snapshot);
@@ -162,12 +170,22 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     }
 
     /// <summary>The next entries are dropped, so this learner needs a snapshot.</summary>
-    public void Receive(NodeId from, Compacted gone, Effects effects)
+    /// <returns>Whether the state was replaced, by a snapshot of an earlier format.</returns>
+    public bool Receive(NodeId from, Compacted gone, Effects effects)
     {
+        if (gone.Start <= Applied)
+            return false;
+        if (from == self && _migrated is { } own && own.Index >= gone.Start && Applied == LogIndex.Zero)
+        {
+            _migrated = null;
+            return Install(own, effects);
+        }
+
         Invariant.Require(from != self || quorum.Members is not [var only] || only != self,
             $"the journal is trimmed up to {gone.Start}, and the snapshot that stands for it is missing or damaged");
-        if (gone.Start > Applied && transfer.Source is null)
+        if (transfer.Source is null)
             FetchSnapshotOf(from, effects);
+        return false;
     }
 
     /// <summary>
@@ -196,18 +214,8 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
 
     /// <summary>Takes a piece of another node's snapshot.</summary>
     /// <returns>Whether the snapshot is now complete and the state machine was restored from it.</returns>
-    public bool Receive(SnapshotChunk chunk, Effects effects)
-    {
-        if (transfer.Take(chunk, effects) is not { } snapshot || snapshot.Index <= Applied)
-            return false;
-        RestoreFrom(snapshot);
-        _hasProgressed = true;
-        Save(snapshot, effects);
-        if (HaltReason is not null)
-            return false;
-        Ask(effects);
-        return true;
-    }
+    public bool Receive(SnapshotChunk chunk, Effects effects) =>
+        transfer.Take(chunk, effects) is { } snapshot && snapshot.Index > Applied && Install(snapshot, effects);
 
     /// <summary>The disk has stored the snapshot, or has failed to.</summary>
     public void Receive(SnapshotSaved saved, Effects effects)
@@ -226,6 +234,17 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
 
     /// <summary>Whether entries after this index leave no gap (M3).</summary>
     protected virtual bool IsContiguous(LogIndex previous) => previous <= Applied;
+
+    private bool Install(Snapshot snapshot, Effects effects)
+    {
+        RestoreFrom(snapshot);
+        _hasProgressed = true;
+        Save(snapshot, effects);
+        if (HaltReason is not null)
+            return false;
+        Ask(effects);
+        return true;
+    }
 
     private void Apply(TimeSpan now, LogIndex index, Command entry, Effects effects)
     {

@@ -87,7 +87,8 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
                 AnswerNextBatch(now, effects);
                 break;
             case Compacted gone:
-                learner.Receive(from.Node, gone, effects);
+                if (learner.Receive(from.Node, gone, effects))
+                    OnReplaced(now, effects);
                 break;
             case NeedSnapshot need:
                 learner.Receive(need, effects);
@@ -97,11 +98,7 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
                 break;
             case SnapshotChunk chunk:
                 if (learner.Receive(chunk, effects))
-                {
-                    ReportFullState(effects);
-                    AnswerNextBatch(now, effects);
-                }
-
+                    OnReplaced(now, effects);
                 break;
             case SnapshotSaved saved:
                 learner.Receive(saved, effects);
@@ -126,6 +123,12 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
                 AnswerDue(now, effects);
                 break;
         }
+    }
+
+    private void OnReplaced(TimeSpan now, Effects effects)
+    {
+        ReportFullState(effects);
+        AnswerNextBatch(now, effects);
     }
 
     private void ReportFullState(Effects effects)

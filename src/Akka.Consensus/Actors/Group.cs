@@ -125,7 +125,8 @@ internal sealed class Group : UntypedActor
             (name, thrown) => applications.Error(thrown, "the state machine '{0}' of the application failed: {1}", name, thrown.Message),
             _consensus.Settings.SkippedCommands);
         var sessions = new SessionTable(machines);
-        var learner = new ReplicaRole(self, limits, new Learner(self, quorum, limits, sessions, new SnapshotTransfer()), sessions);
+        var core = new Learner(self, quorum, limits, sessions, new SnapshotTransfer()) { Migration = Format1Snapshot.Migrate };
+        var learner = new ReplicaRole(self, limits, core, sessions);
         return new RoleIncarnation(learner, new ReplicaHooks(learner, locks.History, _consensus.View, log));
     }
 

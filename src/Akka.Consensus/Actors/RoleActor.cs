@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Threads;
@@ -152,6 +153,8 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr)
     {
         _meter.WriteFailed();
+        if (_self.Role == Role.Acceptor)
+            _router.Send(_self, Self, RoleAddress.Proposer(_self.Node), new WriteFailed(2 * _consensus.Settings.MaxBackoff));
         if (_journal.AsFatalFailure(cause) is { } refusal)
             GiveUp(refusal);
         else

@@ -46,6 +46,8 @@ internal sealed class OfflineNode : IAsyncDisposable
         acceptor.Migrate(Format1Entry.Migrate, new Effects()); // a recovery stores the whole log again
         await UseAsync(Role.Learner, stored => snapshot = (Snapshot)stored, []).ConfigureAwait(false);
         await UseAsync(Role.RegisterLearner, stored => decided.AddRange(((SinglePaxos.Learned)stored).Values), []).ConfigureAwait(false);
+        if (snapshot is { IsWhole: false } && acceptor.Log.Start > LogIndex.Zero)
+            snapshot = Format1Snapshot.Migrate(snapshot);
         return new Survivor(acceptor, snapshot is { IsWhole: true } ? snapshot : null, decided);
     }
 

@@ -1,7 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Format1;
 using Akka.Consensus.Fencing;
 using Akka.Serialization;
 using Google.Protobuf;
@@ -119,10 +118,9 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
     {
         try
         {
-            var stored = MessageCodec.ReadEvent(bytes);
-            return stored is Snapshot snapshot ? Format1Snapshot.Migrate(snapshot) : stored;
+            return MessageCodec.ReadEvent(bytes);
         }
-        catch (Exception unreadable) when (unreadable is SerializationException or InvariantException)
+        catch (SerializationException)
         {
             return Snapshot.Unreadable;
         }

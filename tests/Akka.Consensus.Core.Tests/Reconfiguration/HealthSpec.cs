@@ -103,10 +103,14 @@ public sealed class HealthSpec
     }
 
     [Fact]
-    public void A_leader_of_an_earlier_release_should_not_make_its_followers_unhealthy()
+    public void A_leader_of_an_earlier_release_should_leave_a_follower_healthy_unless_its_writes_fail()
     {
         Follow(report: null);
+        Assert.Equal(Healthy, Status().Health);
 
+        Receive(RoleAddress.Acceptor(Members[0]), new WriteFailed(TimeSpan.FromMilliseconds(100)));
+        Assert.Equal(NotVoting, Status().Health);
+        Follow(report: null);
         Assert.Equal(Healthy, Status().Health);
     }
 

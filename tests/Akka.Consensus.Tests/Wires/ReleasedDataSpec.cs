@@ -51,6 +51,19 @@ public sealed class ReleasedDataSpec : IDisposable
         }
     }
 
+    /// <summary>Its snapshot has other fingerprints than this version gives to a whole log, so it must be left unused.</summary>
+    [Fact]
+    public async Task A_log_of_format_1_that_was_never_trimmed_should_be_replayed()
+    {
+        await ZipFile.ExtractToDirectoryAsync(Path.Combine(Released, "format-1-untrimmed.zip"), _folder);
+
+        await using var voter = new SoleVoter(_folder, Settings);
+        await voter.LockOnceAsync();
+
+        await AssertEachKindOfLockAsync(ReplicatedLocks.Get(voter.System), "in snapshot");
+        await AssertStateAsync(voter, hasStateMachines: false);
+    }
+
     [Fact]
     public async Task A_group_should_be_recovered_from_a_folder_of_format_1()
     {
