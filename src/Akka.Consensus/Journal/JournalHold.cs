@@ -31,25 +31,17 @@ internal sealed class JournalHold
     public Task<JournalException> Taken => _taken.Task;
 
     /// <summary>Whether this process may vote and answer requests.</summary>
-    public bool IsConfirmed => Now.Ticks < Volatile.Read(ref _until);
+    public bool IsConfirmed => !Taken.IsCompleted && Now.Ticks < Volatile.Read(ref _until);
 
     /// <summary>The time on this process's monotonic clock.</summary>
     public static TimeSpan Now => Stopwatch.GetElapsedTime(0, Stopwatch.GetTimestamp());
 
     /// <summary>Confirms the hold.</summary>
     /// <param name="asked">When the check started: <see cref="Now"/>.</param>
-    public void Confirm(TimeSpan asked)
-    {
-        if (!_taken.Task.IsCompleted)
-            Volatile.Write(ref _until, (asked + Validity).Ticks);
-    }
+    public void Confirm(TimeSpan asked) => Volatile.Write(ref _until, (asked + Validity).Ticks);
 
     /// <summary>Another process has taken the journal, or may have.</summary>
-    public void Lose(JournalException reason)
-    {
-        _taken.TrySetResult(reason);
-        Volatile.Write(ref _until, 0);
-    }
+    public void Lose(JournalException reason) => _taken.TrySetResult(reason);
 
     /// <summary>Waits until the former process has certainly stopped.</summary>
     /// <exception cref="JournalException">The hold was lost in the meantime.</exception>
