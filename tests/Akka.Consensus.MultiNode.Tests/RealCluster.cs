@@ -188,10 +188,10 @@ public sealed class RealCluster : IAsyncDisposable
     }
 
     /// <summary>The id of the process that runs on a node's folder.</summary>
-    public int ProcessOf(string node) => Assert.Single(ProcessesOn(FolderOf(node)));
+    public int ProcessOf(string node) => Assert.Single(FolderProcesses.On(FolderOf(node)));
 
     /// <summary>Kills a node with SIGKILL, and waits until it has exited.</summary>
-    public Task KillAsync(string node) => KillAsync(ProcessOf(node));
+    public Task KillAsync(string node) => FolderProcesses.KillAsync(ProcessOf(node));
 
     /// <summary>Stops a node with SIGTERM, and waits until it has exited.</summary>
     public async Task StopAsync(string node)
@@ -327,7 +327,7 @@ public sealed class RealCluster : IAsyncDisposable
     {
         if (_up is not null)
             await _up.KillAsync();
-        await Task.WhenAll(ProcessesOn(Folder).Select(KillAsync));
+        await Task.WhenAll(FolderProcesses.On(Folder).Select(FolderProcesses.KillAsync));
         foreach (var process in _processes)
             await process.DisposeAsync();
         _processes.Clear();
@@ -347,7 +347,7 @@ public sealed class RealCluster : IAsyncDisposable
 
     // A node that was just started shows no arguments during exec.
     private bool IsRunning(string node) =>
-        (_lastStarted.TryGetValue(node, out var process) && !process.HasExited) || ProcessesOn(FolderOf(node)).Count > 0;
+        (_lastStarted.TryGetValue(node, out var process) && !process.HasExited) || FolderProcesses.On(FolderOf(node)).Count > 0;
 
     private string FurtherSettings(string node) => Path.Combine(FolderOf(node), "further.conf");
 
@@ -363,42 +363,5 @@ public sealed class RealCluster : IAsyncDisposable
         return ["lock", name, .. Unless("--wait"), .. Unless("--ttl"), .. arguments[2..]];
 
         string[] Unless(string option) => arguments.Contains(option) ? [] : [option, "5m"];
-    }
-
-    /// <summary>
-    /// The processes that were started for a folder or a subfolder. This does not use <c>node.pid</c>: after a kill, that id is stale or
-    /// belongs to another process.
-    /// </summary>
-    private static List<int> ProcessesOn(string folder) =>
-    [
-        .. Directory.EnumerateDirectories("/proc")
-            .Select(p => int.TryParse(Path.GetFileName(p), CultureInfo.InvariantCulture, out var id) ? id : 0)
-            .Where(id => id > 0 && ArgumentsOf(id).Any(a => $"{a}/".StartsWith($"{folder}/", StringComparison.Ordinal))),
-    ];
-
-    private static string[] ArgumentsOf(int process)
-    {
-        try
-        {
-            return File.ReadAllText($"/proc/{process}/cmdline").Split('\0');
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return [];
-        }
-    }
-
-    private static async Task KillAsync(int id)
-    {
-        try
-        {
-            using var process = Process.GetProcessById(id);
-            process.Kill();
-            await process.WaitForExitAsync().WaitAsync(Patience);
-        }
-        catch (ArgumentException)
-        {
-            // It has already exited.
-        }
     }
 }
