@@ -1,4 +1,4 @@
-# Three nodes with mutual TLS, and a service that does its work under a lock. The README says how ("With Docker Compose").
+# Three nodes with mutual TLS, and a service that does its work under a lock. See "Docker Compose" in docs/operations/deploy.md.
 
 x-common: &common
   image: akka-consensus
@@ -24,7 +24,7 @@ x-tls: &tls
 # What the nodes have besides: a key that clients do not know, from a file .env beside this one. Without it any client could vote.
 x-voter: &voter
   <<: *tls
-  AKKA_CONSENSUS_GROUP_KEY: ${AKKA_CONSENSUS_GROUP_KEY:?draw one as the README says}
+  AKKA_CONSENSUS_GROUP_KEY: ${AKKA_CONSENSUS_GROUP_KEY:?create one as docs/operations/deploy.md says}
 
 x-node: &node
   <<: *common
