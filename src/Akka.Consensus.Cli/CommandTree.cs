@@ -2,6 +2,9 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
+using Akka.Consensus.Cli.Lab;
+using Akka.Consensus.Cli.Lab.Compare;
+using Akka.Consensus.Cli.Lab.Demo.Transfer;
 
 namespace Akka.Consensus.Cli;
 

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core;
 
 /// <summary>The content of an entry in the replicated log. Immutable. Commands with the same content are equal.</summary>

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core;
 
 /// <summary>The configured id of a voter. Ids are compared by their character codes, so their order is the same on every machine.</summary>

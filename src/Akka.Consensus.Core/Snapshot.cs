@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core;
 
 /// <summary>The whole state machine after one log entry. A replica starts from it instead of replaying the earlier entries.</summary>

@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using Akka.Consensus.Core;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Names;
 
 namespace Akka.Consensus.DistributedLock;

@@ -2,6 +2,8 @@ using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Configuration;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Metrics;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Telemetry;

@@ -6,6 +6,7 @@ using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Akka.Consensus.Administration;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus.Cli;
 

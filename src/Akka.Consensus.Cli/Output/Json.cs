@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Security;
 
 namespace Akka.Consensus.Cli;
 

@@ -1,3 +1,5 @@
+using Akka.Consensus.Security;
+
 namespace Akka.Consensus.Cli;
 
 /// <summary>

@@ -1,4 +1,5 @@
 #pragma warning disable RS0030 // the one place that may
+
 namespace Akka.Consensus.Cli;
 
 /// <summary>Standard output, standard error and standard input.</summary>

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.Leader;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
-using Akka.Consensus.Core.Replica;
 
 namespace Akka.Consensus.Core.Administration;
 

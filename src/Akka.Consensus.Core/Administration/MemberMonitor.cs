@@ -1,6 +1,7 @@
 using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Leader;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
-using Akka.Consensus.Core.Replica;
 
 namespace Akka.Consensus.Core.Administration;
 

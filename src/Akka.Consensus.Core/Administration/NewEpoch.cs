@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.SinglePaxos;
 using AcceptorCheckpoint = Akka.Consensus.Core.MultiPaxos.AcceptorCheckpoint;

@@ -1,11 +1,13 @@
 using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Leader;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 
 namespace Akka.Consensus.Core.Administration;
 
 /// <summary>
-/// Takes the steps of a change of members while this node leads: see <see cref="Configuration.Membership"/>. The plan
+/// Takes the steps of a change of members while this node leads: see <see cref="Membership"/>. The plan
 /// is in the log, so any leader completes a change that another has begun. Not thread-safe.
 /// </summary>
 internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settings)

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.AtomicCommit;
 
 /// <summary>Coordinates one transaction on one node. Each protocol has its own subclass. Not thread-safe.</summary>
@@ -49,7 +51,7 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     {
         Operations = operations;
         BegunAt = now;
-        Deadline = Core.Deadline.After(now, timeout);
+        Deadline = Support.Deadline.After(now, timeout);
         SendNow(now, effects);
     }
 

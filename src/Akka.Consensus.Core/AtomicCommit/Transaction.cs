@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.AtomicCommit;
 

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.AtomicCommit;
 
 /// <summary>The id of a transaction. Never reuse an id.</summary>

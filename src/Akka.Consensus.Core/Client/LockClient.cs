@@ -81,8 +81,8 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
         if (terms.Within is { } within && within != Session)
             effects.Tell(new NotAcquired(operation, AcquireFailure.OwnerLost));
         else
-            Ask(new ClientOperation(operation, request, Core.Deadline.After(now, terms.Timeout),
-                Core.Deadline.After(now, terms.AnswerWithin))
+            Ask(new ClientOperation(operation, request, Support.Deadline.After(now, terms.Timeout),
+                Support.Deadline.After(now, terms.AnswerWithin))
             {
                 OwnerId = OwnerIdOf(request),
                 Terms = terms,
@@ -98,7 +98,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     public void Revoke(TimeSpan now, long operation, Request request, TimeSpan timeout, Effects effects)
     {
         CheckDeadline(now, effects);
-        Ask(new ClientOperation(operation, request, Core.Deadline.After(now, timeout), answerBy: now), effects);
+        Ask(new ClientOperation(operation, request, Support.Deadline.After(now, timeout), answerBy: now), effects);
     }
 
     /// <summary>Applies a command to a state machine of the application, at most once.</summary>
@@ -110,7 +110,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     public void Apply(TimeSpan now, long operation, ApplyCommand request, TimeSpan timeout, Effects effects)
     {
         CheckDeadline(now, effects);
-        Ask(new ClientOperation(operation, request, Core.Deadline.After(now, timeout), answerBy: now), effects);
+        Ask(new ClientOperation(operation, request, Support.Deadline.After(now, timeout), answerBy: now), effects);
     }
 
     /// <summary>
@@ -159,12 +159,13 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     {
         CheckDeadline(now, effects);
         Func<bool>? isHeldBack = query is RequestQuery { Request.Session: var session } ? () => _dead.Contains(session) : null;
-        _queries.Add(query.Id, query with { Client = self, Secret = secret }, Core.Deadline.After(now, timeout), effects, only, isHeldBack);
+        _queries.Add(query.Id, query with { Client = self, Secret = secret }, Support.Deadline.After(now, timeout), effects, only,
+            isHeldBack);
     }
 
     /// <summary>Asks a node for its view of the group.</summary>
     public void QueryStatus(TimeSpan now, long query, TimeSpan timeout, Effects effects) =>
-        _queries.Add(query, new StatusQuery(self, query) { Secret = secret }, Core.Deadline.After(now, timeout), effects);
+        _queries.Add(query, new StatusQuery(self, query) { Secret = secret }, Support.Deadline.After(now, timeout), effects);
 
     /// <summary>Ends the session. No further requests are accepted. Locks that are still held are lost, so their delays apply.</summary>
     public void Close(TimeSpan now, Effects effects)

@@ -55,7 +55,7 @@ internal class RequestClient(ClientSettings settings)
     /// <param name="effects">Receives the effects.</param>
     public void Ask(TimeSpan now, IReadOnlyList<RequestTarget> questions, TimeSpan timeout, Effects effects)
     {
-        var pending = new Pending(questions, Core.Deadline.After(now, timeout));
+        var pending = new Pending(questions, Support.Deadline.After(now, timeout));
         _pending.Add(questions[0].Request.Number, pending);
         Send(now, pending, effects);
     }

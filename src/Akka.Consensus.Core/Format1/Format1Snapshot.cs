@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.Format1;
 
 /// <summary>Translates a snapshot of format 1, that of the first release, into the layout of format 2, field by field.</summary>

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.Locks;
 
 /// <summary>A node's watch over lock delays. The leader ends a delay when its time has passed since this node learned of it.</summary>

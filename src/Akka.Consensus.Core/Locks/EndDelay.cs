@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.Locks;
 
 /// <summary>Ends a lock delay, because its time has passed on the leader's clock.</summary>

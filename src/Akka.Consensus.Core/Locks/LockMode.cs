@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.Locks;
 
 /// <summary>How an owner holds a lock, and what other owners may hold at the same time.</summary>

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.Locks;
 
 // How the table is written to a snapshot, and restored from one.

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Locks;
 

@@ -1,4 +1,5 @@
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.MultiPaxos;
 

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.MultiPaxos;
 
 /// <summary>A part of the log without gaps: the entries after <see cref="Start"/>, up to <see cref="Last"/>. Not thread-safe.</summary>

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.MultiPaxos;
 
 /// <summary>Collects the pieces of the log that a ballot's leader adopted, until the log is complete. Not thread-safe.</summary>

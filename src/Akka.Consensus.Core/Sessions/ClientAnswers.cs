@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.Sessions;
 
 /// <summary>Collects the answers to clients until they are sent. Not thread-safe.</summary>

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.Sessions;
 
 /// <summary>Opens a session, whose id is the index of this entry.</summary>

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.Sessions;
 
 /// <summary>What the log records about the silence of a session. The record outlives the leader that noticed the silence.</summary>

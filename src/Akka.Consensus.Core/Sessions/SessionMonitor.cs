@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.Sessions;
 
 /// <summary>
@@ -29,7 +31,7 @@ internal class SessionMonitor : ILeaderWatch
         /// <summary>Since when this leader has not heard from the session.</summary>
         public TimeSpan SilentFrom { get; set; } = now;
 
-        public TimeSpan Deadline { get; set; } = Core.Deadline.After(now, timeToLive);
+        public TimeSpan Deadline { get; set; } = Support.Deadline.After(now, timeToLive);
 
         /// <summary>What the log records about the silence.</summary>
         public SessionIdleness Idleness { get; set; }

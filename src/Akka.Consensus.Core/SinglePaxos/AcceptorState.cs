@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.SinglePaxos;
 
 /// <summary>The durable state of an acceptor: the promise and the last vote of each instance. Not thread-safe.</summary>

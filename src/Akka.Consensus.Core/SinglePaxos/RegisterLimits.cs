@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.SinglePaxos;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.StateMachines;
 

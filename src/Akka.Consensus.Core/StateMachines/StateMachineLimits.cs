@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.StateMachines;
 
 /// <summary>The limits for state machines of the application. They are the same on every replica.</summary>

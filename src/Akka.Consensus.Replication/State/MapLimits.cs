@@ -1,5 +1,5 @@
 using System.Text;
-using Akka.Consensus.Core;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Replication.Wire;
 
 namespace Akka.Consensus.Replication.State;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus.Actors;

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Consensus.Actors.Metrics;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Replica;

@@ -1,12 +1,15 @@
 using Akka.Actor;
+using Akka.Consensus.Actors.Hooks;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
-using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Format1;
+using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Security;
 using Akka.Consensus.Serialization;
 using Akka.Event;
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 
 namespace Akka.Consensus.Actors;

@@ -1,5 +1,5 @@
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Actors;
 

@@ -1,3 +1,5 @@
+using Akka.Consensus.Actors.Metrics;
+
 namespace Akka.Consensus.Actors;
 
 /// <summary>The state of this node's roles, for metrics and health checks. Each role writes its own properties. Thread-safe.</summary>

@@ -1,7 +1,11 @@
 using Akka.Actor;
+using Akka.Consensus.Actors.Hooks;
+using Akka.Consensus.Actors.Metrics;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Threads;

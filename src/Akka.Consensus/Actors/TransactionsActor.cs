@@ -1,5 +1,6 @@
 using Akka.Actor;
-using Akka.Consensus.Core;
+using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus.Actors;

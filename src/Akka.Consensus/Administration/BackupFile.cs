@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Files;
 using Akka.Consensus.Serialization;
 using Google.Protobuf;

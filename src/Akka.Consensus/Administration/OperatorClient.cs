@@ -2,7 +2,7 @@ using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Client;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus.Administration;
 

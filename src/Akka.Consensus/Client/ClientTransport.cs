@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Authorization;
 using Akka.Consensus.Core.Client;

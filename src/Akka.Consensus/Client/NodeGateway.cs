@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Serialization;
 using NodeAddress = Akka.Actor.Address;

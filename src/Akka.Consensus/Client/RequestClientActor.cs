@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Client;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Akka.Event;
 using RoleAddress = Akka.Consensus.Core.RoleAddress;

@@ -1,7 +1,8 @@
 using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
-using Akka.Consensus.Locks;
+using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Remoting;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tls;

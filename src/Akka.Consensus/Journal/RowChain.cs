@@ -3,6 +3,7 @@ using System.Runtime.Serialization;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Akka.Serialization;
 using Google.Protobuf;

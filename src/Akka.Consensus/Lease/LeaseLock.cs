@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Locks.Session;
 using Akka.Coordination;
 
 namespace Akka.Consensus.Lease;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Telemetry;
 
 namespace Akka.Consensus.Locks;

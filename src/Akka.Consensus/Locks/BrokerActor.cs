@@ -4,7 +4,7 @@ using Akka.Event;
 namespace Akka.Consensus.Locks;
 
 /// <summary>Acquires and releases locks for actors: see <see cref="LockBroker"/>. One per ActorSystem.</summary>
-internal sealed class BrokerActor(ReplicatedLocks locks) : UntypedActor
+internal sealed class BrokerActor(IReplicatedLocks locks, int maxOperations) : UntypedActor
 {
     private readonly Dictionary<IActorRef, Dictionary<string, BrokerClaim>> _owners = [];
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -118,7 +118,7 @@ internal sealed class BrokerActor(ReplicatedLocks locks) : UntypedActor
 
         claims.Add(claim.Name, claim);
         var self = Self;
-        claim.AskAsync(locks, position => self.Tell(new Queued(claim, position)))
+        claim.AskAsync(locks, maxOperations, position => self.Tell(new Queued(claim, position)))
             .PipeTo(self, success: result => new Ended(claim, result.Handle, result.Refusal));
     }
 
@@ -175,7 +175,7 @@ internal sealed class BrokerActor(ReplicatedLocks locks) : UntypedActor
         {
             Sender.Tell(new LockBroker.Released(release.Name));
         }
-        else if (release.Message is { } text && !Core.PlainText.IsValid(text, Core.Locks.LockRequest.MaxTextLength))
+        else if (release.Message is { } text && !Core.Support.PlainText.IsValid(text, Core.Locks.LockRequest.MaxTextLength))
         {
             Sender.Tell(new LockBroker.Failed(release.Name,
                 $"the message is too long or not valid UTF-16 (at most {Core.Locks.LockRequest.MaxTextLength} characters): "

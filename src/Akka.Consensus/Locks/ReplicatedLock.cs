@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Locks.Session;
 
 namespace Akka.Consensus.Locks;
 

@@ -1,6 +1,6 @@
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
 using Body = Akka.Consensus.Serialization.Proto.Packet.BodyOneofCase;

@@ -1,8 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Serialization;
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Serialization;
 

@@ -1,7 +1,8 @@
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Support;
 using Body = Akka.Consensus.Serialization.Proto.Packet.BodyOneofCase;
 
 namespace Akka.Consensus.Serialization;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.SinglePaxos;
 using Body = Akka.Consensus.Serialization.Proto.MembershipMessage.BodyOneofCase;
 

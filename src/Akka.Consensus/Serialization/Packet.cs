@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Serialization;
 

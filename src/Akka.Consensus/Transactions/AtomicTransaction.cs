@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Transactions;
 

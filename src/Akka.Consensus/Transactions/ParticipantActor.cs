@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Akka.Event;
 using Akka.Persistence;

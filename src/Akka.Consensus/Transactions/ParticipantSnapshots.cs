@@ -1,4 +1,4 @@
-using Akka.Consensus.Core;
+using Akka.Consensus.Core.Support;
 using Akka.Persistence;
 
 namespace Akka.Consensus.Transactions;

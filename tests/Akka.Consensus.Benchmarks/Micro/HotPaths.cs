@@ -2,6 +2,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using BenchmarkDotNet.Attributes;
 

@@ -1,4 +1,5 @@
 using Akka.Consensus.Cli;
+using Akka.Consensus.Cli.Lab.Bench;
 using Akka.Consensus.Tests;
 using dotnet_etcd;
 using Etcdserverpb;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using Akka.Consensus.Cli;
+using Akka.Consensus.Cli.Lab.Bench;
 
 namespace Akka.Consensus.Benchmarks.Peers;
 

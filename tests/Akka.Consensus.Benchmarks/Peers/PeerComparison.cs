@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Akka.Consensus.Cli;
+using Akka.Consensus.Cli.Lab.Bench;
 
 namespace Akka.Consensus.Benchmarks.Peers;
 

@@ -1,7 +1,7 @@
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.Client;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Xunit;
 using Ask = Akka.Consensus.Core.AtomicCommit.Ask;
 using NeedDecision = Akka.Consensus.Core.AtomicCommit.NeedDecision;

@@ -1,6 +1,6 @@
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Xunit;
 using Vote = Akka.Consensus.Core.AtomicCommit.Vote;
 

@@ -1,4 +1,4 @@
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Election;

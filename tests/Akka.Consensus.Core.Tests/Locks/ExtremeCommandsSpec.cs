@@ -2,7 +2,8 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
-using Akka.Consensus.Core.Tests.Replica;
+using Akka.Consensus.Core.Support;
+using Akka.Consensus.Core.Tests.Leader;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Locks;
@@ -53,7 +54,7 @@ public sealed class ExtremeCommandsSpec
         {
             // A leader must stop proposing after a stop-sign.
             var command = values.Command(type);
-            leader.Role.Requests.Propose(command is Configuration.Reconfigure change ? change with { IsStopSign = false } : command);
+            leader.Role.Requests.Propose(command is Core.Members.Reconfigure change ? change with { IsStopSign = false } : command);
             leader.Tick();
             foreach (var member in LeaderRoleOfThree.Members)
                 leader.Accept(member, leader.Role.Proposer.Last.Value);

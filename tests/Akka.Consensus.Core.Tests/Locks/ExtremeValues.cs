@@ -49,8 +49,8 @@ internal sealed class ExtremeValues(Random random)
                 TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), TimeSpan.MaxValue]);
         if (type == typeof(Value))
             return new Value(new byte[Pick([0, 1, StateMachineLimits.MaxBytes, StateMachineLimits.MaxBytes + 1])]);
-        if (type == typeof(Configuration.Membership))
-            return Configuration.Membership.Founded([new NodeId("a")]); // only leaders create one, from the previous one
+        if (type == typeof(Core.Members.Membership))
+            return Core.Members.Membership.Founded([new NodeId("a")]); // only leaders create one, from the previous one
         if (type.IsEnum)
             return Enum.ToObject(type, Pick([int.MinValue, -1, 0, 0, 1, 2, 3, 4, int.MaxValue]));
         if (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReadOnlyList<>))

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 using CsCheck;
 using Xunit;
 using static Akka.Consensus.Core.Tests.Locks.TableOfLocks;

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 using Xunit;
 using Log = Akka.Consensus.Core.MultiPaxos.Log;
 

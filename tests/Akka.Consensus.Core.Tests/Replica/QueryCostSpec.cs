@@ -1,8 +1,9 @@
-using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Replica;

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.Tests.Leader;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Replica;

@@ -1,6 +1,6 @@
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
-using Akka.Consensus.Core.Tests.Replica;
+using Akka.Consensus.Core.Tests.Leader;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Scenarios;

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Sessions;

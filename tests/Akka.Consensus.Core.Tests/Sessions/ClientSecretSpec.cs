@@ -4,7 +4,8 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
-using Akka.Consensus.Core.Tests.Replica;
+using Akka.Consensus.Core.Support;
+using Akka.Consensus.Core.Tests.Leader;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Sessions;

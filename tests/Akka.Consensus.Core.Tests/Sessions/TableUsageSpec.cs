@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Sessions;

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Support;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Simulations;

@@ -1,5 +1,6 @@
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.SinglePaxos;
+using Akka.Consensus.Core.Support;
 using Xunit;
 using Accept = Akka.Consensus.Core.SinglePaxos.Accept;
 using Accepted = Akka.Consensus.Core.SinglePaxos.Accepted;

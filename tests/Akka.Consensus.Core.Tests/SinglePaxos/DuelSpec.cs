@@ -1,4 +1,4 @@
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.SinglePaxos;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.SinglePaxos;
 using Acceptor = Akka.Consensus.Core.SinglePaxos.Acceptor;
 using Learner = Akka.Consensus.Core.SinglePaxos.Learner;

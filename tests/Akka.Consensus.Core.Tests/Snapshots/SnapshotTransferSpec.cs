@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Support;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Snapshots;

@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Consensus.Core.Support;
 using CsCheck;
 using Xunit;
 

@@ -1,6 +1,7 @@
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Support;
 using CsCheck;
 using Xunit;
 

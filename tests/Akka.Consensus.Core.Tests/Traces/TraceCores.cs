@@ -1,6 +1,6 @@
 using Akka.Consensus.Core.Client;
-using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Log;

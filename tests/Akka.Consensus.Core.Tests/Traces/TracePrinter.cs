@@ -1,4 +1,4 @@
-using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Core.Tests.Traces;

@@ -1,9 +1,10 @@
 using Akka.Consensus.Core.Client;
-using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.Leader;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
-using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Log;
 

@@ -1,4 +1,5 @@
 using System.Runtime.Serialization;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Simulation.Checks;
 using Akka.Consensus.Simulation.Wire;

@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.SinglePaxos;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Wire;
@@ -69,7 +70,7 @@ public sealed class PoisonSpec
         var (group, client) = (new WireGroup(), new ClientId("operator"));
 
         group.Receive(RoleAddress.Client(client),
-            Enumerable.Range(1, 300).Select(number => new ChangeMembers(client, number, new Configuration.MembershipChange([], [], []))));
+            Enumerable.Range(1, 300).Select(number => new ChangeMembers(client, number, new Core.Members.MembershipChange([], [], []))));
 
         Assert.Equal(256, group.Told.OfType<MembersAnswer>().Count());
         Assert.Contains(group.Told, answer => answer is Overloaded);
@@ -93,7 +94,7 @@ public sealed class PoisonSpec
                     Give(group, new RoleAddress((Role)((Proto.Packet)message).FromRole, "n2"), told, what);
                 }
                 catch (InvalidOperationException stopped)
-                    when (stopped.InnerException is InvariantException or Core.Configuration.AmnesiaException)
+                    when (stopped.InnerException is InvariantException or Core.Members.AmnesiaException)
                 {
                     group = new WireGroup();
                 }

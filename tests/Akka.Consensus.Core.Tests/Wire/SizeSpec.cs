@@ -1,9 +1,10 @@
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.SinglePaxos;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Simulation.Wire;
 using Google.Protobuf;

@@ -1,14 +1,16 @@
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
-using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.SinglePaxos;
 using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Simulation.Kit;
 using Acceptor = Akka.Consensus.Core.MultiPaxos.Acceptor;
 using Learner = Akka.Consensus.Core.MultiPaxos.Learner;

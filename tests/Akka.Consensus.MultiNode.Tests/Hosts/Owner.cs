@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Akka.Actor;
-using Akka.Consensus.Cli;
+using Akka.Consensus.Cli.Lab.Demo;
 
 namespace Akka.Consensus.MultiNode.Tests.Hosts;
 

@@ -34,5 +34,5 @@ internal static class Operating
         UntilAsync(async () => areSo(await cluster.Members.ListAsync()));
 
     public static Task UntilLevelIsRaisedAsync(this RealCluster cluster) =>
-        UntilAsync(async () => (await cluster.Locks.GetStatusAsync(Patience)).Level == Core.Configuration.Versions.Current);
+        UntilAsync(async () => (await cluster.Locks.GetStatusAsync(Patience)).Level == Core.Members.Versions.Current);
 }

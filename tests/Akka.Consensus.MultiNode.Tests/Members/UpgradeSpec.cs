@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Akka.Consensus.Cli;
+using Akka.Consensus.Cli.Lab.Demo.Transfer;
 using Akka.Consensus.Cli.Wire;
 using Xunit;
 

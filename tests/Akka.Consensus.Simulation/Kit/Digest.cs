@@ -5,6 +5,7 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Simulation.Kit;
 

@@ -1,6 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Authorization;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus.Simulation.Kit;
 

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Simulation.Kit;
 

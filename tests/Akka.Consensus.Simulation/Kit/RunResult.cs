@@ -1,4 +1,4 @@
-using Akka.Consensus.Core;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Simulation.Kit;
 

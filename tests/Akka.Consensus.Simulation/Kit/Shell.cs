@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Akka.Consensus.Core;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
 

@@ -1,5 +1,5 @@
 using System.Runtime.Serialization;
-using Akka.Consensus.Core;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Serialization.Proto;
 using Google.Protobuf;

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Client;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Members;

@@ -1,6 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
-using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.SinglePaxos;
 using Akka.Consensus.Simulation.Log;
 using GroupSettings = Akka.Consensus.Core.MultiPaxos.GroupSettings;

@@ -1,8 +1,9 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Leader;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
-using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Simulation.Kit;

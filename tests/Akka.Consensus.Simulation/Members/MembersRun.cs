@@ -1,6 +1,7 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Simulation.Faults;
 using Akka.Consensus.Simulation.Kit;

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.SinglePaxos;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Simulation.Registers;
 

@@ -1,7 +1,7 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
-using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.SinglePaxos;
 using Akka.Consensus.Simulation.Kit;

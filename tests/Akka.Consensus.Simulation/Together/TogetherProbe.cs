@@ -1,6 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Together;

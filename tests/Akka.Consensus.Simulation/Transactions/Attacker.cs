@@ -1,6 +1,7 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Simulation.Transactions;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Client;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Registers;
 

@@ -1,6 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Paxos = Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Two = Akka.Consensus.Core.AtomicCommit.TwoPhase;
 

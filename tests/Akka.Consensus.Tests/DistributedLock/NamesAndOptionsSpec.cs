@@ -1,6 +1,6 @@
 using System.Text;
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.DistributedLock;
 using Akka.Consensus.Lease;
 using Medallion.Threading;

@@ -1,4 +1,4 @@
-using Akka.Consensus.Locks.Elections;
+using Akka.Consensus.Elections;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Elections;

@@ -1,7 +1,7 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Elections;
 using Akka.Consensus.Locks;
-using Akka.Consensus.Locks.Elections;
 
 namespace Akka.Consensus.Tests.Elections;
 

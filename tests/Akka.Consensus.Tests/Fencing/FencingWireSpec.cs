@@ -6,6 +6,7 @@ using Akka.Consensus.Fencing;
 using Akka.Consensus.Serialization;
 using Google.Protobuf;
 using Xunit;
+using Proto = Akka.Consensus.Serialization.Proto;
 
 namespace Akka.Consensus.Tests.Fencing;
 
@@ -78,7 +79,7 @@ public sealed class FencingWireSpec : TestKit.Xunit2.TestKit
     public void What_is_not_whole_should_be_refused()
     {
         var serializer = Assert.IsType<ConsensusSerializer>(Sys.Serialization.FindSerializerFor(new StaleToken(Old, New)));
-        var empty = new Serialization.Proto.FencingMessage { Fenced = new Serialization.Proto.Fenced { Token = 5 } };
+        var empty = new Proto.FencingMessage { Fenced = new Proto.Fenced { Token = 5 } };
 
         Assert.Throws<SerializationException>(() => serializer.FromBinary(empty.ToByteArray(), "F1"));
         Assert.Throws<SerializationException>(() => serializer.FromBinary([], "F1"));

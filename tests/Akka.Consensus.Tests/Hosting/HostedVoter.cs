@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Hosting;
+using Akka.Consensus.Tests.Docs;
 using Akka.Event;
 using Akka.Hosting;
 using Akka.Remote.Hosting;

@@ -1,5 +1,5 @@
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Journal.Sqlite;

@@ -1,7 +1,8 @@
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Lease;
-using Akka.Consensus.Locks;
+using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Tests.Locks;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Lease;

@@ -1,3 +1,4 @@
+using Akka.Consensus.Tests.Docs;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Replication;

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Consensus.Tests.Docs;
 using Akka.Consensus.Tests.Journal;
 using Xunit;
 

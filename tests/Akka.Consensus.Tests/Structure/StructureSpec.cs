@@ -9,14 +9,17 @@ public sealed class StructureSpec
     public void A_folder_of_the_cores_should_refer_only_to_those_below_it() => Check(
         "Akka.Consensus.Core.dll",
         new Layers("Akka.Consensus.Core",
+            ["Support"],
             [""],
             ["Configuration"],
+            ["Members"],
             ["Election"],
             ["MultiPaxos", "SinglePaxos"],
             ["Sessions"],
             ["StateMachines"],
             ["Locks"],
             ["Replica", "Format1"],
+            ["Leader"],
             ["AtomicCommit", "Administration"],
             ["Authorization"],
             ["Client"]));
@@ -25,7 +28,8 @@ public sealed class StructureSpec
     public void A_folder_of_the_library_should_refer_only_to_those_below_it() => Check(
         "Akka.Consensus.dll",
         new Layers("Akka.Consensus",
-            ["Names", "Threads", "Files", "Telemetry", "Fencing", "Elections", "Events", "Registers"],
+            ["Security"],
+            ["Names", "Threads", "Files", "Telemetry", "Fencing", "Events", "Registers"],
             ["Tls"],
             ["Remoting"],
             ["Serialization"],
@@ -33,6 +37,7 @@ public sealed class StructureSpec
             ["Actors"],
             ["Client"],
             ["Locks"],
+            ["Elections"],
             ["Direct", "Lease", "Transactions", "Administration"]));
 
     [Fact]

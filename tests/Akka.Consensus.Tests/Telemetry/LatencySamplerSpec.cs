@@ -1,4 +1,4 @@
-using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Metrics;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Telemetry;

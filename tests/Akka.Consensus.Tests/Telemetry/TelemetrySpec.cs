@@ -2,10 +2,13 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Metrics;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Telemetry;
+using Akka.Consensus.Tests.Docs;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Telemetry;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Consensus.Tests.Docs;
 using Akka.Consensus.Transactions;
 using Akka.Event;
 using Akka.Persistence.Sql;

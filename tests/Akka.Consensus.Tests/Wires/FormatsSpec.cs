@@ -2,6 +2,8 @@ using System.Runtime.CompilerServices;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.SinglePaxos;
+using Akka.Consensus.Core.Support;
+using Akka.Consensus.Tests.Serialization;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Wires;

@@ -4,9 +4,11 @@ using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Format1;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Wires;

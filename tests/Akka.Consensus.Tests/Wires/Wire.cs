@@ -30,7 +30,9 @@ internal sealed class Wire : IDisposable
     public string Describe(object message)
     {
         var sent = Sent(message);
-        var kind = message.GetType().FullName!["Akka.Consensus.".Length..];
+        // The pinned lines name a type as it was named when they were released.
+        var kind = message.GetType().FullName!["Akka.Consensus.".Length..]
+            .Replace("Core.Members.", "Core.Configuration.", StringComparison.Ordinal);
         return $"{Serializer.Manifest(sent)} {kind} {Convert.ToHexStringLower(Serializer.ToBinary(sent))}";
     }
 

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.SinglePaxos;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 

@@ -334,7 +334,7 @@ public sealed class PostgresParticipant : ParticipantActor
     }
 
     private static string Shorten(string reason) =>
-        reason.Length <= MaxReasonLength ? reason : Core.PlainText.Shorten(reason, MaxReasonLength) + "...";
+        reason.Length <= MaxReasonLength ? reason : Core.Support.PlainText.Shorten(reason, MaxReasonLength) + "...";
 
     private sealed class SweepTime
     {

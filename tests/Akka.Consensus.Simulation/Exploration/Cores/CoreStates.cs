@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Simulation.Exploration.Cores;
 

@@ -1,5 +1,5 @@
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.SinglePaxos;
 using Accept = Akka.Consensus.Core.SinglePaxos.Accept;
 using Accepted = Akka.Consensus.Core.SinglePaxos.Accepted;

@@ -1,6 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Election;
-using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log.Checks;

@@ -1,6 +1,6 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.MultiPaxos;
-using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Simulation.Checks;
 using Akka.Consensus.Simulation.Kit;
 

@@ -1,6 +1,7 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Simulation.Checks;
 using Akka.Consensus.Simulation.Kit;
 

@@ -1,8 +1,8 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Client;
+using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
-using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;

@@ -1,4 +1,4 @@
-using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.Leader;
 
 namespace Akka.Consensus.Simulation.Log.Runs;
 

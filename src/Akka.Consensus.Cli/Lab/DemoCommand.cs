@@ -1,0 +1,74 @@
+using System.CommandLine;
+using Akka.Consensus.Cli.Lab.Demo;
+
+namespace Akka.Consensus.Cli.Lab;
+
+/// <summary><c>demo</c>: shows the locks at work on real processes, and prints a verdict.</summary>
+internal static class DemoCommand
+{
+    public static Command Create()
+    {
+        // Fewer than three nodes do not survive the loss of one. In a shorter run, the second kill would come before the restart after the
+        // first.
+        var nodes = Numbers.Option("--nodes", "How many nodes.", LocalCluster.UsualNodes, 3, 9);
+        var workers = Numbers.Option("--workers", "How many workers take turns.", 8, 2, 200);
+        var seconds = Numbers.Option("--seconds", "How long they work.", 20, 12, 3600);
+        var data = new Option<string>("--data")
+        {
+            Description = "Keep everything in this folder [default: a temporary one, removed if all is right]",
+            HelpName = "DIR",
+        };
+        var basePort = new Option<int?>("--base-port") { Description = "The first node's port [default: free ports]", HelpName = "N" };
+        var json = ClusterQuery.JsonOption();
+        var command = new Command("demo", "See it work: real nodes, workers that take turns, the leader killed under them, and a verdict.")
+        {
+            nodes, workers, seconds, data, basePort, json, DemoTransferCommand.Create(),
+        };
+        command.SetAction(async parsed =>
+        {
+            var folder = new RunFolder(parsed.GetValue(data), "demo");
+            var cluster = Cluster(folder.Path, parsed.GetValue(nodes), parsed.GetValue(basePort));
+            var run = new DemoRun(cluster, parsed.GetValue(workers), TimeSpan.FromSeconds(parsed.GetValue(seconds)));
+            var code = await RunAsync(run, TimeSpan.FromSeconds(parsed.GetValue(seconds)), parsed.GetValue(json));
+            folder.RemoveTemporary(); // not reached after a failed run
+            return code;
+        });
+        return command;
+    }
+
+    private static async Task<int> RunAsync(DemoRun run, TimeSpan duration, bool json)
+    {
+        using var interruption = new Interruption();
+        IDemoView view = json ? new NoView() : Terminal.IsRedirected ? new PlainView(Terminal.Out) : new ScreenView();
+        try
+        {
+            var verdict = await run.RunAsync(view, interruption.Token);
+            if (json)
+                Terminal.Out.Line(Json.Text(VerdictText.ToJson(verdict, duration, verdict.Right ? null : run.FilesFolder)));
+            else
+                VerdictText.Print(Terminal.Out, verdict);
+
+            return verdict.Right
+                ? ExitCodes.Success
+                : throw new CliException($"the demo's figures are not right; what the workers wrote is in {run.FilesFolder}.");
+        }
+        catch (OperationCanceledException) when (interruption.Signal != 0)
+        {
+            Failures.Warn("interrupted; the nodes are stopped.");
+            return ExitCodes.OfSignal(interruption.Signal);
+        }
+    }
+
+    /// <summary>Returns a cluster on free ports, or on the given ones.</summary>
+    public static LocalCluster Cluster(string folder, int nodes, int? basePort)
+    {
+        if (basePort is { } given)
+        {
+            var wanted = new LocalCluster(folder, nodes, given);
+            LocalClusterChecks.Require(wanted);
+            return wanted;
+        }
+
+        return LocalCluster.OnFreePorts(folder, nodes);
+    }
+}

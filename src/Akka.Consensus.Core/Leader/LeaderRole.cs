@@ -1,0 +1,381 @@
+using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Replica;
+
+namespace Akka.Consensus.Core.Leader;
+
+/// <summary>
+/// The proposer of a node, with all other duties of a leader: the election, the watches of the state machine, and the requests of clients.
+/// It is independent of the kind of state machine.
+/// </summary>
+internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, BallotLeaderElection election, Proposer proposer,
+    ProposalDeduplicator requests, IReadOnlyList<ILeaderWatch> watches, HandOver handOver, ReadIndexQueue questions) : IRole
+{
+    private readonly UnresponsiveLeaderDetector _unresponsive = new(settings.ElectionTimeout);
+    private readonly WaitingClients _waiting = new();
+    private LogIndex _applied;
+    private bool _hasFullState;
+    private bool _wasEstablished;
+    private bool _isAdmitted;
+
+    // Until then, the first leader of a new configuration has precedence.
+    private TimeSpan _deferUntil = TimeSpan.MinValue;
+
+    /// <summary>The membership that is durable on this node.</summary>
+    public Membership Membership { get; private set; } = Membership.Unknown;
+
+    /// <summary>Whether the group has registered this node's journal.</summary>
+    public bool IsAdmitted => _isAdmitted;
+
+    /// <summary>The election.</summary>
+    public BallotLeaderElection Election => election;
+
+    /// <summary>Whether this node was asked to give up its leadership.</summary>
+    public bool IsLeaving => handOver.IsLeaving;
+
+    /// <summary>The highest ballot that is known to have a leader.</summary>
+    public Ballot Leader => election.Leader;
+
+    /// <summary>The proposer.</summary>
+    public Proposer Proposer => proposer;
+
+    /// <summary>Passes commands to the proposer, without duplicates.</summary>
+    public ProposalDeduplicator Requests => requests;
+
+    /// <summary>How many keep-alives and queries wait until this leader has confirmed that it still leads.</summary>
+    public int WaitingQuestions => questions.Count;
+
+    /// <summary>The last entry that the learner of this node is known to have applied.</summary>
+    public LogIndex Applied => _applied;
+
+    /// <summary>Whether this node leads and has every chosen entry.</summary>
+    public bool IsEstablished => proposer.IsEstablished;
+
+    /// <summary>Whether this node leads, has applied every entry chosen before its ballot, and so answers clients.</summary>
+    public bool IsServing => CanAnswer();
+
+    /// <summary>The ballot of the leader that handed over to this node; null if this node did not take over.</summary>
+    public Ballot? HandedOverBy { get; private set; }
+
+    /// <summary>
+    /// Whether this node was asked to leave and no longer leads. Either another node leads, or no successor was found in time.
+    /// </summary>
+    public bool HasLeft => handOver.IsOver;
+
+    /// <inheritdoc/>
+    public void Recover(IEvent stored)
+    {
+        if (stored is not ProposerCheckpoint reserved)
+            return;
+        proposer.Recover(reserved);
+        election.Recover(proposer.ReservedRound);
+    }
+
+    /// <inheritdoc/>
+    public void Start(TimeSpan now, Effects effects) => effects.Send(RoleAddress.Learner(self), new Subscribe());
+
+    /// <summary>An external failure detector, such as that of the cluster, reports that a node has failed.</summary>
+    public void Suspect(TimeSpan now, NodeId node, Effects effects) => election.Suspect(now, node, effects);
+
+    /// <summary>Hands over the leadership: to the wanted node, or to any because this node is about to stop.</summary>
+    public void Leave(TimeSpan now, Effects effects, NodeId? wanted = null)
+    {
+        handOver.Begin(now, proposer.IsEstablished, wanted);
+        HandOver(now, effects);
+    }
+
+    /// <inheritdoc/>
+    public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
+    {
+        switch (message)
+        {
+            case VotingStatus standing:
+                _isAdmitted = standing.IsAdmitted;
+                Reconfigure(now, standing.Membership, effects);
+                break;
+            case RegisterJournal when quorum.Members.IsEmpty:
+                break; // a node without a group may be a founder that has lost its journal, and with it what it knew of the others'
+            case RegisterJournal introduce:
+                proposer.Receive(from, introduce, effects);
+                break;
+            case Heartbeat beat when beat.Configuration < quorum.Configuration:
+                effects.Send(RoleAddress.Acceptor(from.Node), Membership.NoticeFor(from.Node));
+                break;
+            case Heartbeat beat when beat.Configuration > quorum.Configuration:
+                effects.Send(from, new Heartbeat(quorum.Configuration)); // answered as in the case above
+                break;
+            case Heartbeat when !Votes:
+                break; // a node that may not vote must not count towards a quorum
+            case Heartbeat or HeartbeatReply:
+                var known = election.Leader;
+                election.Receive(now, from.Node, message, effects);
+                if (election.Leader != known)
+                    _waiting.Redirect(election.Leader.Node, effects);
+                if (Votes && !handOver.IsLeaving && election.Reconsider(now) is { } ballot)
+                    Lead(ballot, handedOverBy: null, effects);
+                break;
+            case TakeOver request:
+                TakeOver(now, from, request.Ballot, effects);
+                break;
+            case TakeOverRefused refused:
+                handOver.Refused(from.Node, refused.Ballot, proposer.Ballot);
+                HandOver(now, effects);
+                break;
+            case LearnerStarted:
+                questions.Learner.Clear();
+                break;
+            case LearnerDone done:
+                questions.Learner.Done(done.Number);
+                break;
+            case Applied applied:
+                OnApplied(now, applied);
+                proposer.Applied(applied.UpTo, applied.IsWhole, effects);
+                AnswerConfirmed(now, effects);
+                break;
+            case ClientMessage asked when !IsAcceptable(asked):
+                break;
+            case StatusQuery query:
+                effects.Send(RoleAddress.Client(query.Client), Status(now, query.Id));
+                break;
+            case Query { IsLinearizable: false } query when _applied >= FloorOf(query) && !quorum.Members.IsEmpty:
+                Ask(FloorOf(query), query, questions.HasRoomAtLearner(isForLeader: false), effects);
+                break;
+            case ClientMessage ask when proposer.Phase is not Phase.Leading || IsSealed:
+                ForwardOrRedirect(now, ask, effects);
+                break;
+            case ClientCommands ask when handOver.IsUnderWay:
+                ForwardOrRedirect(now, ask, effects);
+                break;
+            case ClientCommands commands:
+                Propose(commands, effects);
+                break;
+            case ClientMessage ask:
+                foreach (var watch in watches)
+                    watch.Hear(now, ask);
+                questions.Add(ask, proposer, effects);
+                break;
+            default:
+                if (proposer.Receive(from.Node, message, effects) is { } higher)
+                    election.ObserveBallot(higher);
+                AnswerConfirmed(now, effects);
+                HandOver(now, effects);
+                break;
+        }
+    }
+
+    /// <inheritdoc/>
+    public Pace Pace =>
+        _isAdmitted && election.IsContent && !election.SuspectsLeader && proposer.IsSettled && !handOver.IsUnderWay ? Pace.Slow : Pace.Busy;
+
+    /// <inheritdoc/>
+    public void Tick(TimeSpan now, Effects effects)
+    {
+        if (!_isAdmitted)
+            effects.Send(RoleAddress.Acceptor(self), new GetVotingStatus());
+        handOver.Tick(now, election.IsContent);
+        var defers = now < _deferUntil && Membership.FirstLeader != self && proposer.Phase is Phase.Idle;
+        var isStalled = !Votes || defers || proposer.IsStalled(now) || IsUnresponsive(now) || handOver.IsOver;
+        if (election.Tick(now, isStalled, effects, Votes) is { } ballot)
+        {
+            Lead(ballot, handedOverBy: null, effects);
+        }
+        else
+        {
+            if (election.Leader > proposer.Ballot && proposer.Phase is not Phase.Idle)
+                proposer.Resign();
+            proposer.Tick(now, effects);
+        }
+
+        AnswerConfirmed(now, effects);
+        HandOver(now, effects);
+        if (CanAnswer() && !handOver.IsUnderWay)
+        {
+            foreach (var watch in watches)
+                watch.Propose(now, settings.ElectionTimeout, requests.Propose);
+        }
+
+        proposer.Flush(effects);
+    }
+
+    /// <summary>
+    /// Whether the message respects the limits for clients. A client in this process does not use the serializer, which would refuse other
+    /// messages.
+    /// </summary>
+    protected virtual bool IsAcceptable(ClientMessage message) => message.IsSound;
+
+    /// <summary>
+    /// The log index that the answer of any replica must include. If this node has not applied it, the query needs a linearizable answer:
+    /// that includes whatever a client can have seen.
+    /// </summary>
+    protected virtual LogIndex FloorOf(Query query) => query.AtLeast;
+
+    /// <summary>Whether the next configuration may have begun. A quorum round of this one would not show that.</summary>
+    protected virtual bool IsSealed => proposer.IsSealed;
+
+    /// <summary>The quorums of a membership. Learners are in none.</summary>
+    protected virtual Quorum QuorumOf(Membership membership) => membership.ToQuorum();
+
+    private bool Votes => _isAdmitted && quorum.Members.Contains(self);
+
+    /// <summary>To sessions and clients, a new configuration is a change of leader.</summary>
+    private void Reconfigure(TimeSpan now, Membership membership, Effects effects)
+    {
+        var hasJustBegun = Membership.IsKnown && !membership.Former.IsEmpty;
+        Membership = membership;
+        proposer.Journals.Add(membership);
+        if (!membership.Supersedes(quorum))
+            return;
+        quorum = QuorumOf(membership);
+        election.Reconfigure(quorum);
+        proposer.Reconfigure(quorum);
+        ClearLeaderState();
+        if (!hasJustBegun || membership.FirstLeader is not { } first)
+            return;
+        _deferUntil = now + settings.ElectionTimeout / 2;
+        if (first != self)
+            _waiting.Redirect(first, effects);
+        else if (Votes && !handOver.IsLeaving)
+            Lead(election.Lead(), handedOverBy: null, effects);
+        election.Ask(effects);
+    }
+
+    /// <summary>A leader answers no client before it has applied everything that phase 1 adopted (M5).</summary>
+    private bool CanAnswer() => proposer.IsEstablished && _applied >= proposer.Adopted && _wasEstablished && !IsSealed;
+
+    private bool IsUnresponsive(TimeSpan now) => _unresponsive.Observe(now, proposer, questions, _applied, CanAnswer());
+
+    private void Lead(Ballot ballot, Ballot? handedOverBy, Effects effects)
+    {
+        ClearLeaderState();
+        HandedOverBy = handedOverBy;
+        proposer.Lead(ballot, effects);
+        effects.Send(RoleAddress.Learner(self), new Subscribe());
+    }
+
+    /// <summary>Takes over from another leader. A repeated request gets no answer, because any answer means a refusal.</summary>
+    private void TakeOver(TimeSpan now, RoleAddress from, Ballot handing, Effects effects)
+    {
+        if (handing == HandedOverBy)
+            return;
+        if (Votes && !handOver.IsLeaving && election.TakeOver(now, handing) is { } ballot)
+            Lead(ballot, handing, effects);
+        else
+            effects.Send(from, new TakeOverRefused(handing));
+    }
+
+    private void HandOver(TimeSpan now, Effects effects)
+    {
+        handOver.Proceed(now, proposer, node => election.Hears(now, node), effects);
+        if (!handOver.IsOver || proposer.Phase is Phase.Idle)
+            return;
+        proposer.Resign();
+        election.Resign();
+        ClearLeaderState();
+    }
+
+    private void AnswerConfirmed(TimeSpan now, Effects effects)
+    {
+        if (!proposer.IsEstablished)
+        {
+            if (proposer.Phase is Phase.Idle)
+                ClearLeaderState();
+            return;
+        }
+
+        if (!_wasEstablished)
+        {
+            _wasEstablished = true;
+            foreach (var watch in watches)
+                watch.Elected(now);
+            election.Announce(now, effects);
+            _waiting.Redirect(self, effects);
+        }
+
+        if (CanAnswer())
+            questions.AnswerConfirmed(proposer, _applied, (at, message) => AnswerQuestion(at, message, effects), effects);
+    }
+
+    /// <summary>The learner has applied entries. Changes are of no use before the full state to which they apply.</summary>
+    private void OnApplied(TimeSpan now, Applied applied)
+    {
+        foreach (var watch in watches)
+            watch.Observe(now, applied);
+        requests.Applied(applied.UpTo);
+        _hasFullState |= applied.IsWhole;
+        if (_hasFullState)
+            _applied = LogIndex.Max(_applied, applied.UpTo);
+    }
+
+    private void ClearLeaderState()
+    {
+        _wasEstablished = false;
+        questions.Clear();
+    }
+
+    private void AnswerQuestion(LogIndex at, ClientMessage message, Effects effects)
+    {
+        var hasRoom = questions.HasRoomAtLearner(isForLeader: true);
+        if (message is Query query)
+            Ask(at, query, hasRoom, effects);
+        else if (watches.Any(w => w.Answer(message, requests.Propose, effects)) && hasRoom)
+            effects.Send(RoleAddress.Learner(self), new AnswerClient(at, message, questions.Learner.Begin()));
+        proposer.Flush(effects);
+    }
+
+    private void Ask(LogIndex at, Query query, bool hasRoom, Effects effects)
+    {
+        if (hasRoom)
+            effects.Send(RoleAddress.Learner(self), new AnswerClient(at, query, questions.Learner.Begin()));
+        else
+            effects.Send(RoleAddress.Client(query.Client), new Overloaded(Taken: 0));
+    }
+
+    private void Propose(ClientCommands commands, Effects effects)
+    {
+        var isOperators = settings.OperatorSecret.IsNone || settings.OperatorSecret.Matches(commands.Operator);
+        var taken = 0;
+        foreach (var command in commands.Commands)
+        {
+            if (!isOperators && command.FindRefusal() is { } refusal)
+                effects.Send(RoleAddress.Client(commands.Client), refusal);
+            else if (!requests.Propose(command.AskedBy(isOperators)))
+                break;
+            taken++;
+        }
+
+        if (taken < commands.Commands.Count)
+            effects.Send(RoleAddress.Client(commands.Client), new Overloaded(taken));
+
+        proposer.Flush(effects);
+    }
+
+    /// <summary>Forwards a client's message to the leader, or tells the client that there is none.</summary>
+    public void ForwardOrRedirect(TimeSpan now, ClientMessage ask, Effects effects)
+    {
+        var leader = election.Leader.Node;
+        var knowsLeader = leader != self && election.Leader > Ballot.Zero && election.Hears(now, leader) && !election.SuspectsLeader;
+        if (now < _deferUntil && election.Leader == Ballot.Zero && Membership.FirstLeader is { } first)
+            (leader, knowsLeader) = (first, first != self);
+
+        // While nodes disagree about the configuration, a client may be redirected twice. It ignores the second time, and waits long.
+        knowsLeader &= !(ask.IsForwarded && now < _deferUntil);
+        if (knowsLeader)
+            _waiting.Clear();
+        else if (election.SuspectsLeader || IsSealed || handOver.IsLeaving || now < _deferUntil)
+            _waiting.Add(ask.Client);
+        if (knowsLeader && !ask.IsForwarded)
+            effects.Send(RoleAddress.Proposer(leader), ask with { IsForwarded = true });
+        else
+            effects.Send(RoleAddress.Client(ask.Client), new Unavailable(knowsLeader ? leader : null));
+    }
+
+    /// <summary>What this node knows about the voters and their leader.</summary>
+    public StatusAnswer Status(TimeSpan now, long id)
+    {
+        var voters = quorum.Members.Select(m => new VoterStatus(m, m == self ? _isAdmitted : election.Hears(now, m), null, IsMember: false))
+            .ToList();
+        var leads = election.IsContent && (election.Leader.Node != self || proposer.IsEstablished);
+        return new StatusAnswer(id, self, election.Leader, leads, voters) { Level = Membership.Level };
+    }
+}

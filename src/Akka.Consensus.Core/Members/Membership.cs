@@ -1,0 +1,144 @@
+using System.Collections.Immutable;
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Support;
+
+namespace Akka.Consensus.Core.Members;
+
+/// <summary>
+/// The members of a group at some index of its log. Only a <see cref="Reconfigure"/> entry changes them. Immutable.
+/// </summary>
+/// <remarks>
+/// Lamport, Malkhi, Zhou, "Reconfiguring a State Machine" (2010), §3.1.1: the stop-sign method. A change of voters takes these entries:
+/// <list type="number">
+/// <item>The new nodes become learners, and <see cref="Target"/> names the next voters.</item>
+/// <item>When they have caught up, the stop-sign begins the next <see cref="Configuration"/>.</item>
+/// <item>When a majority of the new voters has the log and the registers, <see cref="Former"/> is cleared.</item>
+/// <item>When no transaction needs a leaving member, it is <see cref="Retired"/>.</item>
+/// </list>
+/// </remarks>
+internal sealed record Membership
+{
+    /// <summary>The largest number of members.</summary>
+    public const int MaxMembers = 64;
+
+    /// <summary>The largest <see cref="Size"/> at which members are added. It limits how many ids a group can ever use.</summary>
+    public const int MaxBytes = 32 * 1024;
+
+    /// <summary>Of a node that joins a group, and has not been added yet.</summary>
+    public static Membership Unknown { get; } = new();
+
+    /// <summary>Identifies the group. A restored group is another group.</summary>
+    public long Group { get; init; }
+
+    /// <summary>The epoch of the group's fencing tokens.</summary>
+    public int Epoch { get; init; }
+
+    /// <summary>The newest version whose formats the members may write.</summary>
+    public int Level { get; init; } = Versions.First;
+
+    /// <summary>Rises with every entry that changes the membership; 0 before the first.</summary>
+    public long Revision { get; init; }
+
+    /// <summary>The number of the configuration. It rises when the voters change.</summary>
+    public long Configuration { get; init; }
+
+    /// <summary>The voter that begins this configuration's first ballot without an election; null if none does.</summary>
+    public NodeId? FirstLeader { get; init; }
+
+    /// <summary>The members, ordered by id.</summary>
+    public ImmutableArray<Member> Members { get; init; } = [];
+
+    /// <summary>The voters of the next configuration, ordered by id; empty if none is planned.</summary>
+    public ImmutableArray<NodeId> Target { get; init; } = [];
+
+    /// <summary>The voters of the previous configuration, as long as the present ones need them.</summary>
+    public ImmutableArray<NodeId> Former { get; init; } = [];
+
+    /// <summary>The ids of removed members. They are never used again (R5).</summary>
+    public ImmutableArray<NodeId> Retired { get; init; } = [];
+
+    /// <summary>The voters, ordered by id.</summary>
+    public ImmutableArray<NodeId> Voters => [.. With(MemberRole.Voter).Select(m => m.Id)];
+
+    /// <summary>The ids of all present and former members.</summary>
+    public IEnumerable<NodeId> UsedIds => Retired.Concat(Members.Select(m => m.Id));
+
+    /// <summary>False for <see cref="Unknown"/>.</summary>
+    public bool IsKnown => !Members.IsEmpty;
+
+    /// <summary>Whether a change of voters is under way.</summary>
+    public bool IsChanging => !Target.IsEmpty || !Former.IsEmpty;
+
+    /// <summary>Its largest size in a message, in bytes.</summary>
+    public int Size => WireSize.Of(5, FirstLeader?.Value) + Members.Sum(m => WireSize.Of(3, m.Id.Value))
+        + Target.Concat(Former).Concat(Retired).Sum(id => WireSize.Of(id.Value));
+
+    /// <summary>The membership of a new group.</summary>
+    public static Membership Founded(IReadOnlyCollection<NodeId> founders)
+    {
+        var group = Fingerprint.Empty;
+        foreach (var founder in founders.Order())
+            group.Add(founder.Value);
+        return founders.Count == 0 ? Unknown : new Membership
+        {
+            Group = unchecked((long)group.Value),
+            Members = [.. founders.Order().Select(id => new Member(id, MemberRole.Voter, LogIndex.Zero, Journal: null))],
+        };
+    }
+
+    /// <summary>The members that have a role.</summary>
+    public IEnumerable<Member> With(MemberRole role) => Members.Where(m => m.Role == role);
+
+    /// <summary>The member with this id; null if there is none.</summary>
+    public Member? Find(NodeId id)
+    {
+        foreach (var member in Members)
+        {
+            if (member.Id == id)
+                return member;
+        }
+
+        return null;
+    }
+
+    /// <summary>Whether this node is a voter.</summary>
+    public bool IsVoter(NodeId id) => Find(id)?.Role == MemberRole.Voter;
+
+    /// <summary>Tells a node that it may fetch the log.</summary>
+    public MembershipNotice NoticeFor(NodeId id) => new(Configuration, Find(id)?.Journal);
+
+    /// <summary>The quorums of this configuration.</summary>
+    public Quorum ToQuorum() => Quorum.Majority(Voters, Configuration);
+
+    /// <summary>Whether a role that uses this quorum must change to <see cref="ToQuorum"/>.</summary>
+    public bool Supersedes(Quorum quorum) => Configuration > quorum.Configuration || (IsKnown && quorum.Members.IsEmpty);
+
+    /// <summary>The next configuration, in which <see cref="Target"/> votes.</summary>
+    /// <param name="stopSign">The index of the entry that ends this configuration.</param>
+    /// <param name="firstLeader">See <see cref="FirstLeader"/>.</param>
+    public Membership Seal(LogIndex stopSign, NodeId firstLeader) => this with
+    {
+        Configuration = Configuration + 1,
+        FirstLeader = firstLeader,
+        Members = [.. Members.Select(m => Target.Contains(m.Id) == (m.Role == MemberRole.Voter)
+            ? m
+            : m with { Role = m.Role == MemberRole.Voter ? MemberRole.Leaving : MemberRole.Voter, Since = stopSign })],
+        Target = [],
+        Former = Voters,
+    };
+
+    /// <summary>This membership without some members that do not vote.</summary>
+    public Membership Retire(IReadOnlyCollection<NodeId> ids) =>
+        this with { Members = Members.RemoveAll(m => ids.Contains(m.Id)), Retired = Retired.AddRange(ids) };
+
+    /// <inheritdoc/>
+    public bool Equals(Membership? other) =>
+        other is not null && MembershipCodec.ToBytes(this).SequenceEqual(MembershipCodec.ToBytes(other));
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => Revision.GetHashCode();
+
+    /// <inheritdoc/>
+    public override string ToString() =>
+        $"revision {Revision}, configuration {Configuration}: {string.Join(", ", Members.Select(m => $"{m.Id} {m.Role}"))}";
+}

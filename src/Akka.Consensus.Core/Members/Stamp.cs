@@ -1,0 +1,37 @@
+namespace Akka.Consensus.Core.Members;
+
+/// <summary>Says, on each message between members, to which group the sender belongs, and which version it has.</summary>
+/// <param name="Group">The group; null if the sender has not been added to one, or has version 1.</param>
+/// <param name="Epoch">The group's epoch.</param>
+/// <param name="Level">The group's level.</param>
+/// <param name="Version">The sender's version.</param>
+internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
+{
+    /// <summary>Stands for the stamp of version 1, which sends none.</summary>
+    public static Stamp Absent { get; } = new(Group: null, Epoch: 0, Versions.First, Versions.First);
+
+    /// <summary>The stamp of a node of this build.</summary>
+    public static Stamp Of(Membership membership) =>
+        new(membership.IsKnown ? membership.Group : null, membership.Epoch, membership.Level, Versions.Current);
+
+    /// <summary>Why a node with this stamp refuses another's message, and what to do; null if it takes the message.</summary>
+    public string? FindRefusal(Stamp sender, RoleAddress from)
+    {
+        if (sender.Level > Version)
+            return Versions.TooOld(sender.Level);
+        if (Math.Abs(sender.Version - Version) > 1)
+            return $"it has version {sender.Version}, and this node {Version}: upgrade all nodes by one version at a time";
+        if (sender.Version < Level)
+            return $"it has version {sender.Version}, and the group is at level {Level}: start it with version {Level}";
+        if (Group is null)
+            return from.Role is Role.Proposer or Role.Acceptor or Role.Learner ? null : "this node has not been added to a group yet";
+        if (sender.Group is null || sender.Group == Group)
+            return null;
+        return (sender.Epoch - Epoch) switch
+        {
+            < 0 => $"its group was replaced in epoch {Epoch}: stop it, and join its machine with a new id and an empty folder",
+            > 0 => $"it was recovered or restored into epoch {sender.Epoch}: if that group replaces this one, stop this node for good",
+            _ => "it belongs to another group: founders need the same akka.consensus.members, later nodes akka.consensus.join",
+        };
+    }
+}

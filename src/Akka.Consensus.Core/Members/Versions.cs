@@ -1,0 +1,24 @@
+using Akka.Consensus.Core.Support;
+
+namespace Akka.Consensus.Core.Members;
+
+/// <summary>
+/// The versions of what nodes store and send. A node reads its own version and the one before. It writes those of the group's
+/// <see cref="Membership.Level"/>, which the leader raises when every voter has the new version.
+/// </summary>
+internal static class Versions
+{
+    /// <summary>The voters are fixed. Messages that name no version are of this one.</summary>
+    public const int First = 1;
+
+    /// <summary>The version of this build. It adds the membership to the log, and the configuration to ballots.</summary>
+    public const int Current = 2;
+
+    /// <summary>Returns the level, if this build can read what a group writes at it.</summary>
+    /// <exception cref="InvariantException">It cannot.</exception>
+    public static int RequireReadable(int level) => level <= Current ? level : throw new InvariantException(TooOld(level));
+
+    /// <summary>Tells an operator that this build is older than the group's level.</summary>
+    public static string TooOld(int level) =>
+        $"the group is at level {level}, and this node has version {Current}: a level is never lowered, so start it with version {level}";
+}

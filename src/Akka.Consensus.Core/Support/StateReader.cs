@@ -1,0 +1,78 @@
+using System.Text;
+
+namespace Akka.Consensus.Core.Support;
+
+/// <summary>Reads what a <see cref="StateWriter"/> wrote, in the same order. Not thread-safe.</summary>
+/// <remarks>Every method throws an <see cref="InvariantException"/> if the bytes were not written by a <see cref="StateWriter"/>.</remarks>
+internal sealed class StateReader(ReadOnlyMemory<byte> bytes)
+{
+    private const int MaxShift = 63;
+
+    private int _position;
+
+    /// <summary>Whether everything has been read.</summary>
+    public bool IsAtEnd => _position == bytes.Length;
+
+    /// <summary>Reads a number.</summary>
+    public long ReadNumber()
+    {
+        ulong value = 0;
+        var all = bytes.Span;
+        for (var shift = 0; shift <= MaxShift; shift += 7)
+        {
+            Invariant.Require(_position < all.Length, "a snapshot ends in the middle of a number");
+            var octet = all[_position++];
+            value |= (ulong)(octet & 0x7F) << shift;
+            if (octet < 0x80)
+                return (long)(value >> 1) ^ -(long)(value & 1);
+        }
+
+        throw new InvariantException("a snapshot has a number of more than 64 bits");
+    }
+
+    /// <summary>The next number, which remains to be read.</summary>
+    public long PeekNumber()
+    {
+        var before = _position;
+        var number = ReadNumber();
+        _position = before;
+        return number;
+    }
+
+    /// <summary>Reads a number of 32 bits.</summary>
+    public int ReadInt()
+    {
+        var number = ReadNumber();
+        Invariant.Require(number is >= int.MinValue and <= int.MaxValue,
+            "a snapshot has a number of more than 32 bits where it has no place");
+        return (int)number;
+    }
+
+    /// <summary>Reads the number of the items or bytes that follow.</summary>
+    public int ReadCount()
+    {
+        var count = ReadNumber();
+        Invariant.Require(count >= 0 && count <= bytes.Length - _position, "a snapshot says that it holds more than it has room for");
+        return (int)count;
+    }
+
+    /// <summary>Reads a text.</summary>
+    public string ReadText()
+    {
+        var length = ReadCount();
+        var text = Encoding.UTF8.GetString(bytes.Span.Slice(_position, length));
+        _position += length;
+        return text;
+    }
+
+    /// <summary>Reads bytes.</summary>
+    public ReadOnlyMemory<byte> ReadBytes()
+    {
+        var length = ReadCount();
+        _position += length;
+        return bytes.Slice(_position - length, length);
+    }
+
+    /// <summary>Reads a text that may be null.</summary>
+    public string? ReadOptionalText() => ReadNumber() == 0 ? null : ReadText();
+}

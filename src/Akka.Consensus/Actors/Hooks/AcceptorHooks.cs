@@ -1,0 +1,31 @@
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Event;
+
+namespace Akka.Consensus.Actors.Hooks;
+
+/// <summary>The hooks of an acceptor: records how far the log is chosen and who the members are, and logs this node's part.</summary>
+internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, ILoggingAdapter log) : RoleHooks
+{
+    private readonly AdmissionWatch _admission = new(consensus.Settings, log);
+
+    public override void Started() => Publish();
+
+    public override void AfterStep()
+    {
+        consensus.View.Committed = acceptor.Committed.Value;
+        if (!ReferenceEquals(consensus.Peers.Identity.Membership, acceptor.Membership))
+            Publish();
+    }
+
+    public override void Ticked(TimeSpan now) => _admission.Watch(acceptor.Admission, now);
+
+    private void Publish()
+    {
+        var (before, after, self) = (consensus.Peers.Identity.Membership, acceptor.Membership, consensus.Settings.NodeId);
+        consensus.Peers.Identity.Membership = after;
+        if (after.Configuration != before.Configuration)
+            log.Info("the voters of configuration {0} are {1}", after.Configuration, string.Join(", ", after.Voters));
+        if (after.Retired.Contains(self))
+            log.Warning("{0} was removed from the group, and may be stopped. Its id cannot be used again", self);
+    }
+}

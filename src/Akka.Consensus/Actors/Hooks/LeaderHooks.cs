@@ -1,0 +1,94 @@
+using Akka.Actor;
+using Akka.Consensus.Actors.Metrics;
+using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.Leader;
+using Akka.Consensus.Serialization;
+using Akka.Event;
+
+namespace Akka.Consensus.Actors.Hooks;
+
+/// <summary>
+/// The hooks of a proposer: passes on the suspicions of the cluster's failure detector, hands over leadership before the node stops, and
+/// logs leader changes.
+/// </summary>
+internal sealed class LeaderHooks(LeaderRole proposer, Consensus consensus, Router router, ILoggingAdapter log) : RoleHooks
+{
+    private readonly RoleMeter _meter = new(consensus.Settings, Peers.NameOf(Role.Proposer));
+    private Ballot _leader = Ballot.Zero;
+    private (Ballot Leader, bool IsServing) _reported;
+    private IActorRef? _leaving;
+
+    public override bool Receive(TimeSpan now, object message, IActorRef sender, Effects effects)
+    {
+        switch (message)
+        {
+            case Suspected suspected:
+                proposer.Suspect(now, suspected.Node, effects);
+                return true;
+            case HandOverLeadership:
+                if (proposer.IsEstablished)
+                    log.Info("this node is about to stop, and hands its leadership over");
+                _leaving = sender;
+                proposer.Leave(now, effects);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    /// <summary>A recovered node answers the heartbeats of its old group, whose nodes then stop: they might be a majority.</summary>
+    public override void Refused(Packet packet, IActorRef sender)
+    {
+        var (peers, self, other) = (consensus.Peers, consensus.Settings.NodeId, packet.From.Node);
+        var isAuthentic = consensus.Settings.HasGroupKey ? packet.IsSealed : peers.Find(other) == sender.Path.Address;
+        if (packet is not { Message: Heartbeat, Stamp.Epoch: var epoch } || !isAuthentic || !peers.Identity.Knows(other))
+            return;
+        if (epoch < peers.Identity.Membership.Epoch)
+        {
+            var answer = new Packet(RoleAddress.Proposer(self), new Heartbeat()) { Stamp = peers.Identity.Stamp };
+            sender.Tell(answer.Local().For(packet.From), router.Local(Role.Proposer));
+        }
+        else if (epoch > peers.Identity.Membership.Epoch)
+        {
+            consensus.Fail($"{self} is refused: {other} was recovered as a new group, in epoch {epoch}. To use this machine again, start "
+                + "it with --join, a new id and an empty folder");
+        }
+    }
+
+    public override void AfterStep()
+    {
+        if (_reported != (proposer.Leader, proposer.IsServing))
+        {
+            _reported = (proposer.Leader, proposer.IsServing);
+            router.ReportLeaderChange(leads: proposer.IsServing);
+        }
+
+        consensus.View.Leads = proposer.IsServing;
+        consensus.View.Latency.Observe(Clock.Now, proposer is { IsServing: true, Proposer: var own }
+            ? new LeaderProgress(own.Last + own.Pending.Count, own.Last, own.Written, own.Committed, proposer.Applied)
+            : null);
+
+        // The shutdown waits until another node leads, or none is able to.
+        if (_leaving is null || !proposer.HasLeft)
+            return;
+        _leaving.Tell(LeadershipHandedOver.Instance);
+        _leaving = null;
+    }
+
+    public override void Ticked(TimeSpan now)
+    {
+        router.ForgetSilentClients();
+        if (proposer.Leader == _leader || proposer.Leader == Ballot.Zero)
+            return;
+        _leader = proposer.Leader;
+        _meter.LeaderChanged();
+        if (_leader == proposer.Proposer.Ballot && proposer.HandedOverBy is { } from)
+            log.Info("{0} leads with ballot {1}, handed over by {2}", _leader.Node, _leader, from.Node);
+        else
+            log.Info("{0} leads with ballot {1}", _leader.Node, _leader);
+    }
+
+    public override void Stopped() => consensus.View.Leads = false;
+}

@@ -1,0 +1,56 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Consensus.Serialization;
+using NodeAddress = Akka.Actor.Address;
+
+namespace Akka.Consensus.Actors.Peering;
+
+/// <summary>
+/// Sends to the participants of transactions. The application may stop a participant and start it again under its name, and then other
+/// processes do not reach its path: see <see cref="Inlet"/>. So they send to a relay, the <see cref="TransactionsActor"/> of the
+/// participant's process. Thread-safe.
+/// </summary>
+/// <remarks>
+/// A process of an earlier release drops what it should relay. So a message also goes directly to the participant, unless its process has
+/// just said that it has a relay. The protocols tolerate duplicates.
+/// </remarks>
+internal sealed class ParticipantRoutes(ExtendedActorSystem system)
+{
+    private const int MaxRelays = 1024;
+
+    // A process may be replaced by an earlier release at the same address.
+    private static readonly TimeSpan TrustedFor = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<NodeAddress, TimeSpan> _relays = new();
+
+    /// <summary>Records that a process has a relay.</summary>
+    public void AddRelay(NodeAddress process)
+    {
+        if (!_relays.ContainsKey(process) && _relays.Count >= MaxRelays)
+            _relays.Clear();
+        _relays[process] = Clock.Now + TrustedFor;
+    }
+
+    /// <summary>Sends to a participant. The message is lost if the name is not an actor path.</summary>
+    public void Send(string participant, Packet packet, IActorRef sender)
+    {
+        if (!ActorPath.TryParse(participant, out var path))
+            return;
+        if (!IsLocal(path))
+            Resolve(path.Root / "system" / TransactionsActor.Name).Tell(packet with { RelayTo = participant }, sender);
+        if (_relays.GetValueOrDefault(path.Address) <= Clock.Now || IsLocal(path))
+            Resolve(path).Tell(packet, sender);
+    }
+
+    /// <summary>Passes a message on to a participant in this process, and to no other process.</summary>
+    public void Relay(Packet packet, IActorRef sender)
+    {
+        if (ActorPath.TryParse(packet.RelayTo, out var path) && IsLocal(path))
+            Resolve(path).Tell(packet with { RelayTo = null }, sender);
+    }
+
+    private bool IsLocal(ActorPath path) => path.Address.HasLocalScope || path.Address == system.Provider.DefaultAddress;
+
+    // The provider caches what it resolves from a string, but not from a path.
+    private IActorRef Resolve(ActorPath path) => system.Provider.ResolveActorRef(path);
+}

@@ -1,0 +1,54 @@
+using System.Collections.Immutable;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Members;
+
+namespace Akka.Consensus;
+
+/// <summary>A change of members. All voters in it change at once. Immutable.</summary>
+public sealed record MemberChange
+{
+    /// <summary>The ids of nodes that shall vote: new nodes, or learners.</summary>
+    public IReadOnlyList<string> Voters { get; init; } = [];
+
+    /// <summary>The ids of new nodes that shall keep a copy of the log without voting.</summary>
+    public IReadOnlyList<string> Learners { get; init; } = [];
+
+    /// <summary>The ids of members that shall leave. They can never be used again.</summary>
+    public IReadOnlyList<string> Removed { get; init; } = [];
+
+    /// <summary>Adds voters, or promotes learners.</summary>
+    public static MemberChange Add(params IReadOnlyList<string> ids) => new() { Voters = ids };
+
+    /// <summary>Adds learners.</summary>
+    public static MemberChange AddLearners(params IReadOnlyList<string> ids) => new() { Learners = ids };
+
+    /// <summary>Removes members.</summary>
+    public static MemberChange Remove(params IReadOnlyList<string> ids) => new() { Removed = ids };
+
+    /// <summary>Replaces a voter by a new node, or by a learner.</summary>
+    public static MemberChange Replace(string id, string with) => new() { Removed = [id], Voters = [with] };
+
+    internal static NodeId IdOf(string? id) => id is not null && new NodeId(id) is { IsSound: true } node
+        ? node
+        : throw new ArgumentException($"the id of a node has 1 to {NodeId.MaxLength} characters of valid UTF-16");
+
+    internal MembershipChange ToCore() => new MembershipChange(IdsOf(Voters), IdsOf(Learners), IdsOf(Removed)) is { IsSound: true } change
+        ? change
+        : throw new ArgumentException($"a change names each node once, and at most {Membership.MaxMembers}; a replacement needs a new id");
+
+    private static ImmutableArray<NodeId> IdsOf(IReadOnlyList<string> ids) => [.. ids.Select(IdOf)];
+}
+
+/// <summary>What a change of members does to fault tolerance.</summary>
+/// <param name="Voters">The ids of the voters after the change.</param>
+/// <param name="Silent">Those of them that are members, and do not answer now.</param>
+public sealed record MemberChangePlan(IReadOnlyList<string> Voters, IReadOnlyList<string> Silent)
+{
+    /// <summary>How many of the voters may fail, including the silent ones.</summary>
+    public int ToleratedFailures => (Voters.Count - 1) / 2;
+
+    /// <summary>One sentence for an operator.</summary>
+    public override string ToString() =>
+        $"after this the group bears the loss of {ToleratedFailures} of {Voters.Count} voters ({string.Join(", ", Voters)})"
+        + (Silent.Count > 0 ? $"; not answering now: {string.Join(", ", Silent)}" : "");
+}

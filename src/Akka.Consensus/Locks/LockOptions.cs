@@ -1,0 +1,50 @@
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Support;
+
+namespace Akka.Consensus;
+
+/// <summary>How to hold a lock. Immutable.</summary>
+public sealed record LockOptions
+{
+    /// <summary>The mode: exclusive, or shared with other owners.</summary>
+    public LockMode Mode { get; init; }
+
+    /// <summary>The owner; null for a new owner for each acquire.</summary>
+    public LockOwner? Owner { get; init; }
+
+    /// <summary>
+    /// How long the lock stays unavailable after a loss (not after a release). Use it if the resource cannot check tokens and may still be
+    /// working for the former holder. A lock is lost with its session, when an operator revokes it, and at the end of
+    /// <see cref="MaxHold"/>. A change of leader can lengthen the delay, never shorten it. At most one day. If one owner holds the lock
+    /// several times, the longest delay applies.
+    /// </summary>
+    public TimeSpan Delay { get; init; }
+
+    /// <summary>
+    /// The maximum time to hold the lock; null, or more than ten years, for no limit. Afterwards the lock is lost: the next waiter gets it
+    /// at once, or after <see cref="Delay"/>. The client's clock measures it from when the handle was created.
+    /// </summary>
+    public TimeSpan? MaxHold { get; init; }
+
+    /// <summary>A text that is shown with the holder: at most 1024 characters of valid UTF-16.</summary>
+    public string? Value { get; init; }
+
+    /// <summary>When an upgraded hold ends at the latest, because the hold that it extends ends then; null for no limit.</summary>
+    internal TimeSpan? HoldUntil { get; init; }
+
+    internal static LockOptions Default { get; } = new();
+
+    internal LockOptions Checked()
+    {
+        if (Delay < TimeSpan.Zero || Delay > Acquire.MaxDelay)
+            throw new ArgumentOutOfRangeException(nameof(Delay), Delay, "a lock is kept back for up to a day");
+        if (MaxHold <= TimeSpan.Zero && MaxHold != Timeout.InfiniteTimeSpan)
+            throw new ArgumentOutOfRangeException(nameof(MaxHold), MaxHold, "a lock is held for longer than nothing");
+        if (!Enum.IsDefined(Mode) || Mode == LockMode.Permits)
+            throw new ArgumentOutOfRangeException(nameof(Mode), Mode, "permits are those of a semaphore: use GetSemaphore");
+        CheckText(Value, nameof(Value));
+        return this with { MaxHold = Durations.Wait(MaxHold, nameof(MaxHold)) };
+    }
+
+    internal static void CheckText(string? text, string parameter) => PlainText.Require(text, LockRequest.MaxTextLength, parameter);
+}

@@ -1,0 +1,207 @@
+using Akka.Actor;
+using Akka.Consensus.Client;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Elections;
+using Akka.Consensus.Locks;
+using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Names;
+
+namespace Akka.Consensus;
+
+/// <summary>The locks of an ActorSystem. All requests of the process share one session. Thread-safe.</summary>
+public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
+{
+    internal ReplicatedLocks(ExtendedActorSystem system)
+    {
+        Client = SessionClient.Start(system, ClientTransports.Get(system).Transport, "consensus-client");
+        Broker = system.SystemActorOf(
+            Props.Create(() => new BrokerActor(this, Client.MaxOperations)).WithDispatcher("akka.consensus.dispatcher"), "consensus-locks");
+        SessionShutdown.BeforeLeaving(system, Client, Consensus.Get(system).Settings.LeaveTimeout);
+    }
+
+    /// <summary>The locks of a session. In a process without an ActorSystem, the broker is <c>Nobody</c>.</summary>
+    internal ReplicatedLocks(SessionClient client, IActorRef broker) => (Client, Broker) = (client, broker);
+
+    /// <summary>The session that carries all requests.</summary>
+    internal SessionClient Client { get; }
+
+    /// <inheritdoc/>
+    public SessionState Session => Client.Current.State;
+
+    /// <inheritdoc/>
+    public CausalToken Seen => new(Client.Current.Seen);
+
+    /// <inheritdoc/>
+    public IActorRef Broker { get; }
+
+    /// <summary>
+    /// Returns the locks for an ActorSystem: a member of the cluster, or one with <c>akka.consensus.client.contact-points</c>.
+    /// </summary>
+    /// <exception cref="ConsensusConfigurationException">A setting below <c>akka.consensus</c> is invalid.</exception>
+    public static IReplicatedLocks Get(ActorSystem system) => system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>();
+
+    /// <inheritdoc/>
+    public IReplicatedLock Get(string name, LockOptions? options = null)
+    {
+        LockNames.Check(name, nameof(name));
+        var how = (options ?? LockOptions.Default).Checked();
+        return new ReplicatedLock(new Acquire(name, Waits: true) { Mode = how.Mode }, how, Client);
+    }
+
+    /// <inheritdoc/>
+    public IReplicatedLock GetSemaphore(string name, int permits, int count = 1, LockOptions? options = null)
+    {
+        LockNames.Check(name, nameof(name));
+        ArgumentOutOfRangeException.ThrowIfLessThan(permits, 1);
+        ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(count, permits);
+        return new ReplicatedLock(new Acquire(name, Waits: true) { Mode = LockMode.Permits, Count = count, Permits = permits },
+            (options ?? LockOptions.Default).Checked(), Client);
+    }
+
+    /// <inheritdoc/>
+    public IReplicatedLock GetAll(IEnumerable<LockDemand> demands, LockOptions? options = null)
+    {
+        var all = LockNames.Checked(demands, nameof(demands));
+        var first = all[0];
+        var request = new Acquire(first.Name, Waits: true)
+        {
+            Mode = first.Mode,
+            Count = first.Count,
+            Permits = first.Permits,
+            Others = [.. all.Skip(1)],
+        };
+        return new ReplicatedLock(request, (options ?? LockOptions.Default).Checked(), Client);
+    }
+
+    /// <inheritdoc/>
+    public IElection GetElection(string name) => new Election(name, this);
+
+    /// <inheritdoc/>
+    public Task<bool> ForceReleaseAsync(string name, FencingToken token, string by, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        LockNames.CheckQuestion(name, nameof(name));
+        CheckNumber(token.Value, nameof(token));
+        return Client.RevokeAsync(by, () => new ForceRelease(name, token, by),
+            limit => $"no answer came {limit}: '{name}' may have been taken away, or not",
+            timeout, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public Task<bool> EndSessionAsync(long session, string by, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        CheckNumber(session, nameof(session));
+        return Client.RevokeAsync(by, () => new EndSession(new SessionId(session), by),
+            limit => $"no answer came {limit}: session {session} may have ended, or not",
+            timeout, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public Task CloseAsync() => Client.CloseAsync(Client.Settings.RequestTimeout);
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<LockStatus>> ListAsync(string? name = null, Consistency consistency = default,
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        LockNames.CheckQuestion(name, nameof(name));
+        var found = new List<LockStatus>();
+        var after = "";
+        while (true)
+        {
+            var page = await Client.AskAsync<LockQueryAnswer>(id => new LockQuery(default, id, name, after, IsLinearizable: true),
+                consistency, timeout, cancellationToken).ConfigureAwait(false);
+            found.AddRange(page.Locks.Select(StatusMapping.Of));
+            if (page.IsComplete || string.CompareOrdinal(page.UpTo, after) <= 0)
+                return found;
+            after = page.UpTo;
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task<LockDetails> DescribeAsync(string name, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        LockNames.CheckQuestion(name, nameof(name));
+        return StatusMapping.Of(await Client.AskAsync<QueueQueryAnswer>(id => new QueueQuery(default, id, name, IsLinearizable: true),
+            timeout, cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<SessionStatus>> ListSessionsAsync(TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default)
+    {
+        var found = new List<SessionStatus>();
+        for (var after = new SessionId(0); ; after = new SessionId(found[^1].Session))
+        {
+            var page = await Client.AskAsync<SessionQueryAnswer>(id => new SessionQuery(default, id, after, IsLinearizable: true),
+                timeout, cancellationToken).ConfigureAwait(false);
+            found.AddRange(page.Sessions.Select(s => new SessionStatus(s.View.Session.Value, s.View.Client.Value, s.View.TimeToLive,
+                s.Requests)));
+            if (page.IsComplete || page.Sessions.Count == 0)
+                return found;
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task<EventPage> ListEventsAsync(EventPosition? after = null, string? name = null, Consistency consistency = default,
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        LockNames.CheckQuestion(name, nameof(name));
+        var page = await ListEventsAsync(after, name, consistency, only: null, timeout, cancellationToken).ConfigureAwait(false);
+
+        // A node that lags must not move the caller's position back. Only a linearizable answer knows where the log ends.
+        return !consistency.IsLinearizable && after is { } asked && asked > page.UpTo ? page with { UpTo = asked } : page;
+    }
+
+    /// <inheritdoc/>
+    public Task<RequestOutcome> ResolveAsync(RequestId request, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        Client.ResolveAsync(request, timeout, cancellationToken);
+
+    /// <inheritdoc/>
+    public async Task<GroupStatus> GetStatusAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        var status = await Client.StatusAsync(timeout, cancellationToken).ConfigureAwait(false);
+        var leader = status.IsLeaderHeard ? status.Leader.Node.Value : null;
+        var members = status.Voters.Select(v => new MemberStatus(v.Node.Value, v.Location, v.IsHeard, v.IsMember,
+            v.Node.Value == leader ? "leader" : "follower")
+        {
+            Health = status.HealthOf(v),
+        });
+        return new GroupStatus(Client.Settings.Group, leader, leader is null ? null : status.Leader.ToString(), status.Node.Value,
+            [.. members])
+        {
+            Level = status.Level,
+        };
+    }
+
+    /// <summary>Reads the events from one node, or from any. Outside the cluster a node cannot be chosen, and any node answers.</summary>
+    internal async Task<EventPage> ListEventsAsync(EventPosition? after, string? name, Consistency consistency, NodeId? only,
+        TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        var page = await Client.AskAsync<EventQueryAnswer>(id => new EventQuery(default, id, after, name, IsLinearizable: true),
+            consistency, timeout, cancellationToken, only).ConfigureAwait(false);
+        return new EventPage(page.Since, page.UpTo, page.Events, page.IsComplete);
+    }
+
+    /// <summary>Opens a further session of this process on the same connection, for benchmarks with many sessions.</summary>
+    internal ReplicatedLocks Another(ActorSystem system, int number) =>
+        new(SessionClient.Start((ExtendedActorSystem)system, ClientTransports.Get(system).Transport, $"consensus-client-{number}"), Broker);
+
+    /// <summary>The voters drop a request with any other number, and the session's later requests would wait behind it for ever.</summary>
+    private static void CheckNumber(long number, string name)
+    {
+        if (!Command.IsInRange(number))
+            throw new ArgumentOutOfRangeException(name, number, "no token or session has this number: it is negative, or above 2^60");
+    }
+}
+
+/// <summary>Creates the extension.</summary>
+public sealed class ReplicatedLocksProvider : ExtensionIdProvider<ReplicatedLocks>
+{
+    /// <inheritdoc/>
+    public override ReplicatedLocks CreateExtension(ExtendedActorSystem system) => new(system);
+}

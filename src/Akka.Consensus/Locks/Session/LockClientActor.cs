@@ -1,0 +1,75 @@
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Client;
+using Akka.Consensus.Core;
+using Akka.Consensus.Serialization;
+using Akka.Event;
+
+namespace Akka.Consensus.Locks.Session;
+
+/// <summary>The actor that runs the <see cref="LockClientShell"/> of an ActorSystem.</summary>
+internal sealed class LockClientActor : UntypedActor, IWithTimers, ILockClientHost
+{
+    private readonly IActorRef _self = Context.Self;
+    private readonly RefusalLog _refusals = new(Context.GetLogger());
+    private readonly IClientTransport _transport;
+    private readonly TimeSpan _tickInterval;
+    private readonly LockClientShell _shell;
+    private bool _isRestarting;
+
+    public LockClientActor(ShellFactory create, IClientTransport transport, TimeSpan tickInterval)
+    {
+        (_transport, _tickInterval) = (transport, tickInterval);
+        _shell = create(this);
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public ILoggingAdapter Log { get; } = Context.GetLogger();
+
+    public NodeId? LocalLearner => _transport.LocalLearner;
+
+    public void Post(object message) => _self.Tell(message);
+
+    public void Send(RoleAddress target, Packet packet) => _transport.Send(target, packet, _self);
+
+    protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(Remote.DisassociatedEvent));
+
+    protected override void PreRestart(Exception reason, object message)
+    {
+        _isRestarting = true;
+        base.PreRestart(reason, message);
+    }
+
+    protected override void PostStop()
+    {
+        Context.System.EventStream.Unsubscribe(Self);
+        _shell.Stop(_isRestarting);
+    }
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case Packet { Message: Unreadable } packet:
+                _refusals.Log(packet, Sender);
+                break;
+            case Packet packet when !_transport.IsAuthentic(packet, Sender, _shell.Address):
+                break; // the sender only claims to be a voter
+            case Remote.DisassociatedEvent closed:
+                if (_transport.Disconnected(closed.RemoteAddress) is { } voter)
+                    _shell.Receive(new VoterDisconnected(voter));
+                break;
+            default:
+                if (!_shell.Receive(message))
+                    Unhandled(message);
+                break;
+        }
+
+        // An idle client needs no timer, and most nodes have an idle client.
+        if (_shell.IsIdle)
+            Timers.Cancel(Tick.Instance);
+        else if (!Timers.IsTimerActive(Tick.Instance))
+            Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, _tickInterval);
+    }
+}

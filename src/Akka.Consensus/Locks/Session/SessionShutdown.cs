@@ -1,0 +1,22 @@
+using Akka.Actor;
+
+namespace Akka.Consensus.Locks.Session;
+
+/// <summary>
+/// Closes the client's session when its ActorSystem shuts down in an orderly way, so that others need not wait until it expires.
+/// </summary>
+/// <remarks>
+/// Runs in the phase cluster-exiting-done. By then the application's actors have stopped, and singletons and shards, which may hold leases,
+/// have been handed over. The node is still a member, and its voter roles still run. Outside a cluster, the same phase also comes after the
+/// application's own phases.
+/// </remarks>
+internal static class SessionShutdown
+{
+    /// <summary>Registers the task with CoordinatedShutdown.</summary>
+    public static void BeforeLeaving(ActorSystem system, SessionClient client, TimeSpan limit) => CoordinatedShutdown.Get(system)
+        .AddTask(CoordinatedShutdown.PhaseClusterExitingDone, "consensus-close-session", async () =>
+        {
+            await client.CloseAsync(limit).ConfigureAwait(false);
+            return Done.Instance;
+        });
+}

@@ -1,0 +1,95 @@
+using Akka.Actor;
+using Akka.Consensus.Client;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Client;
+using Akka.Consensus.Core.SinglePaxos;
+using Akka.Consensus.Core.Support;
+using RoleAddress = Akka.Consensus.Core.RoleAddress;
+
+namespace Akka.Consensus;
+
+/// <summary>The write-once registers of the cluster, for an ActorSystem that is a member or has contact points.</summary>
+public sealed class ConsensusRegister : IConsensusRegister, IExtension
+{
+    private static readonly RoleAddress AnyLearner = new(Role.RegisterLearner, LockClient.AnyNode.Value);
+
+    private readonly Requests _requests;
+
+    internal ConsensusRegister(ExtendedActorSystem system) => _requests = Requests.Get(system);
+
+    /// <summary>Returns the registers for an ActorSystem.</summary>
+    /// <exception cref="ConsensusConfigurationException">A setting below <c>akka.consensus</c> is invalid.</exception>
+    public static IConsensusRegister Get(ActorSystem system) => system.WithExtension<ConsensusRegister, ConsensusRegisterProvider>();
+
+    /// <inheritdoc/>
+    public async Task<ReadOnlyMemory<byte>> DecideAsync(string name, ReadOnlyMemory<byte> value,
+        CancellationToken cancellationToken = default) =>
+        (await DecideAsync(name, new Value(value.Span), cancellationToken).ConfigureAwait(false)).Bytes;
+
+    /// <inheritdoc/>
+    public async Task<string> DecideAsync(string name, string value, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        PlainText.Require(value, RegisterLimits.MaxValueBytes, nameof(value));
+        return (await DecideAsync(name, Value.Of(value), cancellationToken).ConfigureAwait(false)).ToString();
+    }
+
+    /// <inheritdoc/>
+    public async Task<ReadOnlyMemory<byte>?> ReadAsync(string name, CancellationToken cancellationToken = default) =>
+        (await ReadValueAsync(name, cancellationToken).ConfigureAwait(false))?.Bytes;
+
+    /// <inheritdoc/>
+    public async Task<string?> ReadTextAsync(string name, CancellationToken cancellationToken = default) =>
+        (await ReadValueAsync(name, cancellationToken).ConfigureAwait(false))?.ToString();
+
+    private async Task<Value> DecideAsync(string name, Value value, CancellationToken cancellationToken)
+    {
+        CheckName(name);
+        if (value.Length > RegisterLimits.MaxValueBytes)
+        {
+            throw new ArgumentException($"the value has {value.Length} bytes and a register keeps at most {RegisterLimits.MaxValueBytes}: "
+                + "decide on something that names it, such as a hash", nameof(value));
+        }
+
+        var reply = await AskAsync(name, (client, number) => new Decide(client, number, name, value), cancellationToken)
+            .ConfigureAwait(false);
+        return ((Decided)reply).Value;
+    }
+
+    private async Task<Value?> ReadValueAsync(string name, CancellationToken cancellationToken)
+    {
+        CheckName(name);
+        return (await AskAsync(name, (client, number) => new Read(client, number, name),
+            cancellationToken).ConfigureAwait(false) as Decided)?.Value;
+    }
+
+    private async Task<IReply> AskAsync(string name, Func<ClientId, long, NumberedRequest> request, CancellationToken cancellationToken)
+    {
+        var timeout = _requests.Settings.RequestTimeout;
+        return await _requests.AskAsync(AnyLearner, request, timeout, cancellationToken).ConfigureAwait(false) switch
+        {
+            NoMoreRegisters => throw new RegistersFullException(
+                $"as many registers have a value as a voter keeps ({RegisterLimits.Standard.Registers}, or "
+                    + $"{RegisterLimits.Standard.Bytes >> 20} MiB of them): "
+                + $"'{name}' has none, and gets none"),
+            null => throw new ConsensusUnavailableException(
+                $"no majority of the voters answered within {Durations.Text(timeout)} about the register '{name}'; it may have been "
+                    + "decided all the same"),
+            var reply => reply,
+        };
+    }
+
+    private static void CheckName(string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        if (!RegisterLimits.IsName(name))
+            throw new ArgumentException("a register's name has 1 to 512 bytes of UTF-8", nameof(name));
+    }
+}
+
+/// <summary>Creates the extension.</summary>
+public sealed class ConsensusRegisterProvider : ExtensionIdProvider<ConsensusRegister>
+{
+    /// <inheritdoc/>
+    public override ConsensusRegister CreateExtension(ExtendedActorSystem system) => new(system);
+}

@@ -1,0 +1,137 @@
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Client;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Client;
+using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Locks;
+using Akka.Consensus.Locks.Session;
+
+namespace Akka.Consensus;
+
+/// <summary>The voters' state machines, for an ActorSystem. They share the session of its <see cref="ReplicatedLocks"/>.</summary>
+public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtension
+{
+    // A new leader must first install the state machines that are registered at its node, so right after the cluster's start one may be
+    // missing.
+    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(100);
+
+    private readonly SessionClient _session;
+    private readonly TimeSpan _usual;
+
+    internal ReplicatedStateMachines(ActorSystem system)
+    {
+        _session = ((ReplicatedLocks)ReplicatedLocks.Get(system)).Client;
+        _usual = Consensus.Get(system).Settings.RequestTimeout;
+    }
+
+    /// <summary>Returns the state machines for an ActorSystem that is a member or a client of the cluster.</summary>
+    /// <exception cref="ConsensusConfigurationException">A setting below <c>akka.consensus</c> is invalid.</exception>
+    public static IReplicatedStateMachines Get(ActorSystem system) =>
+        system.WithExtension<ReplicatedStateMachines, ReplicatedStateMachinesProvider>();
+
+    /// <inheritdoc/>
+    public CausalToken Seen => new(_session.Current.Seen);
+
+    /// <inheritdoc/>
+    public StateMachineClient<TCommand, TAnswer> Get<TCommand, TAnswer>(string name, IStateMachineSerializer? serializer = null)
+    {
+        Check(name, default, nameof(name));
+        return new StateMachineClient<TCommand, TAnswer>(this, name, serializer);
+    }
+
+    /// <inheritdoc/>
+    public async Task<ReadOnlyMemory<byte>> ApplyAsync(string name, ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default)
+    {
+        Check(name, command, nameof(command));
+        var limit = Durations.Answer(timeout, _usual, nameof(timeout));
+        var request = new ApplyCommand(name, new Value(command.Span));
+        var begun = Clock.Now;
+        while (true)
+        {
+            var outcome = await _session.ApplyAsync(request, limit, cancellationToken).ConfigureAwait(false);
+            if (outcome is not CommandAnswered answered)
+                throw Failure((NotAcquired)outcome, name);
+            if (answered.Answer is not NoSuchStateMachine || Clock.Now - begun >= _usual)
+                return ResultOf(name, answered.Answer);
+            await Task.Delay(AskAgainAfter, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task<ReadOnlyMemory<byte>> QueryAsync(string name, ReadOnlyMemory<byte> query,
+        Consistency consistency = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        var limit = Durations.Answer(timeout, _usual, nameof(timeout));
+        var begun = Clock.Now;
+        while (true)
+        {
+            var answer = await AskAsync(name, query, consistency, only: null, limit, cancellationToken).ConfigureAwait(false);
+            if (answer.Answer is not NoSuchStateMachine || Clock.Now - begun >= _usual)
+                return ResultOf(name, answer.Answer);
+            await Task.Delay(AskAgainAfter, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Reads one voter's state, however old it is.</summary>
+    /// <returns>The answer, and the log index that the voter had applied.</returns>
+    internal async Task<(ReadOnlyMemory<byte> Answer, LogIndex Applied)> QueryAsync(string name, ReadOnlyMemory<byte> query, NodeId voter,
+        TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        var answer = await AskAsync(name, query, Consistency.Eventual, voter, timeout, cancellationToken).ConfigureAwait(false);
+        return (ResultOf(name, answer.Answer), answer.Applied);
+    }
+
+    private Task<StateMachineQueryAnswer> AskAsync(string name, ReadOnlyMemory<byte> query, Consistency consistency, NodeId? only,
+        TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        Check(name, query, nameof(query));
+        var question = new Value(query.Span);
+        return _session.AskAsync<StateMachineQueryAnswer>(
+            id => new StateMachineQuery(default, id, name, question, IsLinearizable: true), consistency, timeout, cancellationToken, only);
+    }
+
+    private static ReadOnlyMemory<byte> ResultOf(string name, Answer answer) => answer switch
+    {
+        CommandResult result => result.Result.Bytes,
+        CommandFailed => throw new StateMachineException(
+            $"the state machine '{name}' threw an exception, or answered more than {StateMachineLimits.MaxBytes} bytes: "
+            + "the logs of the voters tell more"),
+        _ => throw new StateMachineException(
+            $"the voters have no state machine '{name}': register it at each of them, in akka.consensus.state-machines "
+            + "or a StateMachineSetup"),
+    };
+
+    private static Exception Failure(NotAcquired failure, string name) => failure switch
+    {
+        { Reason: AcquireFailure.Closed } => SystemTermination.Failure,
+        { Unresolved: { } request } => new OutcomeUnknownException(
+            $"no answer came to a command for the state machine '{name}': it may have been carried out, or be so later", request),
+        { Limit: { } limit } => new ConsensusOverloadedException($"a command for '{name}' was not asked for: {LimitTexts.Of(limit)}"),
+        { Reason: AcquireFailure.TooManyHere } => new ConsensusOverloadedException(
+            $"a command for '{name}' was not asked for: too many requests of this process are under way; let some end first"),
+        _ => new ConsensusUnavailableException($"a command for '{name}' was not asked for: the cluster did not answer, or has no quorum"),
+    };
+
+    private static void Check(string name, ReadOnlyMemory<byte> content, string parameter)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        if (!StateMachineLimits.IsName(name))
+        {
+            throw new ArgumentException(
+                $"the name of a state machine has 1 to {StateMachineLimits.MaxNameLength} characters of valid UTF-16", nameof(name));
+        }
+
+        if (content.Length > StateMachineLimits.MaxBytes)
+            throw new ArgumentException($"{content.Length} bytes are too many: {StateMachineLimits.MaxBytes} are the most", parameter);
+    }
+}
+
+/// <summary>Creates the extension.</summary>
+public sealed class ReplicatedStateMachinesProvider : ExtensionIdProvider<ReplicatedStateMachines>
+{
+    /// <inheritdoc/>
+    public override ReplicatedStateMachines CreateExtension(ExtendedActorSystem system) => new(system);
+}

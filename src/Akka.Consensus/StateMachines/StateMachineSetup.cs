@@ -1,0 +1,91 @@
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Support;
+
+namespace Akka.Consensus;
+
+/// <summary>
+/// Registers state machines that HOCON cannot create, because they depend on objects of the application. Pass it to the ActorSystem when
+/// you create that.
+/// </summary>
+/// <param name="factories">The factories by name. A factory is called each time the voter starts, also within the life of one ActorSystem,
+/// and must return a new state machine each time.</param>
+public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicatedStateMachine>> factories) : Setup
+{
+    private const string Section = "akka.consensus.state-machines";
+    private const string Maps = "akka.consensus.maps";
+    private const string MapType = "Akka.Consensus.Replication.Paxos.MapStateMachine, Akka.Consensus.Replication";
+
+    /// <summary>The name of the state machine that keeps a map of the package Akka.Consensus.Replication.</summary>
+    internal static string NameOfMap(string map) => $"{Maps}/{map}";
+
+    /// <summary>The state machines that this voter can run: those in HOCON and those of the setup. The setup takes precedence.</summary>
+    /// <exception cref="ConsensusConfigurationException">One of them cannot be created.</exception>
+    internal static IReadOnlyList<RegisteredStateMachine> RegisteredAt(ActorSystem system)
+    {
+        var found = new SortedDictionary<string, Func<IReplicatedStateMachine>>(StringComparer.Ordinal);
+        foreach (var (name, type) in system.Settings.Config.GetConfig(Section).AsEnumerable())
+            found[name] = FactoryOf(name, type.GetString());
+        foreach (var (map, _) in system.Settings.Config.GetConfig(Maps).AsEnumerable())
+        {
+            if (system.Settings.Config.GetString($"{Maps}.{map}.strategy", "") == "paxos")
+                found[NameOfMap(map)] = FactoryOf(NameOfMap(map), MapType);
+        }
+
+        if (system.Settings.Setup.Get<StateMachineSetup>() is { HasValue: true, Value: var setup })
+        {
+            foreach (var (name, factory) in setup.Factories)
+                found[name] = factory;
+        }
+
+        return [.. found.Select(f => Register(f.Key, f.Value))];
+    }
+
+    private IReadOnlyDictionary<string, Func<IReplicatedStateMachine>> Factories => factories;
+
+    private static Func<IReplicatedStateMachine> FactoryOf(string name, string type)
+    {
+        var found = Type.GetType(type) ?? throw new ConsensusConfigurationException(type == MapType
+            ? $"{Maps}: reference the package Akka.Consensus.Replication"
+            : $"{Section}.{name}: there is no type '{type}'; write its full name and that of its assembly, such as \"Shop.Counter, Shop\"");
+        return () => (IReplicatedStateMachine)Activator.CreateInstance(found)!;
+    }
+
+    private static RegisteredStateMachine Register(string name, Func<IReplicatedStateMachine> create)
+    {
+        if (!StateMachineLimits.IsName(name))
+        {
+            throw new ConsensusConfigurationException(
+                $"{Section}: the name of a state machine has 1 to {StateMachineLimits.MaxNameLength} characters: {name}");
+        }
+
+        string kind;
+        try
+        {
+            kind = create().Kind;
+        }
+        catch (Exception broken)
+        {
+            throw new ConsensusConfigurationException(
+                $"{Section}.{name}: the state machine cannot be made; it needs a public constructor without parameters, "
+                + $"or a StateMachineSetup: {broken.Message}");
+        }
+
+        return kind.Length > 0 && PlainText.IsValid(kind, StateMachineLimits.MaxKindLength)
+            ? new RegisteredStateMachine(name, kind, () => new Adapter(create()))
+            : throw new ConsensusConfigurationException(
+                $"{Section}.{name}: its Kind has 1 to {StateMachineLimits.MaxKindLength} characters, and not {kind.Length}");
+    }
+
+    private sealed class Adapter(IReplicatedStateMachine machine) : IApplicationStateMachine
+    {
+        public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command) => machine.Apply(command);
+
+        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => machine.Query(query);
+
+        public ReadOnlyMemory<byte> Save() => machine.Save();
+
+        public void Restore(ReadOnlyMemory<byte> saved) => machine.Restore(saved);
+    }
+}

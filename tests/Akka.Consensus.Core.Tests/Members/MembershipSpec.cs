@@ -1,0 +1,112 @@
+using System.Collections.Immutable;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Support;
+using Xunit;
+
+namespace Akka.Consensus.Core.Tests.Members;
+
+/// <summary>The individual rules for membership changes and versions.</summary>
+public sealed class MembershipSpec
+{
+    private static readonly NodeId A = new("a");
+    private static readonly ClientId Client = new("client");
+    private static readonly Membership Founded = Membership.Founded(Ids("abc")) with { Level = Versions.Current, Retired = Ids("x") };
+    private static readonly MembershipChange Replacement = new(Ids("d"), [], Ids("c"));
+    private static readonly Membership Planned = Replacement.Begin(Founded, new LogIndex(5), _ => 7);
+    private static readonly Membership Sealed = Planned.Seal(new LogIndex(6), A);
+
+    [Theory]
+    [InlineData("", "", "z", "z is not a member")]
+    [InlineData("x", "", "", "used only once")]
+    [InlineData("", "x", "", "used only once")]
+    [InlineData("", "a", "", "cannot become a learner")]
+    [InlineData("", "", "abc", "needs a voter")]
+    public void A_wrong_change_should_be_refused(string voters, string learners, string removed, string reason) => Assert.Contains(reason,
+        new MembershipChange(Ids(voters), Ids(learners), Ids(removed)).FindRefusal(Founded), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_change_should_be_repeatable_at_each_step_and_done_after_the_last()
+    {
+        Membership[] steps = [Planned, Sealed, Sealed with { Former = [] }, (Sealed with { Former = [] }).Retire(Ids("c"))];
+
+        Assert.False(Replacement.IsBegun(Founded));
+        Assert.All(steps, step => Assert.True(Replacement.IsBegun(step) && Replacement.FindRefusal(step) is null));
+        Assert.Equal([false, false, false, true], steps.Select(Replacement.IsDone));
+    }
+
+    [Fact]
+    public void A_second_change_should_be_refused_unless_it_cancels_the_first()
+    {
+        var (second, cancel) = (new MembershipChange(Ids("e"), [], []), new MembershipChange([], [], Ids("d")));
+
+        Assert.Contains("remove d to cancel", second.FindRefusal(Planned), StringComparison.Ordinal);
+        Assert.Contains("under way", second.FindRefusal(Sealed), StringComparison.Ordinal);
+        Assert.Null(cancel.FindRefusal(Planned));
+        Assert.Equal(Founded with { Retired = Ids("xd") }, cancel.Begin(Planned, new LogIndex(6), _ => 0));
+    }
+
+    [Theory]
+    [InlineData(2, 1, 1, 1, null)]
+    [InlineData(2, 2, 3, 2, null)]
+    [InlineData(3, 1, 1, 1, "one version at a time")]
+    [InlineData(2, 2, 4, 2, "one version at a time")]
+    [InlineData(2, 2, 1, 1, "start it with version 2")]
+    [InlineData(2, 2, 3, 3, "start it with version 3")]
+    public void Nodes_should_work_together_only_within_one_version_and_the_level(int version, int level, int other, int its, string? advice)
+    {
+        var refusal = new Stamp(1, 0, level, version).FindRefusal(new Stamp(1, 0, its, other), RoleAddress.Proposer(A));
+
+        Assert.True(advice is null ? refusal is null : refusal?.Contains(advice, StringComparison.Ordinal), refusal);
+    }
+
+    [Fact]
+    public void A_journal_or_snapshot_of_a_later_level_should_say_which_version_it_needs()
+    {
+        var later = Founded with { Level = Versions.Current + 1 };
+        var state = new AcceptorState(A, Founded.ToQuorum(), incarnation: 1);
+        Action[] reads =
+        [
+            () => state.Recover(new Appended(Ballot.Zero, default, [new Reconfigure(later, IsStopSign: false)], new LogIndex(1))),
+            () => MembershipCodec.Read(new StateReader(MembershipCodec.ToBytes(later))),
+        ];
+
+        Assert.All(reads, read => Assert.Contains($"start it with version {later.Level}",
+            Assert.Throws<InvariantException>(read).Message, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Copies_of_a_vote_in_a_new_quorum_should_not_prove_that_it_was_chosen()
+    {
+        var (read, instance) = (new Core.SinglePaxos.QuorumRead(1, Sealed.ToQuorum()), new Core.SinglePaxos.InstanceId("r"));
+        var report = new Core.SinglePaxos.Report(1, [new(instance, new Core.SinglePaxos.Vote(new Ballot(5, A), Value.Of("v")))]);
+        read.Add(instance, question: 1);
+        read.Receive(A, report);
+
+        Assert.Equal(Core.SinglePaxos.QuorumRead.Result.Unclear, Assert.Single(read.Receive(new NodeId("d"), report)).Result);
+    }
+
+    [Theory]
+    [InlineData("abc", false)]
+    [InlineData("a", true)]
+    public void A_transaction_should_keep_the_acceptors_that_it_began_with_from_leaving(string acceptors, bool isReady)
+    {
+        var (settings, effects) = (new CommitSettings(), new Effects());
+        var role = new CoordinatorRole(A, Founded.Voters, settings, new CoordinatorState(A, settings), seed: 1);
+        var transaction = new Transaction(new TransactionId("t"), 1, CommitProtocol.PaxosCommit, A, ["p"], Ids(acceptors), Serial: 1);
+        IMessage[] messages =
+        [
+            new VotingStatus(IsAdmitted: true), new TakeSerial(Client, 1),
+            new Run(Client, 2, transaction, [Operation.None], TimeSpan.FromSeconds(1)),
+            new VotingStatus(IsAdmitted: true) { Membership = Sealed }, new GetReadiness(Sealed.Configuration),
+        ];
+
+        foreach (var message in messages)
+            role.Receive(TimeSpan.Zero, RoleAddress.Acceptor(A), message, effects);
+
+        Assert.Equal(isReady, effects.Items.Any(e => e.Message is Ready));
+    }
+
+    private static ImmutableArray<NodeId> Ids(string letters) => [.. letters.Select(letter => new NodeId($"{letter}"))];
+}

@@ -1,0 +1,199 @@
+using System.Runtime.Versioning;
+using Akka.Configuration;
+using Akka.Consensus.Cli;
+using Akka.Consensus.Cli.Lab.Demo;
+using Akka.Consensus.Files;
+using Xunit;
+
+namespace Akka.Consensus.MultiNode.Tests.Journal;
+
+/// <summary>The permissions of a node's files, and symbolic links in their place.</summary>
+[UnsupportedOSPlatform("windows")]
+public sealed class FilesSpec : IDisposable
+{
+    private const UnixFileMode OwnerFile = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const UnixFileMode OwnerFolder = OwnerFile | UnixFileMode.UserExecute;
+    private const UnixFileMode ForAllToRead = OwnerFolder | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
+
+    [Fact(DisplayName = "New cluster folders and all configuration files should be owner-only, even files that were readable before")]
+    public void Folders_and_configurations_should_be_for_their_owner()
+    {
+        var cluster = new LocalCluster(Path.Combine(_folder, "data"), 3, 4053);
+        Directory.CreateDirectory(cluster.Nodes[0].Folder);
+        File.WriteAllText(cluster.Nodes[0].ConfigFile, "akka.loglevel = INFO");
+        File.SetUnixFileMode(cluster.Nodes[0].ConfigFile, OwnerFile | UnixFileMode.OtherRead);
+
+        cluster.Write();
+
+        Assert.All(cluster.Nodes, n => Assert.Equal(OwnerFile, File.GetUnixFileMode(n.ConfigFile)));
+        Assert.All(cluster.Nodes.Skip(1), n => Assert.Equal(OwnerFolder, File.GetUnixFileMode(n.Folder)));
+        Assert.StartsWith(cluster.ConfigurationOf(cluster.Nodes[0]), File.ReadAllText(cluster.Nodes[0].ConfigFile),
+            StringComparison.Ordinal);
+    }
+
+    [Fact(DisplayName = "The nodes of a cluster should share a unique key and keep it when their configurations are rewritten")]
+    public void The_nodes_of_a_cluster_should_have_a_key()
+    {
+        var (one, other) = (new LocalCluster(Path.Combine(_folder, "one"), 3, 4053),
+            new LocalCluster(Path.Combine(_folder, "other"), 3, 4053));
+        one.Write();
+        other.Write();
+        var key = Assert.Single(KeysOf(one));
+
+        File.Delete(one.Nodes[0].ConfigFile);
+        new LocalCluster(one.Folder, 3, 5053).Write();
+
+        Assert.Equal([key], KeysOf(one));
+        Assert.NotEqual([key], KeysOf(other));
+        Assert.True(key.Length > 40);
+
+        static IEnumerable<string> KeysOf(LocalCluster cluster) => cluster.Nodes
+            .Select(n => NodeSettings.Load(n.Id, [], n.Folder, Config.Empty).Config.GetString("akka.consensus.group-key")).Distinct();
+    }
+
+    [Fact(DisplayName = "A demo should get a new, owner-only folder")]
+    public void The_folder_of_a_demo_should_be_a_new_one()
+    {
+        var (one, other) = (new RunFolder(named: null, "demo"), new RunFolder(named: null, "demo"));
+
+        Assert.NotEqual(one.Path, other.Path);
+        Assert.Equal(OwnerFolder, File.GetUnixFileMode(one.Path));
+        one.RemoveTemporary();
+        other.RemoveTemporary();
+        Assert.False(Directory.Exists(one.Path));
+    }
+
+    [Theory(DisplayName = "A node should refuse to start, with a one-line error, if one of its files is a symbolic link")]
+    [InlineData("node.pid")]
+    [InlineData("lock")]
+    [InlineData("journal.mark")]
+    [InlineData("journal.dat")]
+    [InlineData("journal.db")]
+    [InlineData("journal.db-wal")]
+    [InlineData("snapshots.db")]
+    public async Task A_link_should_not_be_followed(string name)
+    {
+        var (data, target) = LinkTo(name);
+
+        var refused = await Tool.RunAsync(["node", "--id", "node-1", "--data", data, "--config", ConfigWithFreePort()]);
+
+        AssertRefused(refused, name, target);
+    }
+
+    [Fact(DisplayName = "up should not follow a symbolic link in place of a node's log")]
+    public async Task A_link_in_the_place_of_the_log_should_not_be_followed()
+    {
+        var (data, target) = LinkTo("node.log");
+
+        var refused = await Tool.RunAsync(["up", "--nodes", "1", "--base-port", $"{FreePorts.Take(1)}", "--data",
+            Path.GetDirectoryName(data)!]);
+
+        AssertRefused(refused, "node.log", target);
+    }
+
+    [Fact(DisplayName = "An oversized node log should be rotated, replacing the previous one, and restart empty")]
+    public void A_log_that_has_grown_should_be_set_aside()
+    {
+        var node = new LocalNode("node-1", 4053, _folder);
+        using var writer = new FileStream(OwnFile.OpenInheritedToAppend(node.LogFile), FileAccess.Write, bufferSize: 0);
+        File.WriteAllText(node.LogFile + ".1", "of the week before last");
+        var line = new byte[NodeLog.Longest];
+        writer.Write(line);
+        NodeLog.Bound(node.LogFile);
+        Assert.Equal(line.Length, new FileInfo(node.LogFile).Length);
+
+        writer.WriteByte((byte)'x');
+        NodeLog.Bound(node.LogFile);
+        writer.WriteByte((byte)'y');
+
+        Assert.Equal("y", File.ReadAllText(node.LogFile));
+        Assert.Equal([.. line, (byte)'x'], File.ReadAllBytes(node.LogFile + ".1"));
+    }
+
+    [Fact(DisplayName = "A node should rotate its own log, even after up is killed")]
+    [Trait("Tier", "long")]
+    public async Task A_node_should_bound_its_log_itself()
+    {
+        await using var cluster = await RealCluster.StartAsync(nodes: 1);
+        await cluster.KillUpAsync();
+        var log = Path.Combine(cluster.Folder, "node-1", "node.log");
+
+        using (var writer = new FileStream(OwnFile.OpenInheritedToAppend(log), FileAccess.Write))
+            writer.Write(new byte[NodeLog.Longest]);
+
+        await UntilAsync(() => File.Exists(log + ".1") && new FileInfo(log).Length < NodeLog.Longest);
+        Assert.Equal(0, (await cluster.RunAsync("lock", "x", "--", "true")).ExitCode);
+    }
+
+    [Fact(DisplayName = "An unwritable folder should be reported as unwritable, not as in use by another process")]
+    public async Task A_folder_that_cannot_be_written_to_should_be_said_to_be_so()
+    {
+        // A directory cannot be opened for writing, like a file in a read-only folder. This also works if the tests run as root.
+        var data = Path.Combine(_folder, "node-1");
+        Directory.CreateDirectory(Path.Combine(data, "node.pid"), OwnerFolder);
+
+        var refused = await Tool.RunAsync(["node", "--id", "node-1", "--data", data]);
+
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Contains("cannot be written to", refused.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("already runs", refused.Error, StringComparison.Ordinal);
+    }
+
+    [Fact(DisplayName = "A node should create an owner-only folder, and warn if others can read its folder or a password file")]
+    public async Task A_node_should_warn_of_what_is_open_to_others()
+    {
+        var (made, open) = (Path.Combine(_folder, "made"), Path.Combine(_folder, "open"));
+        Directory.CreateDirectory(open);
+        File.SetUnixFileMode(open, ForAllToRead);
+        var (secret, plain) = (Path.Combine(_folder, "secret.conf"), ConfigWithFreePort());
+        await File.WriteAllTextAsync(secret, "akka.remote.dot-netty.tcp.ssl.certificate.password = x");
+        File.SetUnixFileMode(secret, OwnerFile | UnixFileMode.GroupRead);
+        File.SetUnixFileMode(plain, OwnerFile | UnixFileMode.GroupRead);
+
+        await using (var one = LoggedProcess.StartNode("node-1", made, plain))
+        {
+            await one.SaidAsync("runs, process");
+            await one.KillAsync();
+            await one.EndAsync();
+            Assert.DoesNotContain(one.Lines, l => l.Contains("chmod", StringComparison.Ordinal));
+        }
+
+        await using var other = LoggedProcess.StartNode("node-1", open, plain, secret);
+        await other.SaidAsync("runs, process");
+        await other.KillAsync();
+        await other.EndAsync();
+
+        Assert.Equal(OwnerFolder, File.GetUnixFileMode(made));
+        var warnings = other.Lines.Where(l => l.StartsWith("akka-consensus: ", StringComparison.Ordinal));
+        Assert.Equal([$"chmod 700 '{open}'.", $"chmod 600 '{secret}'."], warnings.Select(w => w[(w.LastIndexOf(';') + 2)..]));
+    }
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    private string ConfigWithFreePort()
+    {
+        var file = Path.Combine(_folder, "port.conf");
+        File.WriteAllText(file, $"akka.remote.dot-netty.tcp.port = {FreePorts.Take(1)}");
+        return file;
+    }
+
+    private (string Data, string Target) LinkTo(string name)
+    {
+        var data = Path.Combine(_folder, "node-1");
+        Directory.CreateDirectory(data, OwnerFolder);
+        var target = Path.Combine(_folder, "target");
+        File.WriteAllText(target, "somebody else's");
+        File.CreateSymbolicLink(Path.Combine(data, name), target);
+        return (data, target);
+    }
+
+    private static void AssertRefused(Ended refused, string name, string target)
+    {
+        Assert.NotEqual(0, refused.ExitCode);
+        Assert.Contains($"{name} is a link", refused.Error, StringComparison.Ordinal);
+        Assert.Single(refused.Error.Trim().Split('\n'));
+        Assert.Equal("somebody else's", File.ReadAllText(target));
+    }
+}

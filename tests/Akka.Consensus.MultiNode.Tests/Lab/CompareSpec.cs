@@ -1,0 +1,52 @@
+using System.Text.Json;
+using Akka.Consensus.Cli;
+using Akka.Consensus.Cli.Lab.Compare;
+using Xunit;
+
+namespace Akka.Consensus.MultiNode.Tests.Lab;
+
+/// <summary><c>akka-consensus compare</c>, with all strategies of the reference slide, for a few seconds each.</summary>
+[Collection(Alone.Name)]
+[Trait("Tier", "long")]
+public sealed class CompareSpec
+{
+    // A phase in which the machine stands still measures nothing.
+    private const string Seconds = "5";
+
+    [Fact(DisplayName = "compare should measure every cell of the table, and write a page")]
+    public async Task Compare_should_measure_every_cell()
+    {
+        var page = Path.GetTempFileName();
+        try
+        {
+            var ended = await Tool.RunLongAsync(["compare", "--seconds", Seconds, "--json", "--report", page]);
+
+            Assert.True(ended.ExitCode == 0, ended.ToString());
+            var result = JsonDocument.Parse(ended.Output).RootElement;
+            Assert.True(result.GetProperty("complete").GetBoolean());
+            var cells = result.GetProperty("cells").EnumerateArray().ToList();
+            Assert.Equal(30, cells.Count);
+            Assert.All(cells, c => Assert.NotNull(c.GetProperty("measured").GetString()));
+            Assert.Equal(Verdicts.None, LossOfPaxos(ended));
+            Assert.Contains("<svg", await File.ReadAllTextAsync(page), StringComparison.Ordinal);
+        }
+        finally
+        {
+            File.Delete(page);
+        }
+    }
+
+    [Fact(DisplayName = "compare should find lost writes when Paxos acknowledges them before they are written")]
+    public async Task Compare_should_notice_a_broken_strategy()
+    {
+        var ended = await Tool.EndAsync(Tool.Start("env",
+            [$"{MapCallActor.BrokenVariable}=1", Tool.Executable, "compare", "--strategies=paxos", "--seconds", Seconds,
+                "--lose-disk", "--json"]), Tool.LongWork);
+
+        Assert.True(LossOfPaxos(ended) is Verdicts.Some or Verdicts.Lots, $"{ended}");
+    }
+
+    private static string? LossOfPaxos(Ended ended) =>
+        JsonDocument.Parse(ended.Output).RootElement.GetProperty("cells").Deserialize<CellJson[]>(JsonSerializerOptions.Web)!
+            .Single(c => c.Strategy == "paxos" && c.Property.EndsWith("loss", StringComparison.OrdinalIgnoreCase)).Measured;
+}

@@ -1,0 +1,52 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Xunit;
+
+namespace Akka.Consensus.MultiNode.Tests.Lab;
+
+/// <summary><c>akka-consensus demo</c> must report success when the run is correct, and failure when it is not.</summary>
+[Collection(Alone.Name)]
+[Trait("Tier", "long")]
+public sealed partial class DemoSpec
+{
+    [Fact(DisplayName = "The demo should find every figure right, and exit with 0")]
+    public async Task The_demo_should_end_with_a_verdict()
+    {
+        var ended = await Tool.RunLongAsync(["demo", "--json"]);
+
+        var result = JsonDocument.Parse(ended.Output).RootElement;
+        var figures = result.GetProperty("figures").EnumerateArray().ToDictionary(f => f.GetProperty("name").GetString()!,
+            f => (Value: f.GetProperty("value").GetInt64(), Right: f.GetProperty("right").GetBoolean()));
+        Assert.True(ended.ExitCode == 0 && result.GetProperty("right").GetBoolean(), $"{ended}");
+        Assert.All(figures, f => Assert.True(f.Value.Right, f.ToString()));
+        Assert.True(figures["grants"].Value > 0);
+        Assert.Equal((8, 2, 0), (figures["workers served"].Value, figures["leader kills"].Value, figures["owners that overlapped"].Value));
+    }
+
+    [Fact(DisplayName = "The demo should fail when two owners overlap in their shared file")]
+    public async Task The_demo_should_fail_when_two_owners_overlap()
+    {
+        var folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
+        var demo = Tool.Start(["demo", "--seconds", "12", "--data", folder]);
+
+        // Write to the file without holding the lock, so that the checker sees an overlap that the lock service did not cause.
+        var file = await FirstSharedFileAsync(folder);
+        await File.AppendAllLinesAsync(file, ["enter intruder 1 1", "enter other-intruder 1 1"]);
+        var ended = await Tool.EndAsync(demo, Tool.LongWork);
+
+        Assert.Equal(1, ended.ExitCode);
+        Assert.Matches(OverlapFound(), ended.Output);
+        Directory.Delete(folder, recursive: true);
+    }
+
+    [GeneratedRegex(@"owners that overlapped\s+[1-9]\d*\s+0\s+WRONG")]
+    private static partial Regex OverlapFound();
+
+    private static async Task<string> FirstSharedFileAsync(string folder)
+    {
+        string? found = null;
+        await UntilAsync(() => (found = Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
+            .FirstOrDefault(f => !f.Contains("node-", StringComparison.Ordinal) && new FileInfo(f).Length > 0)) is not null);
+        return found!;
+    }
+}

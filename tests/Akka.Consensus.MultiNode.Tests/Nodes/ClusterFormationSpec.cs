@@ -1,0 +1,24 @@
+using Akka.Consensus.Cli;
+using Akka.Consensus.Locks;
+using Xunit;
+
+namespace Akka.Consensus.MultiNode.Tests.Nodes;
+
+/// <summary>When a leader may form an Akka cluster: never while a voter may already be in one.</summary>
+public sealed class ClusterFormationSpec
+{
+    [Theory(DisplayName = "A cluster should form at once if no voter is in one, after a wait if a minority is silent, and otherwise never")]
+    [InlineData("a b c", "a b c", 0, true)]
+    [InlineData("a b c", "a b", 60, false)]
+    [InlineData("a b", "a b", 1, false)]
+    [InlineData("a b", "a b", 60, true)]
+    [InlineData("a", "a", 60, false)]
+    public void A_cluster_should_be_formed_when_no_voter_can_be_in_one(string heard, string outside, int seconds, bool may)
+    {
+        string[] all = ["a", "b", "c"];
+        var status = new GroupStatus("default", "a", "1.a", "a",
+            [.. all.Select(id => new MemberStatus(id, null, heard.Split(' ').Contains(id), IsMember: false, "follower"))]);
+
+        Assert.Equal(may, ClusterFormation.MayForm(status, outside.Split(' ').ToHashSet(), TimeSpan.FromSeconds(seconds)));
+    }
+}

@@ -1,0 +1,68 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using Akka.Configuration;
+using Akka.Consensus.Threads;
+using Akka.Consensus.Tls;
+using Xunit;
+
+namespace Akka.Consensus.MultiNode.Tests.Tls;
+
+/// <summary>What an unauthenticated peer can make a process do before it is refused.</summary>
+public sealed class TlsHandshakeSpec : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
+    private readonly TimerThread _timers = new("test", _ => { });
+
+    [Fact]
+    public async Task A_link_in_a_certificate_should_not_be_fetched()
+    {
+        using var linked = Listen();
+        using var node = Listen();
+        using var ours = new TestAuthority("ours");
+        using var foreign = new TestAuthority("foreign");
+        using var own = ours.Issue("node");
+        using var shown = foreign.IssueWithLink("stranger", $"http://{linked.LocalEndpoint}/issuer.cer");
+        var handshake = TlsHandshake.Create(Settings(ours, own), warn: _ => { }, _timers)!;
+        using var stranger = new TcpClient();
+        await stranger.ConnectAsync((IPEndPoint)node.LocalEndpoint);
+        using var socket = await node.AcceptSocketAsync();
+
+        var accepted = Task.Run(() => handshake.Accept(socket, (IPEndPoint)socket.RemoteEndPoint!));
+        await using var stream = new SslStream(stranger.GetStream());
+        await Record.ExceptionAsync(() => stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+        {
+            ClientCertificateContext = SslStreamCertificateContext.Create(shown, additionalCertificates: null, offline: true),
+            RemoteCertificateValidationCallback = (_, certificate, _, _) => own.Equals(certificate),
+        }));
+
+        Assert.Null(await accepted.WaitAsync(Patience));
+        Assert.True(stream.IsAuthenticated, "the stranger has not shown his certificate");
+        Assert.False(linked.Pending());
+    }
+
+    public void Dispose()
+    {
+        _timers.Stop();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private static TcpListener Listen()
+    {
+        var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        return listener;
+    }
+
+    private Config Settings(TestAuthority authority, X509Certificate2 own)
+    {
+        var (root, certificate) = (Path.Combine(_folder, "authority.pem"), Path.Combine(_folder, "own.pem"));
+        File.WriteAllText(root, authority.Certificate.ExportCertificatePem());
+        File.WriteAllText(certificate, $"{own.ExportCertificatePem()}\n{own.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}");
+        return ConfigurationFactory.ParseString($$"""
+            akka { loglevel = OFF, coordinated-shutdown.run-by-clr-shutdown-hook = off }
+            akka.consensus.tls { certificate = "{{certificate}}", authority = "{{root}}" }
+            """);
+    }
+}
