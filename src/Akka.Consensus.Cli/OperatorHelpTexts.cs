@@ -45,6 +45,7 @@ internal static class OperatorHelpTexts
         Examples:
           akka-consensus backup monday.backup
           akka-consensus backup verify monday.backup
+          akka-consensus backup monday.backup --json
 
         Exit codes: 0; 1 the file is damaged, or cannot be written; 64 wrong usage; 75 cluster not reachable, or no quorum.
         """;
@@ -66,6 +67,7 @@ internal static class OperatorHelpTexts
         Stop all survivors. It says what one has, and changes nothing until a sentence is typed. Do that on only one: the voter with the
         highest ballot, and then the longest log. All sessions end, every new token is above every old one, and the other members of
         the old group are refused. Add nodes with new ids afterwards. If it is interrupted, run it again before the node starts.
+        With --json, the warning and the prompt go to standard error; the sentence is still required.
 
         Examples:
           akka-consensus recover --id node-1

@@ -11,8 +11,8 @@ internal static class NewGroupCommands
 
     public static Command CreateRestore()
     {
-        var (file, epoch) = (BackupCommand.FileArgument(), EpochOption());
-        var command = new Command("restore", "Begin a new group from a backup, in an empty folder.") { file, epoch };
+        var (file, epoch, json) = (BackupCommand.FileArgument(), EpochOption(), ClusterQuery.JsonOption());
+        var command = new Command("restore", "Begin a new group from a backup, in an empty folder.") { file, epoch, json };
         var node = new NodeOptions(command);
         command.SetAction(parsed =>
         {
@@ -20,17 +20,18 @@ internal static class NewGroupCommands
             var next = EpochAfter(backup.Membership, parsed.GetValue(epoch));
             return backup.Membership.UsedIds.Any(id => id.Value == node.IdIn(parsed))
                 ? throw new CliException($"the old group has used the ids {string.Join(", ", backup.Membership.UsedIds)}; give a new --id.")
-                : RestoreAsync(backup, node.Load(parsed, NodeStart.Restore), next);
+                : RestoreAsync(backup, node.Load(parsed, NodeStart.Restore), next, parsed.GetValue(json));
         });
         return command;
     }
 
     public static Command CreateRecover()
     {
-        var epoch = EpochOption();
-        var command = new Command("recover", "Begin a new group from a stopped survivor, when a majority is lost for good.") { epoch };
+        var (epoch, json) = (EpochOption(), ClusterQuery.JsonOption());
+        var command = new Command("recover",
+            "Begin a new group from a stopped survivor, when a majority is lost for good.") { epoch, json };
         var node = new NodeOptions(command);
-        command.SetAction(parsed => RecoverAsync(node.Load(parsed, NodeStart.AsConfigured), parsed.GetValue(epoch)));
+        command.SetAction(parsed => RecoverAsync(node.Load(parsed, NodeStart.AsConfigured), parsed.GetValue(epoch), parsed.GetValue(json)));
         return command;
     }
 
@@ -48,34 +49,34 @@ internal static class NewGroupCommands
             $"the new epoch must be above the old one, {old.Epoch}, and at most {BeginEpoch.Max}.", ExitCodes.Usage);
     }
 
-    private static async Task<int> RestoreAsync(Backup backup, NodeSettings settings, int epoch)
+    private static async Task<int> RestoreAsync(Backup backup, NodeSettings settings, int epoch, bool json)
     {
         using var pid = PidFile.Claim(settings.Id, settings.Folder);
         await using var node = new OfflineNode(settings.Config);
         await node.RestoreAsync(backup, epoch);
-        return SayWhatIsNext(settings, epoch);
+        return SayWhatIsNext(settings, epoch, json);
     }
 
-    private static async Task<int> RecoverAsync(NodeSettings settings, int given)
+    private static async Task<int> RecoverAsync(NodeSettings settings, int given, bool json)
     {
         var nothing = new CliException($"{settings.Folder} has no journal of a member; name a survivor's folder with --data.");
         using var pid = Directory.Exists(settings.Folder) ? PidFile.Claim(settings.Id, settings.Folder) : throw nothing;
         await using var node = new OfflineNode(settings.Config);
         var survivor = await node.ReadAsync();
         var epoch = survivor.Acceptor.Admission.IsAdmitted ? EpochAfter(survivor.Acceptor.Membership, given) : throw nothing;
-        Warn(settings.Id, survivor, epoch);
+        Warn(json ? Terminal.Error : Terminal.Out, settings.Id, survivor, epoch);
         if (Terminal.ReadLine()?.Trim() != Sentence)
             throw new CliException("that is not the sentence; nothing was changed.");
         await node.RecoverAsync(survivor, epoch);
-        return SayWhatIsNext(settings, epoch);
+        return SayWhatIsNext(settings, epoch, json);
     }
 
-    private static void Warn(string id, Survivor survivor, int epoch)
+    private static void Warn(LineWriter to, string id, Survivor survivor, int epoch)
     {
         var (log, saved) = (survivor.Acceptor, survivor.Snapshot?.Index.Value ?? 0);
         var (last, chosen) = (Math.Max(log.Log.Last.Value, saved), Math.Max(log.Committed.Value, saved));
         var others = log.Membership.Members.Select(m => m.Id.Value).Where(other => other != id).DefaultIfEmpty("none");
-        Terminal.Out.Lines(
+        to.Lines(
         [
             $"{id} has the log up to entry {last}, accepted in ballot {log.Accepted}; up to entry {chosen} it is known to be chosen.",
             $"Entries after {chosen} may differ from those that clients have seen. Entries after {last} are lost.",
@@ -88,15 +89,22 @@ internal static class NewGroupCommands
         ]);
     }
 
-    private static int SayWhatIsNext(NodeSettings settings, int epoch)
+    private static int SayWhatIsNext(NodeSettings settings, int epoch, bool json)
     {
         var files = settings.Files.Where(f => f != Path.Combine(settings.Folder, NodeSettings.ConfigFileName));
+        var start = $"akka-consensus node --id {settings.Id} --join --data {settings.Folder}"
+            + string.Concat(files.Select(f => $" --config {f}"));
+        if (json)
+        {
+            Terminal.Out.Line(Json.Text(new NewGroupJson(settings.Id, epoch, settings.Folder, start)));
+            return ExitCodes.Success;
+        }
+
         Terminal.Out.Lines(
         [
             $"{settings.Id} is the only voter of a new group, in epoch {epoch}",
             "holders of the old group may still believe in their locks: first stop them, or wait for the longest session-ttl",
-            $"start it: akka-consensus node --id {settings.Id} --join --data {settings.Folder}"
-                + string.Concat(files.Select(f => $" --config {f}")),
+            $"start it: {start}",
             "then start other nodes with --join, new ids and empty folders, and add them: akka-consensus members add ID ID",
         ]);
         return ExitCodes.Success;

@@ -38,6 +38,12 @@ internal sealed record MembersJson(long Configuration, string Leader, bool IsCha
 
 internal sealed record GroupMemberJson(string Id, string Role, long Since, bool Answers, long Behind, string Health);
 
+/// <summary>A backup file. Index is the log index of its state; Registers is their number.</summary>
+internal sealed record BackupJson(string File, long Index, int Epoch, long StateBytes, int Registers, IReadOnlyList<string> Voters);
+
+/// <summary>A restored or recovered group. Id is its only voter, and Start the command that starts it.</summary>
+internal sealed record NewGroupJson(string Id, int Epoch, string Folder, string Start);
+
 /// <summary>A lock with its first holder. If the lock was requested by name, also all its holders and waiters.</summary>
 internal sealed record LockJson(
     string Name, string? Holder, string? Token, long? Session, int Waiting, string Mode, int Holders, int Permits, string? Value)
@@ -136,6 +142,8 @@ internal sealed record CompareJson(
 [JsonSerializable(typeof(HealthsJson))]
 [JsonSerializable(typeof(ClusterJson))]
 [JsonSerializable(typeof(MembersJson))]
+[JsonSerializable(typeof(BackupJson))]
+[JsonSerializable(typeof(NewGroupJson))]
 [JsonSerializable(typeof(LocksJson))]
 [JsonSerializable(typeof(SessionsJson))]
 [JsonSerializable(typeof(EventJson))]

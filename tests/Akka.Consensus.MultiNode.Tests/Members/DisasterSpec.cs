@@ -38,11 +38,13 @@ public sealed class DisasterSpec
         await File.WriteAllBytesAsync(In("cut"), (await File.ReadAllBytesAsync(In("good")))[..^1]);
 
         Assert.Contains("20 registers", await old.DoAsync("backup verify good"), StringComparison.Ordinal);
+        Assert.Contains("\"registers\":20,", await old.DoAsync("backup verify good --json"), StringComparison.Ordinal);
         await old.RefuseAsync("backup verify cut", "cut off or damaged");
         await old.RefuseAsync("backup new.conf", "is not a backup", ExitCodes.Usage);
         await old.RefuseAsync("restore cut --id new --data new --config new.conf", "cut off or damaged");
         await old.RefuseAsync("restore good --id node-1 --data new --config new.conf", "give a new --id");
-        await old.DoAsync("restore good --id new --data new --config new.conf");
+        Assert.StartsWith("""{"id":"new","epoch":1,""", await old.DoAsync("restore good --id new --data new --config new.conf --json"),
+            StringComparison.Ordinal);
         await old.RefuseAsync("restore good --id new --data new --config new.conf", "has a journal already");
 
         await using var node = LoggedProcess.Start(Tool.Executable, "node", "--id", "new", "--join", "--data", In("new"),
@@ -73,8 +75,9 @@ public sealed class DisasterSpec
         await cluster.KillAllAsync();
 
         Operating.AssertRefused(await RecoverAsync(cluster, "yes"), "nothing was changed");
-        var recovered = await RecoverAsync(cluster, "the other voters are lost for good");
-        Assert.True(recovered.ExitCode == 0 && recovered.Output.Contains("are lost.", StringComparison.Ordinal), $"{recovered}");
+        var recovered = await RecoverAsync(cluster, "the other voters are lost for good", "--json");
+        Assert.True(recovered.ExitCode == 0 && recovered.Error.Contains("are lost.", StringComparison.Ordinal), $"{recovered}");
+        Assert.StartsWith("""{"id":"node-1","epoch":1,""", recovered.Output, StringComparison.Ordinal);
         cluster.Restart("node-1", "--join");
         await cluster.LeaveAloneAsync();
         guard.Accept(new FencingToken(await cluster.GrantAsync("resource")));
@@ -88,8 +91,8 @@ public sealed class DisasterSpec
         await cluster.EachVoterVotesAsync("node-2", "node-3");
     }
 
-    private static Task<Ended> RecoverAsync(RealCluster cluster, string typed) => Tool.EndAsync(
-        Tool.Start("sh", ["-c", "echo \"$1\" | \"$0\" recover --id node-1 --data node-1", Tool.Executable, typed], cluster.Folder));
+    private static Task<Ended> RecoverAsync(RealCluster cluster, string typed, string option = "") => Tool.EndAsync(Tool.Start("sh",
+        ["-c", $"echo \"$1\" | \"$0\" recover --id node-1 --data node-1 {option}", Tool.Executable, typed], cluster.Folder));
 
     private static ActorSystem ClientOf(string node) => ActorSystem.Create(LocalCluster.SystemName, ConfigurationFactory.ParseString($$"""
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }

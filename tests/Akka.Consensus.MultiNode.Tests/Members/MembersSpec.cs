@@ -145,7 +145,9 @@ public sealed class MembersSpec
         foreach (var command in new[] { "members add node-2", "leader transfer node-1", "node drain node-1", "backup file" })
             await cluster.RefuseAsync(command, "only operators");
         var permitted = await Tool.EndAsync(Tool.Start("env", ["AKKA_CONSENSUS_OPERATOR_SECRET=sesame", "AKKA_CONSENSUS_TIMEOUT=2m",
-            Tool.Executable, "backup", "file"], cluster.Folder, cluster.Contacts));
+            Tool.Executable, "backup", "file", "--json"], cluster.Folder, cluster.Contacts));
         Assert.True(permitted.ExitCode == 0, $"{permitted}");
+        Assert.Matches("""^\{"file":"file","index":\d+,"epoch":0,"stateBytes":\d+,"registers":0,"voters":\["node-1"\]\}\s*$""",
+            permitted.Output);
     }
 }
