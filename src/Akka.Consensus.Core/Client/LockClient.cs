@@ -26,17 +26,34 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     /// <summary>The target of a message that any node may handle.</summary>
     public static readonly NodeId AnyNode = new("");
 
+    // Requests are sent only while a session is open. No lock counts as held without one.
     private readonly Operations _operations = new(secret, settings);
+
+    // Sends only while there is no session, an operation needs one, and the client is not closing.
     private readonly SessionOpener _opener = new(self, secret, settings, firstAttempt);
+
+    // Independent of the session: queries are sent without one, and outlive it.
     private readonly Queries _queries = new(settings);
+
+    // Sessions that this client has given up, and that the group may still keep. They are closed, never used again.
     private readonly DeadSessions _dead = new(self, secret, settings);
+
+    // Only a guess at the leader: safety never depends on it. AnyNode again when an answer is overdue or the session ends.
     private NodeId _target = AnyNode;
+
+    // At most one session is open. CheckDeadline ends it before an answer or a request is handled at or after its deadline.
     private SessionKeeper? _session;
+
+    // No redirect is followed before this time: at most one in a quarter of the retry interval.
     private TimeSpan _followAt;
+
+    // CloseSession for the open session is not sent again before this time. Used only while _isClosing.
     private TimeSpan _closeAt;
+
+    // Never reset. Once it is set, no operation is accepted and no further attempt to open a session is sent.
     private bool _isClosing;
 
-    // The limit that made the group refuse the last attempt to open a session; null if it was not refused.
+    // The limit for which the group last refused to open a session; null if it has not refused since a session was last opened.
     private TableLimit? _refusedFor;
 
     /// <summary>The session; null if none is open.</summary>

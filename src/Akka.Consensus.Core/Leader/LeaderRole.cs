@@ -13,13 +13,24 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     ProposalDeduplicator requests, IReadOnlyList<ILeaderWatch> watches, HandOver handOver, ReadIndexQueue questions) : IRole
 {
     private readonly UnresponsiveLeaderDetector _unresponsive = new(settings.ElectionTimeout);
+
+    // Clients that were told that there is no leader while a change of leader was expected. They are redirected when one is known.
     private readonly WaitingClients _waiting = new();
+
+    // Never decreases, and is never above what the local learner has reported. Zero until _hasFullState.
     private LogIndex _applied;
+
+    // Whether the watches have seen the learner's full state. Never reset.
     private bool _hasFullState;
+
+    // True only after the watches were told of this ballot's election. Reset by a new ballot or configuration, and once the proposer
+    // is idle. No question is answered as leader while it is false.
     private bool _wasEstablished;
+
+    // The local acceptor's last report. While it is false, this node answers no heartbeat of its configuration and starts no ballot.
     private bool _isAdmitted;
 
-    // Until then, the first leader of a new configuration has precedence.
+    // Until then, the first leader of a new configuration has precedence. At most half an election timeout ahead.
     private TimeSpan _deferUntil = TimeSpan.MinValue;
 
     /// <summary>The membership that is durable on this node.</summary>

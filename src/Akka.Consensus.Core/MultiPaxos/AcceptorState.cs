@@ -9,16 +9,24 @@ namespace Akka.Consensus.Core.MultiPaxos;
 /// </summary>
 internal class AcceptorState(NodeId self, Quorum quorum, long incarnation)
 {
+    // Has no gaps (M3). Entries up to Committed may be trimmed, but are never replaced by different commands (M1).
     private ChainedLog _log = new(LogIndex.Zero, Fingerprint.Empty);
+
+    // The number of events that this journal has ever been given, also those that a checkpoint replaced. Never decreases.
     private long _position;
 
     /// <summary>The promised ballot: lower ballots are refused. Never decreases (P1).</summary>
     public Ballot Promised { get; private set; } = Ballot.Zero;
 
-    /// <summary>The last ballot in which the log was accepted. Never above <see cref="Promised"/>.</summary>
+    /// <summary>
+    /// The last ballot in which the log was accepted. Never above <see cref="Promised"/> (P2). Zero again when a snapshot replaces the log.
+    /// </summary>
     public Ballot Accepted { get; private set; } = Ballot.Zero;
 
-    /// <summary>The commit index: the log up to here is known to be chosen, and never changes.</summary>
+    /// <summary>
+    /// The commit index: the log up to here is known to be chosen, and never changes. Never beyond the end of the log. It only rises, but
+    /// the stored value may lag, so it can be lower after a restart.
+    /// </summary>
     public LogIndex Committed { get; private set; }
 
     /// <summary>The log, for reading only. Only this class changes it, with an event for each change.</summary>

@@ -6,22 +6,24 @@ internal sealed class Progress(NodeId member)
     /// <summary>No part of this ballot's log is known to be stored.</summary>
     public static readonly LogIndex Nothing = new(-1);
 
+    // The value that WasHeard had just before the last tick. Only Tick changes it.
     private bool _wasHeardBefore;
 
     /// <summary>The node of the acceptor.</summary>
     public NodeId Member { get; } = member;
 
-    /// <summary>How far this ballot has got with it.</summary>
+    /// <summary>How far this ballot has got with it. Replicating is entered only with a promise, and keeps that promise.</summary>
     public FollowerState State { get; private set; } = FollowerState.Asked.Instance;
 
-    /// <summary>Its newest promise of this ballot; null if there is none.</summary>
+    /// <summary>Its newest promise of this ballot; null exactly while the state is Asked.</summary>
     public Promise? Promise => State.Promise;
 
-    /// <summary>The log that is being sent to it; null if none is.</summary>
+    /// <summary>The log that is being sent to it; null unless the state is Replicating.</summary>
     public FollowerState.Replicating? Stream => State as FollowerState.Replicating;
 
     /// <summary>
     /// The last index for which it voted: up to here, this ballot's log is durable there. <see cref="Nothing"/> before its first vote.
+    /// Never decreases, and survives changes of <see cref="State"/>. A vote that raises it raises the stream's Sent at least as far.
     /// </summary>
     public LogIndex Matched { get; private set; } = Nothing;
 
@@ -31,7 +33,7 @@ internal sealed class Progress(NodeId member)
     /// <summary>Whether a message has arrived from it since the last tick. Nothing is sent again to a silent acceptor.</summary>
     public bool WasHeard { get; set; }
 
-    /// <summary>Whether it has made progress since the last tick.</summary>
+    /// <summary>Whether it has made progress since the last tick. Set whenever <see cref="Matched"/> rises; each tick clears it.</summary>
     public bool HasProgressed { get; set; }
 
     /// <summary>
