@@ -98,6 +98,7 @@ public sealed class ReplicatedMaps : IExtension
 }
 
 /// <summary>Creates the extension.</summary>
+[System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
 public sealed class ReplicatedMapsProvider : ExtensionIdProvider<ReplicatedMaps>
 {
     /// <inheritdoc/>

@@ -126,6 +126,7 @@ public sealed class Consensus : IExtension
 }
 
 /// <summary>Creates the extension.</summary>
+[System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
 public sealed class ConsensusProvider : ExtensionIdProvider<Consensus>
 {
     /// <inheritdoc/>

@@ -200,6 +200,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 }
 
 /// <summary>Creates the extension.</summary>
+[System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
 public sealed class ReplicatedLocksProvider : ExtensionIdProvider<ReplicatedLocks>
 {
     /// <inheritdoc/>

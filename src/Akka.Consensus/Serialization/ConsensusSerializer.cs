@@ -11,6 +11,7 @@ namespace Akka.Consensus.Serialization;
 /// The Protobuf serializer for all messages and journal rows of this library. The manifest names the message, not a .NET type, and contains
 /// a version. So a node can read what an older version wrote, and types can be moved or renamed.
 /// </summary>
+[System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
 public sealed class ConsensusSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     internal const int Id = 2711;

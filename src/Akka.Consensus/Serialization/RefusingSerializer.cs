@@ -12,6 +12,7 @@ namespace Akka.Consensus.Serialization;
 /// Configured as <c>akka.actor.serializers.json</c>. Akka uses JSON for every message type that is not bound to a serializer. An
 /// application that sends its own messages between nodes must therefore bind them to a serializer of its own.
 /// </remarks>
+[System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
 public sealed class RefusingSerializer : Akka.Serialization.Serializer
 {
     /// <summary>Called by Akka.</summary>

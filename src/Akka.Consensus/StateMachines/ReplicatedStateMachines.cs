@@ -130,6 +130,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
 }
 
 /// <summary>Creates the extension.</summary>
+[System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
 public sealed class ReplicatedStateMachinesProvider : ExtensionIdProvider<ReplicatedStateMachines>
 {
     /// <inheritdoc/>

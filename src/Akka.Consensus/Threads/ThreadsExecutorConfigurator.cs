@@ -15,6 +15,7 @@ namespace Akka.Consensus.Threads;
 /// </remarks>
 /// <param name="config">The dispatcher's configuration.</param>
 /// <param name="prerequisites">The prerequisites that Akka passes to every dispatcher.</param>
+[System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
 public sealed class ThreadsExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
     : ExecutorServiceConfigurator(config, prerequisites)
 {

@@ -181,6 +181,7 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
 }
 
 /// <summary>Creates the extension.</summary>
+[System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
 public sealed class AtomicCommitProvider : ExtensionIdProvider<AtomicCommit>
 {
     /// <inheritdoc/>
