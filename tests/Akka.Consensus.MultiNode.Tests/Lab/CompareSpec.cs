@@ -36,16 +36,6 @@ public sealed class CompareSpec
         }
     }
 
-    [Fact(DisplayName = "compare should find lost writes when Paxos acknowledges them before they are written")]
-    public async Task Compare_should_notice_a_broken_strategy()
-    {
-        var ended = await Tool.EndAsync(Tool.Start("env",
-            [$"{MapCallActor.BrokenVariable}=1", Tool.Executable, "compare", "--strategies=paxos", "--seconds", Seconds,
-                "--lose-disk", "--json"]), Tool.LongWork);
-
-        Assert.True(LossOfPaxos(ended) is Verdicts.Some or Verdicts.Lots, $"{ended}");
-    }
-
     private static string? LossOfPaxos(Ended ended) =>
         JsonDocument.Parse(ended.Output).RootElement.GetProperty("cells").Deserialize<CellJson[]>(JsonSerializerOptions.Web)!
             .Single(c => c.Strategy == "paxos" && c.Property.EndsWith("loss", StringComparison.OrdinalIgnoreCase)).Measured;

@@ -13,9 +13,7 @@ internal readonly record struct AcknowledgedWrite(string Key, TimeSpan At);
 /// <summary>A client that writes new keys at one copy, a few at a time, and finds out later which of them are gone.</summary>
 internal sealed class KeptWrites(MapClient client)
 {
-    /// <summary>What its keys begin with.</summary>
-    public const string Prefix = "kept-";
-
+    private const string Prefix = "kept-";
     private const int Writers = 4;
     private const int Readers = 16;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);

@@ -9,11 +9,6 @@ namespace Akka.Consensus.Cli.Lab.Compare;
 /// <summary>Makes the calls of <c>compare</c>'s clients at this node's copy of the map.</summary>
 internal sealed class MapCallActor(IReplicatedMap map) : UntypedActor
 {
-    /// <summary>With this environment variable writes are acknowledged early, on purpose: a test sees that the table shows it.</summary>
-    public const string BrokenVariable = "AKKA_CONSENSUS_COMPARE_BROKEN";
-
-    private static readonly bool IsBroken = Environment.GetEnvironmentVariable(BrokenVariable) is not null;
-
     /// <summary>
     /// What an application reads when the node that serves alone may be lost: if only reads go on then, they are those of the copies.
     /// A sequential read would wait for ever for a write of its process that the lost node had not shipped.
@@ -38,8 +33,6 @@ internal sealed class MapCallActor(IReplicatedMap map) : UntypedActor
         {
             MapOperation.Read => ReadAsync(call.Key, _usual, timeout),
             MapOperation.ReadLatest => ReadAsync(call.Key, map.Guarantees.Consistency, timeout),
-            MapOperation.Write when IsBroken && call.Key.StartsWith(KeptWrites.Prefix, StringComparison.Ordinal) =>
-                AcknowledgeEarlyAsync(WriteAsync(call, timeout)),
             MapOperation.Write => WriteAsync(call, timeout),
             MapOperation.Transact => TransactAsync(call, timeout),
             MapOperation.Find => FindAsync(timeout),
@@ -59,12 +52,6 @@ internal sealed class MapCallActor(IReplicatedMap map) : UntypedActor
         Version = await map.PutAsync(call.Key, call.Value.Memory, timeout: timeout),
         Outcome = MapOutcome.Done,
     };
-
-    private static async Task<MapReply> AcknowledgeEarlyAsync(Task write)
-    {
-        await Task.WhenAny(write, Task.Delay(TimeSpan.FromMilliseconds(20)));
-        return new MapReply { Outcome = MapOutcome.Done };
-    }
 
     private async Task<MapReply> TransactAsync(MapCall call, TimeSpan timeout)
     {
