@@ -73,7 +73,7 @@ public static class LinearizabilityChecker
         var searched = Search(model, operations, budget.With(MemoryForWhatIsKnown), isStopped);
         var explained = searched.Verdict == Verdict.Unknown ? Search(model, contradiction, budget, isStopped) : searched;
         if (explained.Verdict == Verdict.Legal)
-            throw new InvalidOperationException("the model contradicts itself: an order explains what it says none does");
+            throw new InvalidOperationException("the model is inconsistent: it rejects a history that has a legal order");
         return explained with
         {
             Verdict = Verdict.Illegal,

@@ -65,7 +65,7 @@ internal static class HelpTexts
         akka.consensus.allow-plaintext = on allows it without. With TLS the seed-nodes begin with akka.ssl.tcp://.
 
         Examples:
-          akka-consensus node --id node-2 --data akka-consensus-data/node-2      start again a node that `up` had started
+          akka-consensus node --id node-2 --data akka-consensus-data/node-2      restart a node that `up` had started
           akka-consensus node --id node-4 --join                                 a new node beside those; then: members add node-4
           akka-consensus node --id a --config site.conf --config a.conf --data /var/lib/akka-consensus
 
@@ -73,9 +73,9 @@ internal static class HelpTexts
         """;
 
     private const string Up = """
-        Each node keeps everything in DIR/<id>/: node.conf, node.pid, its journal and node.log (of which what is beyond 16 MiB goes
-        to node.log.1, and the former node.log.1 is lost). Started again on the same DIR,
-        the cluster continues where it was. A node that dies stays down until it is started with `akka-consensus node`.
+        Each node keeps its files in DIR/<id>/: node.conf, node.pid, its journal and node.log. At 16 MiB, node.log replaces node.log.1. A
+        cluster that is restarted on the same DIR continues where it stopped. A node that dies stays down until you start it with
+        `akka-consensus node`.
 
         Examples:
           akka-consensus up
@@ -88,10 +88,10 @@ internal static class HelpTexts
     private const string Demo = """
         Examples:
           akka-consensus demo
-          akka-consensus demo transfer                  the same of transactions
+          akka-consensus demo transfer                  a demo of transactions
 
-        The workers take turns on a few locks. Who owns a lock appends to a file; after the run a judge, who knows nothing of the
-        cluster, reads the files back. The leader is killed with SIGKILL at a third and at two thirds of the time, and started again.
+        The workers take turns on a few locks. The holder of a lock appends to a file; after the run a judge that is independent of the
+        cluster reads the files back. The leader is killed with SIGKILL at a third and at two thirds of the time, and started again.
 
         Exit codes: 0 every figure is right, 1 one is not.
         """;
@@ -99,7 +99,7 @@ internal static class HelpTexts
     private const string Transfer = """
         Each node has a bank: a persistent actor with fifty accounts, in a journal of its own. Clerks order transfers from one bank to
         another; each is a transaction that a node coordinates. Nodes are killed with SIGKILL while they coordinate, and while they only
-        take part, and started again. At the end the books of all banks are read and held against what the clerks were told. Under 2pc a
+        take part, and started again. At the end the books of all banks are read and compared with what the clerks were told. Under 2pc a
         participant whose coordinator is down stays in doubt, and its accounts are blocked: the last line says for how long.
 
         Examples:
@@ -113,7 +113,7 @@ internal static class HelpTexts
     private const string Lock = """
         CMD finds its fencing token, one decimal number that is larger for every newer grant, in AKKA_CONSENSUS_TOKEN.
         If the lock is taken away while CMD runs, CMD and all that it started get SIGTERM, and SIGKILL 5 s later.
-        If this process is killed, they get the same, but in any case before the lock can be another's. If it is stopped, or cut off from
+        If this process is killed, they get the same, but in any case before another can get the lock. If it is stopped, or cut off from
         the cluster, they get SIGTERM after two thirds of --ttl without an answer, or more of a long one, and SIGKILL in time as well.
         SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2 and SIGALRM are passed on to CMD. Durations: 500ms, 30s, 5m, 1h.
 
@@ -149,7 +149,7 @@ internal static class HelpTexts
     private const string Health = """
         A voter is healthy if it is admitted, its votes arrive at the leader, and it applies the log; a learner, if it has caught up. A
         read through the node must be confirmed by a quorum too. It has 5 s for that, so a change of leader alone does not make it
-        unhealthy. Of several contacts each must be: name one to check that node. The answer says how many more failures the group bears.
+        unhealthy. With several contacts, all must be healthy. The answer says how many more failures the group tolerates.
 
         Examples:
           akka-consensus health --contact akka.tcp://consensus@10.0.0.7:4053
@@ -160,8 +160,8 @@ internal static class HelpTexts
         """;
 
     private const string Locks = """
-        A client is host/process/random. FOR is for how long it has held or waited, by the clock of the node that answered; - if that is
-        longer than that node has run. Of many the first are shown; the last line counts all.
+        A client's name is host/process/random. FOR is how long it has held or waited, by the clock of the node that answered; - means
+        longer than that node has run. Long lists are cut off, but the last line counts all entries.
 
         Examples:
           akka-consensus locks
@@ -172,27 +172,26 @@ internal static class HelpTexts
         """;
 
     private const string Sessions = """
-        A process has one session for all its locks, from its first lock to its end; one that died keeps it for TTL after its last sign of
-        life. REQUESTS is how many locks it holds and awaits.
+        A process has one session for all its locks, from its first lock until it exits. The session of a dead process expires TTL after
+        its last message. REQUESTS is the number of locks that it holds or awaits.
 
         Examples:
           akka-consensus sessions
           akka-consensus sessions --json | jq '.sessions[] | select(.requests > 10)'
-          akka-consensus sessions end 1234                     take all its locks from one that is beyond reach
+          akka-consensus sessions end 1234                     take all its locks from an unreachable process
 
         Exit codes: 0; 64 wrong usage; 75 no quorum answered within 5 s.
         """;
 
     private const string SessionsEnd = """
-        Everything that the sessions hold and await is theirs no more. Their processes are told, and by whom; `akka-consensus lock` then
-        ends its command. Until a process hears of it, it may still be at work while the next in line has its lock: only a resource that
-        checks tokens is safe from that. A process whose session was ended opens another for what it asks next. It stands in the history as
-        `ended`.
+        The sessions lose all locks that they hold or await. Their processes are told who ended them, and `akka-consensus lock` then ends
+        its command. Until a process is told, it may keep working while the next waiter holds its lock: only a resource that checks tokens
+        is safe from that. The process opens a new session for its next request. The history records the event as `ended`.
 
         Examples:
           akka-consensus sessions end 1234
           akka-consensus sessions end 1234 1290 --by on-call --json
-          akka-consensus sessions end --client web-7/         all sessions of the processes of one host, without a question
+          akka-consensus sessions end --client web-7/         all sessions of the processes of one host, without confirmation
 
         Exit codes: 0 all ended; 1 one of them was not open, or none has such a client; 64 wrong usage; 75 no quorum answered within 5 s.
         """;
@@ -211,9 +210,9 @@ internal static class HelpTexts
         """;
 
     private const string Tail = """
-        Begins with what happens next; `log` shows what was before. Goes on over a change of leader, and over a time without one. If the
-        node that answers does not remember something, standard error says from where to where. The time in front is when this process heard
-        of it.
+        Prints new events; `log` shows earlier ones. It continues through leader changes and periods without a leader. If the answering
+        node no longer has some events, standard error shows the missing range. Each line starts with the time at which this process
+        received the event.
 
         Examples:
           akka-consensus tail
@@ -223,11 +222,12 @@ internal static class HelpTexts
         """;
 
     private const string Release = """
-        The holder is told, and by whom; `akka-consensus lock` then ends its command. Until the holder hears of it, it may still be at work
-        while the next in line has the lock: only a resource that checks tokens is safe from that. It stands in the history.
+        The holder is told who released its lock, and `akka-consensus lock` then ends its command. Until the holder is told, it may keep
+        working while the next waiter holds the lock: only a resource that checks tokens is safe from that. The history records the
+        release.
 
-        If the holder requested that the lock be kept back after a loss, it is, and the command says so. A lock that is kept back, as
-        `akka-consensus locks NAME` shows, is free at once after this: say it once more.
+        If the holder requested a delay after a loss, the lock is kept back, and the command says so. Run the command again to free it at
+        once. `akka-consensus locks NAME` shows whether a lock is kept back.
 
         Examples:
           akka-consensus release nightly-report --force
@@ -238,17 +238,15 @@ internal static class HelpTexts
         """;
 
     private const string Decide = """
-        A register is written once: the first value decided on stays, for ever, and whoever decides later gets it. Two that decide at once
-        get the same one. No leader is needed, only a majority of the nodes. NAME has up to 512 bytes, VALUE up to 16 KiB. Without VALUE it
-        only reads.
+        A register is written once: the first decided value is permanent, and all later or concurrent callers get that value. It needs a
+        majority of the nodes, but no leader. NAME has up to 512 bytes, VALUE up to 16 KiB. Without VALUE the command only reads.
 
         Examples:
           akka-consensus decide site-of-2027 Bergen             prints what was decided, whoever said it
           akka-consensus decide site-of-2027                    reads it
           akka-consensus decide migration-42/owner "$HOSTNAME"
 
-        Exit codes: 0; 1 nothing is decided (without VALUE); 64 wrong usage; 75 no majority answered within 5 s: it may be decided all the
-        same.
+        Exit codes: 0; 1 nothing is decided (without VALUE); 64 wrong usage; 75 no majority answered within 5 s: it may still be decided.
         """;
 
     private const string Map = """
@@ -264,10 +262,10 @@ internal static class HelpTexts
         """;
 
     private const string Transactions = """
-        Each line is what one process knows of a transaction: a coordinator, or a participant. STATE: preparing, in doubt (voted yes, and
-        holds what it needs until it hears the decision), pre-committed, finishing; at a coordinator undecided, committed or aborted, and
-        not heard of by all. FOR is since when, in the life of that process. A participant that is in doubt for long waits for whom the last
-        column names: bring that back.
+        Each line shows what one coordinator or participant knows of a transaction. A participant's STATE is preparing, in doubt (it voted
+        yes, and holds its resources until it learns the decision), pre-committed or finishing. A coordinator's is undecided, or committed
+        or aborted but not yet known to all. FOR is the time in that state since the process started. If a participant stays in doubt,
+        bring back the process that the last column names.
 
         Examples:
           akka-consensus transactions

@@ -28,7 +28,7 @@ internal static class Blocking
         if (Actor is { } actor)
         {
             throw new InvalidOperationException(
-                $"{method} would block the thread on which '{actor.Self.Path}' processes a message, perhaps for ever: it may be "
+                $"{method} would block the thread on which '{actor.Self.Path}' processes a message, possibly forever: it may be "
                 + $"waiting for an actor that needs this thread; await {method}Async, in a ReceiveAsync or with PipeTo");
         }
 

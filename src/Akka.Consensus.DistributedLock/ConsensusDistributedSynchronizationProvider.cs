@@ -45,7 +45,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
         _locks = locks;
         _options = options ?? new ConsensusDistributedSynchronizationOptions();
         if (_options.Hold is not { Owner: null, Mode: LockMode.Exclusive })
-            throw new ArgumentException("each acquire has its own owner, and the mode is up to what is called: leave both out of the "
+            throw new ArgumentException("each acquire has its own owner, and the called method sets the mode: omit both from the "
                 + "options", nameof(options));
     }
 

@@ -144,7 +144,7 @@ internal sealed class UpgradeableHolding : Holding
         {
             return _stage == Stage.Released
                 ? new ObjectDisposedException(nameof(Medallion.Threading.IDistributedLockUpgradeableHandle),
-                $"'{_read.Name}' has been given back")
+                $"'{_read.Name}' has been released")
                 : new LockLostException($"'{_read.Name}' is lost");
         }
     }

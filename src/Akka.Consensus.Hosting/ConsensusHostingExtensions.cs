@@ -82,13 +82,13 @@ public static class ConsensusHostingExtensions
         if (settings.NodeId.Value.Length == 0)
             return;
         if (!system.Settings.HasCluster)
-            throw new ConsensusConfigurationException($"'{settings.NodeId}' is to vote, but this ActorSystem is no member of a cluster: "
-                + "call WithClustering");
+            throw new ConsensusConfigurationException($"'{settings.NodeId}' is configured as a voter, but this ActorSystem is not a "
+                + "member of a cluster: call WithClustering");
         if (!Cluster.Cluster.Get(system).SelfRoles.Contains(settings.Role))
         {
             throw new ConsensusConfigurationException(
-                $"'{settings.NodeId}' is to vote, but lacks the cluster role '{settings.Role}': call WithConsensus after WithClustering, "
-                    + "which sets the roles");
+                $"'{settings.NodeId}' is configured as a voter, but lacks the cluster role '{settings.Role}': call WithConsensus after "
+                    + "WithClustering, which sets the roles");
         }
     }
 }

@@ -39,7 +39,7 @@ internal static class QuorumWatch
         {
             system.Log.Error("no quorum of the voters has answered within {0:0.#} s of the start: no lease can be granted, and what needs "
                 + "one (singletons, "
-                + "shards, lease-majority) waits. Start a majority of {1}, and see that this node reaches them", limit?.TotalSeconds,
+                + "shards, lease-majority) waits. Start a majority of {1}, and check that this node can reach them", limit?.TotalSeconds,
                     Voters(system));
         }
     }

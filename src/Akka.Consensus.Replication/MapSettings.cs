@@ -31,7 +31,8 @@ internal sealed record MapSettings(string Name, string Strategy, string ReadFrom
     {
         var path = $"akka.consensus.maps.{name}";
         if (name.Length > MaxNameLength || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
-            throw new ConsensusConfigurationException($"{path}: the name of a map has 1 to {MaxNameLength} letters, digits, '-' or '_'");
+            throw new ConsensusConfigurationException($"{path}: the name of a map must have 1 to {MaxNameLength} letters, digits, '-' or "
+                + "'_'");
         if (!maps.Root.GetObject().GetKey(name).IsObject())
             throw new ConsensusConfigurationException($"{path} must be a section, such as {name} {{ strategy = {Strategies.Paxos} }}");
         var own = maps.GetConfig(name);
@@ -39,7 +40,7 @@ internal sealed record MapSettings(string Name, string Strategy, string ReadFrom
         {
             if (!Defaults.HasPath(key))
                 throw new ConsensusConfigurationException(
-                    $"{path}.{key} is not a setting: there are {string.Join(", ", Defaults.AsEnumerable().Select(d => d.Key))}");
+                    $"{path}.{key} is not a setting: the settings are {string.Join(", ", Defaults.AsEnumerable().Select(d => d.Key))}");
         }
 
         own = own.WithFallback(Defaults);

@@ -71,7 +71,7 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
         ArgumentNullException.ThrowIfNull(reads);
         ArgumentNullException.ThrowIfNull(writes);
         if (reads.Count + writes.Count == 0)
-            throw new ArgumentException("a transaction reads or writes something", nameof(writes));
+            throw new ArgumentException("a transaction must read or write at least one key", nameof(writes));
         RequireTransactions();
         return RunAsync(reads, writes, timeout, cancellationToken);
     }

@@ -32,7 +32,7 @@ public sealed class ReplicatedMaps : IExtension
         if (!system.Settings.HasCluster)
         {
             foreach (var map in _maps.Values.Where(m => m.Guarantees.Strategy != Strategies.Paxos))
-                map.Unusable = $"the map '{map.Name}' can only be used by members of the cluster: outside, there are only those by Paxos";
+                map.Unusable = $"the map '{map.Name}' can only be used by members of the cluster: only Paxos maps are available outside it";
             return;
         }
 

@@ -95,8 +95,8 @@ public sealed class Consensus : IExtension
 
     private void GiveUp(ActorSystem system, JournalException taken)
     {
-        system.Log.Error("this voter stops for good: {0}", taken.Message);
-        Fail($"this voter stops for good: {taken.Message}");
+        system.Log.Error("this voter stops permanently: {0}", taken.Message);
+        Fail($"this voter stops permanently: {taken.Message}");
     }
 
     private void Show(ExtendedActorSystem system)
@@ -121,7 +121,8 @@ public sealed class Consensus : IExtension
     private static void RequireRole(Cluster.Cluster cluster, string role)
     {
         if (!cluster.SelfRoles.Contains(role))
-            throw new ConsensusConfigurationException($"add \"{role}\" to akka.cluster.roles: by it the other voters find this node");
+            throw new ConsensusConfigurationException($"add \"{role}\" to akka.cluster.roles: the other voters find this node by that "
+                + "role");
     }
 }
 

@@ -211,14 +211,14 @@ public sealed class ConsensusSettings
         if (frame < StandardFrame)
         {
             throw new ConsensusConfigurationException($"akka.remote.dot-netty.tcp.maximum-frame-size must be at least {StandardFrame}b, "
-                + $"Akka's default, but is {frame}b: the largest messages would be dropped for ever");
+                + $"Akka's default, but is {frame}b: the largest messages could never be delivered");
         }
 
         if (settings.Limits.MaxBatchBytes > frame - Headroom)
         {
             throw new ConsensusConfigurationException($"akka.consensus.max-batch-bytes must be at least {Headroom} bytes less than a "
                 + $"remote frame, which has {frame}: "
-                + "a batch that does not fit into one would be dropped for ever");
+                + "a batch that does not fit into one could never be delivered");
         }
 
         return settings;
@@ -241,22 +241,22 @@ public sealed class ConsensusSettings
     private void Check()
     {
         if (Members.Append(NodeId).FirstOrDefault(m => m.Value.Length > 0 && !m.IsSound) is { Value: { } id })
-            throw new ConsensusConfigurationException($"akka.consensus: the id of a voter has at most {NodeId.MaxLength} characters of "
-                + $"valid UTF-16: {id}");
+            throw new ConsensusConfigurationException($"akka.consensus: the id of a voter must have at most {NodeId.MaxLength} "
+                + $"characters of valid UTF-16: {id}");
         if (Members.Distinct().Count() != Members.Length)
-            throw new ConsensusConfigurationException("akka.consensus.members lists a node twice: every voter has an id of its own");
+            throw new ConsensusConfigurationException("akka.consensus.members lists a node twice: every voter needs a unique id");
         if (Limits.ElectionTimeout < HeartbeatInterval * 3)
             throw new ConsensusConfigurationException("akka.consensus.election-timeout must be at least three times heartbeat-interval");
         if (Limits.AutoReplaceAfter < Limits.ElectionTimeout * 3)
             throw new ConsensusConfigurationException("akka.consensus.auto-replace-after must be at least three times election-timeout");
         if (Client.SessionTimeToLive < SessionTable.MinTimeToLive || Client.SessionTimeToLive > SessionTable.MaxTimeToLive)
-            throw new ConsensusConfigurationException("akka.consensus.client.session-ttl must lie between 500ms and 1 day");
+            throw new ConsensusConfigurationException("akka.consensus.client.session-ttl must be between 500ms and 1 day");
         if (Limits.TailEntries < 0)
             throw new ConsensusConfigurationException("akka.consensus.log-tail must not be negative");
         if (Client.MaxBackoff < Client.MinBackoff)
             throw new ConsensusConfigurationException("akka.consensus.client.max-backoff must not be shorter than min-backoff");
         if (Client.ClockDrift is not (>= 0 and <= 0.25))
-            throw new ConsensusConfigurationException("akka.consensus.client.clock-drift must lie between 0 and 0.25");
+            throw new ConsensusConfigurationException("akka.consensus.client.clock-drift must be between 0 and 0.25");
         foreach (var contact in ContactPoints)
         {
             if (!Akka.Actor.Address.TryParse(contact, out var address) || !address.HasGlobalScope)
@@ -283,7 +283,7 @@ public sealed class ConsensusSettings
     {
         var value = Read(key, () => config.GetTimeSpan(key, null, false));
         if (value <= TimeSpan.Zero)
-            throw new ConsensusConfigurationException($"akka.consensus: {key} must be longer than nothing");
+            throw new ConsensusConfigurationException($"akka.consensus: {key} must be greater than zero");
         return value <= Durations.Day
             ? value : throw new ConsensusConfigurationException($"akka.consensus: {key} must not be longer than a day");
     }

@@ -51,7 +51,7 @@ public static partial class JepsenLog
             return new HistoryEvent(number, process, type, f, Key: null, Value: null);
         var value = Edn.TryRead(written);
         if (value is null && written.AsSpan().Trim().Length > 0)
-            throw new HistoryFormatException(number, $"'{written.Trim()}' is no value that can be read");
+            throw new HistoryFormatException(number, $"'{written.Trim()}' is not a readable value");
         if (!isKeyed)
             return new HistoryEvent(number, process, type, f, Key: null, value);
         return value is { Items: [var key, var own] }

@@ -58,12 +58,13 @@ public static class RecordedModels
     {
         if (value is null || value.Equals(Datum.Nil))
             return null;
-        return value.Number ?? throw new HistoryFormatException((int)line, $"a token must be a number, and {value} is none");
+        return value.Number ?? throw new HistoryFormatException((int)line, $"a token must be a number, but is {value}");
     }
 
     private static HistoryFormatException Missing(long line, string f) =>
-        new((int)line, $"'value' is missing: {f} needs one, if only null");
+        new((int)line, $"'value' is missing: {f} needs one, even if it is null");
 
     private static HistoryFormatException NoSuch(RecordedOperation operation, string what) =>
-        new(operation.Call, string.Create(CultureInfo.InvariantCulture, $"'{operation.F}' is no operation of this model: must be {what}"));
+        new(operation.Call, string.Create(CultureInfo.InvariantCulture, $"'{operation.F}' is not an operation of this model: "
+            + $"must be {what}"));
 }

@@ -24,7 +24,7 @@ internal sealed class Readers<TState, TOp>
         foreach (var (kind, begin, end) in FindSpans())
         {
             if (!model.TryApply(model.Initial, line.Operations[begin].Content, out var state))
-                throw new InvalidOperationException("the model says that an operation overwrites, and that it is not possible");
+                throw new InvalidOperationException("the model is inconsistent: it rejects an operation that it says overwrites");
             Add(kind, [.. Between(begin,
                 end).Where(o => model.TryApply(state, line.Operations[o].Content, out _)).OrderBy(o => line.Calls[o])]);
         }

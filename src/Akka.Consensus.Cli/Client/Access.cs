@@ -27,8 +27,8 @@ internal sealed class AccessOptions
 
     private readonly Option<string[]> _contact = new("--contact")
     {
-        Description = "A node to reach the cluster through, such as akka.tcp://consensus@127.0.0.1:4053; repeatable, and one that is "
-            + $"down is no error while another answers [default: ${Variable}, comma-separated, else the three local nodes of `up`]",
+        Description = "A node to reach the cluster through, such as akka.tcp://consensus@127.0.0.1:4053; repeatable. A node that is "
+            + $"down is skipped if another answers [default: ${Variable}, comma-separated, else the three local nodes of `up`]",
         HelpName = "ADDRESS",
     };
 

@@ -23,8 +23,8 @@ internal sealed class TlsOptions
     private readonly Option<string?>[] _files =
     [
         File(CertificateKey, "For a cluster with TLS: this process's certificate, PEM or PKCS#12"),
-        File(PrivateKey, "Its private key, if that is in a file of its own"),
-        File(AuthorityKey, "The authority whose certificates the nodes have, PEM or DER"),
+        File(PrivateKey, "Its private key, if it is in a separate file"),
+        File(AuthorityKey, "The authority that issued the nodes' certificates, PEM or DER"),
     ];
 
     private readonly Option<bool> _checkName = new(OptionOf(CheckNameKey))

@@ -37,7 +37,7 @@ internal static class ClusterQuery
         {
             throw new CliException(
                 $"{unavailable.Message.TrimEnd('.')}; asked {string.Join(", ", access.Contacts)}. Start the nodes, or name others with "
-                    + $"--contact{(access.Tls.IsEmpty ? "" : "; if they refuse this certificate, it stands in their logs")}.",
+                    + $"--contact{(access.Tls.IsEmpty ? "" : "; if they refuse this certificate, their logs say so")}.",
                 ExitCodes.Unavailable);
         }
         catch (UnauthorizedAccessException refused)

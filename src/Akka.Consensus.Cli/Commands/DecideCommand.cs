@@ -10,11 +10,11 @@ internal static class DecideCommand
         var name = new Argument<string>("NAME") { Description = "The register." };
         var value = new Argument<string?>("VALUE")
         {
-            Description = "What to decide on, if nothing is decided yet.",
+            Description = "The value to propose, if none is decided yet.",
             Arity = ArgumentArity.ZeroOrOne
         };
         var json = ClusterQuery.JsonOption();
-        var command = new Command("decide", "Decide on a value once, for ever, and print what was decided.") { name, value, json };
+        var command = new Command("decide", "Decide a value once and permanently, and print the decided value.") { name, value, json };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed =>
             RunAsync(access.From(parsed), parsed.GetValue(name)!, parsed.GetValue(value), parsed.GetValue(json)));

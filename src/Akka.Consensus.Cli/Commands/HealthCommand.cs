@@ -8,7 +8,7 @@ internal static class HealthCommand
     public static Command Create()
     {
         var json = ClusterQuery.JsonOption();
-        var command = new Command("health", "Say whether a node votes and reaches a quorum: each --contact is asked for itself.") { json };
+        var command = new Command("health", "Say whether a node votes and reaches a quorum; checks each --contact separately.") { json };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => RunAsync(access.From(parsed), parsed.GetValue(json)));
         return command;

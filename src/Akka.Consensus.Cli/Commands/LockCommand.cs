@@ -23,16 +23,16 @@ internal static class LockCommand
         };
         var wait = Duration.Option("--wait", "How long to wait for the lock.", Duration.Seconds(30), Duration.Seconds(0));
         var ttl = Duration.Option(
-            "--ttl", "How long the lock outlives the last sign of life of this process.", Duration.Seconds(10), Duration.Seconds(1),
+            "--ttl", "How long the lock is kept after this process stops responding.", Duration.Seconds(10), Duration.Seconds(1),
                 Duration.Hours(24));
         var shared = new Option<bool>("--shared")
         {
-            Description = "Hold it together with others that say so too, and never while somebody "
-            + "holds all of it."
+            Description = "Share the lock with other shared holders, but never while somebody "
+            + "holds it exclusively."
         };
         var permits = new Option<int?>("--permits")
         {
-            Description = "NAME is a semaphore of N permits: take one of them. All who use the name must say the same N.",
+            Description = "NAME is a semaphore of N permits: take one of them. All users of the name must give the same N.",
             HelpName = "N",
         };
         permits.Validators.Add(result => CheckPermits(result, shared));

@@ -10,7 +10,7 @@ internal static class LocksCommand
     {
         var name = new Argument<string?>("NAME")
         {
-            Description = "Only this lock: all who hold it, and all who wait, in order.",
+            Description = "Show only this lock, with all its holders and waiters in order.",
             Arity = ArgumentArity.ZeroOrOne
         };
         var json = ClusterQuery.JsonOption();

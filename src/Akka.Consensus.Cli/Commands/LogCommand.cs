@@ -11,14 +11,14 @@ internal static class LogCommand
 {
     private const int Usual = 50;
 
-    public static Command CreateLog() => Create("log", "Show what happened last to locks and sessions.", name: null);
+    public static Command CreateLog() => Create("log", "Show recent events of locks and sessions.", name: null);
 
     public static Command CreateHistory() =>
-        Create("history", "Show what happened last to one lock.", new Argument<string>("NAME") { Description = "The lock." });
+        Create("history", "Show recent events of one lock.", new Argument<string>("NAME") { Description = "The lock." });
 
     private static Command Create(string word, string description, Argument<string>? name)
     {
-        var last = Numbers.Option("--last", "How many events; all of them with --after, if it is not said.", Usual, 1, int.MaxValue);
+        var last = Numbers.Option("--last", "How many events; with --after, the default is all.", Usual, 1, int.MaxValue);
         var after = AfterOption();
         var json = ClusterQuery.JsonOption();
         var command = new Command(word, description) { last, after, json };
@@ -36,7 +36,7 @@ internal static class LogCommand
 
     private static Option<long?> AfterOption() => new("--after")
     {
-        Description = "Only what came after this index of the log.",
+        Description = "Show only events after this log index.",
         HelpName = "INDEX",
         CustomParser = result =>
         {

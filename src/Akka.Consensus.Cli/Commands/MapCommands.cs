@@ -22,7 +22,7 @@ internal static class MapCommands
         promote.Add(node);
         return new Command("map", "Inspect a replicated map, and restore it after the loss of a node.")
         {
-            Create("copies", "Show which copy serves, and how far each is.", (_, ask, json) => PrintCopiesAsync(ask(new()), json)),
+            Create("copies", "Show which copy serves, and each copy's position.", (_, ask, json) => PrintCopiesAsync(ask(new()), json)),
             promote,
             Create("discarded", "List acknowledged writes that are no longer in the map.", (_, ask, json) => PrintWritesAsync(ask, json)),
         };

@@ -66,7 +66,7 @@ internal static class NewGroupCommands
         var epoch = survivor.Acceptor.Admission.IsAdmitted ? EpochAfter(survivor.Acceptor.Membership, given) : throw nothing;
         Warn(json ? Terminal.Error : Terminal.Out, settings.Id, survivor, epoch);
         if (Terminal.ReadLine()?.Trim() != Sentence)
-            throw new CliException("that is not the sentence; nothing was changed.");
+            throw new CliException("the confirmation does not match; nothing was changed.");
         await node.RecoverAsync(survivor, epoch);
         return SayWhatIsNext(settings, epoch, json);
     }
@@ -103,7 +103,7 @@ internal static class NewGroupCommands
         Terminal.Out.Lines(
         [
             $"{settings.Id} is the only voter of a new group, in epoch {epoch}",
-            "holders of the old group may still believe in their locks: first stop them, or wait for the longest session-ttl",
+            "holders of the old group may still think that they hold their locks: first stop them, or wait for the longest session-ttl",
             $"start it: {start}",
             "then start other nodes with --join, new ids and empty folders, and add them: akka-consensus members add ID ID",
         ]);

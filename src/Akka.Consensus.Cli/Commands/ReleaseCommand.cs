@@ -11,12 +11,12 @@ internal static class ReleaseCommand
     public static Command Create()
     {
         var name = new Argument<string>("NAME") { Description = "The lock." };
-        var force = new Option<bool>("--force") { Description = "Say that you mean it: the holder may be at work under the lock." };
-        var by = OperatorOption.Create("Who takes it, for its holder and for the history.");
+        var force = new Option<bool>("--force") { Description = "Confirm the release: the holder may still be working under the lock." };
+        var by = OperatorOption.Create("The operator's name, shown to the holder and in the history.");
         var token = TokenOption();
         var json = ClusterQuery.JsonOption();
         var command = new Command("release",
-            "Take a lock away from whoever holds it; one that is kept back after a loss is free from then on.") { name, force, by, token,
+            "Take a lock away from its holders, or end the delay of a lost lock.") { name, force, by, token,
                 json };
         var options = AccessOptions.Of(command);
         command.SetAction(parsed =>
@@ -30,14 +30,14 @@ internal static class ReleaseCommand
                 : throw new CliException(
                     $"release {lockName}: takes the lock away from whoever holds it; the next in line gets it while the holder may still "
                         + "be at work. "
-                    + "Say --force if you mean that.", ExitCodes.Usage);
+                    + "Use --force to confirm.", ExitCodes.Usage);
         });
         return command;
     }
 
     private static Option<FencingToken?> TokenOption() => new("--token")
     {
-        Description = "Only from the holder with this token, or who lost it with this token; from all, if it is not said.",
+        Description = "Release only the current or lost grant with this token; the default is all grants.",
         HelpName = "T",
         CustomParser = result =>
         {
@@ -62,7 +62,7 @@ internal static class ReleaseCommand
                     || await locks.ForceReleaseAsync(name, holder.Token!.Value, by, ClusterQuery.Patience, stop))
                     taken.Add(holder);
                 else
-                    Failures.Warn($"release {name}: {holder.Client} has given it back by itself.");
+                    Failures.Warn($"release {name}: {holder.Client} has already released it.");
             }
 
             var freed = new List<KeptBackStatus>();

@@ -20,10 +20,10 @@ internal static class SessionEndCommand
             Description = "End all sessions whose client has TEXT in its name, instead of naming each.",
             HelpName = "TEXT",
         };
-        var by = OperatorOption.Create("Who ends it, for its client and for the history.");
+        var by = OperatorOption.Create("The operator's name, shown to the client and in the history.");
         var json = ClusterQuery.JsonOption();
         var command = new Command("end",
-            "End sessions: what they hold passes to those who wait, while their processes may still be at work.")
+            "End sessions: their locks pass to the waiters, although their processes may still be working.")
         {
             ids, client, by, json,
         };
@@ -81,7 +81,7 @@ internal static class SessionEndCommand
             foreach (var id in missing)
                 Failures.Warn($"sessions end {id}: no such session is open; see akka-consensus sessions.");
             if (client is not null && ended.Count == 0)
-                Failures.Warn($"sessions end --client {client}: no session is open whose client has that in its name; see akka-consensus "
+                Failures.Warn($"sessions end --client {client}: no open session has a client name with that text; see akka-consensus "
                     + "sessions.");
 
             if (json)

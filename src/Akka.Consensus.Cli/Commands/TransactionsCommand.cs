@@ -16,7 +16,7 @@ internal static class TransactionsCommand
     {
         var json = ClusterQuery.JsonOption();
         var command = new Command("transactions",
-            "List the transactions under way: their state, since when, and who is waited for.") { json };
+            "List active transactions, with their state, its age, and whom they wait for.") { json };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => RunAsync(access.From(parsed), parsed.GetValue(json)));
         return command;

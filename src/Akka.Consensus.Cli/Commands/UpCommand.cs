@@ -20,7 +20,7 @@ internal static class UpCommand
             DefaultValueFactory = _ => LocalCluster.UsualFolder,
         };
         var basePort = Numbers.Option(
-            "--base-port", "The first node's port; the next node has the next.", LocalCluster.UsualBasePort, 1, 65000);
+            "--base-port", "The first node's port; the other nodes use the following ports.", LocalCluster.UsualBasePort, 1, 65000);
         var command = new Command("up", "Run a local cluster, one process a node, until interrupted.") { nodes, data, basePort };
         command.SetAction(parsed =>
         {
@@ -53,7 +53,8 @@ internal static class UpCommand
             return ExitCodes.Success;
         }
 
-        throw new CliException($"no node is left; their logs are in {cluster.Folder}. `akka-consensus up` on the same folder goes on.");
+        throw new CliException($"no node is left; their logs are in {cluster.Folder}. `akka-consensus up` on the same folder resumes the "
+            + "cluster.");
     }
 
     /// <summary>Reports each node that ends, with the reason and what to do. Completes when none is left.</summary>
@@ -80,7 +81,7 @@ internal static class UpCommand
         var leads = Leaders.WaitAsync(connection.Locks, stop);
         var first = Task.WhenAny(leads, noneLeft);
         if (await Task.WhenAny(first, Task.Delay(LeaderPatience.Length, CancellationToken.None)) != first)
-            Terminal.Out.Line($"no leader within {LeaderPatience}: still waiting; the nodes' logs in {cluster.Folder} say for what");
+            Terminal.Out.Line($"no leader within {LeaderPatience}: still waiting; the nodes' logs in {cluster.Folder} say why");
         if (await first != leads)
             return false;
         var status = await leads;
@@ -88,7 +89,7 @@ internal static class UpCommand
         if (grows && cluster.Nodes.Any(node => node.Joins))
             await GrowAsync(cluster, connection.Members, stop);
         if (!await Leaders.WaitForMembersAsync(connection.Locks, stop))
-            Terminal.Out.Line("not all nodes have come into the cluster yet; `akka-consensus cluster show` tells which");
+            Terminal.Out.Line("not all nodes have joined the cluster yet; `akka-consensus cluster show` tells which");
         return true;
     }
 

@@ -13,12 +13,13 @@ internal static class BenchCommand
 {
     public static Command Create()
     {
-        var clients = Numbers.Option("--clients", "How many acquire and release at the same time.", 64, 1, 10_000);
+        var clients = Numbers.Option("--clients", "How many clients acquire and release concurrently.", 64, 1, 10_000);
         var seconds = Numbers.Option("--seconds", "How long to measure.", 10, 1, 3600);
-        var warmUp = Numbers.Option("--warm-up", "The seconds before that, in which code is compiled.", BenchExtent.UsualWarmUp, 0, 3600);
-        var pairs = Numbers.Option("--pairs", "End after so many pairs instead, and measure all of them; 0 for no such end.", 0, 0,
+        var warmUp = Numbers.Option("--warm-up", "Seconds of warm-up before measuring, for JIT compilation.",
+            BenchExtent.UsualWarmUp, 0, 3600);
+        var pairs = Numbers.Option("--pairs", "Stop after this many pairs instead, and measure all of them; 0 for no limit.", 0, 0,
             int.MaxValue);
-        var hot = new Option<bool>("--hot") { Description = "All on one lock, instead of each on its own." };
+        var hot = new Option<bool>("--hot") { Description = "All clients use one lock, instead of one lock each." };
         var breakdown = new Option<bool>("--breakdown") { Description = "Also show where one command spends its time." };
         var json = ClusterQuery.JsonOption();
         var locks = new Command("locks", "Measure pairs of acquire and release against a running cluster.")
@@ -66,7 +67,7 @@ internal static class BenchCommand
         };
         var json = ClusterQuery.JsonOption();
         var capacity = new Command("capacity",
-            "Start three nodes, have very many locks held, and compare with none: takes minutes.") { locks, sessions, data, json };
+            "Start three nodes, and compare a table of many held locks with an empty one; takes minutes.") { locks, sessions, data, json };
         capacity.SetAction(async parsed =>
         {
             var folder = new RunFolder(parsed.GetValue(data), "capacity");

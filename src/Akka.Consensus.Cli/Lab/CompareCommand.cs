@@ -20,7 +20,7 @@ internal static class CompareCommand
         };
         var report = new Option<string>("--report") { Description = "Write a page with the table and charts.", HelpName = "FILE" };
         var json = ClusterQuery.JsonOption();
-        var command = new Command("compare", "Measure ways to keep copies in agreement, and compare with what is said of them.")
+        var command = new Command("compare", "Measure replication strategies, and compare the results with published claims.")
         {
             seconds, copies, strategies, losesDisk, report, json,
         };

@@ -14,10 +14,10 @@ internal static class DemoTransferCommand
     {
         var transfers = Numbers.Option("--transfers", "How many transfers, at least.", 1000, 1, 100_000);
         var kills = Numbers.Option("--kills", "How many coordinators are killed, and as many participants.", 5, 0, 100);
-        var clerks = Numbers.Option("--clerks", "How many order transfers at a time.", 8, 1, 100);
+        var clerks = Numbers.Option("--clerks", "How many clients order transfers concurrently.", 8, 1, 100);
         var protocol = new Option<string>("--protocol")
         {
-            Description = "How they are decided.",
+            Description = "The commit protocol.",
             DefaultValueFactory = _ =>
             "paxos-commit"
         };

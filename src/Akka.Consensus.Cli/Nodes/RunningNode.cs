@@ -54,7 +54,7 @@ internal sealed class RunningNode
             throw new CliException(await _consensus.Failed);
 
         if (first == _system.WhenTerminated)
-            throw new CliException("the node left the cluster and ended; its log says why. Start it again to go on.");
+            throw new CliException("the node left the cluster and ended; its log says why. Restart it to continue.");
     }
 
     // Akka reports this too, but within twenty lines.

@@ -183,7 +183,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         }
 
         Invariant.Require(from != self || quorum.Members is not [var only] || only != self,
-            $"the journal is trimmed up to {gone.Start}, and the snapshot that stands for it is missing or damaged");
+            $"the journal is trimmed up to {gone.Start}, and the snapshot that replaces it is missing or damaged");
         if (transfer.Source is null)
             FetchSnapshotOf(from, effects);
         return false;

@@ -221,7 +221,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
 
         inner.Read(index, reader);
         _applied = index;
-        Invariant.Require(reader.IsAtEnd, "a snapshot holds more than it says");
+        Invariant.Require(reader.IsAtEnd, "a snapshot has more data than it declares");
     }
 
     /// <summary>The largest total size of the answers in one message, in bytes.</summary>

@@ -244,7 +244,7 @@ internal sealed class StateMachineTable(IRequestStateMachine inner, IReadOnlyLis
         {
             report(name, thrown);
             throw new CannotApplyException(
-                $"the state machine '{name}' does not take back what it has saved, so this node votes and answers nothing: "
+                $"the state machine '{name}' cannot load its own snapshot, so this node votes but answers no requests: "
                     + $"{thrown.Message}");
         }
     }
@@ -258,15 +258,15 @@ internal sealed class StateMachineTable(IRequestStateMachine inner, IReadOnlyLis
         catch (Exception thrown) when (thrown is not (CannotApplyException or OutOfMemoryException))
         {
             report(name, thrown);
-            throw new CannotApplyException($"the state machine '{name}' cannot be created, so this node votes and answers nothing until it "
-                + $"is started again: {thrown.Message}");
+            throw new CannotApplyException($"the state machine '{name}' cannot be created, so this node votes but answers no requests "
+                + $"until it is started again: {thrown.Message}");
         }
     }
 
     private CannotApplyException Missing(string name, string kind) => new(
         $"the log has commands for the state machine '{name}', which is a {kind}, and this node "
         + (registered.FirstOrDefault(r => r.Name == name) is { } other ? $"has a {other.Kind} of that name" : "has none of that name")
-        + $": register {kind} as '{name}', as on the other voters, and start the node again; until then it votes and answers nothing");
+        + $": register {kind} as '{name}', as on the other voters, and start the node again; until then it votes but answers no requests");
 
     private RegisteredStateMachine? Find(string name, string kind) => registered.FirstOrDefault(r => r.Name == name && r.Kind == kind);
 }

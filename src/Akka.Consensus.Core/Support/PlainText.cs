@@ -40,7 +40,7 @@ internal static class PlainText
         if (text is null)
             return;
         if (text.Length > maxLength)
-            throw new ArgumentException($"a text of {text.Length} characters is too long: {maxLength} is the most", parameter);
+            throw new ArgumentException($"a text of {text.Length} characters is too long: the limit is {maxLength}", parameter);
         if (FirstLoneSurrogate(text) is >= 0 and var at)
             throw new ArgumentException($"the text is not valid UTF-16: the character at {at} is half of a surrogate pair; cut texts "
                 + "between characters", parameter);

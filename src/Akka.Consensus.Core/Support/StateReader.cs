@@ -44,7 +44,7 @@ internal sealed class StateReader(ReadOnlyMemory<byte> bytes)
     {
         var number = ReadNumber();
         Invariant.Require(number is >= int.MinValue and <= int.MaxValue,
-            "a snapshot has a number of more than 32 bits where it has no place");
+            "a snapshot has a number of more than 32 bits in a 32-bit field");
         return (int)number;
     }
 
@@ -52,7 +52,7 @@ internal sealed class StateReader(ReadOnlyMemory<byte> bytes)
     public int ReadCount()
     {
         var count = ReadNumber();
-        Invariant.Require(count >= 0 && count <= bytes.Length - _position, "a snapshot says that it holds more than it has room for");
+        Invariant.Require(count >= 0 && count <= bytes.Length - _position, "a snapshot declares more data than it contains");
         return (int)count;
     }
 

@@ -48,7 +48,8 @@ internal sealed class CommitMap(ActorSystem system, MapSettings settings, Consen
                         reason = aborted.Reason;
                         break;
                     default:
-                        throw new OutcomeUnknownException($"the write to '{Name}' is not decided yet, or nobody remembers how", null);
+                        throw new OutcomeUnknownException($"the write to '{Name}' is not decided yet, or its outcome is no longer "
+                            + "known", null);
                 }
             }
 

@@ -43,7 +43,7 @@ internal sealed class MultiMasterMap(MapSettings settings, ConsensusSettings con
         places.Termination.ThrowIfTerminated();
         var nodes = places.Nodes.Where(n => places.Find(n) is not null).ToList();
         if (nodes.Count == 0)
-            throw new ConsensusUnavailableException($"nobody knows yet where a copy of '{Name}' is");
+            throw new ConsensusUnavailableException($"the address of a copy of '{Name}' is not known yet");
         var isOwn = _near == consensus.NodeId.Value && nodes.Contains(_near); // a node that has joined later has no copy
         var silences = isOwn ? 0 : Volatile.Read(ref _silences);
         var node = nodes[(Math.Max(0, nodes.IndexOf(_near ?? "")) + silences) % nodes.Count];

@@ -86,7 +86,7 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
             case DeleteMessagesSuccess:
                 break;
             case DeleteMessagesFailure failure:
-                _log.Warning("the map {0}: old events could not be deleted, and will be later: {1}", _map, failure.Cause.Message);
+                _log.Warning("the map {0}: old events could not be deleted; this will be retried: {1}", _map, failure.Cause.Message);
                 break;
         }
 

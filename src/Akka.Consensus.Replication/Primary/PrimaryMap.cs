@@ -66,7 +66,7 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
             }
 
             if (answer.Refusal?.Reason == Refusal.Types.Reason.Overloaded)
-                throw new ConsensusOverloadedException($"{server}, which serves '{Name}', has too many writes to do: try again later");
+                throw new ConsensusOverloadedException($"{server}, which serves '{Name}', has too many pending writes: try again later");
         }
     }
 
@@ -143,8 +143,8 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
     }
 
     private ConsensusUnavailableException Unavailable(TimeSpan limit) => new(
-        $"no copy of '{Name}' that may answer did so within {Durations.Text(limit)}: if the node that served is lost, promote another one; "
-        + "if it has restarted while a copy is away, promote it again");
+        $"no copy of '{Name}' that may serve the request answered within {Durations.Text(limit)}: if the node that served is lost, "
+        + "promote another one; if it has restarted while a copy is away, promote it again");
 
     private static TimeSpan Left(TimeSpan begun, TimeSpan limit) => limit == TimeSpan.MaxValue ? limit : limit - (Clock.Now - begun);
 }

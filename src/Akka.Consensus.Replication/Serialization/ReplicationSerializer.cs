@@ -66,7 +66,8 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
                 MessageManifest when key is null => MapMessage.Parser.ParseFrom(bytes),
                 SealedMessageManifest when key?.Open(bytes) is { } opened => MapMessage.Parser.ParseFrom(opened),
                 MessageManifest or SealedMessageManifest => throw new SerializationException(
-                    "a message for a map was not sealed with the akka.consensus.group-key of this process: every member needs the same"),
+                    "a message for a map was not sealed with the akka.consensus.group-key of this process: every member needs the same "
+                        + "key"),
                 Event => MapEvent.Parser.ParseFrom(bytes),
                 Command => MapCommand.Parser.ParseFrom(bytes),
                 State => MapState.Restore(SavedMap.Parser.ParseFrom(bytes)),

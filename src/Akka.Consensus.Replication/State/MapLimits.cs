@@ -25,7 +25,7 @@ internal static class MapLimits
     {
         ArgumentNullException.ThrowIfNull(key, parameter);
         if (key.Length == 0)
-            throw new ArgumentException("a key has at least one character", parameter);
+            throw new ArgumentException("a key must not be empty", parameter);
         PlainText.Require(key, MaxKeyLength, parameter);
     }
 
@@ -34,7 +34,7 @@ internal static class MapLimits
     public static void CheckValue(ReadOnlyMemory<byte> value, string parameter)
     {
         if (value.Length > MaxValueBytes)
-            throw new ArgumentException($"a value of {value.Length} bytes is too large: {MaxValueBytes} is the most", parameter);
+            throw new ArgumentException($"a value of {value.Length} bytes is too large: the limit is {MaxValueBytes}", parameter);
     }
 
     /// <summary>Throws if a command is invalid. Each copy checks it again, because anything can send a command.</summary>
@@ -48,7 +48,7 @@ internal static class MapLimits
         {
             CheckKey(part.Key, nameof(reads));
             if (part.Version < 0)
-                throw new ArgumentException($"a version is not negative, as that of '{part.Key}' is: {part.Version}", nameof(reads));
+                throw new ArgumentException($"the version of '{part.Key}' must not be negative: {part.Version}", nameof(reads));
             if (!read.Add(part.Key))
                 throw new ArgumentException($"'{part.Key}' is read twice", nameof(reads));
             size += Encoding.UTF8.GetByteCount(part.Key) + Overhead;
@@ -64,6 +64,6 @@ internal static class MapLimits
         }
 
         if (size > MaxCommandBytes)
-            throw new ArgumentException($"the transaction takes {size} bytes, and may take {MaxCommandBytes}", nameof(writes));
+            throw new ArgumentException($"the transaction takes {size} bytes; the limit is {MaxCommandBytes}", nameof(writes));
     }
 }

@@ -19,12 +19,13 @@ internal sealed class AdmissionWatch(ConsensusSettings settings, ILoggingAdapter
             Say(settings.Join ? "this node was added to the group" : "every voter knows this node's journal: it votes");
         else if (!admission.IsAdmitted && admission.MismatchReportedBy is { } by)
             LogProblem($"{settings.NodeId} does not vote: its journal in {settings.DataDirectory} is new, and {by} knows it with another "
-                + "one. What that one promised is lost. If the old journal still exists, stop this node and put it back. If not, start a "
+                + "one. The promises in the old journal are lost. If the old journal still exists, stop this node and put it back. If "
+                + "not, start a "
                 + $"node with --join, a new id and an empty folder, then run: akka-consensus members replace {settings.NodeId} --with ID");
         else if (!admission.IsAdmitted && !admission.Missing.Any())
             Say($"this node waits to be added to the group: akka-consensus members add {settings.NodeId}");
         else if (!admission.IsAdmitted && now - _since > Patience)
-            Say($"a new group votes when each of its voters has been started once; not heard of yet: {Names(admission.Missing)}");
+            Say($"a new group votes when each of its voters has been started once; still waiting for: {Names(admission.Missing)}");
     }
 
     private static string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes);

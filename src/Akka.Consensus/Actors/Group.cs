@@ -97,7 +97,7 @@ internal sealed class Group : UntypedActor
             case Terminated gone when _children.Remove(gone.ActorRef, out var startAgain):
                 if (Watchdog.IsShuttingDown(Context.System) || _consensus.Failed.IsCompleted)
                     break;
-                _log.Error("the actor {0} was stopped, and is started again: find out who stopped it",
+                _log.Error("the actor {0} was stopped and is being restarted: find out who stopped it",
                     gone.ActorRef.Path.ToStringWithoutAddress());
                 startAgain();
                 break;

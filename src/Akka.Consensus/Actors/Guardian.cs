@@ -122,7 +122,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     {
         if (_isStopping || Watchdog.IsShuttingDown(Context.System))
             return;
-        _log.Error("the actor {0} was stopped, and is started again: find out who stopped it", _group.Path.ToStringWithoutAddress());
+        _log.Error("the actor {0} was stopped and is being restarted: find out who stopped it", _group.Path.ToStringWithoutAddress());
         StartGroup();
     }
 

@@ -22,10 +22,10 @@ internal sealed class RefusalLog(ILoggingAdapter log)
         if (packet.Message is Unreadable)
             log.Warning("{0} messages were refused; the last came from {1}, sealed with an akka.consensus.group-key that this process "
                 + "does not have: "
-                + "every member of the cluster needs the same", _unsaid, sender.Path.Address);
+                + "every member of the cluster needs the same key", _unsaid, sender.Path.Address);
         else
-            log.Warning("{0} messages were refused; the last was a {1} that came from {2} in the name of a {3} which is not there, or not "
-                + "one to say it",
+            log.Warning("{0} messages were refused; the last was a {1} that came from {2} in the name of a {3} that is not at that "
+                + "address, or is not allowed to send it",
                 _unsaid, packet.Message.GetType().Name, sender.Path.Address, packet.From.Role);
         (_saidAt, _unsaid) = (now, 0);
     }

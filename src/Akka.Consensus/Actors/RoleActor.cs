@@ -210,7 +210,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
                 Saved(now, isDurable: true);
                 break;
             case SaveSnapshotFailure failure:
-                _log.Warning("the {0} could not store a snapshot; the one before still stands: {1}", _self.Role, failure.Cause.Message);
+                _log.Warning("the {0} could not store a snapshot; the previous one remains valid: {1}", _self.Role, failure.Cause.Message);
                 Saved(now, isDurable: false);
                 break;
             case DeleteMessagesSuccess:

@@ -30,11 +30,12 @@ public sealed record MemberChange
 
     internal static NodeId IdOf(string? id) => id is not null && new NodeId(id) is { IsSound: true } node
         ? node
-        : throw new ArgumentException($"the id of a node has 1 to {NodeId.MaxLength} characters of valid UTF-16");
+        : throw new ArgumentException($"the id of a node must have 1 to {NodeId.MaxLength} characters of valid UTF-16");
 
     internal MembershipChange ToCore() => new MembershipChange(IdsOf(Voters), IdsOf(Learners), IdsOf(Removed)) is { IsSound: true } change
         ? change
-        : throw new ArgumentException($"a change names each node once, and at most {Membership.MaxMembers}; a replacement needs a new id");
+        : throw new ArgumentException($"a change must name each node only once, and at most {Membership.MaxMembers} nodes; a replacement "
+            + "needs a new id");
 
     private static ImmutableArray<NodeId> IdsOf(IReadOnlyList<string> ids) => [.. ids.Select(IdOf)];
 }
@@ -49,6 +50,6 @@ public sealed record MemberChangePlan(IReadOnlyList<string> Voters, IReadOnlyLis
 
     /// <summary>One sentence for an operator.</summary>
     public override string ToString() =>
-        $"after this the group bears the loss of {ToleratedFailures} of {Voters.Count} voters ({string.Join(", ", Voters)})"
+        $"after this the group tolerates the loss of {ToleratedFailures} of {Voters.Count} voters ({string.Join(", ", Voters)})"
         + (Silent.Count > 0 ? $"; not answering now: {string.Join(", ", Silent)}" : "");
 }

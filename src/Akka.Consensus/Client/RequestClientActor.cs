@@ -60,7 +60,7 @@ internal sealed class RequestClientActor(ConsensusSettings settings, IClientTran
         }
         catch (Exception broken) when (broken is not InvariantException)
         {
-            _log.Error(broken, "{0} could not be done: {1}", message.GetType().Name, broken.Message);
+            _log.Error(broken, "{0} failed: {1}", message.GetType().Name, broken.Message);
             if (message is RequestCall call)
                 Fail(call, broken);
         }
@@ -148,7 +148,7 @@ internal sealed class RequestClientActor(ConsensusSettings settings, IClientTran
         else if (outcome is NotReplied none)
         {
             if (none.WasOverloaded && _results.TryGetValue(none.Number, out var result))
-                result.TrySetException(new ConsensusOverloadedException("the voters have too much to do: ask again later"));
+                result.TrySetException(new ConsensusOverloadedException("the voters are overloaded: try again later"));
             Finish(none.Number, null);
         }
     }

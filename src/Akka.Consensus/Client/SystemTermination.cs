@@ -28,7 +28,7 @@ internal sealed class SystemTermination
 
     /// <summary>Thrown to callers whose requests were lost when the client's actor failed and restarted.</summary>
     public static ConsensusUnavailableException Restart =>
-        new("the client of this process has failed, and begun anew: what was asked may have been done; ask again");
+        new("the client of this process failed and restarted: the request may have been carried out; try again");
 
     /// <summary>For callers that would otherwise try again without end.</summary>
     /// <exception cref="ObjectDisposedException">The ActorSystem has terminated.</exception>

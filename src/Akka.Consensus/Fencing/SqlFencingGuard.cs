@@ -43,7 +43,7 @@ public sealed class SqlFencingGuard
         if (!IsTable(table))
         {
             throw new ArgumentException(
-                $"'{table}' cannot be the table: a name has letters, digits and underscores, and does not begin with a digit",
+                $"'{table}' is not a valid table name: use letters, digits and underscores, and do not begin with a digit",
                     nameof(table));
         }
 
@@ -123,7 +123,7 @@ public sealed class SqlFencingGuard
         ArgumentNullException.ThrowIfNull(transaction);
         ArgumentException.ThrowIfNullOrEmpty(resource);
         var connection = transaction.Connection
-            ?? throw new InvalidOperationException("the transaction has ended: nothing can be accepted in it");
+            ?? throw new InvalidOperationException("the transaction has ended: no token can be accepted in it");
         var command = connection.CreateCommand();
         command.CommandText = text;
         command.Transaction = transaction;

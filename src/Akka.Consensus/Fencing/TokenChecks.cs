@@ -12,6 +12,6 @@ internal static class TokenChecks
     public static void MustBeGranted(this FencingToken token)
     {
         if (!token.IsGranted())
-            throw new ArgumentOutOfRangeException(nameof(token), token, "no grant has this token: take that of a LockHandle");
+            throw new ArgumentOutOfRangeException(nameof(token), token, "no grant has this token: use the token of a LockHandle");
     }
 }

@@ -76,7 +76,7 @@ internal sealed class JournalDirectory : IDisposable
         }
         catch (IOException e) when (OwnFile.IsLocked(e))
         {
-            throw new JournalException($"The data directory '{full}' is in use by another process: every node needs one of its own.", e);
+            throw new JournalException($"The data directory '{full}' is in use by another process: every node needs its own directory.", e);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -104,7 +104,7 @@ internal sealed class JournalDirectory : IDisposable
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw new JournalException($"The high-water mark of '{journal}' cannot be used ({failure.Message.TrimEnd('.')}). "
-                + "Check the disk, and who owns the file.", failure);
+                + "Check the disk, and the file's owner.", failure);
         }
     }
 
@@ -185,5 +185,5 @@ internal sealed class JournalDirectory : IDisposable
 
     private static JournalException Lost(string file) =>
         new($"The lock file '{file}' was deleted or replaced: another process may have locked its successor. "
-        + "Leave the files of a data directory alone, and start this node again.");
+        + "Do not change the files in a data directory. Restart this node.");
 }

@@ -14,7 +14,7 @@ internal static class JournalFailures
     /// <param name="cause">The database's error; null if there is none.</param>
     public static JournalCorruptException Damaged(string journal, string found, Exception? cause = null) => new(
         $"The journal '{journal}' is damaged: {found}. This node must not vote, and the others go on while they are a majority. Do not "
-        + "delete or mend it, nor put an older one in its place: the node would have forgotten what it promised. Keep it as it is for a "
+        + "delete it, repair it, or replace it with an older copy: the node would have forgotten what it promised. Keep it as it is for a "
         + "diagnosis, and leave this node stopped. Start a node with --join, a new id and an empty folder, then run: "
         + "akka-consensus members replace OLD-ID --with NEW-ID", cause);
 

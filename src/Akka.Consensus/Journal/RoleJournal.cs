@@ -61,7 +61,7 @@ internal sealed class RoleJournal
             return;
         if (_mark.Last.Number == 0 && _rows.Mark.WasMissing)
         {
-            _log.Warning("'{0}' was missing: whether the end of the journal '{1}' was lost cannot be told this time",
+            _log.Warning("'{0}' was missing: this start cannot detect whether the end of the journal '{1}' was lost",
                 _rows.Mark.Path, _rows.Name);
         }
 

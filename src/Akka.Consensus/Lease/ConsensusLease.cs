@@ -47,14 +47,14 @@ public sealed class ConsensusLease : Coordination.Lease
         {
             throw new ConsensusConfigurationException(
                 $"the lease '{settings.LeaseName}' has a lease-operation-timeout of {settings.TimeoutSettings.OperationTimeout}: it must "
-                    + "be longer than nothing, and a day at most");
+                    + "be greater than zero and at most one day");
         }
 
         if (settings.TimeoutSettings.HeartbeatTimeout < timeToLive)
         {
             throw new ConsensusConfigurationException(
                 $"the lease '{settings.LeaseName}' has a heartbeat-timeout of "
-                    + $"{Durations.Text(settings.TimeoutSettings.HeartbeatTimeout)}, but that of a "
+                    + $"{Durations.Text(settings.TimeoutSettings.HeartbeatTimeout)}, but the lease of a "
                 + $"crashed node is held for {Durations.Text(timeToLive)}: lower akka.consensus.client.session-ttl, or raise "
                     + "heartbeat-timeout");
         }

@@ -40,7 +40,7 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
         }
         catch (Exception failure) when (failure is not LeaseException)
         {
-            throw new LeaseException($"'{name}' cannot be asked for: {failure.Message}", failure);
+            throw new LeaseException($"'{name}' cannot be requested: {failure.Message}", failure);
         }
     }
 

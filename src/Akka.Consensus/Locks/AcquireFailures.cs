@@ -17,10 +17,10 @@ internal static class AcquireFailures
             AcquireFailure.Unavailable => new ConsensusUnavailableException(
                 $"'{name}' was not acquired: the cluster did not answer, or has no quorum"),
             AcquireFailure.Overloaded => new ConsensusUnavailableException(
-                $"'{name}' was not acquired: the cluster has more to do than it can; wait longer, or let fewer clients ask at a time"),
+                $"'{name}' was not acquired: the cluster is overloaded; wait longer, or reduce the number of concurrent clients"),
             AcquireFailure.TooManyHere => new ConsensusOverloadedException(
-                $"'{name}' was not asked for: {maxOperations} acquires are under way or hold their lock in this process; "
-                + "let some end first, or raise akka.consensus.client.max-operations"),
+                $"'{name}' was not requested: {maxOperations} acquires are pending or held in this process; "
+                + "wait for some to finish, or raise akka.consensus.client.max-operations"),
             AcquireFailure.TooManyInGroup => new ConsensusOverloadedException($"'{name}' was refused: {LimitTexts.Of(failure.Limit)}"),
             AcquireFailure.TooManySessions =>
                 new ConsensusOverloadedException($"'{name}' was not acquired: {LimitTexts.Of(failure.Limit)}"),
@@ -36,13 +36,13 @@ internal static class AcquireFailures
             AcquireFailure.Closed => SystemTermination.Failure,
             AcquireFailure.Cancelled => new OperationCanceledException(cancellationToken),
             AcquireFailure.BadName => new ArgumentException($"the cluster refuses the name '{name}'"),
-            AcquireFailure.Deadlock => new DeadlockException($"'{name}' was refused, for to wait for it would be a deadlock: "
+            AcquireFailure.Deadlock => new DeadlockException($"'{name}' was refused because waiting for it would deadlock: "
                 + $"{failure.Detail}", failure.Detail ?? ""),
             AcquireFailure.Mismatch => new InvalidOperationException(
-                $"'{name}' was refused: {failure.Detail}, and in use; ask for it as that, or by another name"),
-            AcquireFailure.Revoked => new TimeoutException($"'{name}' was taken away by {failure.Detail} before the caller had it"),
-            AcquireFailure.OwnerLost => new LockLostException($"'{name}' was not acquired: its owner has lost a lock; make a new owner"),
+                $"'{name}' was refused: {failure.Detail}, and is in use; request it as that kind, or use another name"),
+            AcquireFailure.Revoked => new TimeoutException($"'{name}' was taken away by {failure.Detail} before the caller received it"),
+            AcquireFailure.OwnerLost => new LockLostException($"'{name}' was not acquired: its owner has lost a lock; create a new owner"),
             _ => new TimeoutException(timeout is { Ticks: > 0 } waited
-                ? $"'{name}' was held by another for {Durations.Text(waited)}" : $"'{name}' is held by another"),
+                ? $"'{name}' was held by another owner for {Durations.Text(waited)}" : $"'{name}' is held by another owner"),
         };
 }

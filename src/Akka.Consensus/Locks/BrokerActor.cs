@@ -18,7 +18,7 @@ internal sealed class BrokerActor(IReplicatedLocks locks, int maxOperations) : U
         }
         catch (Exception broken)
         {
-            _log.Error(broken, "{0} could not be done: {1}", message.GetType().Name, broken.Message);
+            _log.Error(broken, "{0} failed: {1}", message.GetType().Name, broken.Message);
             var name = (message as LockBroker.Acquire)?.Name ?? (message as LockBroker.Release)?.Name;
             if (message is LockBroker.Acquire or LockBroker.Release)
                 Sender.Tell(new LockBroker.Failed(name ?? "", broken.Message) { Cause = broken });
@@ -73,7 +73,7 @@ internal sealed class BrokerActor(IReplicatedLocks locks, int maxOperations) : U
             claim.Abandon();
             claim.Owner.Tell(claim.Handle is { } held
                 ? new LockBroker.Lost(claim.Name, held.Token, held.Loss ?? new Loss(Core.Client.LossReason.SessionEnded, null))
-                : new LockBroker.Failed(claim.Name, "the broker of the locks has ended"));
+                : new LockBroker.Failed(claim.Name, "the lock broker has stopped"));
         }
     }
 
@@ -89,7 +89,8 @@ internal sealed class BrokerActor(IReplicatedLocks locks, int maxOperations) : U
         }
         else if (!acquire.Demands.SequenceEqual(claim.Request.Demands))
         {
-            Sender.Tell(new LockBroker.Failed(acquire.Name, $"this actor has or awaits '{acquire.Name}' in another way: release it first"));
+            Sender.Tell(new LockBroker.Failed(acquire.Name, $"this actor already holds or awaits '{acquire.Name}' on different terms: "
+                + "release it first"));
         }
         else if (claim.Handle is { State: LockState.Lost })
         {
@@ -212,13 +213,14 @@ internal sealed class BrokerActor(IReplicatedLocks locks, int maxOperations) : U
     {
         var reason = Sender switch
         {
-            IInternalActorRef { IsLocal: false } => "only actors of this ActorSystem own locks here: ask the broker of your own",
+            IInternalActorRef { IsLocal: false } => "only actors of this ActorSystem can own locks here: use the broker of your own "
+                + "ActorSystem",
             { Path.Elements: ["temp", ..] } =>
-                "an Ask cannot own a lock, for it ends with the first answer: send the message from the actor itself",
+                "an Ask cannot own a lock, because it ends with the first answer: send the message from the actor itself",
             _ => null,
         };
         if (Sender.Equals(Context.System.DeadLetters))
-            _log.Warning("'{0}' was asked for by nobody: send the message from an actor", name);
+            _log.Warning("'{0}' was requested without a sender: send the message from an actor", name);
         else if (reason is not null)
             Sender.Tell(new LockBroker.Failed(name, reason));
         return reason is null && !Sender.Equals(Context.System.DeadLetters);

@@ -37,11 +37,11 @@ public sealed record LockOptions
     internal LockOptions Checked()
     {
         if (Delay < TimeSpan.Zero || Delay > Acquire.MaxDelay)
-            throw new ArgumentOutOfRangeException(nameof(Delay), Delay, "a lock is kept back for up to a day");
+            throw new ArgumentOutOfRangeException(nameof(Delay), Delay, "the delay of a lock must be between zero and one day");
         if (MaxHold <= TimeSpan.Zero && MaxHold != Timeout.InfiniteTimeSpan)
-            throw new ArgumentOutOfRangeException(nameof(MaxHold), MaxHold, "a lock is held for longer than nothing");
+            throw new ArgumentOutOfRangeException(nameof(MaxHold), MaxHold, "the maximum hold time must be greater than zero");
         if (!Enum.IsDefined(Mode) || Mode == LockMode.Permits)
-            throw new ArgumentOutOfRangeException(nameof(Mode), Mode, "permits are those of a semaphore: use GetSemaphore");
+            throw new ArgumentOutOfRangeException(nameof(Mode), Mode, "permits apply only to a semaphore: use GetSemaphore");
         CheckText(Value, nameof(Value));
         return this with { MaxHold = Durations.Wait(MaxHold, nameof(MaxHold)) };
     }

@@ -87,7 +87,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
         LockNames.CheckQuestion(name, nameof(name));
         CheckNumber(token.Value, nameof(token));
         return Client.RevokeAsync(by, () => new ForceRelease(name, token, by),
-            limit => $"no answer came {limit}: '{name}' may have been taken away, or not",
+            limit => $"no answer came {limit}: '{name}' may or may not have been taken away",
             timeout, cancellationToken);
     }
 
@@ -96,7 +96,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     {
         CheckNumber(session, nameof(session));
         return Client.RevokeAsync(by, () => new EndSession(new SessionId(session), by),
-            limit => $"no answer came {limit}: session {session} may have ended, or not",
+            limit => $"no answer came {limit}: session {session} may or may not have ended",
             timeout, cancellationToken);
     }
 

@@ -20,7 +20,7 @@ internal static class ElectionName
         if (election.Length > 0 && ResourceName.IsValid(name))
             return name;
         throw new ArgumentException(
-            $"the name of an election has 1 to {ResourceName.MaxBytes - Prefix.Length} bytes of UTF-8; this one cannot be used: "
+            $"the name of an election must have 1 to {ResourceName.MaxBytes - Prefix.Length} bytes of UTF-8; this one cannot be used: "
                 + $"'{election}'", nameof(election));
     }
 

@@ -16,7 +16,7 @@ internal static class LeaseName
         if (lease.Length > 0 && ResourceName.IsValid(name))
             return name;
         throw new ArgumentException(
-            $"the name of a lease has 1 to {ResourceName.MaxBytes - Prefix.Length} bytes of UTF-8; "
+            $"the name of a lease must have 1 to {ResourceName.MaxBytes - Prefix.Length} bytes of UTF-8; "
             + $"this one cannot be used: '{lease}'", nameof(lease));
     }
 

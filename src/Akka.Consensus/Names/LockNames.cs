@@ -12,7 +12,7 @@ internal static class LockNames
     {
         ArgumentNullException.ThrowIfNull(name, parameter);
         if (!ResourceName.IsValid(name))
-            throw new ArgumentException($"the name of a lock has 1 to {ResourceName.MaxBytes} bytes of UTF-8", parameter);
+            throw new ArgumentException($"the name of a lock must have 1 to {ResourceName.MaxBytes} bytes of UTF-8", parameter);
         if (LeaseName.IsReserved(name))
             throw new ArgumentException($"'{name}' is the lock of an Akka.Coordination lease: use the lease", parameter);
         if (ElectionName.IsReserved(name))
@@ -32,7 +32,7 @@ internal static class LockNames
         {
             Check(demand.Name, parameter);
             if (!demand.IsSound)
-                throw new ArgumentException($"what is asked of '{demand.Name}' makes no sense: {demand.Mode}, {demand.Count} of "
+                throw new ArgumentException($"the request for '{demand.Name}' is invalid: {demand.Mode}, {demand.Count} of "
                     + $"{demand.Permits} permits", parameter);
         }
 
@@ -47,6 +47,6 @@ internal static class LockNames
     public static void CheckQuestion(string? name, string parameter)
     {
         if (name is not null && !ResourceName.IsBounded(name))
-            throw new ArgumentException($"the name of a lock has 1 to {ResourceName.MaxBytes} bytes of UTF-8", parameter);
+            throw new ArgumentException($"the name of a lock must have 1 to {ResourceName.MaxBytes} bytes of UTF-8", parameter);
     }
 }

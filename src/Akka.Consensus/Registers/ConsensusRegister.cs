@@ -48,7 +48,7 @@ public sealed class ConsensusRegister : IConsensusRegister, IExtension
         if (value.Length > RegisterLimits.MaxValueBytes)
         {
             throw new ArgumentException($"the value has {value.Length} bytes and a register keeps at most {RegisterLimits.MaxValueBytes}: "
-                + "decide on something that names it, such as a hash", nameof(value));
+                + "decide on a reference to it instead, such as a hash", nameof(value));
         }
 
         var reply = await AskAsync(name, (client, number) => new Decide(client, number, name, value), cancellationToken)
@@ -69,12 +69,12 @@ public sealed class ConsensusRegister : IConsensusRegister, IExtension
         return await _requests.AskAsync(AnyLearner, request, timeout, cancellationToken).ConfigureAwait(false) switch
         {
             NoMoreRegisters => throw new RegistersFullException(
-                $"as many registers have a value as a voter keeps ({RegisterLimits.Standard.Registers}, or "
+                $"the limit on decided registers is reached ({RegisterLimits.Standard.Registers}, or "
                     + $"{RegisterLimits.Standard.Bytes >> 20} MiB of them): "
-                + $"'{name}' has none, and gets none"),
+                + $"'{name}' has no value, and cannot get one"),
             null => throw new ConsensusUnavailableException(
                 $"no majority of the voters answered within {Durations.Text(timeout)} about the register '{name}'; it may have been "
-                    + "decided all the same"),
+                    + "decided anyway"),
             var reply => reply,
         };
     }

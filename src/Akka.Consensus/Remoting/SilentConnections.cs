@@ -34,7 +34,7 @@ public static class SilentConnections
         var pause = system.Settings.Config.GetTimeSpan(Pause, TimeSpan.Zero);
         if (pause <= LongestAcceptablePause)
             return true;
-        system.Log.Warning("{0} is {1:0} s: after a cut of the network a connection may stay silent for so long; set it to 4s, with "
+        system.Log.Warning("{0} is {1:0} s: after a network outage a connection may stay silent for that long; set it to 4s, with "
             + "heartbeat-interval = 1s", Pause, pause.TotalSeconds);
         return false;
     }

@@ -47,10 +47,10 @@ public static class PlaintextListening
             if (IsVoter(system) && GroupKey.TextOf(system).Length == 0)
             {
                 throw new ConsensusConfigurationException(
-                    $"{transport}.hostname is '{host}', and without a key that only members of the cluster know whoever is let in there "
-                        + "can vote, as clients are. "
-                    + $"Set akka.consensus.group-key, or {GroupKey.Variable} in the environment, to the same on every member: draw it by "
-                        + $"\"openssl rand -base64 32\"");
+                    $"{transport}.hostname is '{host}', and without a group key any process that may connect there "
+                        + "can vote, including clients. "
+                    + $"Set akka.consensus.group-key, or {GroupKey.Variable} in the environment, to the same value on every member: "
+                        + $"generate it with \"openssl rand -base64 32\"");
             }
         }
     }

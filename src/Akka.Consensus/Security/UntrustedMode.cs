@@ -51,7 +51,7 @@ public static class UntrustedMode
     internal static void Check(ActorSystem system, ConsensusSettings settings)
     {
         if (system.Settings.Config.GetBoolean("akka.remote.untrusted-mode", false) && !settings.HasGroupKey)
-            system.Log.Warning("without akka.consensus.group-key whoever reaches the port of this voter can vote, too: draw one by "
+            system.Log.Warning("without akka.consensus.group-key anyone who reaches this voter's port can vote: generate a key with "
                 + "\"openssl rand -base64 32\", the same for every member");
     }
 }

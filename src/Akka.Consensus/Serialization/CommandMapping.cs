@@ -203,7 +203,7 @@ internal static class CommandMapping
     /// <summary>Returns a required part of a message, or throws if it is missing.</summary>
     public static T Whole<T>([NotNull] T? part)
         where T : class =>
-            part ?? throw new SerializationException($"what was received or stored is not whole: it lacks a {typeof(T).Name}");
+            part ?? throw new SerializationException($"the received or stored message is incomplete: it lacks a {typeof(T).Name}");
 
     public static SerializationException Unknown(string what) =>
         new($"a {what} of an unknown kind: it was written by a newer version of Akka.Consensus");

@@ -88,7 +88,7 @@ internal static class MessageCodec
         }
         catch (InvalidProtocolBufferException malformed)
         {
-            throw new SerializationException($"{bytes.Length} bytes that came as a {new T().Descriptor.Name} are none: {malformed.Message}",
+            throw new SerializationException($"{bytes.Length} bytes are not a valid {new T().Descriptor.Name}: {malformed.Message}",
                 malformed);
         }
     }

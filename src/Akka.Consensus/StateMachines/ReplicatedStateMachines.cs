@@ -98,7 +98,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         CommandResult result => result.Result.Bytes,
         CommandFailed => throw new StateMachineException(
             $"the state machine '{name}' threw an exception, or answered more than {StateMachineLimits.MaxBytes} bytes: "
-            + "the logs of the voters tell more"),
+            + "see the voters' logs"),
         _ => throw new StateMachineException(
             $"the voters have no state machine '{name}': register it at each of them, in akka.consensus.state-machines "
             + "or a StateMachineSetup"),
@@ -108,11 +108,11 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
     {
         { Reason: AcquireFailure.Closed } => SystemTermination.Failure,
         { Unresolved: { } request } => new OutcomeUnknownException(
-            $"no answer came to a command for the state machine '{name}': it may have been carried out, or be so later", request),
-        { Limit: { } limit } => new ConsensusOverloadedException($"a command for '{name}' was not asked for: {LimitTexts.Of(limit)}"),
+            $"no answer came to a command for the state machine '{name}': it may have been applied, or may still be", request),
+        { Limit: { } limit } => new ConsensusOverloadedException($"a command for '{name}' was not sent: {LimitTexts.Of(limit)}"),
         { Reason: AcquireFailure.TooManyHere } => new ConsensusOverloadedException(
-            $"a command for '{name}' was not asked for: too many requests of this process are under way; let some end first"),
-        _ => new ConsensusUnavailableException($"a command for '{name}' was not asked for: the cluster did not answer, or has no quorum"),
+            $"a command for '{name}' was not sent: too many requests of this process are under way; wait for some to finish"),
+        _ => new ConsensusUnavailableException($"a command for '{name}' was not sent: the cluster did not answer, or has no quorum"),
     };
 
     private static void Check(string name, ReadOnlyMemory<byte> content, string parameter)
@@ -121,11 +121,11 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         if (!StateMachineLimits.IsName(name))
         {
             throw new ArgumentException(
-                $"the name of a state machine has 1 to {StateMachineLimits.MaxNameLength} characters of valid UTF-16", nameof(name));
+                $"the name of a state machine must have 1 to {StateMachineLimits.MaxNameLength} characters of valid UTF-16", nameof(name));
         }
 
         if (content.Length > StateMachineLimits.MaxBytes)
-            throw new ArgumentException($"{content.Length} bytes are too many: {StateMachineLimits.MaxBytes} are the most", parameter);
+            throw new ArgumentException($"{content.Length} bytes are too many: the limit is {StateMachineLimits.MaxBytes}", parameter);
     }
 }
 

@@ -57,7 +57,7 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
         if (!StateMachineLimits.IsName(name))
         {
             throw new ConsensusConfigurationException(
-                $"{Section}: the name of a state machine has 1 to {StateMachineLimits.MaxNameLength} characters: {name}");
+                $"{Section}: the name of a state machine must have 1 to {StateMachineLimits.MaxNameLength} characters: {name}");
         }
 
         string kind;
@@ -68,7 +68,7 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
         catch (Exception broken)
         {
             throw new ConsensusConfigurationException(
-                $"{Section}.{name}: the state machine cannot be made; it needs a public constructor without parameters, "
+                $"{Section}.{name}: the state machine cannot be created; it needs a public constructor without parameters, "
                 + $"or a StateMachineSetup: {broken.Message}");
         }
 

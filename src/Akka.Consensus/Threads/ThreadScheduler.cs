@@ -21,7 +21,7 @@ public sealed class ThreadScheduler(Config config, ILoggingAdapter log)
     : SchedulerBase(config, log), IDateTimeOffsetNowTimeProvider, IDisposable
 {
     private readonly TimerThread _alarm = new("akka.scheduler",
-        failure => log.Error(failure, "what was scheduled threw an exception, and is not repeated"));
+        failure => log.Error(failure, "a scheduled action threw an exception and will not be repeated"));
 
     /// <inheritdoc/>
     public override TimeSpan MonotonicClock => TimerThread.Now;
@@ -45,7 +45,7 @@ public sealed class ThreadScheduler(Config config, ILoggingAdapter log)
             }
             catch (Exception failure)
             {
-                Log.Error(failure, "what was left to be done when the scheduler ended threw an exception");
+                Log.Error(failure, "a pending action threw an exception while the scheduler was stopping");
             }
         }
     }

@@ -63,7 +63,7 @@ internal sealed class CertificateCheck
         if ((status & Foreign) != 0)
         {
             return CertificateFiles.IsRoot(certificate)
-                ? $"{Of(certificate)} is signed by itself, and not by the authority in '{_settings.Authority}'"
+                ? $"{Of(certificate)} is self-signed, not signed by the authority in '{_settings.Authority}'"
                 : $"{Of(certificate)} comes from '{certificate.Issuer}', and not from the authority in '{_settings.Authority}'";
         }
 

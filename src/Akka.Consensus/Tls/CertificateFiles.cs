@@ -39,7 +39,7 @@ internal static class CertificateFiles
         return all.Any(IsRoot)
             ? all
             : throw Unusable(settings.Authority, settings.NameOf("authority"),
-                "has no certificate that signs itself: it must hold the authority's root");
+                "has no self-signed certificate: it must hold the authority's root");
     }
 
     /// <summary>Whether a certificate is self-signed: its issuer is its subject.</summary>

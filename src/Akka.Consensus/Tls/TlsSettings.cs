@@ -49,13 +49,13 @@ internal sealed record TlsSettings(
             return settings.Key.Length == 0 && settings.Authority.Length == 0
                 ? null
                 : throw new ConsensusConfigurationException(
-                    $"{settings.NameOf("certificate")} is not set: TLS needs a certificate of this process's own");
+                    $"{settings.NameOf("certificate")} is not set: TLS needs a certificate for this process");
         }
 
         return settings.Authority.Length > 0
             ? settings
             : throw new ConsensusConfigurationException(
-                $"{settings.NameOf("authority")} is not set: it names the file of the authority whose certificates get in, and no others");
+                $"{settings.NameOf("authority")} is not set: it must name the file of the only authority whose certificates are accepted");
 
         string Text(string key) => system.GetString($"{Section}.{key}", "");
     }

@@ -25,8 +25,8 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         _system = system;
         _consensus = Consensus.Get(system);
         if (!_consensus.Settings.ContactPoints.IsEmpty)
-            throw new ConsensusConfigurationException("transactions are begun by a member of the cluster: its participants must reach the "
-                + "coordinator");
+            throw new ConsensusConfigurationException("transactions must be started by a member of the cluster: its participants must "
+                + "reach the coordinator");
         _requests = Requests.Get(system);
     }
 
@@ -132,7 +132,7 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         if (_consensus.Failed.IsCompleted && voters.Length > 1)
             voters = voters.Remove(self);
         if (voters.IsEmpty)
-            throw new ConsensusUnavailableException("no voter has been heard of yet: is one running?");
+            throw new ConsensusUnavailableException("no voter is known yet: is one running?");
         var first = voters.IndexOf(_preferred is { } preferred && Clock.Now < preferred.Until ? preferred.Voter : self);
         if (first < 0)
             first = Random.Shared.Next(voters.Length);
@@ -159,7 +159,7 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         var failures = options.Failures ?? (voters.Length - 1) / 2;
         if (failures < 0 || (2 * failures) + 1 > voters.Length)
         {
-            throw new ArgumentException($"to survive {failures} failures takes {(2 * failures) + 1} voters, and there are "
+            throw new ArgumentException($"surviving {failures} failures requires {(2 * failures) + 1} voters, and there are "
                 + $"{voters.Length}: set Failures lower",
                 nameof(options));
         }
@@ -175,7 +175,7 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         Outcome { Decision: Decision.Abort } outcome => new Aborted(outcome.Reason ?? "a participant could not take part"),
         OutcomeForgotten => new Forgotten(transaction.Id),
         IdInUse =>
-            throw new InvalidOperationException($"the id {transaction.Id} was used for another transaction: an id is used once, ever"),
+            throw new InvalidOperationException($"the id {transaction.Id} was used for another transaction: an id must never be reused"),
         _ => new InDoubt(transaction),
     };
 }

@@ -25,27 +25,27 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         RequireOpen();
         var name = ParticipantWiring.NameOf(system, participant);
         if (_parts.Exists(p => p.Participant == name))
-            throw new InvalidOperationException($"{name} is enlisted already: give it one operation that says all that it is to do");
+            throw new InvalidOperationException($"{name} is enlisted already: combine its work into one operation");
         if (_parts.Count == Transaction.MaxParticipants)
-            throw new InvalidOperationException($"a transaction has at most {Transaction.MaxParticipants} participants");
+            throw new InvalidOperationException($"a transaction may have at most {Transaction.MaxParticipants} participants");
         if (!PlainText.IsValid(name, Transaction.MaxNameLength))
-            throw new ArgumentException($"the path of a participant has at most {Transaction.MaxNameLength} characters: {name}",
+            throw new ArgumentException($"the path of a participant must have at most {Transaction.MaxNameLength} characters: {name}",
                 nameof(participant));
         if (LargestWith(name).Size > Transaction.MaxBytes)
-            throw new ArgumentException($"the paths of the participants take more than {Transaction.MaxBytes} bytes together: they stand "
-                + "in every message", nameof(participant));
+            throw new ArgumentException($"the paths of the participants take more than {Transaction.MaxBytes} bytes together: they are "
+                + "stored in every message", nameof(participant));
         var written = Operations.Write(system, operation);
         if (written.Content.Length > Operation.MaxBytes)
         {
-            throw new ArgumentException($"the operation takes {written.Content.Length} bytes and may take {Operation.MaxBytes}: "
-                + "it stands in journals and messages; let it name what is large", nameof(operation));
+            throw new ArgumentException($"the operation takes {written.Content.Length} bytes, and the limit is {Operation.MaxBytes}: "
+                + "it is stored in journals and messages, so pass large data by reference", nameof(operation));
         }
 
         if (!written.IsSound)
-            throw new ArgumentException($"a manifest has at most {Operation.MaxManifestLength} characters of valid UTF-16: "
+            throw new ArgumentException($"a manifest must have at most {Operation.MaxManifestLength} characters of valid UTF-16: "
                 + $"{written.Manifest}", nameof(operation));
         if (_parts.Sum(p => p.Operation.Size) + written.Size > Run.MaxBytes)
-            throw new ArgumentException($"the operations of a transaction take at most {Run.MaxBytes} bytes together: they are sent in "
+            throw new ArgumentException($"the operations of a transaction may take at most {Run.MaxBytes} bytes together: they are sent in "
                 + "one message", nameof(operation));
         _parts.Add((name, written));
     }
@@ -56,7 +56,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         var limit = Durations.Wait(timeout, nameof(timeout));
         RequireOpen();
         if (_parts.Count == 0)
-            throw new InvalidOperationException("nobody is enlisted: there is nothing to commit");
+            throw new InvalidOperationException("no participant is enlisted: there is nothing to commit");
         _isBegun = true;
         Transaction transaction;
         try

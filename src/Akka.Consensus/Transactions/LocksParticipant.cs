@@ -52,7 +52,7 @@ public sealed class LocksParticipant : ParticipantActor
     protected override void Recovered(IReadOnlySet<TransactionId> known)
     {
         foreach (var id in known)
-            _log.Warning("{0}: the locks of transaction {1} were lost with the life that had taken them", PersistenceId, id);
+            _log.Warning("{0}: the locks of transaction {1} were lost when the incarnation that held them stopped", PersistenceId, id);
     }
 
     /// <inheritdoc/>

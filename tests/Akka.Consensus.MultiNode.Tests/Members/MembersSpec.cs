@@ -24,7 +24,7 @@ public sealed class MembersSpec
         var said = await cluster.DoAsync("members replace node-2 --with node-4");
         await cluster.KillAsync("node-1");
 
-        Assert.Contains("bears the loss of 1 of 3", said, StringComparison.Ordinal);
+        Assert.Contains("tolerates the loss of 1 of 3", said, StringComparison.Ordinal);
         await load.JudgeAsync(cluster);
         Assert.Equal("red", await cluster.DoAsync($"decide colour blue --contact {cluster.ContactOf("node-4")}"));
         await cluster.DoAsync("members replace node-2 --with node-4");

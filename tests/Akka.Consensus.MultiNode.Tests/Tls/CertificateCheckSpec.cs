@@ -81,7 +81,7 @@ public sealed class CertificateCheckSpec : IDisposable
     [InlineData("own-without-key.pem", "old.pem", "authority.pem", "own-without-key.pem")]
     [InlineData("own-without-key.pem", "missing.pem", "authority.pem", "akka.consensus.tls.key: ")]
     [InlineData("old.pem", "", "authority.pem", "expired on")]
-    [InlineData("own.pem", "", "own.pem", "has no certificate that signs itself")]
+    [InlineData("own.pem", "", "own.pem", "has no self-signed certificate")]
     [InlineData("own.pem", "", "rubbish.pem", "rubbish.pem")]
     public void Files_that_cannot_be_used_should_be_refused(string certificate, string key, string authority, string word)
     {

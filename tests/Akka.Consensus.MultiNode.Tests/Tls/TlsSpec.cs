@@ -35,7 +35,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
     [Theory(DisplayName = "Any other certificate should be refused with one log line, however often it is tried, and do no harm")]
     [InlineData("foreign", "comes from 'CN=another authority'")]
     [InlineData("public", "comes from 'CN=public authority'")]
-    [InlineData("self-signed", "is signed by itself")]
+    [InlineData("self-signed", "is self-signed")]
     [InlineData("expired", "expired on")]
     [InlineData("for servers", "does not hold")]
     [InlineData("none", "it has no certificate")]

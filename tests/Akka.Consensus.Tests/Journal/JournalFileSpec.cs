@@ -194,7 +194,7 @@ public sealed class JournalFileSpec : IDisposable
     {
         _folder.Execute("CREATE TABLE other (id INTEGER)");
 
-        Assert.Contains("no journal of Akka.Consensus", Assert.Throws<JournalException>(() => _folder.Live(0)).Message,
+        Assert.Contains("not a journal of Akka.Consensus", Assert.Throws<JournalException>(() => _folder.Live(0)).Message,
             StringComparison.Ordinal);
     }
 

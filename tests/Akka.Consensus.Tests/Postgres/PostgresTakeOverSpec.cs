@@ -72,11 +72,11 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
 
         server.Execute(_database, "UPDATE akka_consensus_voter SET holder = 'a process that was killed'");
         using (var third = PostgresStore.Open(Settings("first", server.Port)))
-            Assert.Contains("did not give it back", third.Notice, StringComparison.Ordinal);
+            Assert.Contains("did not release it", third.Notice, StringComparison.Ordinal);
 
         server.Execute(_database, "ALTER TABLE akka_consensus_voter DROP COLUMN holder");
         using (var fourth = PostgresStore.Open(Settings("first", server.Port)))
-            Assert.Contains("did not give it back", fourth.Notice, StringComparison.Ordinal);
+            Assert.Contains("did not release it", fourth.Notice, StringComparison.Ordinal);
         Assert.True(JournalHold.TakeOverWait > JournalHold.Validity);
     }
 

@@ -152,7 +152,7 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
     }
 
     [Theory(DisplayName = "A connection error at startup should be explained without revealing the password")]
-    [InlineData("Database=absent", "Make the database")]
+    [InlineData("Database=absent", "Create the database")]
     [InlineData("Port=1", "Check that the server runs")]
     [InlineData("Host=nowhere.invalid", "Check that the server runs")]
     [InlineData("Username=nobody", "Check user and password")]

@@ -40,7 +40,7 @@ public sealed class UntrustedModeSpec : IDisposable
         if (isUntrusted)
             Assert.Empty(said);
         else
-            await UntilAsync(() => said.Any(e => e.Contains($"{Acceptor} was stopped, and is started again", StringComparison.Ordinal)));
+            await UntilAsync(() => said.Any(e => e.Contains($"{Acceptor} was stopped and is being restarted", StringComparison.Ordinal)));
         await using var held = await ReplicatedLocks.Get(voter).Get("still").AcquireAsync(Patience);
         Assert.False(Consensus.Get(voter).Failed.IsCompleted);
     }
@@ -90,7 +90,7 @@ public sealed class UntrustedModeSpec : IDisposable
             Encoding.Latin1.GetString(bytes).Replace("System.TimeoutException", "System.Threading.Thread", StringComparison.Ordinal));
 
         Assert.IsType<TimeoutException>(((Status.Failure)serializer.FromBinary(bytes, manifest)).Cause.InnerException);
-        Assert.Contains("no exception", Assert.Throws<SerializationException>(() => serializer.FromBinary(forged, manifest)).Message,
+        Assert.Contains("not an exception", Assert.Throws<SerializationException>(() => serializer.FromBinary(forged, manifest)).Message,
             StringComparison.Ordinal);
     }
 
@@ -196,7 +196,7 @@ public sealed class UntrustedModeSpec : IDisposable
         var said = Errors(voter);
 
         voter.ActorSelection("/system/consensus/default").Tell(PoisonPill.Instance);
-        await UntilAsync(() => said.Any(e => e.Contains("/system/consensus/default-roles was stopped, and is started again",
+        await UntilAsync(() => said.Any(e => e.Contains("/system/consensus/default-roles was stopped and is being restarted",
             StringComparison.Ordinal)));
         await using (await ReplicatedLocks.Get(voter).Get("again").AcquireAsync(Patience))
         {

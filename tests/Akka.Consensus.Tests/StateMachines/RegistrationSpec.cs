@@ -57,7 +57,7 @@ public sealed class RegistrationSpec : IDisposable
 
     [Theory(DisplayName = "An invalid registration should be rejected when the voter starts")]
     [InlineData("Shop.Counter, Shop", "there is no type")]
-    [InlineData("System.Object", "cannot be made")]
+    [InlineData("System.Object", "cannot be created")]
     public void A_registration_that_cannot_be_used_should_be_refused(string type, string why)
     {
         using var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString(

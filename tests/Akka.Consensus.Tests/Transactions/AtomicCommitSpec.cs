@@ -103,7 +103,7 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
 
         Assert.Equal(new Committed(), await none.CommitAsync(Patience));
         var refused = await Assert.ThrowsAsync<ArgumentException>(() => two.CommitAsync(Patience));
-        Assert.Contains("takes 5 voters, and there are 3", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("requires 5 voters, and there are 3", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "A non-voting member should be able to begin a transaction, like a voter")]
@@ -161,7 +161,7 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
             StringComparison.Ordinal);
         Assert.Contains("bytes", Assert.Throws<ArgumentException>(() =>
             commit.Begin().Enlist(here, new Move(new string('x', 70_000), 1))).Message, StringComparison.Ordinal);
-        Assert.Contains("nobody is enlisted",
+        Assert.Contains("no participant is enlisted",
             (await Assert.ThrowsAsync<InvalidOperationException>(() => commit.Begin().CommitAsync(Patience))).Message,
             StringComparison.Ordinal);
         Assert.Throws<ArgumentException>(() => commit.Begin(new() { Id = "" }));

@@ -70,7 +70,7 @@ public sealed class LocksParticipantSpec(TransactionNode node) : IClassFixture<T
         Assert.Contains("name", Assert.Throws<ArgumentException>(() => HoldLocks.Of("")).Message, StringComparison.Ordinal);
         string[] tooMany = [.. Enumerable.Range(1, 65).Select(i => $"{i}")];
         Assert.Contains("1 to 64 locks", Assert.Throws<ArgumentException>(() => HoldLocks.Of(tooMany)).Message, StringComparison.Ordinal);
-        Assert.Contains("no sense", Assert.Throws<ArgumentException>(() => new HoldLocks([new LockDemand("a", LockMode.Permits)])).Message,
+        Assert.Contains("invalid", Assert.Throws<ArgumentException>(() => new HoldLocks([new LockDemand("a", LockMode.Permits)])).Message,
             StringComparison.Ordinal);
     }
 

@@ -23,7 +23,7 @@ internal sealed class DemoWorker(string name, IReplicatedLocks locks, IReadOnlyD
             }
             catch (Exception failure) when (failure is TimeoutException or OutcomeUnknownException)
             {
-                board.Say($"{name} waited in vain for {wanted}: {failure.Message}");
+                board.Say($"{name} failed to acquire {wanted}: {failure.Message}");
             }
         }
     }

@@ -21,7 +21,7 @@ internal static class NodeInstruments
 
     public static DurationHistogram JournalWrites { get; } = new(
         ConsensusTelemetry.Meter, "akka.consensus.journal.write.duration",
-            "From when a row was handed to the journal until it was on the disk.");
+            "Time from handing a row to the journal until it is on disk.");
 
     public static DurationHistogram Stages { get; } = new(
         ConsensusTelemetry.Meter, "akka.consensus.leader.stage.duration", "How long sampled commands took in each stage of the leader.");
@@ -32,11 +32,11 @@ internal static class NodeInstruments
 
     public static Tally Refused { get; } = new(
         ConsensusTelemetry.Meter, "akka.consensus.requests.refused", "{message}",
-            "Messages of clients that the node refused in part or as a whole, for it has too much to do.");
+            "Client messages that the node refused, in whole or in part, because it is overloaded.");
 
     public static Tally Dropped { get; } = new(
         ConsensusTelemetry.Meter, "akka.consensus.messages.dropped", "{message}",
-            "Messages that were left undone for want of room; they are sent again.");
+            "Messages dropped because a queue was full; they are sent again.");
 
     /// <summary>A voter has started: reports its gauges.</summary>
     public static void Started(NodeView node) => Nodes[node] = true;

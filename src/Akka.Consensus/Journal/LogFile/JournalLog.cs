@@ -101,7 +101,7 @@ internal sealed class JournalLog : IEmbeddedJournal, IJournalTable
         IOException locked when OwnFile.IsLocked(locked) =>
             new JournalException($"The journal '{path}' is in use by another process. End that process and start again.", failure),
         IOException or UnauthorizedAccessException => new JournalException(
-            $"The journal '{path}' cannot be read or written ({failure.Message.TrimEnd('.')}). Check the disk, and who owns the file.",
+            $"The journal '{path}' cannot be read or written ({failure.Message.TrimEnd('.')}). Check the disk, and the file's owner.",
             failure),
         _ => null,
     };

@@ -50,7 +50,7 @@ internal sealed class PostgresDatabase
         catch (Exception unreadable) when (unreadable is ArgumentException or FormatException)
         {
             // Npgsql's message is left out, because it may quote a password.
-            throw new ConsensusConfigurationException("akka.consensus.journal.connection-string is not one that Npgsql can read");
+            throw new ConsensusConfigurationException("akka.consensus.journal.connection-string cannot be parsed by Npgsql");
         }
 
         if (given["Host"] is not string { Length: > 0 } || given["Database"] is not string { Length: > 0 })
@@ -58,7 +58,7 @@ internal sealed class PostgresDatabase
         if (given["Host"].ToString()!.Contains(',', StringComparison.Ordinal))
         {
             throw new ConsensusConfigurationException(
-                "akka.consensus.journal.connection-string names several hosts: a voter stays with one server, for another may have "
+                "akka.consensus.journal.connection-string names several hosts: a voter must stay with one server, because another may have "
                     + "forgotten votes");
         }
 

@@ -80,7 +80,7 @@ internal sealed class PostgresHold : IDisposable
         _isOurs = true;
         if (former is null)
             return null;
-        return $"the process that had the database '{_database.Name}' before did not give it back: this one waited "
+        return $"the process that had the database '{_database.Name}' before did not release it: this process waited "
             + $"{JournalHold.TakeOverWait.TotalSeconds} s, "
             + "until that one had certainly stopped";
     }

@@ -53,7 +53,7 @@ internal static class PostgresSchema
             if (Exists(connection, "journal") || Exists(connection, "snapshot"))
             {
                 throw new JournalException($"The database '{database}' has the tables of another journal: "
-                    + "name one of its own, and empty, in akka.consensus.journal.connection-string.");
+                    + "name a separate, empty database in akka.consensus.journal.connection-string.");
             }
 
             return;
@@ -61,7 +61,7 @@ internal static class PostgresSchema
 
         var owner = connection.Query("SELECT string_agg(voter, ', ') FROM akka_consensus_voter");
         if (owner is not string name)
-            throw JournalFailures.Damaged(database, "it does not say whose it is");
+            throw JournalFailures.Damaged(database, "it does not record its owner");
         if (name != voter)
         {
             throw new JournalException($"The database '{database}' is the journal of the voter '{name}', and this is '{voter}': every "

@@ -39,14 +39,14 @@ internal static class JournalSchema
         if (id is not ApplicationId && !(id is 0L && isMissing))
         {
             throw new JournalException(
-                $"The file '{connection.DataSource}' is a SQLite database but no journal of Akka.Consensus: "
+                $"The file '{connection.DataSource}' is a SQLite database but not a journal of Akka.Consensus: "
                 + "name a directory of its own in akka.consensus.data-dir.");
         }
 
         // The line endings are those of the source files of the build that made the table.
         var made = Query(connection, "SELECT group_concat(sql, ';') FROM sqlite_master") as string;
         if (!isMissing && made?.ReplaceLineEndings() != $"{Table};{Index}".ReplaceLineEndings())
-            throw JournalFailures.Damaged(connection.DataSource, "its table is not as it was made");
+            throw JournalFailures.Damaged(connection.DataSource, "its table has been altered");
     }
 
     /// <summary>Whether the file is still empty.</summary>

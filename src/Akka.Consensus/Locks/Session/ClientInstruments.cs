@@ -24,7 +24,7 @@ internal static class ClientInstruments
 
     public static DurationHistogram AcquireDuration { get; } = new(
         ConsensusTelemetry.Meter, "akka.consensus.acquire.duration",
-            "From the call to its outcome: the wait for those who have the lock is part of it.");
+            "Time from the call to its outcome, including the wait for other holders.");
 
     /// <summary>A session was opened. Its locks are counted from now on.</summary>
     public static void Opened(SessionLease lease, string group) => Leases[lease] = group;

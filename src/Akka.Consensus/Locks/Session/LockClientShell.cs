@@ -65,7 +65,7 @@ internal sealed class LockClientShell
         }
         catch (Exception broken) when (broken is not InvariantException)
         {
-            _log.Error(broken, "{0} could not be done: {1}", message.GetType().Name, broken.Message);
+            _log.Error(broken, "{0} failed: {1}", message.GetType().Name, broken.Message);
             if (message is Call call)
             {
                 if (call is CloseCall close)
@@ -206,7 +206,7 @@ internal sealed class LockClientShell
             }
             catch (Exception broken) when (broken is not InvariantException)
             {
-                _log.Error(broken, "{0} could not be told: {1}", _effects.Items[i], broken.Message);
+                _log.Error(broken, "{0} could not be delivered: {1}", _effects.Items[i], broken.Message);
             }
         }
 
@@ -287,7 +287,7 @@ internal sealed class LockClientShell
             case NotAcquired { Reason: AcquireFailure.NotPermitted } refused:
                 _calls.Finish<ForceReleaseCall>(refused.Operation)?.Fail(new UnauthorizedAccessException(
                     "the cluster lets only operators take locks away and end sessions: "
-                    + "set akka.consensus.operator-secret, or AKKA_CONSENSUS_OPERATOR_SECRET, to what its voters have"));
+                    + "set akka.consensus.operator-secret, or AKKA_CONSENSUS_OPERATOR_SECRET, to the voters' secret"));
                 break;
             case NotAcquired { Reason: AcquireFailure.Closed } refused:
                 _calls.Finish<ForceReleaseCall>(refused.Operation)?.Fail(SystemTermination.Failure);

@@ -129,7 +129,7 @@ public sealed class PostgresParticipant : ParticipantActor
                     _names.Add(id, name);
                 else if (inDoubt.Contains(id))
                     _log.Error("{0} has voted yes in transaction {1}, and the database has nothing prepared for it: somebody else has "
-                        + "ended it, or the database was set back. If it is committed, its part here is missing: look at the data",
+                        + "ended it, or the database was reverted. If it is committed, its part here is missing: check the data",
                         PersistenceId, id);
             }
 
@@ -308,7 +308,7 @@ public sealed class PostgresParticipant : ParticipantActor
         var known = _names.Values.Concat(_preparing.Keys.Select(_prepared.NameOf)).Concat(_undoing).ToHashSet();
         foreach (var name in found.Where(n => !known.Contains(n) && !_prepared.IsOfLaterIncarnation(n)))
         {
-            _log.Warning("{0} rolls back '{1}', which was prepared in an earlier life and not voted for", PersistenceId, name);
+            _log.Warning("{0} rolls back '{1}', which was prepared by an earlier incarnation and not voted for", PersistenceId, name);
             Undo(name, BeginIfClean);
         }
 

@@ -45,7 +45,7 @@ internal sealed class TransferRun(LocalCluster cluster, TransferPlan plan, Actio
         var duration = clock.Elapsed;
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
         patience.CancelAfter(SettlePatience);
-        say("enough is ordered: waiting until nothing is in doubt");
+        say("all transfers are ordered: waiting until nothing is in doubt");
         var inDoubt = await watch.WaitUntilDecidedAsync(patience.Token);
         List<(long, IReadOnlyList<Posting>)> books = [.. await Task.WhenAll(cluster.Nodes.Select(n => banks.ReadBooksAsync(n, stop)))];
         if (postgres is not null)
