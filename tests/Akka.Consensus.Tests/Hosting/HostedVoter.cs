@@ -2,10 +2,10 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Hosting;
-using Akka.Consensus.Tests.Docs;
 using Akka.Event;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
+using Manual;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Xunit;
@@ -30,7 +30,7 @@ public sealed class HostedVoter : IAsyncLifetime
                 o.NodeId = "node-1";
                 o.Members = ["node-1"];
                 o.DataDirectory = _folder;
-                o.StateMachines["counter"] = () => new ReadmeStateMachine.Counter();
+                o.StateMachines["counter"] = () => new Samples.Counter();
             })
             .WithConsensusLease()
             .WithConsensusHealthChecks(quorumTimeout: TimeSpan.FromMinutes(1), failureStatus: HealthStatus.Degraded)

@@ -3,9 +3,9 @@ using Akka.Cluster.Hosting;
 using Akka.Cluster.Hosting.SBR;
 using Akka.Configuration;
 using Akka.Consensus.Hosting;
-using Akka.Consensus.Tests.Docs;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
+using Manual;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Xunit;
@@ -29,7 +29,7 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
 
     [Fact(DisplayName = "A state machine that is registered in the options should apply commands")]
     public async Task A_state_machine_of_the_options_should_count() =>
-        Assert.Equal((1, 1), await ReadmeStateMachine.CountAsync(voter.Host.System(), CancellationToken.None));
+        Assert.Equal((1, 1), await Samples.CountAsync(voter.Host.System(), CancellationToken.None));
 
     [Fact(DisplayName = "The health checks should report the quorum and the session")]
     public async Task The_health_checks_should_tell_a_quorum_and_a_session()

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Consensus.Tests.Docs;
 using Akka.Consensus.Tests.Journal;
+using Manual;
 using Xunit;
 
 namespace Akka.Consensus.Tests.StateMachines;
@@ -9,19 +9,19 @@ namespace Akka.Consensus.Tests.StateMachines;
 /// <summary>How state machines are registered, and what happens to a voter that lacks one.</summary>
 public sealed class RegistrationSpec : IDisposable
 {
-    private static readonly string Counter = $"state-machines.counter = \"{typeof(ReadmeStateMachine.Counter).AssemblyQualifiedName}\"";
+    private static readonly string Counter = $"state-machines.counter = \"{typeof(Samples.Counter).AssemblyQualifiedName}\"";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Fact(DisplayName = "The README's counter should count, and a voter without it should report what to register and resume with it")]
+    [Fact(DisplayName = "The manual's counter should count, and a voter without it should report what to register and resume with it")]
     public async Task The_counter_should_count_as_long_as_it_is_registered()
     {
         await using (var voter = new SoleVoter(_folder, Counter))
         {
             await voter.LockOnceAsync();
-            Assert.Equal((1, 1), await ReadmeStateMachine.CountAsync(voter.System, CancellationToken.None));
+            Assert.Equal((1, 1), await Samples.CountAsync(voter.System, CancellationToken.None));
         }
 
         await using (var lacking = new SoleVoter(_folder))
@@ -33,7 +33,7 @@ public sealed class RegistrationSpec : IDisposable
         await using (var voter = new SoleVoter(_folder, Counter))
         {
             await voter.LockOnceAsync();
-            Assert.Equal((2, 2), await ReadmeStateMachine.CountAsync(voter.System, CancellationToken.None));
+            Assert.Equal((2, 2), await Samples.CountAsync(voter.System, CancellationToken.None));
         }
     }
 

@@ -171,8 +171,8 @@ public sealed class TelemetrySpec
         Assert.Equal([3d], lag);
     }
 
-    [Fact(DisplayName = "The README should name every instrument, and none that does not exist")]
-    public void The_README_should_name_every_instrument()
+    [Fact(DisplayName = "The manual should name every instrument, and none that does not exist")]
+    public void The_manual_should_name_every_instrument()
     {
         RuntimeHelpers.RunClassConstructor(typeof(ClientInstruments).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(NodeInstruments).TypeHandle);
@@ -185,7 +185,7 @@ public sealed class TelemetrySpec
         };
         listener.Start();
 
-        var rows = ReadmeSpec.Text.Split("\n## Watch it\n")[1].Split("\n## ")[0].Split('\n')
+        var rows = DocsSpec.Page("docs/operations/monitoring.md").Split("\n## Metrics\n")[1].Split("\n## ")[0].Split('\n')
             .Where(l => l.StartsWith("| `akka", StringComparison.Ordinal));
 
         Assert.Equal(instruments.Order(StringComparer.Ordinal), rows.Select(r => r.Split('`')[1]).Order(StringComparer.Ordinal));

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Consensus.Tests.Docs;
 using Akka.Consensus.Transactions;
 using Akka.Event;
 using Akka.Persistence.Sql;
+using Manual;
 using Microsoft.Data.Sqlite;
 using Xunit;
 using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
@@ -40,7 +40,7 @@ public sealed class TransactionNode : IAsyncLifetime
               consensus {
                 node-id = node-1, members = [node-1], data-dir = "{{Path.Combine(_folder, "node")}}"
                 transactions { retry-interval = 2s, suspicion-timeout = 8s, snapshot-interval = 10 }
-                state-machines.{{Counter}} = "{{typeof(ReadmeStateMachine.Counter).AssemblyQualifiedName}}"
+                state-machines.{{Counter}} = "{{typeof(Samples.Counter).AssemblyQualifiedName}}"
               }
               actor {
                 serializers.bank = "{{typeof(BankSerializer).AssemblyQualifiedName}}"

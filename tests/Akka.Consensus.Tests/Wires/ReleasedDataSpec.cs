@@ -3,7 +3,6 @@ using Akka.Configuration;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
 using Akka.Consensus.Replication;
-using Akka.Consensus.Tests.Docs;
 using Akka.Consensus.Tests.Journal;
 using Xunit;
 

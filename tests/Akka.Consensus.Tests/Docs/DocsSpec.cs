@@ -1,0 +1,144 @@
+using System.Text.RegularExpressions;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Configuration.Hocon;
+using Akka.Consensus.Lease;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Docs;
+
+/// <summary>The manual says what is so, and its pages can be found.</summary>
+public sealed partial class DocsSpec
+{
+    private static readonly string Root = Repository.Root;
+
+    private static readonly string[] Pages = Find("docs", "*.md", SearchOption.AllDirectories);
+
+    private static readonly string[] PackageReadmes =
+        [.. Directory.EnumerateDirectories(Path.Combine(Root, "src")).SelectMany(project => Find(project, "README.md"))];
+
+    private static readonly string[] Files = ["README.md", .. Pages, .. PackageReadmes];
+
+    internal static string Page(string file) => File.ReadAllText(Path.Combine(Root, file));
+
+    [Fact(DisplayName = "The manual's code should be the code that is compiled here, with its packages and using lines, and all be shown")]
+    public void The_code_should_be_the_code_that_is_compiled_here()
+    {
+        var compiled = Find("tests/Akka.Consensus.Tests/Docs/Samples", "*.cs").Select(SampleIn).ToHashSet(StringComparer.Ordinal);
+
+        var shown = Files.SelectMany(file => Page(file).Split("```csharp\n").Skip(1)).Select(block => block.Split("\n```")[0])
+            .ToHashSet(StringComparer.Ordinal);
+
+        Assert.All(shown, sample => Assert.StartsWith("// Packages: ", sample, StringComparison.Ordinal));
+        Assert.Empty(shown.Except(compiled));
+        Assert.Empty(compiled.Except(shown));
+    }
+
+    [Theory(DisplayName = "A voter with the configuration that the manual shows should start, and give up a silent connection in time")]
+    [InlineData("README.md")]
+    [InlineData("docs/getting-started.md")]
+    public async Task A_voter_with_the_configuration_shown_should_start(string file)
+    {
+        var shown = Assert.Single((await File.ReadAllTextAsync(Path.Combine(Root, file))).Split("```\n"), b =>
+            b.StartsWith("akka {", StringComparison.Ordinal));
+        var folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
+        using var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
+            akka {
+              loglevel = OFF
+              remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
+              cluster { log-info = off, seed-nodes = [] }
+              consensus.data-dir = "{{folder}}"
+            }
+            """).WithFallback(ConfigurationFactory.ParseString(shown)));
+
+        var consensus = Consensus.Get(system);
+
+        Assert.Equal(3, consensus.Settings.Members.Length);
+        Assert.True(SilentConnections.Check(system));
+        await system.Terminate();
+        Directory.Delete(folder, recursive: true);
+    }
+
+    [Fact(DisplayName = "The README should be short enough to be read to its end, and link to every page")]
+    public void The_README_should_be_short_and_link_to_every_page()
+    {
+        Assert.InRange(File.ReadAllLines(Path.Combine(Root, "README.md")).Length, 50, 150);
+        Assert.Empty(Pages.Except(LinksOf("README.md").Select(link => link.Split('#')[0])));
+    }
+
+    [Fact(DisplayName = "A package's README should have no relative link, which is dead on the package's page")]
+    public void A_packages_README_should_have_no_relative_link() => Assert.Empty(PackageReadmes.SelectMany(LinksOf));
+
+    [Fact(DisplayName = "Every link of the manual to a file or a heading should lead there")]
+    public void Every_link_should_lead_there()
+    {
+        foreach (var file in Files)
+        {
+            foreach (var link in LinksOf(file))
+            {
+                var (path, heading) = (link.Split('#')[0], link.Split('#').ElementAtOrDefault(1));
+                var target = path.Length == 0
+                    ? Path.Combine(Root, file)
+                    : Path.GetFullPath(Path.Combine(Root, Path.GetDirectoryName(file)!, path));
+                Assert.True(Path.Exists(target), $"{file}: {link}");
+                Assert.True(heading is null || HeadingsOf(target).Contains(heading), $"{file}: {link}");
+            }
+        }
+    }
+
+    [Fact(DisplayName = "The page on configuration should name every setting")]
+    public void The_page_on_configuration_should_name_every_setting()
+    {
+        // Below these keys are Akka's own settings of dispatchers, mailboxes and plugins.
+        static bool IsAkkas(HoconObject section) => section.Items.Keys.Any(key => key is "type" or "class" or "mailbox-type");
+        static IEnumerable<string> Keys(HoconObject section) => section.Items.SelectMany(item =>
+            !item.Value.IsObject() ? [item.Key] : IsAkkas(item.Value.GetObject()) ? [] : Keys(item.Value.GetObject()));
+
+        var page = Page("docs/configuration.md");
+
+        Assert.All(Keys(Consensus.DefaultConfig().GetConfig("akka.consensus").Root.GetObject()),
+            key => Assert.Contains(key + "`", page, StringComparison.Ordinal));
+    }
+
+    [Fact(DisplayName = "The manual's configuration of leases should lead to our lease")]
+    public void The_configuration_of_leases_should_lead_to_our_lease()
+    {
+        var config = ConfigurationFactory.ParseString(Page("docs/leases.md").Split("```")[1]);
+
+        foreach (var user in new[] { "singleton.use-lease", "sharding.use-lease",
+            "split-brain-resolver.lease-majority.lease-implementation" })
+        {
+            var lease = config.GetString($"akka.cluster.{user}") + ".lease-class";
+            Assert.Equal(typeof(ConsensusLease), Type.GetType(config.GetString(lease), throwOnError: true));
+            Assert.Equal(config.GetString(lease), Consensus.DefaultConfig().GetString(lease));
+        }
+    }
+
+    private static string[] Find(string folder, string pattern, SearchOption depth = SearchOption.TopDirectoryOnly) =>
+    [
+        .. Directory.EnumerateFiles(Path.Combine(Root, folder), pattern, depth).Select(f => Path.GetRelativePath(Root, f).Replace('\\', '/')),
+    ];
+
+    /// <summary>What a page shows of a sample's file: the lines before its namespace, and those between its two marks.</summary>
+    private static string SampleIn(string file)
+    {
+        var source = Page(file).Split('\n');
+        var begin = Array.FindIndex(source, line => line.EndsWith("// sample begin", StringComparison.Ordinal));
+        var end = Array.FindIndex(source, line => line.EndsWith("// sample end", StringComparison.Ordinal));
+        var indent = source[begin].IndexOf("//", StringComparison.Ordinal);
+        return string.Join('\n', source.TakeWhile(line => !line.StartsWith("namespace ", StringComparison.Ordinal))
+            .Concat(source[(begin + 1)..end].Select(line => line.Length > indent ? line[indent..] : "")));
+    }
+
+    /// <summary>The relative links of a file.</summary>
+    private static IEnumerable<string> LinksOf(string file) =>
+        Links().Matches(Page(file)).Select(m => m.Groups[1].Value).Where(link => !link.StartsWith("http", StringComparison.Ordinal));
+
+    // As GitHub makes them.
+    private static IEnumerable<string> HeadingsOf(string path) => File.ReadAllLines(path).Where(l => l.StartsWith('#'))
+        .Select(l => l.TrimStart('#').Trim().ToLowerInvariant().Replace(' ', '-'))
+        .Select(l => string.Concat(l.Where(c => char.IsLetterOrDigit(c) || c is '-' or '_')));
+
+    [GeneratedRegex(@"\]\(([^)\s]+)\)")]
+    private static partial Regex Links();
+}
