@@ -116,7 +116,8 @@ public sealed partial class DocsSpec
 
     private static string[] Find(string folder, string pattern, SearchOption depth = SearchOption.TopDirectoryOnly) =>
     [
-        .. Directory.EnumerateFiles(Path.Combine(Root, folder), pattern, depth).Select(f => Path.GetRelativePath(Root, f).Replace('\\', '/')),
+        .. Directory.EnumerateFiles(Path.Combine(Root, folder), pattern, depth)
+            .Select(f => Path.GetRelativePath(Root, f).Replace('\\', '/')),
     ];
 
     /// <summary>What a page shows of a sample's file: the lines before its namespace, and those between its two marks.</summary>
