@@ -12,6 +12,9 @@ public static class ConsensusHostingExtensions
 {
     private const string RolesKey = "akka.cluster.roles";
 
+    // On SIGTERM Akka's own hook would end the ActorSystem, and with it the locks, while requests and hosted services still run.
+    private const string HostStopsAkka = "akka.coordinated-shutdown.run-by-clr-shutdown-hook = off";
+
     /// <summary>
     /// Registers <see cref="IReplicatedLocks"/> as a singleton, so that it can be injected.
     /// <see cref="WithConsensus(AkkaConfigurationBuilder)"/> configures the ActorSystem.
@@ -22,6 +25,7 @@ public static class ConsensusHostingExtensions
     /// </remarks>
     public static IServiceCollection AddReplicatedLocks(this IServiceCollection services)
     {
+        services.AddHostedService<TlsTransport>();
         services.TryAddSingleton(provider => ReplicatedLocks.Get(provider.GetRequiredService<ActorSystem>()));
         return services;
     }
@@ -44,7 +48,8 @@ public static class ConsensusHostingExtensions
     /// <summary>
     /// Starts this node's consensus with the ActorSystem: a voter if it has an id, otherwise a client of the voters. Call it after
     /// <c>WithClustering</c>, because it adds a voter's roles to those set there. The host fails to start if a voter's configuration or
-    /// journal cannot be used.
+    /// journal cannot be used. Akka's transport, scheduler, dispatchers and timeouts stay as they are, unless <c>akka.consensus.tls</c>
+    /// is set: see <see cref="WithConsensusThreads"/>.
     /// </summary>
     /// <param name="builder">The ActorSystem's builder.</param>
     /// <param name="options">Settings that take precedence over HOCON.</param>
@@ -54,12 +59,24 @@ public static class ConsensusHostingExtensions
         ArgumentNullException.ThrowIfNull(options);
         builder.AddHocon(options.ToHocon().ToConfig(), HoconAddMode.Prepend);
         builder.AddHocon(Consensus.DefaultConfig(), HoconAddMode.Append);
-        builder.AddHocon(Consensus.ThreadsConfig(), HoconAddMode.Append);
-        builder.AddHocon(SilentConnections.Config, HoconAddMode.Append);
+        builder.AddHocon(HostStopsAkka, HoconAddMode.Append);
+        TlsTransport.SelectIfNeeded(builder);
         AddRoles(builder);
         if (options.StateMachines.Count > 0)
             builder.AddSetup(new StateMachineSetup(options.StateMachines.AsReadOnly()));
         return builder.StartActors((system, _) => Start(system));
+    }
+
+    /// <summary>
+    /// Replaces the TCP transport, the scheduler, and the internal and remote dispatchers of the whole ActorSystem by those of
+    /// <see cref="Consensus.ThreadsConfig"/>, and shortens its connection timeouts by <see cref="SilentConnections.Config"/>. Locks then
+    /// outlast an exhausted .NET thread pool. The application's own settings take precedence. It cannot be combined with Akka's own TLS;
+    /// <c>akka.consensus.tls</c> selects it without this call.
+    /// </summary>
+    public static AkkaConfigurationBuilder WithConsensusThreads(this AkkaConfigurationBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return builder.AddHocon(Consensus.ThreadsConfig(), HoconAddMode.Append).AddHocon(SilentConnections.Config, HoconAddMode.Append);
     }
 
     private static void AddRoles(AkkaConfigurationBuilder builder)
@@ -79,6 +96,7 @@ public static class ConsensusHostingExtensions
     private static void Start(ActorSystem system)
     {
         var settings = Consensus.Get(system).Settings;
+        StopOrder.Check(system);
         if (settings.NodeId.Value.Length == 0)
             return;
         if (!system.Settings.HasCluster)

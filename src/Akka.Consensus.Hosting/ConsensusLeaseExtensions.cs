@@ -37,4 +37,24 @@ public static class ConsensusLeaseExtensions
         option.Apply(builder);
         return builder.AddStartup((system, _) => QuorumWatch.Start(system, limit));
     }
+
+    /// <summary>
+    /// Makes Akka's split brain resolver keep the side of a partition that reaches a majority of the voters, even if it has fewer members.
+    /// Akka's default keeps the larger side, where no lock may be granted. Call it on every member, after <c>WithClustering</c>. It
+    /// selects the strategy <c>lease-majority</c> with our lease.
+    /// </summary>
+    public static AkkaConfigurationBuilder WithConsensusDowning(this AkkaConfigurationBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        var lease = new ConsensusLeaseOption();
+        lease.Apply(builder);
+        var downing = new Hocon("akka.cluster")
+            .Add("downing-provider-class", "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster")
+            .Add("split-brain-resolver.active-strategy", "lease-majority")
+            .Add("split-brain-resolver.lease-majority.lease-implementation", lease.ConfigPath)
+
+            // The side with fewer nodes of this role waits before it asks for the lease.
+            .Add("split-brain-resolver.lease-majority.role", builder.Configuration.Value.GetString("akka.consensus.role"));
+        return builder.AddHocon(downing.ToConfig(), HoconAddMode.Prepend);
+    }
 }

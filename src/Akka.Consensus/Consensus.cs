@@ -24,7 +24,6 @@ public sealed class Consensus : IExtension
         Settings = ConsensusSettings.Create(system.Settings.Config);
         ListenerFailures.LogTo(system);
         Peers = new Peers(system, Settings);
-        SilentConnections.Check(system);
         View = new NodeView(Settings);
         StateMachines = StateMachineSetup.RegisteredAt(system);
         if (!system.Settings.HasCluster)
@@ -85,7 +84,7 @@ public sealed class Consensus : IExtension
     /// <summary>
     /// Gives Akka's scheduler, remoting and cluster membership their own threads, so that locks do not depend on the .NET thread pool.
     /// Without this configuration, a process loses its locks if its thread pool is exhausted for longer than the session's time to live.
-    /// Add it as a fallback to the configuration that creates the ActorSystem; it cannot be added later. Akka.Consensus.Hosting and
+    /// Add it as a fallback to the configuration that creates the ActorSystem; it cannot be added later. <c>WithConsensusThreads</c> and
     /// <c>akka-consensus node</c> add it.
     /// </summary>
     public static Config ThreadsConfig() => ConfigurationFactory.FromResource<Consensus>("Akka.Consensus.threads.conf");

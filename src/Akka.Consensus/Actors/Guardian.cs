@@ -20,6 +20,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     private readonly VoterAddresses _places;
     private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly DowningCheck _downing;
     private readonly Router? _router;
     private readonly IActorRef _inlets = ActorRefs.Nobody;
     private IActorRef _group = ActorRefs.Nobody;
@@ -29,6 +30,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     {
         _consensus = consensus;
         _places = new VoterAddresses(Voter);
+        _downing = new DowningCheck(Context.System.Settings.Config, consensus.Settings.Role, _log);
         if (!isVoter)
             return;
         consensus.Peers.Add(consensus.Settings.NodeId, _cluster.SelfAddress);
@@ -66,6 +68,8 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     {
         if (message is ClusterEvent.IClusterDomainEvent happened)
             _places.Observe(happened);
+        if (message is ClusterEvent.MemberUp up)
+            _downing.Observe(up.Member);
         switch (message)
         {
             case ClusterEvent.UnreachableMember { Member: var gone } when _places.SuccessorOf(gone.UniqueAddress) is { } successor:

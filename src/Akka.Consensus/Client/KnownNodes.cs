@@ -89,6 +89,13 @@ internal sealed class KnownNodes(IEnumerable<NodeAddress> contacts, TimeSpan pat
             return _contactPoints.Try(Clock.Now);
     }
 
+    /// <inheritdoc cref="ContactPoints.SilentFor"/>
+    public IReadOnlyList<NodeAddress> SilentFor(TimeSpan time)
+    {
+        lock (_lock)
+            return _contactPoints.SilentFor(Clock.Now, time);
+    }
+
     /// <summary>Updates the voters' locations from a voter's status.</summary>
     public void Learn(StatusAnswer status)
     {

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Configuration;
 
 namespace Akka.Consensus;
@@ -15,8 +14,8 @@ public static class SilentConnections
 
     /// <summary>
     /// Closes a connection after 5 s of silence, and gives up an attempt to connect, including Akka's handshake, after 10 s. The
-    /// <c>akka-consensus</c> tool and Akka.Consensus.Hosting use it. An application with its own HOCON adds it before it creates the
-    /// ActorSystem.
+    /// <c>akka-consensus</c> tool and <c>WithConsensusThreads</c> use it. It applies to the application's connections too: messages to a
+    /// process that pauses for longer are lost. Add it before the ActorSystem is created.
     /// </summary>
     public static Config Config { get; } = ConfigurationFactory.ParseString($$"""
         {{Pause}} = 4s
@@ -24,18 +23,6 @@ public static class SilentConnections
         akka.remote.dot-netty.tcp.connection-timeout = 10s
         """);
 
-    /// <summary>Logs a warning if this process tolerates too much silence.</summary>
-    /// <returns>False if it does.</returns>
-    /// <remarks>This cannot correct the settings: Akka.Remote has read them before an extension starts.</remarks>
-    internal static bool Check(ActorSystem system)
-    {
-        if (!((ExtendedActorSystem)system).Provider.DefaultAddress.HasGlobalScope)
-            return true;
-        var pause = system.Settings.Config.GetTimeSpan(Pause, TimeSpan.Zero);
-        if (pause <= LongestAcceptablePause)
-            return true;
-        system.Log.Warning("{0} is {1:0} s: after a network outage a connection may stay silent for that long; set it to 4s, with "
-            + "heartbeat-interval = 1s", Pause, pause.TotalSeconds);
-        return false;
-    }
+    /// <summary>Whether Akka.Remote closes a silent connection within seconds.</summary>
+    internal static bool AreClosedSoon(Config system) => system.GetTimeSpan(Pause, TimeSpan.Zero) <= LongestAcceptablePause;
 }

@@ -130,11 +130,11 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
         Assert.Equal("akka.tcp://shop@10.0.0.1:4053", Assert.Single(settings.ContactPoints));
     }
 
-    [Theory(DisplayName = "A silent connection should be dropped quickly, unless the application overrides the setting")]
+    [Theory(DisplayName = "With our threads a silent connection should be dropped quickly, unless the application overrides the setting")]
     [InlineData("", 4)]
     [InlineData("akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 7s", 7)]
     public void A_silent_connection_should_be_given_up_soon(string hocon, int seconds) => Assert.Equal(TimeSpan.FromSeconds(seconds),
-        TestHost.ConfigurationOf(akka => akka.WithConsensus().AddHocon(hocon, HoconAddMode.Prepend))
+        TestHost.ConfigurationOf(akka => akka.WithConsensusThreads().AddHocon(hocon, HoconAddMode.Prepend))
             .GetTimeSpan("akka.remote.transport-failure-detector.acceptable-heartbeat-pause"));
 
     [Fact(DisplayName = "A node without an id should get no voter roles")]

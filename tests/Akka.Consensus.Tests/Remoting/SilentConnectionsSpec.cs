@@ -8,13 +8,13 @@ namespace Akka.Consensus.Tests.Remoting;
 /// <summary>A client and a voter whose open connections go silent while new ones work, as after a long network outage.</summary>
 public sealed class SilentConnectionsSpec
 {
-    [Theory(DisplayName = "A silent connection should be replaced with a new one, by both Akka's transport and ours")]
+    [Theory(DisplayName = "A silent connection should be replaced with a new one, with Akka's defaults and with our transport")]
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Tier", "gate")]
     public async Task A_connection_that_has_fallen_silent_should_be_given_up(bool hasThreadsOfItsOwn)
     {
-        var threads = hasThreadsOfItsOwn ? Consensus.ThreadsConfig() : Config.Empty;
+        var threads = hasThreadsOfItsOwn ? Consensus.ThreadsConfig().WithFallback(SilentConnections.Config) : Config.Empty;
         var folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
         var port = FreePorts.Take(1);
         await using var proxy = new TcpProxy(port);
@@ -36,9 +36,9 @@ public sealed class SilentConnectionsSpec
         await using (await locks.Get("before").AcquireAsync(Patience))
             proxy.FreezeOpen();
 
-        await using var held = await locks.Get("after").AcquireAsync(Patience);
+        await using (var held = await locks.Get("after").AcquireAsync(Patience))
+            Assert.Equal(LockState.Held, held.State);
 
-        Assert.Equal(LockState.Held, held.State);
         await Task.WhenAll(voter.Terminate(), client.Terminate());
         Directory.Delete(folder, recursive: true);
     }
@@ -48,9 +48,10 @@ public sealed class SilentConnectionsSpec
         akka {
           loglevel = ERROR
           remote.retry-gate-closed-for = 200ms
+          remote.flush-wait-on-shutdown = 100ms
           remote.dot-netty.tcp.hostname = "127.0.0.1"
           coordinated-shutdown.run-by-clr-shutdown-hook = off
           {{akka}}
         }
-        """).WithFallback(SilentConnections.Config).WithFallback(threads));
+        """).WithFallback(threads));
 }

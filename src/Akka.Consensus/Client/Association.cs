@@ -2,14 +2,14 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Serialization;
 using Akka.Consensus.Actors;
-using Akka.Consensus.Direct.Proto;
+using Akka.Consensus.Client.Proto;
 using Akka.Consensus.Remoting;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tls;
 using Google.Protobuf;
 using NodeAddress = Akka.Actor.Address;
 
-namespace Akka.Consensus.Direct;
+namespace Akka.Consensus.Client;
 
 /// <summary>A node has sent a message to an actor path of this process.</summary>
 internal sealed record Received(NodeAddress From, string Recipient, Packet Packet);

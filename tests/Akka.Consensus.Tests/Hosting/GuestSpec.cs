@@ -1,0 +1,130 @@
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Configuration;
+using Akka.Configuration.Hocon;
+using Akka.Consensus.Hosting;
+using Akka.Consensus.Remoting;
+using Akka.Consensus.Serialization;
+using Akka.Event;
+using Akka.Hosting;
+using Akka.Remote.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Hosting;
+
+/// <summary>What adding the library changes in an application that has Akka's defaults.</summary>
+public sealed class GuestSpec : IDisposable
+{
+    private const string Transport = "akka.remote.dot-netty.tcp.transport-class";
+    private const string Hook = "akka.coordinated-shutdown.run-by-clr-shutdown-hook";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact(DisplayName = "A voter should change no setting of its ActorSystem but its roles and the termination hook")]
+    public async Task A_voter_should_change_only_the_listed_settings()
+    {
+        var port = FreePorts.Take(1);
+        Dictionary<string, string> without, with;
+        await using (var plain = await LoggedHost.StartAsync(port, port, _ => { }))
+            without = Flatten(plain.System.Settings.Config.Root, "").ToDictionary();
+        await using (var voter = await LoggedHost.StartAsync(port, port, akka => Vote(akka, "node-1")))
+        {
+            await (await ReplicatedLocks.Get(voter.System).Get("any").AcquireAsync(Patience)).DisposeAsync();
+            with = Flatten(voter.System.Settings.Config.Root, "").ToDictionary();
+            Assert.Empty(voter.Warnings);
+        }
+
+        Assert.Equal(["akka.cluster.roles", Hook], without.Keys.Where(key => without[key] != with[key]).Order(StringComparer.Ordinal));
+        Assert.Equal("off", with[Hook]);
+
+        // Our own keys, and the defaults of Akka.Persistence, which the roles use.
+        var persistence = Flatten(Persistence.Persistence.DefaultConfig().Root, "").Select(setting => setting.Key);
+        Assert.DoesNotContain(with.Keys.Except(without.Keys).Except(persistence),
+            key => !key.Contains("consensus", StringComparison.OrdinalIgnoreCase));
+    }
+
+    [Fact(DisplayName = "WithConsensusThreads should select our transport and threads, and short timeouts")]
+    public void The_option_should_select_our_transport()
+    {
+        var config = TestHost.ConfigurationOf(akka => akka.WithRemoting("127.0.0.1", 0).WithConsensus().WithConsensusThreads());
+
+        Assert.Equal(TcpTransport.ClassName, config.GetString(Transport));
+        Assert.Contains("Akka.Consensus", config.GetString("akka.scheduler.implementation"), StringComparison.Ordinal);
+        Assert.Equal(TimeSpan.FromSeconds(4), config.GetTimeSpan("akka.remote.transport-failure-detector.acceptable-heartbeat-pause"));
+    }
+
+    [Theory(DisplayName = "Our TLS should select our transport, whether it is configured before WithConsensus or after")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Our_TLS_should_select_our_transport(bool isBefore)
+    {
+        var tls = ConfigurationFactory.ParseString("akka.consensus.tls.certificate = node.pem");
+        using var host = TestHost.Create(akka => akka.AddHocon(isBefore ? tls : Config.Empty, HoconAddMode.Prepend).WithConsensus()
+            .AddHocon(isBefore ? Config.Empty : tls, HoconAddMode.Prepend));
+
+        _ = host.Services.GetServices<IHostedService>();
+
+        Assert.Equal(TcpTransport.ClassName,
+            host.Services.GetRequiredService<AkkaConfigurationBuilder>().Configuration.Value.GetString(Transport));
+    }
+
+    [Fact(DisplayName = "A service with locks that would be stopped after Akka should be named in a warning")]
+    public async Task A_service_that_outlives_its_locks_should_be_named()
+    {
+        var port = FreePorts.Take(1);
+
+        await using var host = await LoggedHost.StartAsync(port, port, akka => Vote(akka, "node-1"),
+            before: services => services.AddHostedService<EarlyService>());
+
+        await UntilAsync(() => host.Warnings.Any(w => w.Contains("EarlyService is stopped after", StringComparison.Ordinal)));
+    }
+
+    [Fact(DisplayName = "A message that reaches no role should not count among the application's dead letters")]
+    public async Task A_lost_message_should_be_no_dead_letter()
+    {
+        var (port, absent) = (FreePorts.Take(1), FreePorts.Take(1));
+        await using var host = await LoggedHost.StartAsync(port, port, akka => Vote(akka, "node-1", "node-2", "node-3"));
+
+        Consensus.Get(host.System).Peers.Add(new Core.NodeId("node-2"), Address.Parse($"akka.tcp://shop@127.0.0.1:{absent}"));
+
+        await UntilAsync(() => host.DeadLetters.Count(letter => letter.Message is Packet) >= 5);
+        Assert.All(host.DeadLetters.Where(letter => letter.Message is Packet), letter => Assert.IsType<SuppressedDeadLetter>(letter));
+    }
+
+    [Theory(DisplayName = "A member that does not vote should be warned of Akka's default downing, but not of WithConsensusDowning")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_member_should_be_warned_of_the_default_downing(bool hasOurDowning)
+    {
+        var port = FreePorts.Take(1);
+        await using var host = await LoggedHost.StartAsync(port, port,
+            akka => (hasOurDowning ? akka.WithConsensusDowning() : akka).WithConsensus());
+        var cluster = Cluster.Cluster.Get(host.System);
+        await UntilAsync(() => cluster.SelfMember.Status == Cluster.MemberStatus.Up);
+
+        // The guardian had the event before this message, and the recorder gets the log's lines in order.
+        await host.System.ActorSelection("/system/consensus").ResolveOne(Patience);
+        host.System.EventStream.Publish(new Warning("test", typeof(GuestSpec), "end"));
+        await UntilAsync(() => host.Warnings.Contains("end") && (hasOurDowning || host.Warnings.Count() > 1));
+
+        Assert.Equal(hasOurDowning ? 0 : 1, host.Warnings.Count(w => w.Contains("WithConsensusDowning", StringComparison.Ordinal)));
+        Assert.Equal(hasOurDowning ? "lease-majority" : "keep-majority",
+            host.System.Settings.Config.GetString("akka.cluster.split-brain-resolver.active-strategy"));
+    }
+
+    private static IEnumerable<KeyValuePair<string, string>> Flatten(HoconValue value, string path) => value.IsObject()
+        ? value.GetObject().Items.SelectMany(item => Flatten(item.Value, path.Length == 0 ? item.Key : $"{path}.{item.Key}"))
+        : [new(path, value.IsString() ? value.GetString() : value.ToString())];
+
+    private void Vote(AkkaConfigurationBuilder akka, params string[] members) =>
+        akka.WithConsensus(new ConsensusOptions { NodeId = members[0], Members = members, DataDirectory = _folder });
+
+    private sealed class EarlyService(IReplicatedLocks locks) : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.FromResult(locks.Session);
+    }
+}

@@ -1,0 +1,63 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Consensus.Hosting;
+using Akka.Event;
+using Akka.Hosting;
+using Akka.Remote.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Akka.Consensus.Tests.Hosting;
+
+/// <summary>A started host with Akka's defaults, downing included, that records what its ActorSystem publishes.</summary>
+internal sealed class LoggedHost : IAsyncDisposable
+{
+    private readonly ConcurrentQueue<object> _events = new();
+    private readonly IHost _host;
+
+    private LoggedHost(int port, int seed, Action<AkkaConfigurationBuilder> configure, Action<IServiceCollection>? before)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Services.AddReplicatedLocks();
+        before?.Invoke(builder.Services);
+        builder.Services.AddAkka("shop", akka => configure(akka
+            .AddHocon("akka { loggers = [], stdout-loglevel = OFF }", HoconAddMode.Prepend)
+            .WithActors((system, _) => Record(system))
+            .WithRemoting("127.0.0.1", port)
+            .WithClustering(new ClusterOptions { SeedNodes = [$"akka.tcp://shop@127.0.0.1:{seed}"] })));
+        _host = builder.Build();
+    }
+
+    public ActorSystem System => _host.System();
+
+    public IEnumerable<string> Warnings => _events.OfType<LogEvent>().Select(e => e.Message.ToString()!);
+
+    public IEnumerable<AllDeadLetters> DeadLetters => _events.OfType<AllDeadLetters>();
+
+    public static async Task<LoggedHost> StartAsync(int port, int seed, Action<AkkaConfigurationBuilder> configure,
+        Action<IServiceCollection>? before = null)
+    {
+        var host = new LoggedHost(port, seed, configure, before);
+        await host._host.StartAsync();
+        return host;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _host.StopAsync();
+        _host.Dispose();
+    }
+
+    private void Record(ActorSystem system)
+    {
+        var recorder = system.ActorOf(Props.Create(() => new Recorder(_events)));
+        foreach (var kind in new[] { typeof(Warning), typeof(Error), typeof(AllDeadLetters) })
+            system.EventStream.Subscribe(recorder, kind);
+    }
+
+    private sealed class Recorder(ConcurrentQueue<object> events) : UntypedActor
+    {
+        protected override void OnReceive(object message) => events.Enqueue(message);
+    }
+}
