@@ -5,7 +5,8 @@ namespace Akka.Consensus.Remoting;
 
 /// <summary>Splits a stream of bytes into frames. Not thread-safe.</summary>
 /// <param name="maxFrameSize">The maximum length of a frame, in bytes.</param>
-internal sealed class FrameReader(int maxFrameSize)
+/// <param name="isBigEndian">The byte order of a frame's length.</param>
+internal sealed class FrameReader(int maxFrameSize, bool isBigEndian = false)
 {
     private const int Usual = 64 * 1024;
 
@@ -43,7 +44,7 @@ internal sealed class FrameReader(int maxFrameSize)
         var there = _bytes.AsSpan(_begin, _end - _begin);
         if (there.Length < OutBuffer.HeaderSize)
             return false;
-        var length = BinaryPrimitives.ReadInt32LittleEndian(there);
+        var length = isBigEndian ? BinaryPrimitives.ReadInt32BigEndian(there) : BinaryPrimitives.ReadInt32LittleEndian(there);
         if (length < 0 || length > maxFrameSize)
             throw new InvalidDataException($"a frame of {length} bytes; at most {maxFrameSize} are allowed");
         if (there.Length < OutBuffer.HeaderSize + length)

@@ -3,7 +3,8 @@ using System.Buffers.Binary;
 namespace Akka.Consensus.Remoting;
 
 /// <summary>A buffer of frames to send. Not thread-safe.</summary>
-internal sealed class OutBuffer
+/// <param name="isBigEndian">The byte order of a frame's length.</param>
+internal sealed class OutBuffer(bool isBigEndian = false)
 {
     /// <summary>The length of the header before each frame, in bytes. It contains the frame's length.</summary>
     public const int HeaderSize = sizeof(int);
@@ -24,7 +25,10 @@ internal sealed class OutBuffer
         var needed = Count + HeaderSize + payload.Length;
         if (needed > _bytes.Length)
             Array.Resize(ref _bytes, Math.Max(needed, 2 * _bytes.Length));
-        BinaryPrimitives.WriteInt32LittleEndian(_bytes.AsSpan(Count), payload.Length);
+        if (isBigEndian)
+            BinaryPrimitives.WriteInt32BigEndian(_bytes.AsSpan(Count), payload.Length);
+        else
+            BinaryPrimitives.WriteInt32LittleEndian(_bytes.AsSpan(Count), payload.Length);
         payload.CopyTo(_bytes.AsSpan(Count + HeaderSize));
         Count = needed;
     }

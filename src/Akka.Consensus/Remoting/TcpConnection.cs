@@ -18,7 +18,6 @@ internal sealed class TcpConnection : AssociationHandle
 
     // Sending under the lock must not block. A socket that is ready for writing accepts this many bytes.
     private const int MaxAtOnce = 8 * 1024;
-    private const int StackSize = 256 * 1024;
     private static readonly TimeSpan Burst = TimeSpan.FromMicroseconds(100);
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
@@ -28,8 +27,8 @@ internal sealed class TcpConnection : AssociationHandle
     private readonly FrameReader _frames;
     private readonly TcpTransport _transport;
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private OutBuffer _waiting = new();
-    private OutBuffer _sending = new();
+    private OutBuffer _waiting;
+    private OutBuffer _sending;
     private long _writtenAt;
     private long? _fullSince;
     private bool _hasWriter;
@@ -45,7 +44,8 @@ internal sealed class TcpConnection : AssociationHandle
         : base(local, remote)
     {
         (_socket, _tls, _transport) = (socket, tls, transport);
-        _frames = new FrameReader((int)transport.MaximumPayloadBytes);
+        _frames = new FrameReader((int)transport.MaximumPayloadBytes, transport.IsBigEndian);
+        (_waiting, _sending) = (new OutBuffer(transport.IsBigEndian), new OutBuffer(transport.IsBigEndian));
     }
 
     /// <summary>Completes when the connection has ended.</summary>
@@ -130,8 +130,11 @@ internal sealed class TcpConnection : AssociationHandle
     }
 
     /// <summary>Starts a thread that is blocked most of the time.</summary>
-    public static void Start(string name, Action run) =>
-        new Thread(() => run(), StackSize) { IsBackground = true, Name = name }.UnsafeStart();
+    /// <remarks>
+    /// Its stack has the default size, like a thread of the pool, because a reader runs the application's deserializers. Only the pages
+    /// that it uses take memory.
+    /// </remarks>
+    public static void Start(string name, Action run) => new Thread(() => run()) { IsBackground = true, Name = name }.UnsafeStart();
 
     /// <inheritdoc cref="Start"/>
     /// <returns>False if the operating system allows this process no further thread.</returns>

@@ -8,6 +8,9 @@ namespace Akka.Consensus.Remoting;
 /// The connection settings, read from <c>akka.remote.dot-netty.tcp</c>. The keys have the same meaning as in Akka's own transport.
 /// Immutable.
 /// </summary>
+/// <remarks>
+/// The keys that only tune DotNetty have no effect: its worker pools, batching, water marks, buffer pooling and <c>log-transport</c>.
+/// </remarks>
 /// <param name="Hostname">The address or host name to listen on.</param>
 /// <param name="Port">The port to listen on; 0 for any free port.</param>
 /// <param name="PublicHostname">The host name under which other nodes reach this process.</param>
@@ -28,6 +31,11 @@ internal sealed record TcpSettings(string Hostname, int Port, string PublicHostn
     /// </summary>
     public static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(5);
 
+    /// <summary>The byte order of a frame's length.</summary>
+    public bool IsBigEndian { get; private init; }
+
+    private bool IsDualMode { get; init; }
+
     private bool NoDelay { get; init; }
 
     private bool KeepAlive { get; init; }
@@ -40,9 +48,11 @@ internal sealed record TcpSettings(string Hostname, int Port, string PublicHostn
 
     private int ReceiveBuffer { get; init; }
 
-    /// <exception cref="ConfigurationException">A value is invalid.</exception>
+    /// <exception cref="ConfigurationException">A value is invalid, or this transport cannot honour it.</exception>
     public static TcpSettings Create(Config config)
     {
+        if (config.GetString("transport-protocol", "tcp") is var protocol && !protocol.Equals("tcp", StringComparison.OrdinalIgnoreCase))
+            throw new ConfigurationException($"transport-protocol must be tcp with the transport of Akka.Consensus: {protocol}");
         var host = config.GetString("hostname", "") is { Length: > 0 } given ? given : IPAddress.Any.ToString();
         var publicPort = config.GetInt("public-port", 0);
         var frame = config.GetByteSize("maximum-frame-size", 128_000) ?? 128_000;
@@ -53,12 +63,14 @@ internal sealed record TcpSettings(string Hostname, int Port, string PublicHostn
             publicPort > 0 ? publicPort : null, (int)frame, config.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15)),
                 config.GetInt("backlog", 4096))
         {
+            IsBigEndian = ReadByteOrder(config),
+            IsDualMode = !config.GetBoolean("enforce-ip-family", false),
             NoDelay = config.GetBoolean("tcp-nodelay", true),
             KeepAlive = config.GetBoolean("tcp-keepalive", true),
-            ReuseAddress = config.GetString("tcp-reuse-addr", "off-for-windows") switch
+            ReuseAddress = config.GetString("tcp-reuse-addr", "off-for-windows").ToUpperInvariant() switch
             {
-                "off-for-windows" => !OperatingSystem.IsWindows(),
-                var word => word is "on" or "true" or "yes",
+                "OFF-FOR-WINDOWS" => !OperatingSystem.IsWindows(),
+                var word => word is "ON" or "TRUE" or "YES",
             },
             UsesIpv6 = config.GetBoolean("dns-use-ipv6", false),
             SendBuffer = (int)(config.GetByteSize("send-buffer-size", 256_000) ?? 256_000),
@@ -104,12 +116,33 @@ internal sealed record TcpSettings(string Hostname, int Port, string PublicHostn
     public void Configure(Socket socket)
     {
         socket.NoDelay = NoDelay;
-        socket.SendBufferSize = SendBuffer;
-        socket.ReceiveBufferSize = ReceiveBuffer;
+        if (IsDualMode && socket.AddressFamily == AddressFamily.InterNetworkV6)
+            socket.DualMode = true;
+
+        // To Akka, zero means the platform's default. To a socket it means the smallest buffer.
+        if (SendBuffer > 0)
+            socket.SendBufferSize = SendBuffer;
+        if (ReceiveBuffer > 0)
+            socket.ReceiveBufferSize = ReceiveBuffer;
         if (KeepAlive)
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         if (OperatingSystem.IsLinux())
             socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeout,
                 BitConverter.GetBytes((int)SilenceTimeout.TotalMilliseconds));
+    }
+
+    /// <returns>Whether it is big-endian.</returns>
+    private static bool ReadByteOrder(Config config)
+    {
+        var order = config.GetString("byte-order", "little-endian");
+        if (order.Equals("little-endian", StringComparison.OrdinalIgnoreCase))
+            return false;
+        if (!order.Equals("big-endian", StringComparison.OrdinalIgnoreCase))
+            throw new ConfigurationException($"byte-order must be little-endian or big-endian: {order}");
+
+        // In that mode Akka writes little-endian lengths, whatever it reads. With the default order it changes no byte.
+        if (config.GetBoolean("enable-backwards-compatibility", false))
+            throw new ConfigurationException("enable-backwards-compatibility must be off if byte-order is big-endian");
+        return true;
     }
 }

@@ -65,6 +65,9 @@ internal sealed class TcpTransport : Transport
     /// <summary>The log of this transport and its connections.</summary>
     public ILoggingAdapter Log { get; }
 
+    /// <inheritdoc cref="TcpSettings.IsBigEndian"/>
+    public bool IsBigEndian => _settings.IsBigEndian;
+
     /// <summary>Runs the timeouts of connections.</summary>
     public TimerThread Alarm { get; }
 

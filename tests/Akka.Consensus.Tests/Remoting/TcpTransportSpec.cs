@@ -12,7 +12,10 @@ namespace Akka.Consensus.Tests.Remoting;
 public sealed class TcpTransportSpec : IAsyncLifetime
 {
     private const string Ours = "akka.remote.dot-netty.tcp.transport-class = \"Akka.Consensus.Remoting.TcpTransport, Akka.Consensus\"\n";
-    private const string Akkas = "";
+    private const string Akkas =
+        "akka.remote.dot-netty.tcp.transport-class = \"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\"\n";
+
+    private const string BigEndian = "akka.remote.dot-netty.tcp.byte-order = big-endian\n";
 
     private readonly List<ActorSystem> _systems = [];
 
@@ -28,6 +31,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
     [InlineData(Ours, Ours)]
     [InlineData(Ours, Akkas)]
     [InlineData(Akkas, Ours)]
+    [InlineData(Ours + BigEndian, Akkas + BigEndian)]
     public async Task Messages_should_come_through(string transport, string other)
     {
         const int Count = 2_000;
