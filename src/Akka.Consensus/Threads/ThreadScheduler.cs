@@ -11,8 +11,8 @@ namespace Akka.Consensus.Threads;
 /// .NET thread pool, so it stalls when the application exhausts the pool, and it wakes up a hundred times a second. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Repeated actions whose interval is a multiple of 250 ms run together, so that an idle process wakes up less often. For that, the first
-/// interval may be up to 200 ms shorter or 50 ms longer.
+/// The application's timers never fire early. Those of this library and of Akka's cluster and remoting run together if their interval is a
+/// multiple of 250 ms, so that an idle process wakes up less often.
 /// </remarks>
 /// <param name="config">The configuration of the ActorSystem.</param>
 /// <param name="log">Logs the exceptions that scheduled actions throw.</param>
@@ -58,7 +58,8 @@ public sealed class ThreadScheduler(Config config, ILoggingAdapter log)
     /// <inheritdoc/>
     protected override void InternalScheduleTellRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
-        Schedule(initialDelay, interval, () => Tell(receiver, message, sender), cancelable);
+        Schedule(initialDelay, interval, () => Tell(receiver, message, sender), cancelable,
+            isOnBeat: receiver is IActorRef actor && Beat.Suits(actor.Path));
 
     /// <inheritdoc/>
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
@@ -83,9 +84,9 @@ public sealed class ThreadScheduler(Config config, ILoggingAdapter log)
         receiver.Tell(message, sender);
     }
 
-    private void Schedule(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable)
+    private void Schedule(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable, bool isOnBeat = false)
     {
-        if (!_alarm.Set(delay, action, interval, cancelable is null ? null : () => cancelable.IsCancellationRequested))
+        if (!_alarm.Set(delay, action, interval, cancelable is null ? null : () => cancelable.IsCancellationRequested, isOnBeat))
             throw new SchedulerException("cannot schedule anything after the shutdown of the scheduler");
     }
 }

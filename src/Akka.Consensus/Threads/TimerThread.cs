@@ -30,11 +30,12 @@ internal sealed class TimerThread(string name, Action<Exception> failed)
     /// <summary>Schedules an action. Does nothing after <see cref="Stop"/>.</summary>
     /// <param name="delay">The delay from now.</param>
     /// <param name="action">The action to run.</param>
-    /// <param name="interval">The time between two runs, on the <see cref="Beat"/> if possible; zero to run once.</param>
+    /// <param name="interval">The time between two runs; zero to run once.</param>
     /// <param name="isCancelled">Returns whether the action is cancelled; null if it cannot be cancelled.</param>
+    /// <param name="isOnBeat">Whether repeated runs move onto the <see cref="Beat"/>, for which they may come early.</param>
     /// <returns>Whether the action was scheduled: false after <see cref="Stop"/>.</returns>
-    public bool Set(TimeSpan delay, Action action, TimeSpan interval = default, Func<bool>? isCancelled = null) =>
-        Add(new Entry(action, interval, isCancelled), delay);
+    public bool Set(TimeSpan delay, Action action, TimeSpan interval = default, Func<bool>? isCancelled = null, bool isOnBeat = false) =>
+        Add(new Entry(action, interval, isCancelled, isOnBeat), delay);
 
     /// <summary>Ends the thread, without waiting for a running action.</summary>
     /// <returns>The actions that have not run.</returns>
@@ -103,7 +104,7 @@ internal sealed class TimerThread(string name, Action<Exception> failed)
 
             // Counted from now, not from the due time: runs missed during a pause of the process are not made up for.
             if (entry.Interval > TimeSpan.Zero)
-                Add(entry, Beat.Until(entry.Interval));
+                Add(entry, entry.IsOnBeat ? Beat.Until(entry.Interval) : entry.Interval);
         }
     }
 
@@ -130,7 +131,7 @@ internal sealed class TimerThread(string name, Action<Exception> failed)
         }
     }
 
-    private sealed record Entry(Action Action, TimeSpan Interval, Func<bool>? Cancelled)
+    private sealed record Entry(Action Action, TimeSpan Interval, Func<bool>? Cancelled, bool IsOnBeat)
     {
         public bool IsCancelled => Cancelled?.Invoke() == true;
     }

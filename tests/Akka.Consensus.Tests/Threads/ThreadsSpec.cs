@@ -113,6 +113,38 @@ public sealed class ThreadsSpec
     public void Regular_work_should_get_on_the_beat_of_the_process(int afterBeat, int delay) => Assert.Equal(
         TimeSpan.FromMilliseconds(delay), Beat.Until(TimeSpan.FromMilliseconds(500), TimeSpan.FromMilliseconds(7_000 + afterBeat)));
 
+    [Theory]
+    [InlineData("/user/consensus", false)]
+    [InlineData("/system/sharding/orders/1/42", false)]
+    [InlineData("/system/cluster/core/daemon", true)]
+    [InlineData("/system/consensus-client", true)]
+    public void Only_timers_of_the_library_and_the_cluster_should_move_onto_the_beat(string path, bool moves) =>
+        Assert.Equal(moves, Beat.Suits(ActorPath.Parse("akka://shop" + path)));
+
+    [Fact(DisplayName = "A repeating timer of the application should not overtake a single one that was set earlier with the same delay")]
+    public void A_repeating_timer_should_not_fire_early()
+    {
+        var interval = TimeSpan.FromMilliseconds(250);
+        var order = new System.Collections.Concurrent.ConcurrentQueue<string>();
+        using var done = new ManualResetEventSlim();
+        using var thread = new ThreadScheduler(Akka.Configuration.Config.Empty, Akka.Event.NoLogger.Instance);
+        var scheduler = (IScheduler)thread;
+        using var cancel = new Cancelable(scheduler);
+
+        scheduler.Advanced.ScheduleRepeatedly(TimeSpan.Zero, interval, () =>
+        {
+            order.Enqueue("repeated");
+            if (order.Count < 7)
+                scheduler.Advanced.ScheduleOnce(interval, () => order.Enqueue("single"));
+            else
+                done.Set();
+        }, cancel);
+
+        Assert.True(done.Wait(Patience));
+        cancel.Cancel();
+        Assert.Equal(["repeated", "single", "repeated", "single", "repeated", "single", "repeated"], order.Take(7));
+    }
+
     [Fact(DisplayName = "A system with dedicated threads should run one-off and repeated actions off the pool, but no cancelled ones")]
     public async Task A_system_should_schedule_with_threads_of_its_own()
     {
