@@ -31,8 +31,8 @@ public static class UntrustedMode
     ];
 
     /// <summary>Returns the configuration that turns it on.</summary>
-    /// <param name="further">Further actors that the application reaches by actor selection on other nodes, such as the manager of a
-    /// cluster singleton, or <c>/system/receptionist</c> for a ClusterClient.</param>
+    /// <param name="further">Further actors that the application reaches by actor selection on other nodes, such as
+    /// <c>/system/receptionist</c> for a ClusterClient. Cluster Singleton and Cluster Sharding need no entry.</param>
     public static Config With(IEnumerable<string> further)
     {
         ArgumentNullException.ThrowIfNull(further);
@@ -40,6 +40,7 @@ public static class UntrustedMode
         return ConfigurationFactory.ParseString($$"""
             akka.remote { untrusted-mode = on, trusted-selection-paths = [{{string.Join(", ", paths)}}] }
             akka.actor.serializers {
+              akka-containers = "{{typeof(SelectionScreen).FullName}}, Akka.Consensus"
               akka-misc = "{{typeof(MiscScreen).FullName}}, Akka.Consensus"
               akka-system-msg = "{{typeof(SystemMessageScreen).FullName}}, Akka.Consensus"
               proto = "{{typeof(ProtobufScreen).FullName}}, Akka.Consensus"
