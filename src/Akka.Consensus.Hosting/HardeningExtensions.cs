@@ -1,7 +1,10 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Consensus.Remoting;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Tls;
 using Akka.Hosting;
+using Akka.Remote.Transport.DotNetty;
 
 namespace Akka.Consensus.Hosting;
 
@@ -10,13 +13,14 @@ public static class HardeningExtensions
 {
     /// <summary>
     /// Rejects JSON messages, which let the sender make Akka create objects of any type. Also rejects a node that listens beyond its own
-    /// machine without mutual TLS by <c>akka.consensus.tls</c>, unless <c>akka.consensus.allow-plaintext</c> is on. Runs Akka.Remote in
-    /// <see cref="UntrustedMode"/>. The application's own messages need their own serializers.
+    /// machine without mutual TLS, by <c>akka.consensus.tls</c> or Akka's own, unless <c>akka.consensus.allow-plaintext</c> is on. Runs
+    /// Akka.Remote in <see cref="UntrustedMode"/>. The application's own messages need their own serializers; its journal may keep JSON.
+    /// Call it after <c>akka.consensus.tls</c> is configured, because it then selects the transport for that.
     /// </summary>
     /// <param name="builder">The ActorSystem's builder.</param>
-    /// <param name="trustedSelectionPaths">Paths that other nodes reach by <c>ActorSelection</c>, such as <c>/user/sole</c> of a cluster
-    /// singleton, or <c>/system/receptionist</c> for a ClusterClient. Untrusted mode blocks all others. It does not affect actor
-    /// references, nor paths that are resolved.</param>
+    /// <param name="trustedSelectionPaths">Paths that other nodes reach by <c>ActorSelection</c>, such as <c>/system/receptionist</c>
+    /// for a ClusterClient. Untrusted mode blocks all others, except those of Cluster Singleton and Cluster Sharding. It does not affect
+    /// actor references, nor paths that are resolved.</param>
     public static AkkaConfigurationBuilder WithHardenedSerialization(this AkkaConfigurationBuilder builder,
         params string[] trustedSelectionPaths)
     {
@@ -26,12 +30,20 @@ public static class HardeningExtensions
         var type = typeof(RefusingSerializer);
         builder.AddHocon(new Hocon("akka.actor.serializers").Add("json", $"{type.FullName}, {type.Assembly.GetName().Name}").ToConfig(),
             HoconAddMode.Prepend);
-        builder.AddHocon(new Hocon("akka.remote.dot-netty.tcp").Add("transport-class", TcpTransport.ClassName).ToConfig(),
-            HoconAddMode.Prepend);
+        builder.AddHocon($"akka.actor.serialization-settings.json.{RefusingSerializer.AllowStored} = on", HoconAddMode.Prepend);
+        if (NeedsOurTransport(builder.Configuration.GetOrElse(Config.Empty)))
+        {
+            builder.AddHocon(new Hocon(TransportCheck.Usual).Add("transport-class", TcpTransport.ClassName).ToConfig(),
+                HoconAddMode.Prepend);
+        }
+
         return builder.StartActors((system, _) =>
         {
             if (((ExtendedActorSystem)system).Provider.DefaultAddress.HasGlobalScope)
-                PlaintextListening.Refuse(system.Settings.Config);
+                PlaintextListening.Check(system.Settings.Config, system.Settings.Setup.Get<DotNettySslSetup>().GetOrElse(null!));
         });
     }
+
+    private static bool NeedsOurTransport(Config config) =>
+        config.GetString($"{TlsSettings.Section}.certificate", "").Length > 0 && !TransportCheck.HasAkkasTls(config, TransportCheck.Usual);
 }

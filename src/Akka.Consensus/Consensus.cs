@@ -22,6 +22,7 @@ public sealed class Consensus : IExtension
     {
         system.Settings.InjectTopLevelFallback(DefaultConfig());
         Settings = ConsensusSettings.Create(system.Settings.Config);
+        TransportCheck.Require(system);
         ListenerFailures.LogTo(system);
         Peers = new Peers(system, Settings);
         View = new NodeView(Settings);

@@ -1,8 +1,8 @@
 using System.Net;
 using Akka.Configuration;
-using Akka.Consensus.Remoting;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tls;
+using Akka.Remote.Transport.DotNetty;
 
 namespace Akka.Consensus;
 
@@ -12,34 +12,33 @@ namespace Akka.Consensus;
 public static class PlaintextListening
 {
     private const string AllowKey = "akka.consensus.allow-plaintext";
-    private const string UsualTransport = "akka.remote.dot-netty.tcp";
 
     /// <summary>
-    /// Rejects a configuration in which a node listens beyond its own machine without mutual TLS by <c>akka.consensus.tls</c>, unless
-    /// <c>akka.consensus.allow-plaintext</c> is on. Akka's own TLS is not enough: it accepts certificates of every authority that the
-    /// machine trusts. A voter also needs <c>akka.consensus.group-key</c>, because clients have certificates too.
+    /// Rejects a configuration in which a node listens beyond its own machine without mutual TLS, unless
+    /// <c>akka.consensus.allow-plaintext</c> is on. Both <c>akka.consensus.tls</c> and Akka's own TLS count, the latter only if it requires
+    /// and validates the peer's certificate. A voter also needs <c>akka.consensus.group-key</c>, because clients have certificates too.
     /// </summary>
     /// <param name="system">The complete configuration of an ActorSystem that uses Akka.Remote.</param>
     /// <exception cref="ConsensusConfigurationException">The configuration is rejected. The message says what to set.</exception>
-    public static void Refuse(Config system)
+    public static void Refuse(Config system) => Check(system, setup: null);
+
+    /// <summary>The same as <see cref="Refuse"/>, with Akka's TLS settings that were given in code.</summary>
+    internal static void Check(Config system, DotNettySslSetup? setup)
     {
-        var transports = system.GetStringList("akka.remote.enabled-transports", [UsualTransport]);
+        TransportCheck.Require(system);
         var hasTls = TlsSettings.Create(system) is not null;
-        if (hasTls && transports.FirstOrDefault(t => !IsTls(system, t)) is { } plain)
-            throw new ConsensusConfigurationException($"akka.consensus.tls is set, and {plain} does not use it: {plain}.transport-class "
-                + $"must be \"{TcpTransport.ClassName}\"");
         if (system.GetBoolean(AllowKey, false))
             return;
-        foreach (var transport in transports)
+        foreach (var transport in TransportCheck.Enabled(system))
         {
             var host = system.GetString($"{transport}.hostname", "");
             if (IsLoopback(host))
                 continue;
-            if (!hasTls)
+            if (!hasTls && !TransportCheck.HasAkkasMutualTls(system, transport, setup))
             {
                 throw new ConsensusConfigurationException(
                     $"{transport}.hostname is '{host}', and without mutual TLS whoever reaches that port can vote and take locks. Set "
-                        + "akka.consensus.tls, "
+                        + "akka.consensus.tls (or Akka's enable-ssl with require-mutual-authentication, and without suppress-validation), "
                     + $"with a certificate for each node, or listen on 127.0.0.1; on a network that is private, {AllowKey} = on allows it "
                         + "as it is");
             }
@@ -60,7 +59,4 @@ public static class PlaintextListening
     private static bool IsLoopback(string host) =>
         host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
             || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
-
-    private static bool IsTls(Config system, string transport) =>
-        Type.GetType(system.GetString($"{transport}.transport-class", ""), throwOnError: false) == typeof(TcpTransport);
 }

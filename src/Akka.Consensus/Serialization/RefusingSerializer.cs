@@ -1,6 +1,10 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
+using Akka.Actor.Internal;
 using Akka.Configuration;
+using Akka.Persistence.Journal;
+using Akka.Persistence.Snapshot;
+using Akka.Serialization;
 
 namespace Akka.Consensus.Serialization;
 
@@ -10,17 +14,28 @@ namespace Akka.Consensus.Serialization;
 /// </summary>
 /// <remarks>
 /// Configured as <c>akka.actor.serializers.json</c>. Akka uses JSON for every message type that is not bound to a serializer. An
-/// application that sends its own messages between nodes must therefore bind them to a serializer of its own.
+/// application that sends its own messages between nodes must therefore bind them to a serializer of its own. With
+/// <c>akka.actor.serialization-settings.json.allow-stored = on</c>, journals and snapshot stores can still use JSON.
 /// </remarks>
 [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
-public sealed class RefusingSerializer : Akka.Serialization.Serializer
+public sealed class RefusingSerializer : Serializer
 {
+    /// <summary>The key, in the settings of the JSON serializer, that allows JSON in storage.</summary>
+    internal const string AllowStored = "allow-stored";
+
+    [ThreadStatic]
+    private static bool _isForWire;
+
+    private readonly NewtonSoftJsonSerializer? _stored;
+
     /// <summary>Called by Akka.</summary>
     /// <param name="system">The ActorSystem.</param>
-    /// <param name="settings">Akka's settings for its JSON serializer; ignored.</param>
+    /// <param name="settings">Akka's settings for its JSON serializer.</param>
     public RefusingSerializer(ExtendedActorSystem system, Config settings)
         : base(system)
     {
+        if (settings?.GetBoolean(AllowStored, false) == true)
+            _stored = new NewtonSoftJsonSerializer(system, settings);
     }
 
     /// <summary>The identifier of Akka's JSON serializer, so that its messages arrive here.</summary>
@@ -29,13 +44,39 @@ public sealed class RefusingSerializer : Akka.Serialization.Serializer
     /// <inheritdoc/>
     public override bool IncludeManifest => false;
 
-    /// <summary>Always throws.</summary>
-    /// <exception cref="SerializationException">Always.</exception>
-    public override byte[] ToBinary(object obj) => throw new SerializationException(
+    /// <summary>Throws, unless JSON is allowed in storage and the caller may be a store.</summary>
+    /// <exception cref="SerializationException">JSON is refused.</exception>
+    public override byte[] ToBinary(object obj) => ForCaller()?.ToBinary(obj) ?? throw new SerializationException(
         $"{obj.GetType()} has no serializer of its own, and JSON is switched off: bind it in akka.actor.serialization-bindings");
 
-    /// <summary>Always throws.</summary>
-    /// <exception cref="SerializationException">Always. Akka drops the message.</exception>
-    public override object FromBinary(byte[] bytes, Type type) => throw new SerializationException(
-        "a message came as JSON, which could name any type, and was refused");
+    /// <summary>Throws, unless JSON is allowed in storage and the caller may be a store.</summary>
+    /// <exception cref="SerializationException">JSON is refused. Akka drops the message.</exception>
+    public override object FromBinary(byte[] bytes, Type type) => ForCaller() is { } json
+        ? json.FromBinary(bytes, type)
+        : throw new SerializationException("a message came as JSON, which could name any type, and was refused");
+
+    /// <summary>Runs code that reads or writes bytes of the wire. JSON is refused there, even outside an actor.</summary>
+    internal static T ForWire<T>(Func<T> work)
+    {
+        var before = _isForWire;
+        _isForWire = true;
+        try
+        {
+            return work();
+        }
+        finally
+        {
+            _isForWire = before;
+        }
+    }
+
+    // Stored events have the same serializer id as messages, so only the caller tells them apart. Akka.Remote reads and writes messages
+    // inside its actors, and Akka.Delivery joins chunks inside its own. A store works in its actor, in a stream, or in a task.
+    private NewtonSoftJsonSerializer? ForCaller() =>
+        !_isForWire && (InternalCurrentActorCellKeeper.Current is not { } actor || MayBeStore(actor.Props.Type)) ? _stored : null;
+
+    private static bool MayBeStore(Type? actor) => actor is not null
+        && (actor.IsAssignableTo(typeof(WriteJournalBase)) || actor.IsAssignableTo(typeof(SnapshotStore))
+            || actor.FullName!.StartsWith("Akka.Persistence.", StringComparison.Ordinal)
+            || actor.FullName.StartsWith("Akka.Streams.", StringComparison.Ordinal));
 }

@@ -57,8 +57,8 @@ internal sealed class ParticipantWiring
     }
 
     /// <summary>Deserializes an operation into the application's type.</summary>
-    public object Read(Operation operation) =>
-        _system.Serialization.Deserialize(operation.Content.Bytes.ToArray(), operation.Serializer, operation.Manifest);
+    public object Read(Operation operation) => RefusingSerializer.ForWire(() =>
+        _system.Serialization.Deserialize(operation.Content.Bytes.ToArray(), operation.Serializer, operation.Manifest));
 
     /// <summary>Serializes an operation for messages and the journal.</summary>
     public Operation Write(object operation) => Operations.Write(_system, operation);
@@ -72,6 +72,6 @@ internal static class Operations
     {
         var serializer = system.Serialization.FindSerializerFor(operation);
         return new Operation(serializer.Identifier, Akka.Serialization.Serialization.ManifestFor(serializer, operation),
-            new Value(serializer.ToBinary(operation)));
+            new Value(RefusingSerializer.ForWire(() => serializer.ToBinary(operation))));
     }
 }

@@ -12,12 +12,13 @@ namespace Akka.Consensus.Tests.Security;
 public sealed class HardeningSpec
 {
     [Theory(DisplayName = "A type named in a remote message should be instantiated by default, but not on a node that refuses JSON")]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_type_that_a_message_names_should_not_be_created(bool refuses)
+    [InlineData(false, "")]
+    [InlineData(true, "")]
+    [InlineData(true, "akka.actor.serialization-settings.json.allow-stored = on")]
+    public async Task A_type_that_a_message_names_should_not_be_created(bool refuses, string further)
     {
         var shipped = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "hocon", "serialization.conf"));
-        using var victim = System(refuses ? shipped : "");
+        using var victim = System(refuses ? $"{shipped}\n{further}" : "");
         using var attacker = System("");
         var arrived = new TaskCompletionSource<object>(TaskCreationOptions.RunContinuationsAsynchronously);
         var target = victim.ActorOf(Props.Create(() => new Target(arrived)));
@@ -34,7 +35,7 @@ public sealed class HardeningSpec
     }
 
     [Fact(DisplayName = "The hardened profile should refuse a type without its own serializer and explain the remedy")]
-    public void The_hardened_profile_should_refuse_what_has_no_serializer()
+    public async Task The_hardened_profile_should_refuse_what_has_no_serializer()
     {
         var config = TestHost.ConfigurationOf(akka => akka.WithHardenedSerialization());
         using var system = ActorSystem.Create("hardened", config);
@@ -42,8 +43,10 @@ public sealed class HardeningSpec
         var serializer = system.Serialization.FindSerializerForType(typeof(Trap));
 
         Assert.IsType<RefusingSerializer>(serializer);
-        Assert.Contains("serialization-bindings",
-            Assert.ThrowsAny<Exception>(() => system.Serialization.Serialize(new Trap())).Message, StringComparison.Ordinal);
+        var refusal = await system.ActorOf(Props.Create(() => new Writer())).Ask<string>(new Trap(), Patience);
+        Assert.Contains("serialization-bindings", refusal, StringComparison.Ordinal);
+        Assert.Throws<System.Runtime.Serialization.SerializationException>(
+            () => Akka.Consensus.Transactions.Operations.Write((ExtendedActorSystem)system, new Trap()));
         Assert.Equal(1, serializer.Identifier);
     }
 
@@ -65,7 +68,12 @@ public sealed class HardeningSpec
     [InlineData(true, "akka.remote.dot-netty.tcp.hostname = \"\"")]
     [InlineData(true, "akka.remote.dot-netty.tcp.hostname = 0.0.0.0")]
     [InlineData(true, "akka.remote.dot-netty.tcp.hostname = db.example")]
-    [InlineData(true, "akka.remote.dot-netty.tcp { hostname = 10.0.0.1, enable-ssl = on }")]
+    [InlineData(false, "akka.remote.dot-netty.tcp { hostname = 10.0.0.1, enable-ssl = on }")]
+    [InlineData(true, "akka.remote.dot-netty.tcp { hostname = 10.0.0.1, enable-ssl = on }\nakka.consensus.node-id = a")]
+    [InlineData(true, "akka.remote.dot-netty.tcp { hostname = 10.0.0.1, enable-ssl = on, ssl.suppress-validation = on }")]
+    [InlineData(true, "akka.remote.dot-netty.tcp { hostname = 10.0.0.1, enable-ssl = on, ssl.require-mutual-authentication = off }")]
+    [InlineData(true, "akka.remote.dot-netty.tcp { hostname = 10.0.0.1, enable-ssl = on, transport-class = \"Other, Other\" }")]
+    [InlineData(true, "akka.remote.dot-netty.tcp.hostname = 127.0.0.1, akka.remote.artery.enabled = on")]
     [InlineData(true, "akka.remote.dot-netty.tcp.hostname = 127.0.0.1, akka.consensus.tls { certificate = a.pem, authority = b.pem }")]
     [InlineData(true, "akka.remote.dot-netty.tcp { hostname = 10.0.0.1, transport-class = \"Akka.Consensus.Remoting.TcpTransport, "
         + "Akka.Consensus\" }\n"
@@ -115,6 +123,11 @@ public sealed class HardeningSpec
                     Sprung.Add(value);
             }
         }
+    }
+
+    private sealed class Writer : ReceiveActor
+    {
+        public Writer() => ReceiveAny(m => Sender.Tell(Record.Exception(() => Context.System.Serialization.Serialize(m))?.Message ?? ""));
     }
 
     private sealed class Target : ReceiveActor
