@@ -20,12 +20,19 @@ internal sealed class Partition : IAsyncDisposable
     /// <summary>Returns the HOCON that makes a process reachable at the given port only through the proxy.</summary>
     public string Before(int port)
     {
-        var own = FreePorts.Take(1);
-        _ports.Add(port);
-        _proxies.Add(new TcpProxy(own, port) { IsCut = opening => IsCut(PortIn(opening), port) });
+        var own = Behind(port);
         return string.Create(CultureInfo.InvariantCulture, $$"""
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{own}}, public-hostname = "127.0.0.1", public-port = {{port}} }
             """);
+    }
+
+    /// <summary>Returns the port on which a process listens that is reached at the given port, through the proxy.</summary>
+    public int Behind(int port)
+    {
+        var own = FreePorts.Take(1);
+        _ports.Add(port);
+        _proxies.Add(new TcpProxy(own, port) { IsCut = opening => IsCut(PortIn(opening), port) });
+        return own;
     }
 
     /// <summary>Partitions the processes at these ports from all others.</summary>

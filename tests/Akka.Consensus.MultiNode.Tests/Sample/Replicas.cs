@@ -1,0 +1,96 @@
+using System.Net;
+using Akka.Actor;
+
+namespace Akka.Consensus.MultiNode.Tests.Sample;
+
+/// <summary>Three processes of the sample shop, with Akka's defaults and downing on. They differ only in their arguments.</summary>
+internal sealed class Replicas : IAsyncDisposable
+{
+    public const int Count = 3;
+
+    private static readonly string Executable = Path.Combine(
+        Path.GetDirectoryName(Tool.Executable)!.Replace("Akka.Consensus.Cli", "Akka.Consensus.Sample", StringComparison.Ordinal),
+        "Akka.Consensus.Sample");
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
+    private readonly Partition _network = new() { SparesClients = true };
+    private readonly List<LoggedProcess> _started = [];
+    private readonly LoggedProcess[] _processes = new LoggedProcess[Count];
+    private readonly (int Http, int Public, int Own)[] _ports;
+
+    public Replicas() => _ports =
+        [.. Enumerable.Range(0, Count).Select(_ => FreePorts.Take(1)).Select(port => (FreePorts.Take(1), port, _network.Behind(port)))];
+
+    public HttpClient Http { get; } = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Patience };
+
+    /// <summary>The present process of a replica.</summary>
+    public LoggedProcess this[int replica] => _processes[replica];
+
+    /// <summary>The lines that all processes, present and former, have logged above the level Information.</summary>
+    public IEnumerable<string> Warnings =>
+        _started.SelectMany(process => process.Lines).Where(line => line.Split(':')[0] is "warn" or "fail" or "crit");
+
+    public Uri UriOf(int replica, string path) => new($"http://127.0.0.1:{_ports[replica].Http}/{path}");
+
+    public async Task StartAllAsync()
+    {
+        // Alone, the first seed node forms the cluster at once.
+        Start(0, seeds: [0]);
+        await this[0].SaidAsync("Application started");
+        await Task.WhenAll(StartAsync(1), StartAsync(2), UntilReadyAsync(0));
+    }
+
+    /// <summary>Starts a replica, and waits until its readiness probe passes.</summary>
+    public Task StartAsync(int replica)
+    {
+        Start(replica, seeds: Enumerable.Range(0, Count).Where(other => other != replica));
+        return UntilReadyAsync(replica);
+    }
+
+    public void Cut(int replica) => _network.Cut(_ports[replica].Public);
+
+    public void Heal() => _network.Heal();
+
+    public async Task EachVoterVotesAsync()
+    {
+        using var client = ActorSystem.Create("client", $$"""
+            akka {
+              loglevel = OFF
+              stdout-loglevel = OFF
+              actor.provider = remote
+              remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
+              consensus.client.contact-points = [{{string.Join(", ", Enumerable.Range(0, Count).Select(r => $"\"{AddressOf(r)}\""))}}]
+            }
+            """);
+        await Voting.EachVoterVotesAsync(client);
+        await CoordinatedShutdown.Get(client).Run(CoordinatedShutdown.ClrExitReason.Instance);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var process in _started)
+            await process.DisposeAsync();
+        await _network.DisposeAsync();
+        Http.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private string AddressOf(int replica) => $"akka.tcp://shop@127.0.0.1:{_ports[replica].Public}";
+
+    private void Start(int replica, IEnumerable<int> seeds) => _started.Add(_processes[replica] = LoggedProcess.Start(Executable,
+    [
+        $"--Urls={UriOf(replica, "")}", $"--ConnectionStrings:Shop=Data Source={Path.Combine(_folder, "shop.db")}",
+        "--Logging:Console:FormatterName=simple", "--Logging:Console:FormatterOptions:SingleLine=true",
+        $"--Remote:Port={_ports[replica].Own}", "--Remote:PublicHostName=127.0.0.1", $"--Remote:PublicPort={_ports[replica].Public}",
+        .. seeds.Select((seed, i) => $"--Cluster:SeedNodes:{i}={AddressOf(seed)}"),
+        .. Enumerable.Range(0, Count).Select(i => $"--Consensus:Members:{i}=node-{i + 1}"),
+        $"--Consensus:NodeId=node-{replica + 1}", $"--Consensus:DataDirectory={Path.Combine(_folder, $"node-{replica + 1}")}",
+    ]));
+
+    private async Task UntilReadyAsync(int replica)
+    {
+        await this[replica].SaidAsync("Application started");
+        await UntilAsync(async () => (await Http.GetAsync(UriOf(replica, "ready"))).StatusCode == HttpStatusCode.OK,
+            () => $"{this[replica]}");
+    }
+}

@@ -1,0 +1,110 @@
+using System.Diagnostics;
+using System.Globalization;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Akka.Consensus.MultiNode.Tests.Sample;
+
+/// <summary>The sample shop under load, while its replicas are stopped, killed, paused and cut off.</summary>
+[Collection(Alone.Name)]
+public sealed class ShopSpec(ITestOutputHelper output)
+{
+    private static readonly int[] All = [.. Enumerable.Range(0, Replicas.Count)];
+
+    private enum Fault
+    {
+        Stop,
+        Kill,
+        Pause,
+        Partition,
+    }
+
+    [Fact(DisplayName = "A roll of the replicas under load should fail no request, lose no lock, and log no warning of ours")]
+    [Trait("Tier", "gate")]
+    public async Task A_roll_should_go_unnoticed()
+    {
+        await using var replicas = new Replicas();
+        var customers = await OpenAsync(replicas);
+
+        foreach (var replica in All)
+            await InjectAsync(Fault.Stop, replica, replicas, customers);
+
+        await customers.StopAndJudgeAsync();
+        output.WriteLine($"{customers.Sales} sales; longest stall {customers.LongestStall.TotalSeconds:0.00} s");
+        output.WriteLine(string.Join('\n', replicas.Warnings));
+        Assert.Empty(customers.Failures);
+
+        // Akka.Remote logs a warning and an error when a peer ends, also in an application without this library.
+        Assert.DoesNotContain(replicas.Warnings, line => line.Contains("consensus", StringComparison.OrdinalIgnoreCase));
+        await replicas.EachVoterVotesAsync();
+    }
+
+    [Fact(DisplayName = "Under faults drawn from a seed, no sale should be overwritten, and each voter should vote after each fault")]
+    [Trait("Tier", "long")]
+    public async Task Faults_should_violate_nothing()
+    {
+        var seed = Setting("SHOP_SEED") ?? Random.Shared.Next();
+        var (random, duration) = (new Random(seed), TimeSpan.FromMinutes(Setting("SHOP_MINUTES") ?? 2));
+        output.WriteLine($"SHOP_SEED={seed}");
+        await using var replicas = new Replicas();
+        var customers = await OpenAsync(replicas);
+
+        var (clock, faults) = (Stopwatch.StartNew(), Enum.GetValues<Fault>());
+        do
+        {
+            random.Shuffle(faults);
+            foreach (var fault in faults)
+            {
+                var replica = random.Next(Replicas.Count);
+                await InjectAsync(fault, replica, replicas, customers);
+                await replicas.EachVoterVotesAsync();
+                output.WriteLine($"{clock.Elapsed:mm\\:ss} {fault} {replica}: longest stall {customers.LongestStall.TotalSeconds:0.00} s");
+            }
+        }
+        while (clock.Elapsed < duration);
+
+        await customers.StopAndJudgeAsync();
+        output.WriteLine($"{customers.Sales} sales, {customers.Failures.Count} refused");
+    }
+
+    private static int? Setting(string variable) =>
+        Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text ? int.Parse(text, CultureInfo.InvariantCulture) : null;
+
+    private static async Task<Customers> OpenAsync(Replicas replicas)
+    {
+        await replicas.StartAllAsync();
+        await ActorsAnswerAsync(replicas);
+        var customers = new Customers(replicas);
+        await customers.UntilServedAsync(All);
+        return customers;
+    }
+
+    /// <summary>Injects a fault, waits until the others serve without the replica, and brings it back.</summary>
+    private static async Task InjectAsync(Fault fault, int replica, Replicas replicas, Customers customers)
+    {
+        if (fault == Fault.Partition)
+            replicas.Cut(replica);
+        else
+            replicas[replica].Signal(fault switch { Fault.Stop => "TERM", Fault.Kill => "KILL", _ => "STOP" });
+
+        // A replica that is cut off downs itself, which ends its host.
+        if (fault != Fault.Pause && await replicas[replica].EndAsync() is var exitCode && fault == Fault.Stop)
+            Assert.Equal(0, exitCode);
+        await customers.UntilServedAsync(All.Except([replica]));
+
+        replicas.Heal();
+        if (fault == Fault.Pause)
+            replicas[replica].Signal("CONT");
+        else
+            await replicas.StartAsync(replica);
+        await customers.UntilServedAsync(All);
+        await ActorsAnswerAsync(replicas);
+    }
+
+    /// <summary>Waits until the singleton and a shard answer through each replica. Akka drops messages while they move.</summary>
+    private static Task ActorsAnswerAsync(Replicas replicas) => Task.WhenAll(
+        from replica in All
+        from path in (string[])["tickets", "carts/ada"]
+        select UntilAsync(async () => (await replicas.Http.PostAsync(replicas.UriOf(replica, path), content: null)).IsSuccessStatusCode,
+            () => $"{path}: {replicas[replica]}"));
+}
