@@ -39,10 +39,10 @@ public sealed class ConsensusSettings
         Join = Read("join", () => config.GetBoolean("join"));
         Role = Required(config, "role");
         DataDirectory = config.GetString("data-dir", "") is { Length: > 0 } folder
-            ? folder
+            ? DataDirectoryPath.Expand(folder)
             : throw new ConsensusConfigurationException("akka.consensus.data-dir must not be empty");
         HasGroupKey = hasGroupKey;
-        Journal = JournalSettings.Create(config);
+        Journal = JournalSettings.Create(config) with { DataDirectory = DataDirectory };
         HeartbeatInterval = Positive(config, "heartbeat-interval");
         HandOverTimeout = Positive(config, "hand-over-timeout");
         SkippedCommands = Read("skip-commands", () => config.GetLongList("skip-commands").Select(i => new LogIndex(i)).ToFrozenSet());

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Consensus.Journal;
 using Akka.Consensus.Remoting;
 using Akka.Consensus.Tls;
 
@@ -25,7 +26,8 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
     {
         var join = start != NodeStart.AsConfigured;
         var given = HoconFiles.Stack(files.Reverse().Select(HoconFiles.Read));
-        var folder = Path.GetFullPath(data ?? given.GetString(DataKey) ?? Path.Combine(LocalCluster.UsualFolder, id));
+        var folder = Path.GetFullPath(
+            DataDirectoryPath.Expand(data ?? given.GetString(DataKey) ?? Path.Combine(LocalCluster.UsualFolder, id)));
         var own = Path.Combine(folder, ConfigFileName);
         if (files.Count == 0 && join)
             LocalCluster.WriteJoining(id, folder, isFirst: start == NodeStart.Restore);
