@@ -45,6 +45,8 @@ public sealed class Leadership : IAsyncDisposable
     /// <summary>The present state of the leadership.</summary>
     public LockState State => _handle.State;
 
+    internal LockHandle Handle => _handle;
+
     /// <inheritdoc cref="LockHandle.StatesAsync"/>
     public IAsyncEnumerable<LockState> StatesAsync(CancellationToken cancellationToken = default) => _handle.StatesAsync(cancellationToken);
 

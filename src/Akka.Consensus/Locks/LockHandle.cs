@@ -105,6 +105,8 @@ public sealed class LockHandle : IAsyncDisposable
 
     internal long Operation { get; }
 
+    internal Akka.Event.ILoggingAdapter Log => _actions.Log;
+
     internal SessionId Session => _lease.Session;
 
     /// <summary>When the hold ends at the latest, by the client's clock; null for no limit.</summary>
