@@ -27,6 +27,10 @@ public static class ConsensusHostingExtensions
     {
         services.AddHostedService<TlsTransport>();
         services.TryAddSingleton(provider => ReplicatedLocks.Get(provider.GetRequiredService<ActorSystem>()));
+        services.TryAddSingleton(provider => ConsensusRegister.Get(provider.GetRequiredService<ActorSystem>()));
+        services.TryAddSingleton(provider => ReplicatedStateMachines.Get(provider.GetRequiredService<ActorSystem>()));
+        services.TryAddSingleton(provider => Transactions.AtomicCommit.Get(provider.GetRequiredService<ActorSystem>()));
+        services.TryAddSingleton(provider => ConsensusMembers.Get(provider.GetRequiredService<ActorSystem>()));
         return services;
     }
 

@@ -12,14 +12,40 @@ public sealed class ConsensusOptions
     /// <summary>The ids of the first voters: an odd number, the same on each of them.</summary>
     public IReadOnlyList<string>? Members { get; set; }
 
-    /// <summary>Whether this node is to be added to a running group, by <see cref="IConsensusMembers"/>, instead of founding one.</summary>
+    /// <summary>
+    /// Whether this node is to be added to a running group, by <see cref="IConsensusMembers"/>, instead of founding one. A learner needs
+    /// it too: the change that adds the node says whether it votes.
+    /// </summary>
     public bool? Join { get; set; }
 
-    /// <summary>The folder of this voter's journal, on a local disk. Voters must not share it.</summary>
+    /// <summary>The folder of this voter's journal, on a local disk. Voters must not share it. <c>~</c> is the home folder.</summary>
     public string? DataDirectory { get; set; }
 
     /// <summary>A secret text that only the cluster members know, the same on all of them. It distinguishes them from clients.</summary>
     public string? GroupKey { get; set; }
+
+    /// <summary>The secret that operators need to revoke locks, change the members and take backups. The same on all voters.</summary>
+    public string? OperatorSecret { get; set; }
+
+    /// <summary>Mutual TLS between nodes, and between clients and nodes. Enable it on all of them or on none.</summary>
+    public ConsensusTlsOptions? Tls { get; set; }
+
+    /// <summary>Whether a hardened node may accept connections from other machines without TLS and a <see cref="GroupKey"/>.</summary>
+    public bool? AllowPlaintext { get; set; }
+
+    /// <summary>
+    /// How long a voter may be silent before a learner replaces it. <see cref="Timeout.InfiniteTimeSpan"/> turns the replacement off.
+    /// </summary>
+    public TimeSpan? AutoReplaceAfter { get; set; }
+
+    /// <summary>How often the voters exchange heartbeats.</summary>
+    public TimeSpan? HeartbeatInterval { get; set; }
+
+    /// <summary>The default timeout of a request.</summary>
+    public TimeSpan? RequestTimeout { get; set; }
+
+    /// <summary>Whether the leader publishes lock and session events to Distributed PubSub.</summary>
+    public bool? PublishEvents { get; set; }
 
     /// <summary>How long the cluster keeps this process's locks after its last keep-alive: 500 ms to one day.</summary>
     public TimeSpan? SessionTimeToLive { get; set; }
@@ -43,9 +69,21 @@ public sealed class ConsensusOptions
         .Add("group", Group)
         .Add("node-id", NodeId)
         .Add("members", Members)
-        .Add("join", Join is { } joins ? (joins ? "on" : "off") : null)
+        .Add("join", Join)
         .Add("data-dir", DataDirectory)
         .Add("group-key", GroupKey)
+        .Add("operator-secret", OperatorSecret)
+        .Add("tls.certificate", Tls?.Certificate)
+        .Add("tls.key", Tls?.Key)
+        .Add("tls.password", Tls?.Password)
+        .Add("tls.authority", Tls?.Authority)
+        .Add("tls.check-name", Tls?.CheckName)
+        .Add("tls.allowed-names", Tls?.AllowedNames)
+        .Add("allow-plaintext", AllowPlaintext)
+        .AddOrOff("auto-replace-after", AutoReplaceAfter)
+        .Add("heartbeat-interval", HeartbeatInterval)
+        .Add("client.request-timeout", RequestTimeout)
+        .Add("publish-events", PublishEvents)
         .Add("client.session-ttl", SessionTimeToLive)
         .Add("election-timeout", ElectionTimeout)
         .Add("client.contact-points", ContactPoints);

@@ -12,8 +12,12 @@ internal sealed class Hocon(string section)
 
     public Hocon Add(string key, string? value) => value is null ? this : AddText(key, Quoted(value));
 
+    public Hocon Add(string key, bool? value) => value is { } given ? AddText(key, given ? "on" : "off") : this;
+
     public Hocon Add(string key, TimeSpan? value) =>
         value is { } given ? AddText(key, string.Create(CultureInfo.InvariantCulture, $"{given.TotalMilliseconds}ms")) : this;
+
+    public Hocon AddOrOff(string key, TimeSpan? value) => value == Timeout.InfiniteTimeSpan ? Add(key, "off") : Add(key, value);
 
     public Hocon Add(string key, IReadOnlyList<string>? values) =>
         values is null ? this : AddText(key, $"[{string.Join(", ", values.Select(Quoted))}]");

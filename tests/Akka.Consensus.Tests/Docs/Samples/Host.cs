@@ -3,7 +3,6 @@ using Akka.Cluster.Hosting;
 using Akka.Consensus.Hosting;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace Manual;
@@ -19,7 +18,7 @@ internal static partial class Samples
             .WithRemoting(address, port)
             .WithClustering(new ClusterOptions { SeedNodes = seeds })
             .WithConsensus(new ConsensusOptions { NodeId = nodeId, Members = voters, DataDirectory = folder }));
-        builder.Services.AddHostedService<NightlyReport>();
+        builder.Services.AddLockedWorker<NightlyReport>("nightly-report");
         // sample end
         return builder;
     }

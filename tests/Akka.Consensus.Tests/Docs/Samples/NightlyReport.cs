@@ -1,19 +1,21 @@
-// Packages: Akka.Consensus, Microsoft.Extensions.Hosting
+// Packages: Akka.Consensus.Hosting
 using Akka.Consensus;
-using Microsoft.Extensions.Hosting;
+using Akka.Consensus.Hosting;
 
 namespace Manual;
 
 internal static partial class Samples
 {
     // sample begin
-    internal sealed class NightlyReport(IReplicatedLocks locks, IReports reports) : BackgroundService
+    internal sealed class NightlyReport(IReports reports) : ILockedWorker
     {
-        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+        public async Task RunAsync(LockHandle held, CancellationToken cancellationToken)
         {
-            await using LockHandle held = await locks.Get("nightly-report").AcquireAsync(cancellationToken: stoppingToken);
-
-            await reports.WriteAsync(held.Token, held.Lost);
+            while (true)                                      // until the lock is lost or the host stops
+            {
+                await reports.WriteAsync(held.Token, cancellationToken);
+                await Task.Delay(TimeSpan.FromDays(1), cancellationToken);
+            }
         }
     }
     // sample end

@@ -1,0 +1,73 @@
+using Akka.Actor;
+using Akka.Hosting;
+
+namespace Akka.Consensus.Hosting;
+
+/// <summary>Starts a group of one voter, for development and tests.</summary>
+public static class DevelopmentExtensions
+{
+    private const string Loopback = "127.0.0.1";
+    private const string Tcp = "akka.remote.dot-netty.tcp";
+
+    /// <summary>
+    /// Makes this ActorSystem a cluster of one voter, on a free port of 127.0.0.1. Call it instead of <c>WithRemoting</c>,
+    /// <c>WithClustering</c> and <c>WithConsensus</c>. The journal is in a temporary folder that is deleted when the ActorSystem ends, so
+    /// each run starts empty, and its fencing tokens start again.
+    /// </summary>
+    public static AkkaConfigurationBuilder WithConsensusForDevelopment(this AkkaConfigurationBuilder builder) =>
+        builder.WithConsensusForDevelopment(_ => { });
+
+    /// <inheritdoc cref="WithConsensusForDevelopment(AkkaConfigurationBuilder)"/>
+    /// <param name="builder">The ActorSystem's builder.</param>
+    /// <param name="configure">Changes the options. A <see cref="ConsensusOptions.DataDirectory"/> that it sets is never deleted.</param>
+    public static AkkaConfigurationBuilder WithConsensusForDevelopment(this AkkaConfigurationBuilder builder,
+        Action<ConsensusOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(configure);
+        var temporary = Path.Combine(Path.GetTempPath(), $"akka-consensus-{Guid.NewGuid():N}");
+        var options = new ConsensusOptions { NodeId = "development", Join = false, ContactPoints = [], DataDirectory = temporary };
+        configure(options);
+        options.Members ??= [options.NodeId ?? ""];
+        return builder
+            .WithActorRefProvider(ProviderSelection.Cluster.Instance)
+            .AddHocon($$"""
+                {{Tcp}} { hostname = "{{Loopback}}", public-hostname = "{{Loopback}}", port = 0, public-port = 0 }
+                akka.cluster { seed-nodes = [], min-nr-of-members = 1 }
+                """, HoconAddMode.Prepend)
+            .StartActors((system, _) =>
+            {
+                RequireLoopback(system);
+
+                // These callbacks run in reverse order, so this one runs after the journal's.
+                system.RegisterOnTermination(() => Delete(temporary));
+            })
+            .WithConsensus(options)
+            .StartActors((system, _) =>
+            {
+                var cluster = Cluster.Cluster.Get(system);
+                cluster.Join(cluster.SelfAddress);
+            });
+    }
+
+    private static void RequireLoopback(ActorSystem system)
+    {
+        if (system.Settings.Config.GetString($"{Tcp}.hostname") is var host && host != Loopback)
+        {
+            throw new ConsensusConfigurationException($"{Tcp}.hostname is '{host}', but WithConsensusForDevelopment listens only on "
+                + $"{Loopback}: remove the later WithRemoting, or call WithConsensus instead");
+        }
+    }
+
+    private static void Delete(string folder)
+    {
+        try
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The folder was never made, or a file is still open. Neither should fail the shutdown.
+        }
+    }
+}

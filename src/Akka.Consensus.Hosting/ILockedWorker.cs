@@ -1,0 +1,19 @@
+namespace Akka.Consensus.Hosting;
+
+/// <summary>Work that runs only while its process holds a lock. See <see cref="WorkerExtensions.AddLockedWorker"/>.</summary>
+public interface ILockedWorker
+{
+    /// <summary>Does the work. Called once for each grant. If it returns without a loss, this process does not queue again.</summary>
+    /// <param name="held">The lock. It is released when the work has ended.</param>
+    /// <param name="cancellationToken">Cancelled when the lock is lost or the host stops.</param>
+    Task RunAsync(LockHandle held, CancellationToken cancellationToken);
+}
+
+/// <summary>Work that runs only while its process leads an election. See <see cref="WorkerExtensions.AddLeaderWorker"/>.</summary>
+public interface ILeaderWorker
+{
+    /// <summary>Does the work. Called once for each term. If it returns without a loss, this process does not campaign again.</summary>
+    /// <param name="leadership">The term. The leader resigns when the work has ended.</param>
+    /// <param name="cancellationToken">Cancelled when the leadership is lost or the host stops.</param>
+    Task RunAsync(Leadership leadership, CancellationToken cancellationToken);
+}

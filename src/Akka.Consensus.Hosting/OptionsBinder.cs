@@ -1,0 +1,106 @@
+using System.Globalization;
+using System.Reflection;
+using System.Text.RegularExpressions;
+using Microsoft.Extensions.Configuration;
+
+namespace Akka.Consensus.Hosting;
+
+/// <summary>
+/// Binds options strictly. The standard binder ignores unknown keys, reads "a,b,c" as an empty list, and reads the duration "1" as a day.
+/// </summary>
+internal static partial class OptionsBinder
+{
+    // TimeSpan.Parse would read "24:00:00" as 24 days.
+    private static readonly string[] ClockFormats =
+        [@"h\:mm\:ss", @"h\:mm\:ss\.FFFFFFF", @"d\.hh\:mm\:ss", @"d\.hh\:mm\:ss\.FFFFFFF"];
+
+    public static ConsensusOptions Read(IConfiguration section)
+    {
+        if (!section.GetChildren().Any())
+        {
+            throw new ConsensusConfigurationException(
+                $"the configuration section '{(section as IConfigurationSection)?.Path}' is missing or empty: check its name");
+        }
+
+        return Fill(new ConsensusOptions(), section);
+    }
+
+    private static T Fill<T>(T options, IConfiguration section)
+    {
+        var known = typeof(T).GetProperties().Where(p => p.CanWrite).ToList();
+        foreach (var entry in section.GetChildren())
+        {
+            var property = known.Find(p => p.Name.Equals(entry.Key, StringComparison.OrdinalIgnoreCase))
+                ?? throw Refuse(entry, $"is not an option; the options are {string.Join(", ", known.Select(p => p.Name))}");
+            property.SetValue(options, ValueOf(entry, property));
+        }
+
+        return options;
+    }
+
+    private static object? ValueOf(IConfigurationSection entry, PropertyInfo property)
+    {
+        var type = property.PropertyType;
+        if (type == typeof(IReadOnlyList<string>))
+            return ListOf(entry);
+        if (type == typeof(ConsensusTlsOptions))
+        {
+            return string.IsNullOrEmpty(entry.Value)
+                ? Fill(new ConsensusTlsOptions(), entry)
+                : throw Refuse(entry, $"must be a section, with keys such as {entry.Path}:Certificate");
+        }
+
+        var text = TextOf(entry);
+        if (type == typeof(string))
+            return text;
+        if (string.IsNullOrWhiteSpace(text))
+            return null;
+        if (type == typeof(bool?))
+            return SwitchOf(entry, text.Trim());
+        var isOff = property.Name == nameof(ConsensusOptions.AutoReplaceAfter) && text.Equals("off", StringComparison.OrdinalIgnoreCase);
+        return isOff ? Timeout.InfiniteTimeSpan : DurationOf(entry, text.Trim());
+    }
+
+    private static string? TextOf(IConfigurationSection entry) =>
+        entry.GetChildren().Any() ? throw Refuse(entry, "must be a single value") : entry.Value;
+
+    private static string[]? ListOf(IConfigurationSection entry)
+    {
+        var items = entry.GetChildren().ToList();
+        if (items.Count == 0)
+            return entry.Value?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+        // The two forms come from different sources, and a section does not say which source takes precedence.
+        if (!string.IsNullOrEmpty(entry.Value))
+            throw Refuse(entry, "is set both as a text and as an array: use one form in all sources");
+        return [.. items.Select(item => TextOf(item) is { Length: > 0 } text ? text : throw Refuse(item, "must not be empty"))];
+    }
+
+    private static bool SwitchOf(IConfigurationSection entry, string text) => text.ToUpperInvariant() switch
+    {
+        "TRUE" or "ON" => true,
+        "FALSE" or "OFF" => false,
+        _ => throw Refuse(entry, $"is '{text}': write true or false"),
+    };
+
+    private static TimeSpan DurationOf(IConfigurationSection entry, string text)
+    {
+        if (TimeSpan.TryParseExact(text, ClockFormats, CultureInfo.InvariantCulture, out var duration))
+            return duration;
+        if (NumberWithUnit().Match(text) is not { Success: true } match)
+            throw Refuse(entry, $"is '{text}': write a duration with a unit (ms, s, m, h), such as 1s, or as hh:mm:ss");
+        var number = double.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture);
+        return match.Groups[2].Value switch
+        {
+            "ms" => TimeSpan.FromMilliseconds(number),
+            "s" => TimeSpan.FromSeconds(number),
+            "m" => TimeSpan.FromMinutes(number),
+            _ => TimeSpan.FromHours(number),
+        };
+    }
+
+    private static ConsensusConfigurationException Refuse(IConfigurationSection entry, string problem) => new($"{entry.Path} {problem}");
+
+    [GeneratedRegex(@"^([0-9]{1,8}(?:\.[0-9]+)?) ?(ms|s|m|h)$")]
+    private static partial Regex NumberWithUnit();
+}

@@ -1,0 +1,64 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Akka.Consensus.Hosting;
+
+/// <summary>Adds hosted services that run in one process at a time.</summary>
+public static class WorkerExtensions
+{
+    /// <summary>
+    /// Runs a worker while this process holds a lock, and queues again after a loss. A worker that throws is logged, releases the lock,
+    /// and queues again after a back-off. Neither stops the host. When the host stops, the work ends and the lock is released before the
+    /// ActorSystem stops, whatever the order of registration.
+    /// </summary>
+    /// <typeparam name="TWorker">The worker. Each grant resolves it in a new scope.</typeparam>
+    /// <param name="services">The application's services.</param>
+    /// <param name="name">The lock's name. The host fails to start if it is invalid.</param>
+    public static IServiceCollection AddLockedWorker<TWorker>(this IServiceCollection services, string name)
+        where TWorker : class, ILockedWorker => services.AddWorker<TWorker>(name, (provider, locks) =>
+        {
+            var guard = locks.Get(name);
+            return stop => guard.RunWhileHeldAsync((held, ended) => InScopeAsync<TWorker>(provider, w => w.RunAsync(held, ended)), stop);
+        });
+
+    /// <summary>Runs a worker while this process leads an election. The rules of <see cref="AddLockedWorker"/> apply.</summary>
+    /// <typeparam name="TWorker">The worker. Each term resolves it in a new scope.</typeparam>
+    /// <param name="services">The application's services.</param>
+    /// <param name="name">The election's name. The host fails to start if it is invalid.</param>
+    /// <param name="value">Data for those who follow this leader, such as its address: at most 1024 characters.</param>
+    public static IServiceCollection AddLeaderWorker<TWorker>(this IServiceCollection services, string name, string value = "")
+        where TWorker : class, ILeaderWorker
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        LockOptions.CheckText(value, nameof(value));
+        return services.AddWorker<TWorker>(name, (provider, locks) =>
+        {
+            var election = locks.GetElection(name);
+            return stop => election.RunWhileLeaderAsync(value,
+                (term, ended) => InScopeAsync<TWorker>(provider, w => w.RunAsync(term, ended)), stop);
+        });
+    }
+
+    private static IServiceCollection AddWorker<TWorker>(this IServiceCollection services, string name,
+        Func<IServiceProvider, IReplicatedLocks, Func<CancellationToken, Task>> prepare)
+        where TWorker : class
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        services.AddReplicatedLocks().TryAddScoped<TWorker>();
+
+        // AddHostedService would keep only the first service of this type.
+        return services.AddSingleton<IHostedService>(provider => new WorkerService(name,
+            () => prepare(provider, provider.GetRequiredService<IReplicatedLocks>()), provider.GetRequiredService<ILogger<TWorker>>()));
+    }
+
+    private static async Task InScopeAsync<TWorker>(IServiceProvider provider, Func<TWorker, Task> run)
+        where TWorker : class
+    {
+        var scope = provider.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+            await run(scope.ServiceProvider.GetRequiredService<TWorker>()).ConfigureAwait(false);
+    }
+}

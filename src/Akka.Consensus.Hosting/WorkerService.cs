@@ -1,0 +1,85 @@
+using Akka.Consensus.Locks;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Akka.Consensus.Hosting;
+
+/// <summary>
+/// Runs a worker's loop from <see cref="StartedAsync"/> to <see cref="StoppingAsync"/>. The ActorSystem starts and stops with the ordinary
+/// hosted services, so it runs for all of that time.
+/// </summary>
+/// <param name="name">The name of the lock or election.</param>
+/// <param name="prepare">Returns the loop. Throws if it can never run.</param>
+/// <param name="log">The worker's log.</param>
+internal sealed class WorkerService(string name, Func<Func<CancellationToken, Task>> prepare, ILogger log)
+    : IHostedLifecycleService, IDisposable
+{
+    private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(30);
+
+    private static readonly Action<ILogger, string, Exception?> Failed =
+        LoggerMessage.Define<string>(LogLevel.Error, new EventId(1, "WorkerFailed"), "The worker of '{Name}' failed, and will queue again");
+
+    private static readonly Action<ILogger, string, Exception?> Late = LoggerMessage.Define<string>(LogLevel.Warning,
+        new EventId(2, "WorkerLate"), "The worker of '{Name}' did not end within the host's shutdown timeout");
+
+    private readonly CancellationTokenSource _stop = new();
+    private Task _running = Task.CompletedTask;
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        var loop = prepare();
+        _running = Task.Run(() => RunAsync(loop, _stop.Token), CancellationToken.None);
+        return Task.CompletedTask;
+    }
+
+    public async Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(_stop.CancelAsync(), _running).WaitAsync(cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!_running.IsCompleted)
+            Late(log, name, null);
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    // A host can be disposed of without a stop. The source stays usable, because the loop may still be running.
+    public void Dispose() => _ = _stop.CancelAsync();
+
+    private async Task RunAsync(Func<CancellationToken, Task> loop, CancellationToken stop)
+    {
+        var delay = new RetryDelay(FirstDelay, LongestDelay);
+        while (!stop.IsCancellationRequested)
+        {
+            var begun = TimeProvider.System.GetTimestamp();
+            try
+            {
+                await loop(stop).ConfigureAwait(false);
+                return;
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (ObjectDisposedException closed) when (closed.ObjectName == nameof(IReplicatedLocks))
+            {
+                // No lock will be granted to this ActorSystem again.
+                return;
+            }
+            catch (Exception failure)
+            {
+                Failed(log, name, failure);
+            }
+
+            if (TimeProvider.System.GetElapsedTime(begun) > LongestDelay)
+                delay.Reset();
+            await Task.Delay(delay.Next(), stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}
