@@ -16,7 +16,7 @@ public static class ConsensusHostingExtensions
     private const string HostStopsAkka = "akka.coordinated-shutdown.run-by-clr-shutdown-hook = off";
 
     /// <summary>
-    /// Registers <see cref="IReplicatedLocks"/> as a singleton, so that it can be injected.
+    /// Registers <see cref="IReplicatedLocks"/>, the registers, the state machines, transactions and the members for injection.
     /// <see cref="WithConsensus(AkkaConfigurationBuilder)"/> configures the ActorSystem.
     /// </summary>
     /// <remarks>
@@ -26,11 +26,11 @@ public static class ConsensusHostingExtensions
     public static IServiceCollection AddReplicatedLocks(this IServiceCollection services)
     {
         services.AddHostedService<TlsTransport>();
-        services.TryAddSingleton(provider => ReplicatedLocks.Get(provider.GetRequiredService<ActorSystem>()));
-        services.TryAddSingleton(provider => ConsensusRegister.Get(provider.GetRequiredService<ActorSystem>()));
-        services.TryAddSingleton(provider => ReplicatedStateMachines.Get(provider.GetRequiredService<ActorSystem>()));
-        services.TryAddSingleton(provider => Transactions.AtomicCommit.Get(provider.GetRequiredService<ActorSystem>()));
-        services.TryAddSingleton(provider => ConsensusMembers.Get(provider.GetRequiredService<ActorSystem>()));
+        services.TryAddSingleton(provider => ReplicatedLocks.Get(SystemOf(provider)));
+        services.TryAddSingleton(provider => ConsensusRegister.Get(SystemOf(provider)));
+        services.TryAddSingleton(provider => ReplicatedStateMachines.Get(SystemOf(provider)));
+        services.TryAddSingleton(provider => Transactions.AtomicCommit.Get(SystemOf(provider)));
+        services.TryAddSingleton(provider => ConsensusMembers.Get(SystemOf(provider)));
         return services;
     }
 
@@ -81,6 +81,13 @@ public static class ConsensusHostingExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         return builder.AddHocon(Consensus.ThreadsConfig(), HoconAddMode.Append).AddHocon(SilentConnections.Config, HoconAddMode.Append);
+    }
+
+    /// <summary>A constructor that takes the locks creates the ActorSystem, possibly before <see cref="TlsTransport"/> is made.</summary>
+    private static ActorSystem SystemOf(IServiceProvider provider)
+    {
+        TlsTransport.SelectIfNeeded(provider.GetService<AkkaConfigurationBuilder>());
+        return provider.GetRequiredService<ActorSystem>();
     }
 
     private static void AddRoles(AkkaConfigurationBuilder builder)

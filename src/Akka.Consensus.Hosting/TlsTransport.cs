@@ -11,15 +11,11 @@ namespace Akka.Consensus.Hosting;
 /// </remarks>
 internal sealed class TlsTransport : IHostedService
 {
-    public TlsTransport(AkkaConfigurationBuilder? builder = null)
-    {
-        if (builder is not null)
-            SelectIfNeeded(builder);
-    }
+    public TlsTransport(AkkaConfigurationBuilder? builder = null) => SelectIfNeeded(builder);
 
-    public static void SelectIfNeeded(AkkaConfigurationBuilder builder)
+    public static void SelectIfNeeded(AkkaConfigurationBuilder? builder)
     {
-        if (builder.Configuration.GetOrElse(Config.Empty).GetString("akka.consensus.tls.certificate", "") is { Length: > 0 })
+        if (builder?.Configuration.GetOrElse(Config.Empty).GetString("akka.consensus.tls.certificate", "") is { Length: > 0 })
             builder.WithConsensusThreads();
     }
 

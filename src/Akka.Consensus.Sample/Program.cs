@@ -25,7 +25,7 @@ builder.Services.AddAkka("shop", akka => akka
     .WithConsensusLease()
     .WithConsensusHealthChecks()
     .WithSingleton<Tickets>("tickets", Props.Create<Tickets>(),
-        new ClusterSingletonOptions { LeaseImplementation = new ConsensusLeaseOption() })
+        new ClusterSingletonOptions { LeaseImplementation = new ConsensusLeaseOption(), LogSingletonIdentificationFailure = false })
     .WithShardRegion<Cart>("carts", _ => Props.Create<Cart>(), HashCodeMessageExtractor.Create(10, customer => customer as string),
         new ShardOptions { LeaseImplementation = new ConsensusLeaseOption(), StateStoreMode = StateStoreMode.DData }));
 builder.Services.AddLockedWorker<SalesReport>("sales-report");

@@ -25,6 +25,7 @@ public sealed class ShopSpec(ITestOutputHelper output)
     {
         await using var replicas = new Replicas();
         var customers = await OpenAsync(replicas);
+        var beforeQuorum = replicas.Warnings.ToList();
 
         foreach (var replica in All)
             await InjectAsync(Fault.Stop, replica, replicas, customers);
@@ -34,8 +35,9 @@ public sealed class ShopSpec(ITestOutputHelper output)
         output.WriteLine(string.Join('\n', replicas.Warnings));
         Assert.Empty(customers.Failures);
 
-        // Akka.Remote logs a warning and an error when a peer ends, also in an application without this library.
-        Assert.DoesNotContain(replicas.Warnings, line => line.Contains("consensus", StringComparison.OrdinalIgnoreCase));
+        // Akka.Remote may log the end of a peer, also without this library. ASP.NET Core logs each probe of a replica that is not ready.
+        Assert.DoesNotContain(replicas.Warnings.Except(beforeQuorum), line => line.Contains("consensus", StringComparison.OrdinalIgnoreCase)
+            && !line.Contains("HealthCheckService", StringComparison.Ordinal));
         await replicas.EachVoterVotesAsync();
     }
 

@@ -105,7 +105,7 @@ public sealed class HardenedApplicationSpec
             base.ReplayMessagesAsync(context, persistenceId, fromSequenceNr, toSequenceNr, max, stored =>
             {
                 var serializer = context.System.Serialization.FindSerializerFor(stored.Payload);
-                recoveryCallback(stored.WithPayload(serializer.FromBinary(serializer.ToBinary(stored.Payload), typeof(Item))));
+                recoveryCallback(stored.WithPayload(serializer.FromBinary<Item>(serializer.ToBinary(stored.Payload))));
             });
     }
 

@@ -17,7 +17,8 @@ internal static partial class Samples
         builder.Services.AddAkka("shop", akka => akka
             .WithRemoting(address, port)
             .WithClustering(new ClusterOptions { SeedNodes = seeds })
-            .WithConsensus(new ConsensusOptions { NodeId = nodeId, Members = voters, DataDirectory = folder }));
+            .WithConsensus(new ConsensusOptions { NodeId = nodeId, Members = voters, DataDirectory = folder })
+            .WithConsensusDowning());
         builder.Services.AddLockedWorker<NightlyReport>("nightly-report");
         // sample end
         return builder;
