@@ -11,7 +11,7 @@ namespace Akka.Consensus.Journal;
 /// The process keeps its lock on the directory until it ends. But somebody may delete the lock file, and another process may create a new
 /// one.
 /// </remarks>
-internal sealed class EmbeddedStore : IJournalStore, IJournalRows
+internal sealed class EmbeddedStore : ISqlSnapshots, IJournalRows
 {
     // The suffixes of SQLite's files: the database itself and its auxiliary files.
     private static readonly string[] Suffixes = ["", "-wal", "-shm", "-journal"];
@@ -36,6 +36,9 @@ internal sealed class EmbeddedStore : IJournalStore, IJournalRows
 
     /// <inheritdoc />
     public bool IsDamage(Exception failure) => SqliteFailures.IsDamage(failure);
+
+    /// <inheritdoc />
+    public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) => new SqlSnapshotTable(system, this);
 
     /// <inheritdoc />
     public DbConnection OpenSnapshots() => _snapshots.Connect();

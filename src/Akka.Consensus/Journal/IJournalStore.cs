@@ -1,4 +1,3 @@
-using System.Data.Common;
 using Akka.Actor;
 
 namespace Akka.Consensus.Journal;
@@ -15,20 +14,12 @@ internal interface IJournalStore : IDisposable
     /// <summary>Gives access to the journal. Call it once, and close the table's thread before you dispose the store.</summary>
     IJournalTable OpenTable(ExtendedActorSystem system);
 
-    /// <summary>Opens a connection to the snapshots. Its commits are on disk when they return. The caller disposes it.</summary>
-    /// <exception cref="DbException">The connection cannot be opened.</exception>
-    DbConnection OpenSnapshots();
+    /// <summary>Gives access to the snapshots. Call it once, and close the table's thread before you dispose the store.</summary>
+    ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system);
 
     /// <summary>Something that happened on opening and that an operator should know; null for nothing.</summary>
     string? Notice { get; }
 
-    /// <summary>The snapshots are damaged: sets them aside and starts without any.</summary>
-    /// <returns>Where they are now; null if they stay in place until the next snapshot replaces them.</returns>
-    string? PutSnapshotsAside();
-
     /// <summary>Confirms that no other process uses the database.</summary>
     JournalHold Hold { get; }
-
-    /// <summary>Keeps this process from writing after another one has taken the database.</summary>
-    WriteFence Fence { get; }
 }

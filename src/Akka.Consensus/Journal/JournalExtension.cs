@@ -29,7 +29,7 @@ internal sealed class JournalExtension : IExtension
         _directory = directory;
         Store = store;
         Journal = store.OpenTable(system);
-        Snapshots = new DatabaseThread("akka.consensus.snapshots", store.OpenSnapshots);
+        Snapshots = store.OpenSnapshotTable(system);
         Holders[directory] = this;
         system.RegisterOnTermination(Close);
         if (system.Settings.CoordinatedShutdownTerminateActorSystem)
@@ -49,7 +49,7 @@ internal sealed class JournalExtension : IExtension
     public IJournalTable Journal { get; }
 
     /// <summary>Reads and writes snapshots, so that a large one delays no vote.</summary>
-    public DatabaseThread Snapshots { get; }
+    public ISnapshotTable Snapshots { get; }
 
     /// <summary>Completes when the system has terminated and the database is closed and unlocked.</summary>
     /// <remarks>
@@ -89,7 +89,7 @@ internal sealed class JournalExtension : IExtension
         try
         {
             Journal.Thread.Close();
-            Snapshots.Close();
+            Snapshots.Thread.Close();
             Store.Dispose();
             Holders.TryRemove(new(_directory, this));
             _closed.SetResult();

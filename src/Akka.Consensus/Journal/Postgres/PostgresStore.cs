@@ -10,7 +10,7 @@ namespace Akka.Consensus.Journal.Postgres;
 /// Makes the same checks as the embedded store: the rows' chain of checksums, the high-water mark, and the journal's owner. The server
 /// checks its pages itself.
 /// </remarks>
-internal sealed class PostgresStore : IJournalStore, IJournalRows
+internal sealed class PostgresStore : ISqlSnapshots, IJournalRows
 {
     private readonly PostgresDatabase _database;
     private readonly JournalDirectory _directory;
@@ -34,6 +34,9 @@ internal sealed class PostgresStore : IJournalStore, IJournalRows
 
     /// <inheritdoc />
     public IJournalRows Rows => this;
+
+    /// <inheritdoc />
+    public ISnapshotTable OpenSnapshotTable(ExtendedActorSystem system) => new SqlSnapshotTable(system, this);
 
     /// <inheritdoc />
     public DbConnection OpenSnapshots() => _database.OpenJournal();

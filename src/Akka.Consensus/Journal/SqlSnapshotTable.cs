@@ -1,0 +1,95 @@
+using Akka.Actor;
+using Akka.Consensus.Core;
+using Akka.Event;
+using Akka.Serialization;
+
+namespace Akka.Consensus.Journal;
+
+/// <summary>
+/// The table <c>snapshot</c> in SQLite or PostgreSQL. With SQLite it is in a separate file beside the journal, so that writing a large
+/// snapshot never delays a vote.
+/// </summary>
+internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots store) : ISnapshotTable
+{
+    private const string Create = """
+        CREATE TABLE IF NOT EXISTS snapshot (
+          persistence_id TEXT NOT NULL,
+          sequence_number BIGINT NOT NULL,
+          created BIGINT NOT NULL,
+          snapshot BYTEA,
+          manifest TEXT,
+          serializer_id INTEGER,
+          PRIMARY KEY (persistence_id, sequence_number)
+        )
+        """;
+
+    private const string Select = """
+        SELECT sequence_number, snapshot, serializer_id, manifest FROM snapshot WHERE persistence_id = @p0 ORDER BY sequence_number LIMIT 1
+        """;
+
+    private readonly DatabaseThread _database = new(ISnapshotTable.ThreadName, store.OpenSnapshots);
+
+    /// <inheritdoc />
+    public StoreThread Thread => _database;
+
+    private string Replace => $"""
+        INSERT INTO snapshot (persistence_id, sequence_number, created, snapshot, manifest, serializer_id)
+        {store.Fence.Row("@p0, 0, @p1, @p2, @p3, @p4")}
+        ON CONFLICT (persistence_id, sequence_number) DO UPDATE
+        SET created = excluded.created, snapshot = excluded.snapshot, manifest = excluded.manifest, serializer_id = excluded.serializer_id
+        """;
+
+    /// <inheritdoc />
+    public Snapshot? Load(string persistenceId, ILoggingAdapter log)
+    {
+        try
+        {
+            _database.Command(Create).ExecuteNonQuery();
+            using var reader = _database.Command(Select, persistenceId).ExecuteReader();
+            if (!reader.Read())
+                return null;
+            var stored = system.Serialization.Deserialize((byte[])reader[1], reader.GetInt32(2), (string)reader[3]);
+
+            // A learner stores no events, so the sequence number of its snapshot is 0.
+            return stored is Snapshot snapshot && reader.GetInt64(0) == 0
+                ? snapshot
+                : throw new InvalidDataException("the stored row is not a learner's snapshot");
+        }
+        catch (Exception damage) when (!JournalFailures.IsTransient(damage, store.Rows.IsDamage))
+        {
+            PutAside(damage.Message, log);
+            return null;
+        }
+    }
+
+    /// <inheritdoc />
+    public void Save(string persistenceId, object snapshot, ILoggingAdapter log)
+    {
+        try
+        {
+            var serializer = (SerializerWithStringManifest)system.Serialization.FindSerializerFor(snapshot);
+            _database.Command(Create).ExecuteNonQuery();
+            WriteFence.Write(_database.Command(Replace, persistenceId, DateTime.UtcNow.Ticks, serializer.ToBinary(snapshot),
+                serializer.Manifest(snapshot), serializer.Identifier));
+        }
+        catch (Exception damage) when (store.Rows.IsDamage(damage))
+        {
+            PutAside(damage.Message, log);
+            throw;
+        }
+        finally
+        {
+            // The statement would keep a copy of the snapshot in memory.
+            _database.Disconnect();
+        }
+    }
+
+    private void PutAside(string found, ILoggingAdapter log)
+    {
+        _database.Disconnect();
+        if (store.PutSnapshotsAside() is { } aside)
+            log.Warning("the snapshots were damaged ({0}) and are now in {1}; this node gets them from another one", found, aside);
+        else
+            log.Warning("the snapshot is damaged ({0}) and will be replaced; this node gets one from another", found);
+    }
+}
