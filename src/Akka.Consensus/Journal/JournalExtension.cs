@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Consensus.Journal.Plugin;
 using Akka.Consensus.Journal.Postgres;
 
 namespace Akka.Consensus.Journal;
@@ -68,7 +69,12 @@ internal sealed class JournalExtension : IExtension
         var settings = JournalSettings.Create(system.Settings.Config.GetConfig("akka.consensus"));
         var directory = Path.GetFullPath(settings.DataDirectory);
         WaitForTerminated(directory);
-        IJournalStore store = settings.Store == JournalSettings.PostgreSql ? PostgresStore.Open(settings) : EmbeddedStore.Open(settings);
+        IJournalStore store = settings.Store switch
+        {
+            JournalSettings.PostgreSql => PostgresStore.Open(settings),
+            JournalSettings.Plugin => PluginStore.Open(system, settings),
+            _ => EmbeddedStore.Open(settings),
+        };
         if (store.Notice is { } notice)
             system.Log.Warning("{0}", notice);
         return new JournalExtension(system, store, directory);

@@ -18,16 +18,29 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
     /// <summary>A PostgreSQL database.</summary>
     public const string PostgreSql = "postgresql";
 
+    /// <summary>The application's Akka.Persistence.Sql plugins.</summary>
+    public const string Plugin = "plugin";
+
+    /// <summary><c>akka.consensus.journal.journal-plugin-id</c>; empty for the application's default journal.</summary>
+    public string JournalPluginId { get; init; } = "";
+
+    /// <summary><c>akka.consensus.journal.snapshot-plugin-id</c>; empty for the application's default snapshot store.</summary>
+    public string SnapshotPluginId { get; init; } = "";
+
     /// <summary>Reads the section <c>akka.consensus</c>.</summary>
     /// <exception cref="ConsensusConfigurationException">A value is invalid.</exception>
     public static JournalSettings Create(Config consensus)
     {
         var settings = new JournalSettings(consensus.GetString("journal.store", File),
             consensus.GetString("journal.connection-string", ""),
-            consensus.GetString("data-dir", ""), $"{consensus.GetString("group", "")}/{consensus.GetString("node-id", "")}");
-        if (settings.Store is not (File or Sqlite or PostgreSql))
-            throw new ConsensusConfigurationException($"akka.consensus.journal.store is '{settings.Store}': write {File}, {Sqlite} or "
-                + PostgreSql);
+            consensus.GetString("data-dir", ""), $"{consensus.GetString("group", "")}/{consensus.GetString("node-id", "")}")
+        {
+            JournalPluginId = consensus.GetString("journal.journal-plugin-id", ""),
+            SnapshotPluginId = consensus.GetString("journal.snapshot-plugin-id", ""),
+        };
+        if (settings.Store is not (File or Sqlite or PostgreSql or Plugin))
+            throw new ConsensusConfigurationException($"akka.consensus.journal.store is '{settings.Store}': write {File}, {Sqlite}, "
+                + $"{PostgreSql} or {Plugin}");
         if (settings.Store == PostgreSql && settings.ConnectionString.Length == 0)
         {
             throw new ConsensusConfigurationException(
@@ -40,6 +53,13 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
             throw new ConsensusConfigurationException(
                 "akka.consensus.journal.connection-string is for PostgreSQL: set akka.consensus.journal.store = postgresql, or leave it "
                     + "empty");
+        }
+
+        if (settings.Store != Plugin && (settings.JournalPluginId.Length > 0 || settings.SnapshotPluginId.Length > 0))
+        {
+            throw new ConsensusConfigurationException(
+                "akka.consensus.journal.journal-plugin-id and snapshot-plugin-id are for a journal in a plugin: set "
+                    + "akka.consensus.journal.store = plugin, or leave them empty");
         }
 
         return settings;

@@ -52,7 +52,7 @@ internal class StoreThread(string name)
     }
 
     /// <summary>Refuses all work after that which is queued. Waits for that at most ten seconds, because a disk may hang.</summary>
-    public void Close()
+    public virtual void Close()
     {
         var closed = RunAsync(() =>
         {

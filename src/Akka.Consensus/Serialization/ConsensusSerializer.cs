@@ -20,7 +20,7 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
     private const string SealedPacketManifest = "M2";
     private const string EventManifest = "E1";
     private const string RowManifest = "R1";
-    private const string SnapshotManifest = "S1";
+    internal const string SnapshotManifest = "S1";
     private const string FencingManifest = "F1";
     private const string PublishedManifest = "L1";
     private const string HoldLocksManifest = "T1";

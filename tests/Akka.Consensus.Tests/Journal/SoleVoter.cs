@@ -6,7 +6,7 @@ namespace Akka.Consensus.Tests.Journal;
 /// <summary>A cluster of one voter in this process, with optional settings under <c>akka.consensus</c>.</summary>
 internal sealed class SoleVoter : IAsyncDisposable
 {
-    public SoleVoter(string folder, string settings = "", string id = "node-1")
+    public SoleVoter(string folder, string settings = "", string id = "node-1", Config? further = null)
     {
         System = ActorSystem.Create("consensus", ConfigurationFactory.ParseString($$"""
             akka {
@@ -19,9 +19,17 @@ internal sealed class SoleVoter : IAsyncDisposable
               consensus { node-id = {{id}}, members = [{{id}}], data-dir = "{{folder}}", restart.max-backoff = 200ms
                 client.session-ttl = 10m, {{RestartWatch.Patient}}, {{settings}} }
             }
-            """));
+            """).WithFallback(further ?? Config.Empty));
         Restarts = new RestartWatch(System);
-        Consensus = Consensus.Get(System);
+        try
+        {
+            Consensus = Consensus.Get(System);
+        }
+        catch
+        {
+            ((ExtendedActorSystem)System).Abort();
+            throw;
+        }
     }
 
     public ActorSystem System { get; }

@@ -29,18 +29,24 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
+    /// <summary>Ways to damage a row: a description, and SQL in which <c>{0}</c> selects the row.</summary>
+    public static TheoryData<string, string> Damages { get; } = new()
+    {
+        { "has one byte altered", "UPDATE journal SET message = CAST(replace(message, 'node-1', 'node-7') AS BLOB) WHERE {0}" },
+        { "is rubbish", "UPDATE journal SET message = randomblob(50) WHERE {0}" },
+        { "is empty", "UPDATE journal SET message = x'' WHERE {0}" },
+        { "is gone", "DELETE FROM journal WHERE {0}" },
+        { "counts as deleted", "UPDATE journal SET deleted = 1 WHERE {0}" },
+        { "is of an unknown kind", "UPDATE journal SET manifest = 'R9' WHERE {0}" },
+        { "is of an unknown serializer", "UPDATE journal SET identifier = 271 WHERE {0}" },
+        { "is of two writers", "UPDATE journal SET writer_uuid = 'another' WHERE {0}" },
+        { "is of another role", "UPDATE journal SET persistence_id = 'another' WHERE {0}" },
+        { "counts as deleted at the end", "UPDATE journal SET deleted = 1 WHERE ordering = "
+            + "(SELECT max(ordering) FROM journal WHERE persistence_id = 'default-acceptor')" },
+    };
+
     [Theory(DisplayName = "A voter should stop, and report the file and the remedy, when a row")]
-    [InlineData("has one byte altered", "UPDATE journal SET message = CAST(replace(message, 'node-1', 'node-7') AS BLOB) WHERE {0}")]
-    [InlineData("is rubbish", "UPDATE journal SET message = randomblob(50) WHERE {0}")]
-    [InlineData("is empty", "UPDATE journal SET message = x'' WHERE {0}")]
-    [InlineData("is gone", "DELETE FROM journal WHERE {0}")]
-    [InlineData("counts as deleted", "UPDATE journal SET deleted = 1 WHERE {0}")]
-    [InlineData("is of an unknown kind", "UPDATE journal SET manifest = 'R9' WHERE {0}")]
-    [InlineData("is of an unknown serializer", "UPDATE journal SET identifier = 271 WHERE {0}")]
-    [InlineData("is of two writers", "UPDATE journal SET writer_uuid = 'another' WHERE {0}")]
-    [InlineData("is of another role", "UPDATE journal SET persistence_id = 'another' WHERE {0}")]
-    [InlineData("counts as deleted at the end", "UPDATE journal SET deleted = 1 WHERE ordering = "
-        + "(SELECT max(ordering) FROM journal WHERE persistence_id = 'default-acceptor')")]
+    [MemberData(nameof(Damages))]
     public async Task A_voter_should_refuse_when_a_row(string how, string sql)
     {
         Copy();

@@ -32,8 +32,10 @@ internal sealed class PostgresDatabase
     public string JournalConnectionString => With(c => c["Options"] = $"{c["Options"]} {JournalOptions}".TrimStart());
 
     /// <summary>Parses a connection string.</summary>
+    /// <param name="connectionString">The connection string.</param>
+    /// <param name="key">The setting that it comes from, for messages.</param>
     /// <exception cref="ConsensusConfigurationException">The connection string is invalid, or Npgsql is missing.</exception>
-    public static PostgresDatabase Parse(string connectionString)
+    public static PostgresDatabase Parse(string connectionString, string key = "akka.consensus.journal.connection-string")
     {
         var type = Type.GetType("Npgsql.NpgsqlFactory, Npgsql");
         if (type?.GetField("Instance")?.GetValue(null) is not DbProviderFactory npgsql)
@@ -50,16 +52,15 @@ internal sealed class PostgresDatabase
         catch (Exception unreadable) when (unreadable is ArgumentException or FormatException)
         {
             // Npgsql's message is left out, because it may quote a password.
-            throw new ConsensusConfigurationException("akka.consensus.journal.connection-string cannot be parsed by Npgsql");
+            throw new ConsensusConfigurationException($"{key} cannot be parsed by Npgsql");
         }
 
         if (given["Host"] is not string { Length: > 0 } || given["Database"] is not string { Length: > 0 })
-            throw new ConsensusConfigurationException("akka.consensus.journal.connection-string must name a Host and a Database");
+            throw new ConsensusConfigurationException($"{key} must name a Host and a Database");
         if (given["Host"].ToString()!.Contains(',', StringComparison.Ordinal))
         {
             throw new ConsensusConfigurationException(
-                "akka.consensus.journal.connection-string names several hosts: a voter must stay with one server, because another may have "
-                    + "forgotten votes");
+                $"{key} names several hosts: a voter must stay with one server, because another may have forgotten votes");
         }
 
         return new PostgresDatabase(npgsql, given);

@@ -1,0 +1,82 @@
+using System.Data.Common;
+using Akka.Configuration;
+using Akka.Consensus.Journal.Postgres;
+using Microsoft.Data.Sqlite;
+
+namespace Akka.Consensus.Journal.Plugin;
+
+/// <summary>Refuses a plugin that could lose a vote, as far as its configuration and its database tell.</summary>
+internal static class PluginChecks
+{
+    private const int SqliteCorrupt = 11;
+    private const int SqliteNotADatabase = 26;
+    private const long SynchronousFull = 2;
+
+    /// <summary>Checks a plugin and its database.</summary>
+    /// <param name="config">The ActorSystem's configuration.</param>
+    /// <param name="id">The plugin's id.</param>
+    /// <param name="type">The full name of the plugin's expected class.</param>
+    /// <param name="key">The setting that names the plugin.</param>
+    /// <exception cref="ConsensusConfigurationException">The plugin is not that of Akka.Persistence.Sql, or is misconfigured.</exception>
+    /// <exception cref="JournalException">The database could lose a commit, or cannot be reached.</exception>
+    public static void Require(Config config, string id, string type, string key)
+    {
+        var found = id.Length == 0 ? "" : config.GetString($"{id}.class", "");
+        if (found.Split(',')[0].Trim() != type)
+        {
+            throw new ConsensusConfigurationException($"akka.consensus.journal.{key} must name a plugin of the class {type}, but '{id}' "
+                + $"has the class '{found}'. Another plugin, such as one in memory, may forget votes");
+        }
+
+        // Without a connection string, the application has given the connection in code.
+        var (provider, connection) = (config.GetString($"{id}.provider-name", ""), config.GetString($"{id}.connection-string", ""));
+        if (string.IsNullOrEmpty(connection))
+            return;
+        if (provider is "SQLite.MS")
+            RequireSqlite(id, connection);
+        else if (provider.Contains("SQLite", StringComparison.OrdinalIgnoreCase))
+            throw new ConsensusConfigurationException($"{id}.provider-name is '{provider}': a voter on SQLite needs SQLite.MS");
+        else if (provider.StartsWith("PostgreSQL", StringComparison.OrdinalIgnoreCase) || provider is "Npgsql")
+            RequirePostgres(id, connection);
+    }
+
+    /// <summary>
+    /// Whether the database reports damaged content. A duplicate key is none here: a write that has timed out may arrive after all.
+    /// </summary>
+    public static bool IsDamage(Exception failure) =>
+        failure is SqliteException { SqliteErrorCode: SqliteCorrupt or SqliteNotADatabase } or DbException { SqlState: "XX001" or "XX002" };
+
+    // With a rollback journal, FULL does not sync the journal's deletion, so a power failure may undo the last commit.
+    private static void RequireSqlite(string id, string connectionString)
+    {
+        try
+        {
+            using var connection = new SqliteConnection(new SqliteConnectionStringBuilder(connectionString) { Pooling = false }.ToString());
+            connection.Open();
+            var (mode, synchronous) = (connection.Query("PRAGMA journal_mode=WAL"), connection.Query("PRAGMA synchronous"));
+            if (mode is not "wal" || synchronous is not (long and >= SynchronousFull))
+            {
+                throw new JournalException($"The database of '{id}' must be a file that syncs every commit, but its journal_mode is "
+                    + $"'{mode}' and synchronous is {synchronous}: name a file on a local disk in its connection-string.");
+            }
+        }
+        catch (Exception failure) when (failure is SqliteException or ArgumentException)
+        {
+            throw new JournalException($"The database of '{id}' cannot be used ({failure.Message.TrimEnd('.')}).", failure);
+        }
+    }
+
+    private static void RequirePostgres(string id, string connectionString)
+    {
+        var database = PostgresDatabase.Parse(connectionString, $"{id}.connection-string");
+        try
+        {
+            using var connection = database.Open("akka-consensus check");
+            PostgresChecks.RequireDurable(connection, database.Name);
+        }
+        catch (Exception failure) when (PostgresFailures.IsServerFailure(failure))
+        {
+            throw PostgresFailures.Explain(database.Name, failure);
+        }
+    }
+}

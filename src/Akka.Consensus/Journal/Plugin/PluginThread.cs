@@ -1,0 +1,57 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+
+namespace Akka.Consensus.Journal.Plugin;
+
+/// <summary>A thread that sends one request at a time to the actor of a persistence plugin, and waits for the answers.</summary>
+/// <param name="name">The thread's name in a debugger.</param>
+/// <param name="system">The plugin's ActorSystem.</param>
+/// <param name="plugin">The plugin's actor.</param>
+internal sealed class PluginThread(string name, ExtendedActorSystem system, IActorRef plugin) : StoreThread(name)
+{
+    // A plugin that restarts never answers. A slow one answers with the failure of its own circuit breaker, by default after 10 s.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    private readonly TaskCompletionSource _closing = new();
+
+    /// <summary>Sends a request, and blocks until its last answer.</summary>
+    /// <param name="request">Creates the request, given the receiver of the answers.</param>
+    /// <param name="isLast">Whether an answer ends the request. Called on a thread of the plugin.</param>
+    /// <returns>The answers, in order.</returns>
+    /// <exception cref="TimeoutException">The plugin has not answered. It may still carry out the request.</exception>
+    public List<object> Ask(Func<IActorRef, object> request, Func<object, bool> isLast)
+    {
+        var answers = new Answers(system.Provider, isLast);
+        plugin.Tell(request(answers), answers);
+        return Task.WaitAny([answers.All, _closing.Task], Patience) == 0
+            ? answers.All.Result
+            : throw new TimeoutException($"the plugin {plugin.Path.Name} has not answered");
+    }
+
+    /// <summary>The plugin has stopped with its ActorSystem, so a pending request gets no answer.</summary>
+    public override void Close()
+    {
+        _closing.TrySetResult();
+        base.Close();
+    }
+
+    /// <summary>Each request has its own receiver, so that a late answer is never taken for that of the next request.</summary>
+    private sealed class Answers(IActorRefProvider provider, Func<object, bool> isLast) : MinimalActorRef
+    {
+        private readonly ConcurrentQueue<object> _received = new();
+        private readonly TaskCompletionSource<List<object>> _all = new();
+
+        public Task<List<object>> All => _all.Task;
+
+        public override ActorPath Path { get; } = provider.TempPath();
+
+        public override IActorRefProvider Provider => provider;
+
+        protected override void TellInternal(object message, IActorRef sender)
+        {
+            _received.Enqueue(message);
+            if (isLast(message))
+                _all.TrySetResult([.. _received]);
+        }
+    }
+}

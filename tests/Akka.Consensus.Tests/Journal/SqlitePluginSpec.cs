@@ -1,0 +1,126 @@
+using System.Globalization;
+using Akka.Configuration;
+using Microsoft.Data.Sqlite;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Journal;
+
+/// <summary>The folder and the plugins' SQLite database of a stopped voter, with rows and a snapshot.</summary>
+public sealed class StoppedPluginVoter : IAsyncLifetime
+{
+    public string Folder { get; } = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
+
+    public string Connection => $"Data Source={Path.Combine(Folder, "application.db")};Pooling=false";
+
+    public async Task InitializeAsync()
+    {
+        await using var voter = new SoleVoter(Folder, "journal.store = plugin, snapshot-interval = 1",
+            further: PluginVoterSpec.Plugins("SQLite.MS", Connection));
+        for (var i = 0; i < 3; i++)
+            await voter.LockOnceAsync();
+        await UntilAsync(() => SqlitePluginSpec.Execute(Connection, "SELECT count(*) FROM snapshot") is > 0L);
+    }
+
+    public Task DisposeAsync()
+    {
+        Directory.Delete(Folder, recursive: true);
+        return Task.CompletedTask;
+    }
+}
+
+/// <summary>A voter in the application's plugins, on SQLite.</summary>
+public sealed class SqlitePluginSpec(StoppedPluginVoter stopped) : PluginVoterSpec, IClassFixture<StoppedPluginVoter>
+{
+    protected override string Provider => "SQLite.MS";
+
+    protected override string Connection => $"Data Source={Folder}.db";
+
+    // Leaving the cluster in order takes longer than the rest of a voter's life.
+    protected override Config Further => "akka.coordinated-shutdown.run-by-actor-system-terminate = off";
+
+    [Theory]
+    [MemberData(nameof(VoterJournalSpec.Damages), MemberType = typeof(VoterJournalSpec))]
+    [InlineData("is gone at the end", "DELETE FROM journal WHERE ordering = "
+        + "(SELECT max(ordering) FROM journal WHERE persistence_id = 'default-acceptor')")]
+    public async Task A_voter_should_refuse_when_a_row(string how, string sql)
+    {
+        Copy();
+        Execute(string.Format(CultureInfo.InvariantCulture, sql, "persistence_id = 'default-acceptor' AND sequence_number = 4")
+            .Replace("'default-acceptor'", Acceptor, StringComparison.Ordinal));
+        await using var voter = Voter();
+
+        var reason = await voter.FailedAsync();
+
+        Assert.True(reason.Contains("'akka.persistence.journal.sql' is damaged", StringComparison.Ordinal), $"{how}: {reason}");
+    }
+
+    [Theory]
+    [InlineData("snapshot = randomblob(50)")]
+    [InlineData("serializer_id = 271")]
+    [Trait("Tier", "long")]
+    public async Task A_voter_with_its_whole_log_should_go_on_without_a_damaged_snapshot(string change)
+    {
+        Copy();
+        Execute($"UPDATE snapshot SET {change}");
+
+        await using var voter = Voter();
+
+        await voter.LockOnceAsync();
+    }
+
+    [Fact]
+    public void A_folder_should_be_refused_with_an_emptied_database_or_another_store()
+    {
+        Copy();
+        Execute("DELETE FROM journal");
+
+        Assert.Contains("does not know the voter", Refusal(() => Voter()), StringComparison.Ordinal);
+        Assert.Contains("is damaged", Refusal(() => new SoleVoter(Folder)), StringComparison.Ordinal);
+        File.WriteAllText(Path.Combine(Folder, "journal.dat"), "");
+        Assert.Contains("is not moved into a plugin", Refusal(() => Voter()), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("journal-plugin-id", "akka.persistence.journal.inmem")]
+    [InlineData("snapshot-plugin-id", "akka.persistence.snapshot-store.inmem")]
+    [InlineData("journal-plugin-id", "absent")]
+    public void A_plugin_in_memory_or_an_unknown_one_should_be_refused(string key, string id) =>
+        Assert.Contains($"{key} must name a plugin",
+            Assert.Throws<ConsensusConfigurationException>(() => Voter($"journal.{key} = \"{id}\"")).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("Data Source=:memory:")]
+    [InlineData("Data Source=shared;Mode=Memory;Cache=Shared")]
+    public void A_database_in_memory_should_be_refused(string connection) => Assert.Contains("must be a file that syncs",
+        Refusal(() => new SoleVoter(Folder, "journal.store = plugin", further: Plugins(Provider, connection))), StringComparison.Ordinal);
+
+    internal static object? Execute(string connectionString, string sql)
+    {
+        using var connection = new SqliteConnection(connectionString);
+        connection.Open();
+        using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        return command.ExecuteScalar();
+    }
+
+    protected override object? Execute(string sql) => Execute(Connection, sql);
+
+    protected override void RefuseInserts(string table) =>
+        Execute($"CREATE TRIGGER refuse BEFORE INSERT ON {table} BEGIN SELECT RAISE(ABORT, 'the disk is full'); END");
+
+    protected override void AllowInserts(string table) => Execute("DROP TRIGGER refuse");
+
+    protected override void Close()
+    {
+        using var connection = new SqliteConnection(Connection);
+        SqliteConnection.ClearPool(connection);
+    }
+
+    private void Copy()
+    {
+        Directory.CreateDirectory(Folder);
+        foreach (var file in Directory.EnumerateFiles(stopped.Folder, "journal.*").Append(Path.Combine(stopped.Folder, "lock")))
+            File.Copy(file, Path.Combine(Folder, Path.GetFileName(file)));
+        Execute(stopped.Connection, $"VACUUM INTO '{Folder}.db'");
+    }
+}
