@@ -42,7 +42,7 @@ public sealed class ConsensusSettings
             ? DataDirectoryPath.Expand(folder)
             : throw new ConsensusConfigurationException("akka.consensus.data-dir must not be empty");
         HasGroupKey = hasGroupKey;
-        Journal = JournalSettings.Create(config) with { DataDirectory = DataDirectory };
+        Journal = JournalSettings.Create(config);
         HeartbeatInterval = Positive(config, "heartbeat-interval");
         HandOverTimeout = Positive(config, "hand-over-timeout");
         SkippedCommands = Read("skip-commands", () => config.GetLongList("skip-commands").Select(i => new LogIndex(i)).ToFrozenSet());

@@ -33,7 +33,8 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
     {
         var settings = new JournalSettings(consensus.GetString("journal.store", File),
             consensus.GetString("journal.connection-string", ""),
-            consensus.GetString("data-dir", ""), $"{consensus.GetString("group", "")}/{consensus.GetString("node-id", "")}")
+            DataDirectoryPath.Expand(consensus.GetString("data-dir", "")),
+            $"{consensus.GetString("group", "")}/{consensus.GetString("node-id", "")}")
         {
             JournalPluginId = consensus.GetString("journal.journal-plugin-id", ""),
             SnapshotPluginId = consensus.GetString("journal.snapshot-plugin-id", ""),

@@ -16,7 +16,10 @@ public sealed class DataDirectoryPathSpec
             ConfigurationFactory.ParseString("akka.consensus.data-dir = \"~/data\"").WithFallback(Consensus.DefaultConfig()));
 
         Assert.Equal(Path.Join(home, "/data"), settings.DataDirectory);
-        Assert.Equal(settings.DataDirectory, settings.Journal.DataDirectory);
+
+        // The journal's extension reads its settings by itself.
+        var own = Configuration.ConfigurationFactory.ParseString("data-dir = \"~/data\"");
+        Assert.Equal(settings.DataDirectory, JournalSettings.Create(own).DataDirectory);
     }
 
     [Theory]
