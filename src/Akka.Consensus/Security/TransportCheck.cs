@@ -27,6 +27,12 @@ internal static class TransportCheck
         // A fallback that was added after the start may name a transport that does not run.
         if (TlsSettings.Create(config) is not null && !address.Protocol.EndsWith("ssl.tcp", StringComparison.Ordinal))
             throw Ignored(config, Enabled(config)[0]);
+        if (TlsSettings.Create(config) is not null && config.GetStringList("akka.cluster.seed-nodes", []) is [var first, ..] seeds
+            && seeds.All(seed => seed.StartsWith("akka.tcp:", StringComparison.Ordinal)))
+        {
+            throw new ConsensusConfigurationException(
+                $"akka.cluster.seed-nodes has '{first}', but akka.consensus.tls is set: begin each address with {address.Protocol}://");
+        }
     }
 
     /// <summary>Checks the configuration of an ActorSystem that uses Akka.Remote.</summary>

@@ -46,7 +46,7 @@ internal sealed record TlsSettings(
         };
         if (settings.Certificate.Length == 0)
         {
-            return settings.Key.Length == 0 && settings.Authority.Length == 0
+            return settings.Key.Length == 0 && settings.Authority.Length == 0 && settings.AllowedNames.Count == 0
                 ? null
                 : throw new ConsensusConfigurationException(
                     $"{settings.NameOf("certificate")} is not set: TLS needs a certificate for this process");

@@ -22,6 +22,7 @@ public sealed class TransportCheckSpec
     [Theory]
     [InlineData(Tls, false, "Consensus.ThreadsConfig()")]
     [InlineData(Tls, true, "WithConsensusThreads()")]
+    [InlineData("akka.consensus.tls.allowed-names = [shop]", false, "akka.consensus.tls.certificate")]
     [InlineData("akka.remote.artery.enabled = on", false, "akka.remote.artery.enabled")]
     public async Task A_transport_that_escapes_the_settings_should_stop_the_start(string text, bool addsThreadsLate, string said)
     {
