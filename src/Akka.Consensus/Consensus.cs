@@ -30,6 +30,11 @@ public sealed class Consensus : IExtension
         if (!system.Settings.HasCluster)
             return;
 
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "consensus-fall-silent", () =>
+        {
+            Peers.FallSilent();
+            return Task.FromResult(Done.Instance);
+        });
         var cluster = Cluster.Cluster.Get(system);
         var isVoter = IsVoter = cluster.SelfRoles.Contains(Settings.Role);
         if (isVoter)

@@ -21,13 +21,16 @@ internal sealed class OutsideTransport : IClientTransport
     {
         (_system, _gateway) = (system, Peers.GatewayOf(settings.Group));
         Nodes = new KnownNodes(settings.ContactPoints.Select(NodeAddress.Parse), settings.Client.RetryInterval);
-        Spares = SilentConnections.AreClosedSoon(system.Settings.Config) ? null : new SpareConnections(_gateway, GatewayOf);
+        var config = system.Settings.Config;
+        Spares = SilentConnections.AreClosedSoon(config) || config.GetString("akka.remote.dot-netty.tcp.byte-order") == "big-endian"
+            ? null
+            : new SpareConnections(_gateway, GatewayOf);
     }
 
     /// <summary>The nodes that this process knows.</summary>
     public KnownNodes Nodes { get; }
 
-    /// <summary>Null if Akka.Remote itself replaces a dead connection in time.</summary>
+    /// <summary>Null if Akka.Remote itself replaces a dead connection in time, or uses frames that ours do not.</summary>
     public SpareConnections? Spares { get; }
 
     public int Epoch => Nodes.Epoch;

@@ -94,6 +94,20 @@ public sealed class GuestSpec : IDisposable
         Assert.All(host.DeadLetters.Where(letter => letter.Message is Packet), letter => Assert.IsType<SuppressedDeadLetter>(letter));
     }
 
+    [Fact(DisplayName = "A voter should stop sending before Akka.Remote stops, which would log an error for each message")]
+    public async Task A_voter_should_fall_silent_before_remoting_stops()
+    {
+        var (port, other) = (FreePorts.Take(1), new Core.NodeId("node-2"));
+        await using var host = await LoggedHost.StartAsync(port, port, akka => Vote(akka, "node-1", "node-2", "node-3"));
+        var peers = Consensus.Get(host.System).Peers;
+        peers.Add(other, Address.Parse($"akka.tcp://shop@127.0.0.1:{FreePorts.Take(1)}"));
+        Assert.NotEqual(ActorRefs.Nobody, peers.Find(other, Core.Role.Proposer));
+
+        await CoordinatedShutdown.Get(host.System).Run(CoordinatedShutdown.ClrExitReason.Instance);
+
+        Assert.Equal(ActorRefs.Nobody, peers.Find(other, Core.Role.Proposer));
+    }
+
     [Theory(DisplayName = "A member that does not vote should be warned of Akka's default downing, but not of WithConsensusDowning")]
     [InlineData(false)]
     [InlineData(true)]

@@ -37,6 +37,7 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     private readonly ConcurrentDictionary<NodeId, TimeSpan> _avoidedUntil = new();
     private readonly ConcurrentDictionary<NodeId, bool> _joined = new();
     private int _next;
+    private volatile bool _isSilent;
 
     /// <summary>The location of a voter.</summary>
     /// <param name="Address">The address.</param>
@@ -62,6 +63,12 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
 
     /// <summary>The founders as far as this process knows, ordered by id.</summary>
     public IEnumerable<NodeId> Founders => settings.Members.IsEmpty ? Known.Except(_joined.Keys) : settings.Members.Order();
+
+    /// <summary>Whether nothing is sent to other processes any more.</summary>
+    public bool IsSilent => _isSilent;
+
+    /// <summary>Call this before Akka.Remote stops. The roles outlive it, and Akka would log an error for each later message.</summary>
+    public void FallSilent() => _isSilent = true;
 
     /// <summary>Records that a node is not a founder.</summary>
     public void AddJoined(NodeId node) => _joined[node] = true;
@@ -152,6 +159,8 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     {
         if (address == system.Provider.DefaultAddress)
             return Resolve((address, role));
+        if (_isSilent)
+            return ActorRefs.Nobody;
         if (_references.TryGetValue((address, role), out var known))
             return known;
         if (_references.Count >= MaxReferences)

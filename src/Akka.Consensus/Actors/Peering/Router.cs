@@ -79,7 +79,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     public void Send(RoleAddress from, IActorRef fromReference, RoleAddress to, IMessage message)
     {
         var stamp = peers.Identity.Stamp;
-        if ((message is SessionAnswers && IsLeftToLeader(to)) || !(IsOwn(to) || (hold.IsConfirmed && stamp is not null)))
+        if ((message is SessionAnswers && IsLeftToLeader(to)) || !(IsOwn(to) || (MaySend && stamp is not null)))
             return;
         var sender = message is ClientMessage passedOn && _clients.TryGetValue(passedOn.Client.Value, out var client)
             ? client.Reference
@@ -123,6 +123,8 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     /// </summary>
     private bool IsLeftToLeader(RoleAddress to) => _clients.TryGetValue(to.Name, out var client)
         && client.At.Ticks >= Volatile.Read(ref _followingSince) && Clock.Now - client.At > ClientMovedAfter;
+
+    private bool MaySend => hold.IsConfirmed && !peers.IsSilent;
 
     private bool IsOwn(RoleAddress to) => to.Role is not (Role.Client or Role.Participant) && to.Node == self;
 
