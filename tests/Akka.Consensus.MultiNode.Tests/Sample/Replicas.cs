@@ -1,5 +1,6 @@
 using System.Net;
 using Akka.Actor;
+using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests.Sample;
 
@@ -47,6 +48,13 @@ internal sealed class Replicas : IAsyncDisposable
         return UntilReadyAsync(replica);
     }
 
+    /// <summary>Makes all writes of a replica to its files fail, or work again.</summary>
+    public async Task FailWritesAsync(int replica, bool fails)
+    {
+        var limit = await Tool.EndAsync(Tool.Start("prlimit", [$"--pid={this[replica].Id}", $"--fsize={(fails ? "0" : "unlimited")}:"]));
+        Assert.Equal(0, limit.ExitCode);
+    }
+
     public void Cut(int replica) => _network.Cut(_ports[replica].Public);
 
     public void Heal() => _network.Heal();
@@ -77,13 +85,14 @@ internal sealed class Replicas : IAsyncDisposable
 
     private string AddressOf(int replica) => $"akka.tcp://shop@127.0.0.1:{_ports[replica].Public}";
 
-    private void Start(int replica, IEnumerable<int> seeds) => _started.Add(_processes[replica] = LoggedProcess.Start(Executable,
+    private void Start(int replica, IEnumerable<int> seeds) => _started.Add(_processes[replica] = LoggedProcess.Start("env",
     [
+        "--ignore-signal=XFSZ", Executable,
         $"--Urls={UriOf(replica, "")}", $"--ConnectionStrings:Shop=Data Source={Path.Combine(_folder, "shop.db")}",
         "--Logging:Console:FormatterName=simple", "--Logging:Console:FormatterOptions:SingleLine=true",
         $"--Remote:Port={_ports[replica].Own}", "--Remote:PublicHostName=127.0.0.1", $"--Remote:PublicPort={_ports[replica].Public}",
         .. seeds.Select((seed, i) => $"--Cluster:SeedNodes:{i}={AddressOf(seed)}"),
-        .. Enumerable.Range(0, Count).Select(i => $"--Consensus:Members:{i}=node-{i + 1}"),
+        "--Consensus:Members=node-1,node-2,node-3",
         $"--Consensus:NodeId=node-{replica + 1}", $"--Consensus:DataDirectory={Path.Combine(_folder, $"node-{replica + 1}")}",
     ]));
 

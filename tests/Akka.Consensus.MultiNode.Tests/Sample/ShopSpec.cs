@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Akka.Consensus.MultiNode.Tests.Sample;
 
-/// <summary>The sample shop under load, while its replicas are stopped, killed, paused and cut off.</summary>
+/// <summary>The sample shop under load, while its replicas are stopped, killed, paused and cut off, and their writes fail.</summary>
 [Collection(Alone.Name)]
 public sealed class ShopSpec(ITestOutputHelper output)
 {
@@ -17,6 +17,7 @@ public sealed class ShopSpec(ITestOutputHelper output)
         Kill,
         Pause,
         Partition,
+        FailedWrite,
     }
 
     [Fact(DisplayName = "A roll of the replicas under load should fail no request, lose no lock, and log no warning of ours")]
@@ -84,21 +85,34 @@ public sealed class ShopSpec(ITestOutputHelper output)
     /// <summary>Injects a fault, waits until the others serve without the replica, and brings it back.</summary>
     private static async Task InjectAsync(Fault fault, int replica, Replicas replicas, Customers customers)
     {
-        if (fault == Fault.Partition)
-            replicas.Cut(replica);
-        else
-            replicas[replica].Signal(fault switch { Fault.Stop => "TERM", Fault.Kill => "KILL", _ => "STOP" });
+        var (process, others) = (replicas[replica], All.Except([replica]));
+        switch (fault)
+        {
+            case Fault.Pause:
+                process.Signal("STOP");
+                await customers.UntilServedAsync(others);
+                process.Signal("CONT");
+                break;
+            case Fault.FailedWrite:
+                var earlier = process.Lines.Count;
+                await replicas.FailWritesAsync(replica, fails: true);
+                await UntilAsync(() => process.Lines.Skip(earlier).Any(l => l.Contains("could not write", StringComparison.Ordinal)));
+                await customers.UntilServedAsync(others);
+                await replicas.FailWritesAsync(replica, fails: false);
+                break;
+            default:
+                // A replica that is cut off downs itself, which ends its host.
+                if (fault == Fault.Partition)
+                    replicas.Cut(replica);
+                else
+                    process.Signal(fault == Fault.Stop ? "TERM" : "KILL");
+                Assert.True(await process.EndAsync() == 0 || fault != Fault.Stop, $"{process}");
+                await customers.UntilServedAsync(others);
+                replicas.Heal();
+                await replicas.StartAsync(replica);
+                break;
+        }
 
-        // A replica that is cut off downs itself, which ends its host.
-        if (fault != Fault.Pause && await replicas[replica].EndAsync() is var exitCode && fault == Fault.Stop)
-            Assert.Equal(0, exitCode);
-        await customers.UntilServedAsync(All.Except([replica]));
-
-        replicas.Heal();
-        if (fault == Fault.Pause)
-            replicas[replica].Signal("CONT");
-        else
-            await replicas.StartAsync(replica);
         await customers.UntilServedAsync(All);
         await ActorsAnswerAsync(replicas);
     }
