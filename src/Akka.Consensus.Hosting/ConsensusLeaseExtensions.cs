@@ -53,6 +53,10 @@ public static class ConsensusLeaseExtensions
             .Add("split-brain-resolver.active-strategy", "lease-majority")
             .Add("split-brain-resolver.lease-majority.lease-implementation", lease.ConfigPath)
 
+            // With Akka's 40 s, a second fault could find the lease still held for the first, and then the majority downs itself. A short
+            // time is safe, because a side without a majority of the voters cannot get the lease at all.
+            .Add("split-brain-resolver.lease-majority.release-after", TimeSpan.FromSeconds(10))
+
             // The side with fewer nodes of this role waits before it asks for the lease.
             .Add("split-brain-resolver.lease-majority.role", builder.Configuration.Value.GetString("akka.consensus.role"));
         return builder.AddHocon(downing.ToConfig(), HoconAddMode.Prepend);

@@ -1,6 +1,7 @@
 using System.Net;
 using Akka.Actor;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Akka.Consensus.MultiNode.Tests.Sample;
 
@@ -18,9 +19,15 @@ internal sealed class Replicas : IAsyncDisposable
     private readonly List<LoggedProcess> _started = [];
     private readonly LoggedProcess[] _processes = new LoggedProcess[Count];
     private readonly (int Http, int Public, int Own)[] _ports;
+    private readonly ITestOutputHelper _output;
 
-    public Replicas() => _ports =
-        [.. Enumerable.Range(0, Count).Select(_ => FreePorts.Take(1)).Select(port => (FreePorts.Take(1), port, _network.Behind(port)))];
+    /// <param name="output">Gets, at the end, what the processes have logged about downing.</param>
+    public Replicas(ITestOutputHelper output)
+    {
+        _output = output;
+        var ports = Enumerable.Range(0, Count).Select(_ => FreePorts.Take(1));
+        _ports = [.. ports.Select(port => (FreePorts.Take(1), port, _network.Behind(port)))];
+    }
 
     public HttpClient Http { get; } = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Patience };
 
@@ -78,6 +85,8 @@ internal sealed class Replicas : IAsyncDisposable
     {
         foreach (var process in _started)
             await process.DisposeAsync();
+        foreach (var line in _started.SelectMany(process => process.Lines).Where(line => line.Contains("SBR", StringComparison.Ordinal)))
+            _output.WriteLine(line);
         await _network.DisposeAsync();
         Http.Dispose();
         Directory.Delete(_folder, recursive: true);

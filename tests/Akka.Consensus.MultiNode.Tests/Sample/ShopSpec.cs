@@ -24,7 +24,7 @@ public sealed class ShopSpec(ITestOutputHelper output)
     [Trait("Tier", "gate")]
     public async Task A_roll_should_go_unnoticed()
     {
-        await using var replicas = new Replicas();
+        await using var replicas = new Replicas(output);
         var customers = await OpenAsync(replicas);
         var beforeQuorum = replicas.Warnings.ToList();
 
@@ -49,7 +49,7 @@ public sealed class ShopSpec(ITestOutputHelper output)
         var seed = Setting("SHOP_SEED") ?? Random.Shared.Next();
         var (random, duration) = (new Random(seed), TimeSpan.FromMinutes(Setting("SHOP_MINUTES") ?? 2));
         output.WriteLine($"SHOP_SEED={seed}");
-        await using var replicas = new Replicas();
+        await using var replicas = new Replicas(output);
         var customers = await OpenAsync(replicas);
 
         var (clock, faults) = (Stopwatch.StartNew(), Enum.GetValues<Fault>());
