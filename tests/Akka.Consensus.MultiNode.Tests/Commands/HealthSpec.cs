@@ -66,7 +66,7 @@ public sealed class HealthSpec(HealedCluster healed) : HealedSpec(healed)
             Assert.True(health.ExitCode == 1, health.ToString());
             Assert.Contains("node-1", Assert.Single(health.Error.Trim().Split('\n')), StringComparison.Ordinal);
             Assert.Contains("does not vote", health.Error, StringComparison.Ordinal);
-            await node.SaidAsync("not heard of yet: node-2, node-3");
+            await node.SaidAsync("still waiting for: node-2, node-3");
         }
 
         Directory.Delete(folder, recursive: true);

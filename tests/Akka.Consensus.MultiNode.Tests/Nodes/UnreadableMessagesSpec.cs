@@ -43,7 +43,7 @@ public sealed class UnreadableMessagesSpec(SharedCluster shared) : IClassFixture
             && said.Contains(Said, StringComparison.Ordinal));
 
         var log = shared.Cluster.LogOf("node-1").Split('\n').SkipWhile(l => !l.Contains(Said, StringComparison.Ordinal)).ToList();
-        Assert.Contains("that came as a Packet are none", log[0], StringComparison.Ordinal);
+        Assert.Contains("bytes are not a valid Packet", log[0], StringComparison.Ordinal);
         Assert.DoesNotContain(log.Skip(1), l => l.Contains(Said, StringComparison.Ordinal) || l.StartsWith(' '));
         await outsider.Terminate();
     }
