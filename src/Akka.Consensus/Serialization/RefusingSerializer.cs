@@ -72,8 +72,11 @@ public sealed class RefusingSerializer : Serializer
 
     // Stored events have the same serializer id as messages, so only the caller tells them apart. Akka.Remote reads and writes messages
     // inside its actors, and Akka.Delivery joins chunks inside its own. A store works in its actor, in a stream, or in a task.
-    private NewtonSoftJsonSerializer? ForCaller() =>
-        !_isForWire && (InternalCurrentActorCellKeeper.Current is not { } actor || MayBeStore(actor.Props.Type)) ? _stored : null;
+    // An actor of another system does not count: Akka.TestKit leaves its own as the current one on threads of the pool.
+    private NewtonSoftJsonSerializer? ForCaller() => !_isForWire
+        && (InternalCurrentActorCellKeeper.Current is not { } actor || actor.System != system || MayBeStore(actor.Props.Type))
+        ? _stored
+        : null;
 
     private static bool MayBeStore(Type? actor) => actor is not null
         && (actor.IsAssignableTo(typeof(WriteJournalBase)) || actor.IsAssignableTo(typeof(SnapshotStore))

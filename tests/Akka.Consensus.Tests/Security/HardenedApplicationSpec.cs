@@ -70,7 +70,8 @@ public sealed class HardenedApplicationSpec
         var basket = host.System().ActorOf(Props.Create(() => new Basket()));
 
         await basket.Ask<string>(new Item("tea"), Patience);
-        Assert.IsType<SaveSnapshotSuccess>(await basket.Ask<object>(true, Patience));
+        var saved = await basket.Ask<object>(true, Patience);
+        Assert.True(saved is SaveSnapshotSuccess, $"{(saved as SaveSnapshotFailure)?.Cause}");
         await basket.Ask<string>(new Item("milk"), Patience);
 
         Assert.Equal("tea milk", await host.System().ActorOf(Props.Create(() => new Basket())).Ask<string>("what?", Patience));
