@@ -45,7 +45,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     {
         _cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
             typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
-        Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
+        Context.System.EventStream.Subscribe(Self, typeof(AssociationEvent));
         if (!_group.IsNobody())
             Timers.StartPeriodicTimer(Seek.Instance, Seek.Instance, SeekInterval);
     }
@@ -91,6 +91,14 @@ internal sealed class Guardian : UntypedActor, IWithTimers
                 break;
             case DisassociatedEvent closed:
                 SuspectAt(closed.RemoteAddress);
+                break;
+            case AssociationErrorEvent { IsInbound: false, RemoteAddress: var address }:
+                if (_consensus.Peers.Places.Contains(address))
+                    _consensus.Peers.Gates.Close(address);
+                break;
+            case AssociationEvent association:
+                if (association is AssociatedEvent)
+                    _consensus.Peers.Gates.Open(association.RemoteAddress);
                 break;
             case Seek:
                 SeekVoters();

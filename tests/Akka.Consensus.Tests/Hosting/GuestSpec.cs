@@ -90,22 +90,37 @@ public sealed class GuestSpec : IDisposable
 
         Consensus.Get(host.System).Peers.Add(new Core.NodeId("node-2"), Address.Parse($"akka.tcp://shop@127.0.0.1:{absent}"));
 
-        await UntilAsync(() => host.DeadLetters.Count(letter => letter.Message is Packet) >= 5);
+        await UntilAsync(() => host.DeadLetters.Any(letter => letter.Message is Packet));
         Assert.All(host.DeadLetters.Where(letter => letter.Message is Packet), letter => Assert.IsType<SuppressedDeadLetter>(letter));
+    }
+
+    [Fact(DisplayName = "A voter should not connect for each message to an address that Akka has quarantined, until a node is back there")]
+    public async Task A_voter_should_leave_a_quarantined_address_alone()
+    {
+        var (port, absent, other) = (FreePorts.Take(1), FreePorts.Take(1), new Core.NodeId("node-2"));
+        await using var host = await LoggedHost.StartAsync(port, port,
+            akka => Vote(akka.AddHocon("akka.remote.retry-gate-closed-for = 1h", HoconAddMode.Prepend), "node-1", "node-2", "node-3"));
+        var (peers, address) = (Consensus.Get(host.System).Peers, Address.Parse($"akka.tcp://shop@127.0.0.1:{absent}"));
+        ((Remote.IRemoteActorRefProvider)((ExtendedActorSystem)host.System).Provider).Quarantine(address, uid: 1);
+
+        peers.Add(other, address);
+
+        await UntilAsync(() => peers.Find(other, Core.Role.Proposer).IsNobody());
+        await using var returned = await LoggedHost.StartAsync(absent, port, _ => { });
+        await UntilAsync(() => !peers.Find(other, Core.Role.Proposer).IsNobody());
     }
 
     [Fact(DisplayName = "A voter should stop sending before Akka.Remote stops, which would log an error for each message")]
     public async Task A_voter_should_fall_silent_before_remoting_stops()
     {
-        var (port, other) = (FreePorts.Take(1), new Core.NodeId("node-2"));
+        var (port, nowhere) = (FreePorts.Take(1), Address.Parse($"akka.tcp://shop@127.0.0.1:{FreePorts.Take(1)}"));
         await using var host = await LoggedHost.StartAsync(port, port, akka => Vote(akka, "node-1", "node-2", "node-3"));
         var peers = Consensus.Get(host.System).Peers;
-        peers.Add(other, Address.Parse($"akka.tcp://shop@127.0.0.1:{FreePorts.Take(1)}"));
-        Assert.NotEqual(ActorRefs.Nobody, peers.Find(other, Core.Role.Proposer));
+        Assert.False(peers.At(nowhere, Core.Role.Proposer).IsNobody());
 
         await CoordinatedShutdown.Get(host.System).Run(CoordinatedShutdown.ClrExitReason.Instance);
 
-        Assert.Equal(ActorRefs.Nobody, peers.Find(other, Core.Role.Proposer));
+        Assert.True(peers.At(nowhere, Core.Role.Proposer).IsNobody());
     }
 
     [Theory(DisplayName = "A member that does not vote should be warned of Akka's default downing, but not of WithConsensusDowning")]

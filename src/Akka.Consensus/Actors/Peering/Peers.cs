@@ -50,6 +50,9 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     /// <summary>The group of this node.</summary>
     public GroupIdentity Identity { get; } = new(() => system.Log);
 
+    /// <summary>The voters' addresses that cannot be connected to.</summary>
+    public Gates Gates { get; } = new(system.Settings.Config.GetTimeSpan("akka.remote.retry-gate-closed-for", TimeSpan.Zero));
+
     /// <summary>The way to the participants of transactions.</summary>
     public ParticipantRoutes Participants { get; } = new(system);
 
@@ -113,6 +116,8 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
             _ => from.Node != settings.NodeId && !packet.IsForAnotherNode(settings.NodeId) && Identity.Accepts(packet, self)
                 && (IsSealedElsewhere(packet, place) || IsVoterAt(from.Node, place, packet.IsSealed)),
         };
+        if (isThere)
+            Gates.Open(place);
         if (isThere && packet.HasRelay)
             Participants.AddRelay(place);
         return (isThere, from.Role) switch
@@ -159,7 +164,7 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     {
         if (address == system.Provider.DefaultAddress)
             return Resolve((address, role));
-        if (_isSilent)
+        if (_isSilent || !Gates.TryPass(address))
             return ActorRefs.Nobody;
         if (_references.TryGetValue((address, role), out var known))
             return known;
