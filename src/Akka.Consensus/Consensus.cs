@@ -41,7 +41,10 @@ public sealed class Consensus : IExtension
         {
             CheckVoter(cluster);
             UntrustedMode.Check(system, Settings);
-            JournalExtension.Get(system).Store.Hold.Taken.ContinueWith(t => GiveUp(system, t.Result), TaskScheduler.Default);
+            var store = JournalExtension.Get(system).Store;
+            store.RequireRows(Enum.GetValues<Core.Role>().Where(role => role is not (Core.Role.Client or Core.Role.Participant))
+                .Select(role => RoleActor.PersistenceOf(Settings.Group, role).Id));
+            store.Hold.Taken.ContinueWith(t => GiveUp(system, t.Result), TaskScheduler.Default);
             Show(system);
         }
 

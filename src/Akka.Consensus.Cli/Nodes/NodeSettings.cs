@@ -51,6 +51,10 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
 
         TlsSettings.RequireUsable(below, nameOf);
         var config = Own(id, folder, below).WithFallback(below);
+
+        // An application gets the defaults of its plugin from code, so its settings lack them.
+        if (config.GetString("akka.consensus.journal.store", "") == Journal.JournalSettings.Plugin)
+            config = config.WithFallback(Persistence.Sql.SqlPersistence.DefaultConfiguration);
         ConsensusSettings.Create(config.WithFallback(Consensus.DefaultConfig())); // reports an error before anything starts
         PlaintextListening.Refuse(config);
         return new NodeSettings(id, folder, files, config);

@@ -22,4 +22,10 @@ internal interface IJournalStore : IDisposable
 
     /// <summary>Confirms that no other process uses the database.</summary>
     JournalHold Hold { get; }
+
+    /// <summary>Refuses a journal that lacks the last rows of a role. A store that can list its roles has done so on opening.</summary>
+    /// <exception cref="JournalException">Rows are missing, or the database cannot be asked.</exception>
+    void RequireRows(IEnumerable<string> persistenceIds)
+    {
+    }
 }

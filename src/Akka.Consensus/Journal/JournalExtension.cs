@@ -68,6 +68,12 @@ internal sealed class JournalExtension : IExtension
     {
         var settings = JournalSettings.Create(system.Settings.Config.GetConfig("akka.consensus"));
         var directory = Path.GetFullPath(settings.DataDirectory);
+        if (settings.Store != JournalSettings.Plugin && File.Exists(Path.Combine(directory, PluginStore.OwnerFile)))
+        {
+            throw new JournalException($"The voter of '{directory}' keeps its journal in an Akka.Persistence plugin: set "
+                + "akka.consensus.journal.store = plugin, and give that plugin's settings.");
+        }
+
         WaitForTerminated(directory);
         IJournalStore store = settings.Store switch
         {

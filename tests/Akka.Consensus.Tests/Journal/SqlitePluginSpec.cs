@@ -40,8 +40,6 @@ public sealed class SqlitePluginSpec(StoppedPluginVoter stopped) : PluginVoterSp
 
     [Theory]
     [MemberData(nameof(VoterJournalSpec.Damages), MemberType = typeof(VoterJournalSpec))]
-    [InlineData("is gone at the end", "DELETE FROM journal WHERE ordering = "
-        + "(SELECT max(ordering) FROM journal WHERE persistence_id = 'default-acceptor')")]
     public async Task A_voter_should_refuse_when_a_row(string how, string sql)
     {
         Copy();
@@ -69,13 +67,22 @@ public sealed class SqlitePluginSpec(StoppedPluginVoter stopped) : PluginVoterSp
     }
 
     [Fact]
+    public void A_database_that_was_set_back_should_stop_the_start()
+    {
+        Copy();
+        Execute($"DELETE FROM journal WHERE ordering = (SELECT max(ordering) FROM journal WHERE persistence_id = {Acceptor})");
+
+        Assert.Contains("'akka.persistence.journal.sql' is damaged", Refusal(() => Voter()), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_folder_should_be_refused_with_an_emptied_database_or_another_store()
     {
         Copy();
         Execute("DELETE FROM journal");
 
         Assert.Contains("does not know the voter", Refusal(() => Voter()), StringComparison.Ordinal);
-        Assert.Contains("is damaged", Refusal(() => new SoleVoter(Folder)), StringComparison.Ordinal);
+        Assert.Contains("journal.store = plugin", Refusal(() => new SoleVoter(Folder)), StringComparison.Ordinal);
         File.WriteAllText(Path.Combine(Folder, "journal.dat"), "");
         Assert.Contains("is not moved into a plugin", Refusal(() => Voter()), StringComparison.Ordinal);
     }

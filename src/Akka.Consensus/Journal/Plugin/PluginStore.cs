@@ -86,6 +86,20 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
     }
 
     /// <inheritdoc />
+    public void RequireRows(IEnumerable<string> persistenceIds)
+    {
+        try
+        {
+            MarkedRows.Require(Name, Mark, persistenceIds.Select(id => (id, _journal.Highest(id))));
+        }
+        catch (Exception failure) when (failure is IOException or TimeoutException)
+        {
+            throw new JournalException($"The journal '{Name}' cannot be read ({failure.Message.TrimEnd('.')}). Check its database.",
+                failure);
+        }
+    }
+
+    /// <inheritdoc />
     public IJournalTable OpenTable(ExtendedActorSystem system) => _journal;
 
     /// <inheritdoc />
@@ -121,7 +135,8 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         if (Array.Find(journals, Path.Exists) is { } file)
         {
             throw new JournalException($"This voter's journal is '{file}', and is not moved into a plugin: set "
-                + "akka.consensus.journal.store back, or replace the voter with a new one.");
+                + "akka.consensus.journal.store back, or replace the voter with a new one. If you have just restored a backup "
+                + "there, restore it again into an empty folder, with the plugin's settings in --config.");
         }
     }
 
