@@ -53,6 +53,25 @@ public sealed class FilesSpec : IDisposable
             .Select(n => NodeSettings.Load(n.Id, [], n.Folder, Config.Empty).Config.GetString("akka.consensus.group-key")).Distinct();
     }
 
+    [Fact(DisplayName = "A file with an application's plugin settings should need no class, which the application gets from code")]
+    public void A_plugin_should_get_its_defaults()
+    {
+        var file = Path.Combine(_folder, "plugin.conf");
+        File.WriteAllText(file, """
+            akka.consensus.journal.store = plugin
+            akka.persistence {
+              journal.plugin = "akka.persistence.journal.sql"
+              snapshot-store.plugin = "akka.persistence.snapshot-store.sql"
+              journal.sql { provider-name = "SQLite.MS", connection-string = "Data Source=voter.db" }
+              snapshot-store.sql { provider-name = "SQLite.MS", connection-string = "Data Source=voter.db" }
+            }
+            """);
+
+        var config = NodeSettings.Load("node-1", [file], _folder, Config.Empty).Config;
+
+        Assert.Contains("SqlWriteJournal", config.GetString("akka.persistence.journal.sql.class"), StringComparison.Ordinal);
+    }
+
     [Fact(DisplayName = "A demo should get a new, owner-only folder")]
     public void The_folder_of_a_demo_should_be_a_new_one()
     {

@@ -10,6 +10,8 @@ namespace Akka.Consensus.Tests.Docs;
 /// <summary>The manual says what is so, and its pages can be found.</summary>
 public sealed partial class DocsSpec
 {
+    private const string Quotation = "// From ";
+
     private static readonly string Root = Repository.Root;
 
     private static readonly string[] Pages = Find("docs", "*.md", SearchOption.AllDirectories);
@@ -19,6 +21,9 @@ public sealed partial class DocsSpec
 
     private static readonly string[] Files = ["README.md", .. Pages, .. PackageReadmes];
 
+    private static IEnumerable<string> Blocks =>
+        Files.SelectMany(file => Page(file).Split("```csharp\n").Skip(1)).Select(block => block.Split("\n```")[0]);
+
     internal static string Page(string file) => File.ReadAllText(Path.Combine(Root, file));
 
     [Fact(DisplayName = "The manual's code should be the code that is compiled here, with its packages and using lines, and all be shown")]
@@ -26,12 +31,20 @@ public sealed partial class DocsSpec
     {
         var compiled = Find("tests/Akka.Consensus.Tests/Docs/Samples", "*.cs").Select(SampleIn).ToHashSet(StringComparer.Ordinal);
 
-        var shown = Files.SelectMany(file => Page(file).Split("```csharp\n").Skip(1)).Select(block => block.Split("\n```")[0])
-            .ToHashSet(StringComparer.Ordinal);
+        var shown = Blocks.Where(block => !block.StartsWith(Quotation, StringComparison.Ordinal)).ToHashSet(StringComparer.Ordinal);
 
         Assert.All(shown, sample => Assert.StartsWith("// Packages: ", sample, StringComparison.Ordinal));
         Assert.Empty(shown.Except(compiled));
         Assert.Empty(compiled.Except(shown));
+    }
+
+    [Fact(DisplayName = "What the manual quotes from a file should be in that file")]
+    public void A_quotation_should_be_in_its_file()
+    {
+        var quoted = Blocks.Where(block => block.StartsWith(Quotation, StringComparison.Ordinal)).Select(b => b.Split('\n', 2)).ToList();
+
+        Assert.NotEmpty(quoted);
+        Assert.All(quoted, block => Assert.Contains(block[1], Page(block[0][Quotation.Length..]), StringComparison.Ordinal));
     }
 
     [Theory(DisplayName = "A voter with the configuration that the manual shows should start")]
