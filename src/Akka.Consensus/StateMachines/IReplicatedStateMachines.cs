@@ -13,6 +13,14 @@ public interface IReplicatedStateMachines
     /// <param name="serializer">The serializer that the voters use for it; null for JSON.</param>
     StateMachineClient<TCommand, TAnswer> Get<TCommand, TAnswer>(string name, IStateMachineSerializer? serializer = null);
 
+    /// <summary>
+    /// Returns the same state machines, for commands and queries that need a version: see <see cref="IVersionedStateMachine"/>. Until that
+    /// version is in effect, such a call waits, and then fails with a <see cref="StateMachineException"/>. Nothing is applied then.
+    /// </summary>
+    /// <param name="version">The version, from 1.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The version is below 1.</exception>
+    IReplicatedStateMachines WithVersion(int version) => throw new NotSupportedException($"{GetType()} has no versions");
+
     /// <summary>Applies a command. It is applied only once, despite lost messages, retries and changes of leader.</summary>
     /// <param name="name">The state machine's name.</param>
     /// <param name="command">The command: up to 32 KiB.</param>
