@@ -32,7 +32,13 @@ internal enum EffectKind
 
     /// <summary>Make the snapshot durable in place of the previous one, and report the result with <see cref="SnapshotSaved"/>.</summary>
     Save,
+
+    /// <summary>Run the <see cref="Job"/> on another thread, and give its result to the same core, unless that has ended.</summary>
+    Offload,
 }
+
+/// <summary>Work that may take any time, or never end. It shares nothing with its core that either of them changes meanwhile.</summary>
+internal sealed record Job(Func<IMessage> Run) : IMessage;
 
 /// <summary>One action for the shell. Which fields are used depends on <paramref name="Kind"/>.</summary>
 internal readonly record struct Effect(EffectKind Kind, RoleAddress To = default, IMessage? Message = null, IEvent? Event = null,
@@ -66,6 +72,9 @@ internal sealed class Effects
 
     /// <summary>Makes a snapshot durable.</summary>
     public void Save(Snapshot snapshot) => _items.Add(new Effect(EffectKind.Save, Snapshot: snapshot));
+
+    /// <summary>Runs a <see cref="Job"/>.</summary>
+    public void Offload(Func<IMessage> job) => _items.Add(new Effect(EffectKind.Offload, Message: new Job(job)));
 
     /// <summary>Adds an effect from another buffer.</summary>
     public void Add(in Effect effect) => _items.Add(effect);

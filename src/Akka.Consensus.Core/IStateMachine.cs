@@ -50,6 +50,6 @@ internal sealed class NotSavedException(string message) : Exception(message);
 
 /// <summary>
 /// This replica cannot apply the next entry, or read a snapshot, because its process lacks something that other replicas have. The state
-/// machine must not be used any more. Its node still votes, and continues when it is started again with what was missing.
+/// machine must not be used before it has read a snapshot. Its node still votes.
 /// </summary>
 internal sealed class CannotApplyException(string message) : Exception(message);

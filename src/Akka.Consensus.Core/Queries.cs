@@ -57,4 +57,13 @@ internal sealed record StatusAnswer(long Id, NodeId Node, Ballot Leader, bool Is
 
     /// <summary>The health of the answering node, which need not be a voter; null from a release that does not report it.</summary>
     public MemberHealth? Health { get; init; }
+
+    /// <summary>
+    /// The state machines on the voters and on the answering node, as far as they fit into the message. Those of the answering node that
+    /// have a problem come first, then the other problems.
+    /// </summary>
+    public IReadOnlyList<MachineReport> Machines { get; init; } = [];
+
+    /// <summary>Whether the answering node's last attempt to take a snapshot failed.</summary>
+    public bool CannotSnapshot { get; init; }
 }

@@ -5,8 +5,8 @@ namespace Akka.Consensus.Core;
 /// <summary>The whole state machine after one log entry. A replica starts from it instead of replaying the earlier entries.</summary>
 /// <param name="Index">The index of the last entry that it contains.</param>
 /// <param name="Log">The fingerprint of the log up to that index.</param>
-/// <param name="State">The state, written by <see cref="StateWriter"/>. The bytes are the same on every replica, and are never
-/// modified.</param>
+/// <param name="State">The state, written by <see cref="StateWriter"/>. The bytes are never modified. Those of the
+/// application's state machines differ between replicas.</param>
 /// <param name="Checksum">The fingerprint of all that. It covers the index too, because with a wrong index a replica would continue with
 /// the wrong entries.</param>
 internal sealed record Snapshot(LogIndex Index, Fingerprint Log, byte[] State, Fingerprint Checksum) : IEvent

@@ -26,7 +26,7 @@ public sealed class Consensus : IExtension
         ListenerFailures.LogTo(system);
         Peers = new Peers(system, Settings);
         View = new NodeView(Settings);
-        StateMachines = StateMachineSetup.RegisteredAt(system);
+        StateMachines = StateMachineSetup.RegisteredAt(system, Settings.DataDirectory);
         if (!system.Settings.HasCluster)
             return;
 

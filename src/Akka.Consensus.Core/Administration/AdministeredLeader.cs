@@ -3,6 +3,7 @@ using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Administration;
@@ -55,6 +56,9 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
             case LearnerHalted:
                 _health.IsHalted = true;
                 break;
+            case SnapshotFailed:
+                _health.CannotSnapshotUntil = now + settings.ElectionTimeout;
+                break;
             case WriteFailed failed:
                 _health.FailsUntil = Deadline.After(now, failed.RetriedWithin);
                 break;
@@ -96,10 +100,10 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
             case Drain { IsForwarded: false } drain when leader.Membership.Find(drain.Node) is not null:
                 effects.Send(RoleAddress.Proposer(drain.Node), drain with { IsForwarded = true });
                 break;
-            case ChangeMembers or TransferLeadership when leader.IsServing:
+            case ChangeMembers or TransferLeadership or ManageMachine when leader.IsServing:
                 _requests.Add(request, leader.Proposer, effects);
                 break;
-            case ChangeMembers or TransferLeadership:
+            case ChangeMembers or TransferLeadership or ManageMachine:
                 leader.ForwardOrRedirect(now, request, effects);
                 break;
         }
@@ -122,6 +126,14 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
         // The request before this one may have ended the ballot.
         if (!leader.IsServing)
             return;
+        if (request is ManageMachine manage)
+        {
+            if (leader.Machines?.Manage(now, manage, leader.Requests.Propose) is { } reply)
+                effects.Send(RoleAddress.Client(request.Client), reply);
+            leader.Proposer.Flush(effects);
+            return;
+        }
+
         var refusal = request is ChangeMembers change
             ? reconfigurer.Begin(now, change.Change, effects)
             : Transfer(now, ((TransferLeadership)request).To, effects);
@@ -133,6 +145,8 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
     {
         if (!leader.Membership.IsVoter(to))
             return $"{to} is not a voter; the voters are {string.Join(", ", leader.Membership.Voters)}";
+        if (leader.Machines?.FindObjection(now, to) is { } objection)
+            return objection;
         if (to != self && leader.Election.Hears(now, to))
             leader.Leave(now, effects, to);
         return null;

@@ -27,6 +27,9 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
     /// <summary>Until when this node's acceptor may still be unable to write. It counts only if the leader judges nobody.</summary>
     public TimeSpan FailsUntil { get; set; } = TimeSpan.MinValue;
 
+    /// <summary>Until when the learner's word counts that it cannot take a snapshot.</summary>
+    public TimeSpan CannotSnapshotUntil { get; set; } = TimeSpan.MinValue;
+
     /// <summary>Records the votes since the last tick. Call this before the leader's tick, which forgets them.</summary>
     /// <returns>The report for the next heartbeats.</returns>
     public HealthReport Tick(TimeSpan now)
@@ -55,6 +58,7 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
         return status with
         {
             Health = HealthOf(self, isHeard: true),
+            CannotSnapshot = now < CannotSnapshotUntil,
             Voters = [.. status.Voters.Select(voter => voter with { Health = HealthOf(voter.Node, voter.IsHeard) })],
         };
 

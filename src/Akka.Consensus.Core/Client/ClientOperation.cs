@@ -6,7 +6,7 @@ namespace Akka.Consensus.Core.Client;
 /// <summary>The state of an operation, as the client sees it.</summary>
 internal enum OperationState
 {
-    /// <summary>Not sent: no session is open.</summary>
+    /// <summary>Not sent: no session is open, or it is a command that waits for its turn.</summary>
     New,
 
     /// <summary>Sent, not answered.</summary>
@@ -56,6 +56,9 @@ internal sealed class ClientOperation(long id, Request body, TimeSpan? deadline,
 
     /// <summary>Whether the caller was told that the acquire failed.</summary>
     public bool IsAbandoned { get; set; }
+
+    /// <summary>When a command for a state machine got its number.</summary>
+    public TimeSpan AskedAt { get; set; }
 
     /// <summary>Whether the lock was lost before it was released.</summary>
     public bool IsLost { get; set; }

@@ -72,6 +72,8 @@ internal partial class LockClient
 
     private void SendRequests(TimeSpan now, Effects effects)
     {
+        if (!_isClosing)
+            _operations.AskCommands(now, effects);
         if (_operations.Requests.IsOverdue(now) || _session!.IsOverdue(now))
             _target = AnyNode;
         var to = RoleAddress.Proposer(_target);

@@ -272,6 +272,8 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
                 _operations.Abandon(late, AcquireFailure.TooManySessions, effects, limit);
             else if (isHeard && late.State == OperationState.Waiting)
                 _operations.Abandon(late, AcquireFailure.TimedOut, effects);
+            else if (isHeard && late is { Body: ApplyCommand, State: OperationState.New })
+                _operations.Abandon(late, AcquireFailure.Overloaded, effects);
             else
                 _operations.Abandon(late, backoff.IsRefused ? AcquireFailure.Overloaded : AcquireFailure.Unavailable, effects);
         }

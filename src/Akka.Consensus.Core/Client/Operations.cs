@@ -9,11 +9,14 @@ namespace Akka.Consensus.Core.Client;
 /// </summary>
 internal sealed class Operations(ClientSecret secret, ClientSettings settings)
 {
+    private const int RetriesToGiveUp = 5;
+
     private readonly Dictionary<long, ClientOperation> _all = [];
 
     // All but the locks that are held without a limit, so that a tick does not cost more for each of those.
     private readonly SortedDictionary<long, ClientOperation> _active = [];
     private readonly Dictionary<long, ClientOperation> _bySequence = [];
+    private readonly CommandQueues _commands = new(settings);
     private long _reminded;
     private SessionId _session;
 
@@ -53,6 +56,8 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
             return false;
         _all.Add(operation.Id, operation);
         _active.Add(operation.Id, operation);
+        if (operation.Body is ApplyCommand)
+            _commands.Add(operation);
         return true;
     }
 
@@ -65,11 +70,27 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
             Ask(operation);
     }
 
-    /// <summary>Requests the lock.</summary>
+    /// <summary>Requests the lock. A command for a state machine waits for <see cref="AskCommands"/>.</summary>
     public void Ask(ClientOperation operation)
     {
-        operation.State = OperationState.Asked;
-        operation.Sequence = Request(operation, operation.Body);
+        if (operation.Body is not ApplyCommand)
+            Number(operation);
+    }
+
+    /// <summary>
+    /// Requests the commands for state machines that may leave. Gives up one that has long kept other requests out of the window: its state
+    /// machine may never answer.
+    /// </summary>
+    public void AskCommands(TimeSpan now, Effects effects)
+    {
+        while (Requests.Blocker is { } oldest && _bySequence.GetValueOrDefault(oldest) is { Body: ApplyCommand } blocking
+            && now - blocking.AskedAt >= RetriesToGiveUp * settings.RetryInterval)
+            Abandon(blocking, AcquireFailure.Unavailable, effects);
+        while (Requests.HasRoom && _commands.TakeNext(now) is { } command)
+        {
+            command.AskedAt = now;
+            Number(command);
+        }
     }
 
     /// <summary>Releases the lock.</summary>
@@ -106,7 +127,9 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
             Unresolved = isAsked ? new RequestId(_session, operation.Sequence) : null,
             Limit = limit,
         });
-        if (!isAsked)
+        if (isAsked && operation.Body is ApplyCommand)
+            Requests.Withdraw(operation.Sequence);
+        if (!isAsked || operation.Body is ApplyCommand)
         {
             Forget(operation);
             return;
@@ -210,9 +233,14 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
                     effects.Tell(new ForceReleaseEnded(operation.Id, end.WasOpen));
                 Forget(operation);
                 break;
+            case NoSuchStateMachine { Reason: Refusal.Busy } when operation.Body is ApplyCommand && !isClosing:
+                _bySequence.Remove(operation.Sequence);
+                operation.Requests.Clear();
+                operation.State = OperationState.New;
+                _commands.Refuse(now, operation);
+                break;
             case CommandResult or CommandFailed or NoSuchStateMachine:
-                if (!operation.IsAbandoned)
-                    effects.Tell(new CommandAnswered(operation.Id, answer));
+                effects.Tell(new CommandAnswered(operation.Id, answer));
                 Forget(operation);
                 break;
             case Released or NotHeld when operation.Body is ForceRelease:
@@ -274,6 +302,12 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
             Abandon(waiting, AcquireFailure.OwnerLost, effects);
     }
 
+    private void Number(ClientOperation operation)
+    {
+        operation.State = OperationState.Asked;
+        operation.Sequence = Request(operation, operation.Body);
+    }
+
     private long Request(ClientOperation operation, Request body)
     {
         var sequence = Requests.Add(body);
@@ -284,7 +318,8 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
 
     private void Forget(ClientOperation operation)
     {
-        _all.Remove(operation.Id);
+        if (_all.Remove(operation.Id) && operation.Body is ApplyCommand)
+            _commands.Remove(operation);
         _active.Remove(operation.Id);
         foreach (var sequence in operation.Requests)
             _bySequence.Remove(sequence);

@@ -10,7 +10,7 @@ internal sealed class RequestWindow(SessionId session, ClientSecret secret, Clie
 {
     // Oldest first, and at most MaxUnanswered.
     private readonly List<Pending> _unanswered = [];
-    private readonly Queue<Pending> _waiting = new();
+    private Queue<Pending> _waiting = new();
     private long _last;
 
     private sealed class Pending(long sequence, Request body)
@@ -27,6 +27,21 @@ internal sealed class RequestWindow(SessionId session, ClientSecret secret, Clie
 
     /// <summary>The number of unanswered requests, sent or not.</summary>
     public int Count => _unanswered.Count + _waiting.Count;
+
+    /// <summary>Whether a new request would be in the first three quarters of the window.</summary>
+    public bool HasRoom => Oldest is not { } oldest || 4 * (_last + 1 - oldest) < 3 * settings.Window;
+
+    /// <summary>The oldest unanswered request, if a later one is beyond the window because of it; otherwise null.</summary>
+    public long? Blocker => _last - Oldest >= settings.Window ? Oldest : null;
+
+    private long? Oldest => _unanswered.Count > 0 ? _unanswered[0].Sequence : _waiting.TryPeek(out var next) ? next.Sequence : null;
+
+    /// <summary>Stops sending a request. It may still be carried out, until a later one acknowledges its number.</summary>
+    public void Withdraw(long sequence)
+    {
+        if (!Answer(sequence))
+            _waiting = new Queue<Pending>(_waiting.Where(p => p.Sequence != sequence));
+    }
 
     /// <summary>Adds a request.</summary>
     /// <returns>The request's number in the session.</returns>

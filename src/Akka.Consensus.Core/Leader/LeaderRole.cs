@@ -2,12 +2,12 @@ using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.StateMachines;
 
 namespace Akka.Consensus.Core.Leader;
 
 /// <summary>
 /// The proposer of a node, with all other duties of a leader: the election, the watches of the state machine, and the requests of clients.
-/// It is independent of the kind of state machine.
 /// </summary>
 internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, BallotLeaderElection election, Proposer proposer,
     ProposalDeduplicator requests, IReadOnlyList<ILeaderWatch> watches, HandOver handOver, ReadIndexQueue questions) : IRole
@@ -35,6 +35,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     /// <summary>The membership that is durable on this node.</summary>
     public Membership Membership { get; private set; } = Membership.Unknown;
+
+    /// <summary>The watch of the application's state machines; null if there is none.</summary>
+    public MachineSupervisor? Machines { get; } = watches.OfType<MachineSupervisor>().FirstOrDefault();
 
     /// <summary>Whether the group has registered this node's journal.</summary>
     public bool IsAdmitted => _isAdmitted;
@@ -139,6 +142,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             case LearnerDone done:
                 questions.Learner.Done(done.Number);
                 break;
+            case MachineReports reports:
+                Machines?.Receive(now, from.Node, reports, effects);
+                break;
             case Applied applied:
                 OnApplied(now, applied);
                 proposer.Applied(applied.UpTo, applied.IsWhole, effects);
@@ -159,7 +165,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
                 ForwardOrRedirect(now, ask, effects);
                 break;
             case ClientCommands commands:
-                Propose(commands, effects);
+                Propose(now, commands, effects);
                 break;
             case ClientMessage ask:
                 foreach (var watch in watches)
@@ -204,6 +210,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         {
             foreach (var watch in watches)
                 watch.Propose(now, settings.ElectionTimeout, requests.Propose);
+            if (Machines?.FindBetterLeader(now) is { } better && election.Hears(now, better))
+                Leave(now, effects, better);
         }
 
         proposer.Flush(effects);
@@ -234,6 +242,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     {
         var hasJustBegun = Membership.IsKnown && !membership.Former.IsEmpty;
         Membership = membership;
+        Machines?.Membership = membership;
         proposer.Journals.Add(membership);
         if (!membership.Supersedes(quorum))
             return;
@@ -342,7 +351,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             effects.Send(RoleAddress.Client(query.Client), new Overloaded(Taken: 0));
     }
 
-    private void Propose(ClientCommands commands, Effects effects)
+    private void Propose(TimeSpan now, ClientCommands commands, Effects effects)
     {
         var isOperators = settings.OperatorSecret.IsNone || settings.OperatorSecret.Matches(commands.Operator);
         var taken = 0;
@@ -350,7 +359,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         {
             if (!isOperators && command.FindRefusal() is { } refusal)
                 effects.Send(RoleAddress.Client(commands.Client), refusal);
-            else if (!requests.Propose(command.AskedBy(isOperators)))
+            else if (!requests.Propose(Machines?.Admit(now, command.AskedBy(isOperators)) ?? command.AskedBy(isOperators)))
                 break;
             taken++;
         }
@@ -387,6 +396,10 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         var voters = quorum.Members.Select(m => new VoterStatus(m, m == self ? _isAdmitted : election.Hears(now, m), null, IsMember: false))
             .ToList();
         var leads = election.IsContent && (election.Leader.Node != self || proposer.IsEstablished);
-        return new StatusAnswer(id, self, election.Leader, leads, voters) { Level = Membership.Level };
+        return new StatusAnswer(id, self, election.Leader, leads, voters)
+        {
+            Level = Membership.Level,
+            Machines = Machines?.Describe(now) ?? [],
+        };
     }
 }

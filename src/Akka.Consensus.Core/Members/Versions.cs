@@ -3,16 +3,22 @@ using Akka.Consensus.Core.Support;
 namespace Akka.Consensus.Core.Members;
 
 /// <summary>
-/// The versions of what nodes store and send. A node reads its own version and the one before. It writes those of the group's
-/// <see cref="Membership.Level"/>, which the leader raises when every voter has the new version.
+/// The versions of what nodes store and send. A node reads what earlier versions have stored, and talks to the version before its own. It
+/// writes the formats of the group's <see cref="Membership.Level"/>, which the leader raises when every member has the new version.
 /// </summary>
 internal static class Versions
 {
     /// <summary>The voters are fixed. Messages that name no version are of this one.</summary>
     public const int First = 1;
 
-    /// <summary>The version of this build. It adds the membership to the log, and the configuration to ballots.</summary>
-    public const int Current = 2;
+    /// <summary>Adds the membership to the log, and the configuration to ballots.</summary>
+    public const int Second = 2;
+
+    /// <summary>Lets the application's state machines run apart from the locks.</summary>
+    public const int Third = 3;
+
+    /// <summary>The version of this build.</summary>
+    public const int Current = Third;
 
     /// <summary>Returns the level, if this build can read what a group writes at it.</summary>
     /// <exception cref="InvariantException">It cannot.</exception>

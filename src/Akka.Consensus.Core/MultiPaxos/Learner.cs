@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Support;
 
@@ -14,6 +15,13 @@ namespace Akka.Consensus.Core.MultiPaxos;
 /// </remarks>
 internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStateMachine state, SnapshotTransfer transfer)
 {
+    // In election timeouts: after this time a failed snapshot is tried again, and a halted learner looks for a newer one.
+    private const int TimeoutsToRetry = 10;
+
+    // SQLite stores no larger row.
+    private const long MaxSnapshotBytes = 999_000_000;
+
+    private readonly StallDetector _retry = new(TimeoutsToRetry * settings.ElectionTimeout);
     private readonly StallDetector _silence = new(settings.ElectionTimeout);
     private readonly StallDetector _transferStall = new(settings.ElectionTimeout);
     private Fingerprint _log = Fingerprint.Empty;
@@ -28,6 +36,10 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     private bool _isFed;
     private bool _hasProgressed;
     private bool _isTransferIdle;
+    private bool _isAssembling;
+
+    // The entry or the snapshot at which this learner has halted.
+    private LogIndex _haltedAt;
 
     /// <summary>The index of the last entry that was applied, directly or as part of a snapshot.</summary>
     public LogIndex Applied { get; private set; }
@@ -43,7 +55,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
 
     /// <summary>
     /// Why this process cannot apply the log any further; null if it can. Then the learner only stores the snapshots of other nodes, which
-    /// its own node needs in order to vote.
+    /// its own node needs in order to vote. It continues from the first later one that it can read.
     /// </summary>
     public string? HaltReason { get; private set; }
 
@@ -60,15 +72,43 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     /// <summary>Translates a snapshot of an earlier format, or returns null. It is used only if the log here is trimmed.</summary>
     public Func<Snapshot, Snapshot?>? Migration { get; init; }
 
+    /// <summary>The voters.</summary>
+    public ImmutableArray<NodeId> Voters => quorum.Members;
+
+    /// <summary>Whether the last attempt to take or store a snapshot has failed.</summary>
+    public bool CannotSave { get; private set; }
+
     /// <summary>A snapshot of the present state.</summary>
     /// <exception cref="NotSavedException">The state cannot be written now.</exception>
-    public Snapshot Capture(bool isForBackup = false)
+    public Snapshot Capture(bool isForBackup = false) => Core.Snapshot.Of(Applied, _log, WriteState(isForBackup).ToArray());
+
+    /// <summary>A snapshot of the present state; null if it is large. Then a job completes it, and returns it in a message.</summary>
+    /// <exception cref="NotSavedException">The state cannot be written now.</exception>
+    public Snapshot? Capture(bool isForBackup, Func<Snapshot, IMessage> message, Effects effects)
     {
-        var writer = new StateWriter { IsForBackup = isForBackup };
-        if (Membership is { } membership)
-            MembershipCodec.Write(writer, membership);
-        state.Write(writer);
-        return Core.Snapshot.Of(Applied, _log, writer.ToArray());
+        var (index, log, writer) = (Applied, _log, WriteState(isForBackup));
+        if (writer.Length <= settings.InlineSnapshotBytes)
+            return Core.Snapshot.Of(index, log, writer.ToArray());
+        effects.Offload(() => message(Core.Snapshot.Of(index, log, writer.ToArray())));
+        return null;
+    }
+
+    /// <summary>Takes a snapshot now, unless one is under way.</summary>
+    /// <returns>Whether it has tried.</returns>
+    public bool TrySave(Effects effects)
+    {
+        if (_saving is not null || _isAssembling)
+            return false;
+        Save(effects);
+        return true;
+    }
+
+    /// <summary>A job has completed a snapshot. One from another node may have overtaken it.</summary>
+    public void Receive(SnapshotAssembled assembled, Effects effects)
+    {
+        _isAssembling = false;
+        if (_saving is null && assembled.Snapshot.Index >= (_snapshot?.Index ?? LogIndex.Zero))
+            Store(assembled.Snapshot, effects);
     }
 
     /// <summary>Restores the stored snapshot. A damaged one is ignored, because another node has one.</summary>
@@ -101,6 +141,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
             Ask(effects);
         _hasAsked = _isFed = false;
         ReportSnapshot(effects);
+        Retry(now, effects);
 
         _silence.Observe(now, isWaiting: quorum.Members.Length > 1 && HaltReason is null, _hasProgressed);
         _transferStall.Observe(now, isWaiting: transfer.Source is not null, transfer.HasProgressed);
@@ -146,7 +187,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         }
         catch (CannotApplyException lacking)
         {
-            (HaltReason, Applied) = (lacking.Message, _snapshot?.Index ?? LogIndex.Zero);
+            (HaltReason, _haltedAt, Applied) = (lacking.Message, Applied, _snapshot?.Index ?? LogIndex.Zero);
             return;
         }
 
@@ -215,15 +256,20 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
 
     /// <summary>Takes a piece of another node's snapshot.</summary>
     /// <returns>Whether the snapshot is now complete and the state machine was restored from it.</returns>
-    public bool Receive(SnapshotChunk chunk, Effects effects) =>
-        transfer.Take(chunk, effects) is { } snapshot && snapshot.Index > Applied && Install(snapshot, effects);
+    public bool Receive(SnapshotChunk chunk, Effects effects)
+    {
+        if (HaltReason is null || chunk.Index > Applied)
+            return transfer.Take(chunk, effects) is { } snapshot && snapshot.Index > Applied && Install(snapshot, effects);
+        transfer.Stop();
+        return false;
+    }
 
     /// <summary>The disk has stored the snapshot, or has failed to.</summary>
     public void Receive(SnapshotSaved saved, Effects effects)
     {
         if (_saving is not { } saving || saving.Index != saved.Index)
             return;
-        (_saving, _snapshot) = (null, saving);
+        (_saving, _snapshot, CannotSave) = (null, saving, !saved.IsDurable);
         if (!saved.IsDurable)
             return;
         _stored = Describe(saving);
@@ -240,7 +286,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     {
         RestoreFrom(snapshot);
         _hasProgressed = true;
-        Save(snapshot, effects);
+        Store(snapshot, effects);
         if (HaltReason is not null)
             return false;
         Ask(effects);
@@ -255,6 +301,29 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         if (entry is Reconfigure change)
             Membership = change.Next;
         state.Apply(now, index, entry is IMigratedEntry migrated ? migrated.Command : entry, effects);
+    }
+
+    private StateWriter WriteState(bool isForBackup)
+    {
+        var writer = new StateWriter { IsForBackup = isForBackup };
+        if (Membership is { } membership)
+            MembershipCodec.Write(writer, membership);
+        state.Write(writer);
+        return writer.Length <= MaxSnapshotBytes
+            ? writer
+            : throw new NotSavedException($"a snapshot would have {writer.Length} bytes, and the limit is {MaxSnapshotBytes}");
+    }
+
+    private void Retry(TimeSpan now, Effects effects)
+    {
+        _retry.Observe(now, isWaiting: CannotSave || HaltReason is not null, hasMoved: false);
+        if (!_retry.IsStalled(now))
+            return;
+        _retry.Reset();
+        if (CannotSave)
+            Save(effects);
+        if (HaltReason is not null && transfer.Source is null && NextPeer() is var peer && peer != self)
+            transfer.FetchFrom(peer, effects);
     }
 
     private static Snapshotted Describe(Snapshot snapshot) =>
@@ -274,30 +343,26 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
 
     private void Save(Effects effects)
     {
-        if (_saving is not null)
+        if (_saving is not null || _isAssembling)
             return;
-        if (HaltReason is not null)
-        {
-            if (_snapshot is { } kept)
-                Save(kept, effects);
-            return;
-        }
-
         try
         {
-            Save(Capture(), effects);
+            var snapshot = HaltReason is null ? Capture(isForBackup: false, large => new SnapshotAssembled(large), effects) : _snapshot;
+            _isAssembling = snapshot is null && HaltReason is null;
+            if (snapshot is not null)
+                Store(snapshot, effects);
         }
         catch (NotSavedException)
         {
-            // The log keeps the entries until the next snapshot is due.
-            _bytesSince = 0;
+            CannotSave = true;
         }
+
+        _bytesSince = 0;
     }
 
-    private void Save(Snapshot snapshot, Effects effects)
+    private void Store(Snapshot snapshot, Effects effects)
     {
         _saving = snapshot;
-        _bytesSince = 0;
         effects.Save(snapshot);
     }
 
@@ -307,12 +372,15 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         Membership = MembershipCodec.Read(reader);
         try
         {
-            if (HaltReason is null)
+            if (HaltReason is null || snapshot.Index >= _haltedAt)
+            {
+                HaltReason = null;
                 state.Read(snapshot.Index, reader);
+            }
         }
         catch (CannotApplyException lacking)
         {
-            HaltReason = lacking.Message;
+            (HaltReason, _haltedAt) = (lacking.Message, snapshot.Index);
         }
 
         Applied = snapshot.Index;

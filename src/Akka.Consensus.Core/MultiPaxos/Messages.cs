@@ -103,6 +103,9 @@ internal sealed record Snapshotted(LogIndex Index, Fingerprint Log) : IMessage
     public Membership? Membership { get; init; }
 }
 
+/// <summary>From a job to its learner: a large snapshot is ready to be stored.</summary>
+internal sealed record SnapshotAssembled(Snapshot Snapshot) : IMessage;
+
 /// <summary>Asks a learner for a piece of its newest snapshot.</summary>
 /// <param name="Index">The snapshot in transfer; 0 for none. If the learner has another one now, it sends that from the beginning.</param>
 /// <param name="Offset">How many bytes have arrived.</param>

@@ -88,6 +88,15 @@ internal class SnapshotTransfer
         return IsSound(snapshot) ? snapshot : null;
     }
 
+    /// <summary>Ends the transfer.</summary>
+    public void Stop()
+    {
+        Source = null;
+        _first = null;
+        _bytes = [];
+        _received = 0;
+    }
+
     /// <summary>Whether the whole snapshot has arrived.</summary>
     protected virtual bool IsComplete(int received, int length) => received == length;
 
@@ -102,14 +111,6 @@ internal class SnapshotTransfer
             Array.Resize(ref _bytes, (int)Math.Min(length, Math.Max(needed, 2L * _bytes.Length)));
         piece.CopyTo(_bytes, _received);
         _received = needed;
-    }
-
-    private void Stop()
-    {
-        Source = null;
-        _first = null;
-        _bytes = [];
-        _received = 0;
     }
 
     private bool IsSameSnapshot(SnapshotChunk chunk) =>

@@ -14,6 +14,9 @@ internal sealed record FetchBackup(ClientId Client, long Number, NodeId Node, Lo
 /// <summary>The answer to <see cref="FetchBackup"/>.</summary>
 internal sealed record BackupChunk(long Number, SnapshotChunk Chunk) : IReply;
 
+/// <summary>From a job: the snapshot for a backup is ready.</summary>
+internal sealed record BackupAssembled(Snapshot Snapshot) : IMessage;
+
 /// <summary>Takes a snapshot for a backup, and keeps it while an operator fetches it. Not thread-safe.</summary>
 internal sealed class BackupSource(NodeId self, GroupSettings settings, Learner learner)
 {
@@ -21,15 +24,19 @@ internal sealed class BackupSource(NodeId self, GroupSettings settings, Learner 
 
     private Snapshot? _snapshot;
     private TimeSpan _askedAt;
+    private bool _isAssembling;
 
     /// <summary>Answers a request, unless this node has not applied enough yet. The client repeats it.</summary>
     public void Serve(TimeSpan now, FetchBackup fetch, Effects effects)
     {
         if (!fetch.IsPermittedBy(settings.OperatorSecret))
             effects.Send(RoleAddress.Client(fetch.Client), new Forbidden(fetch.Number));
-        else if (fetch.Node == self && learner.Applied >= fetch.AtLeast)
-            effects.Send(RoleAddress.Client(fetch.Client), Answer(now, fetch));
+        else if (fetch.Node == self && learner.Applied >= fetch.AtLeast && Answer(now, fetch, effects) is { } answer)
+            effects.Send(RoleAddress.Client(fetch.Client), answer);
     }
+
+    /// <summary>Takes the result of the job.</summary>
+    public void Receive(BackupAssembled assembled) => (_snapshot, _isAssembling) = (assembled.Snapshot, false);
 
     /// <summary>Drops a snapshot that nobody fetches.</summary>
     public void Tick(TimeSpan now)
@@ -38,14 +45,20 @@ internal sealed class BackupSource(NodeId self, GroupSettings settings, Learner 
             _snapshot = null;
     }
 
-    private IReply Answer(TimeSpan now, FetchBackup fetch)
+    private IReply? Answer(TimeSpan now, FetchBackup fetch, Effects effects)
     {
         _askedAt = now;
         try
         {
-            if (_snapshot is null || _snapshot.Index < fetch.AtLeast)
-                _snapshot = learner.Capture(isForBackup: true);
-            return new BackupChunk(fetch.Number, SnapshotTransfer.ChunkOf(_snapshot, fetch.Piece, settings.MaxBatchBytes));
+            if (!_isAssembling && (_snapshot is null || _snapshot.Index < fetch.AtLeast))
+            {
+                _snapshot = learner.Capture(isForBackup: true, large => new BackupAssembled(large), effects);
+                _isAssembling = _snapshot is null;
+            }
+
+            return _snapshot is null
+                ? null
+                : new BackupChunk(fetch.Number, SnapshotTransfer.ChunkOf(_snapshot, fetch.Piece, settings.MaxBatchBytes));
         }
         catch (NotSavedException)
         {

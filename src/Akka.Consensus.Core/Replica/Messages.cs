@@ -13,6 +13,9 @@ internal sealed record LearnerStarted : IMessage;
 /// <summary>The learner cannot apply the next entry in this incarnation. It says so at each tick.</summary>
 internal sealed record LearnerHalted : IMessage;
 
+/// <summary>The learner's last attempt to take a snapshot has failed. It says so at each tick.</summary>
+internal sealed record SnapshotFailed : IMessage;
+
 /// <summary>From the shell of the acceptor: it could not write, and will have tried again within this time.</summary>
 internal sealed record WriteFailed(TimeSpan RetriedWithin) : IMessage;
 

@@ -1,19 +1,23 @@
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Replica;
 
 /// <summary>
-/// A replica of the state machine: applies the chosen entries and answers clients. It is independent of the kind of state machine.
+/// A replica of the state machine: applies the chosen entries and answers clients. The application's state machines run
+/// behind it: see <see cref="MachineKeeper"/>.
 /// </summary>
-internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner learner, IStateMachine state) : IRole
+internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner learner, IStateMachine state, MachineKeeper? machines = null)
+    : IRole
 {
     private readonly List<AnswerClient> _early = [];
     private readonly Queue<AnswerClient> _due = new();
     private readonly BackupSource _backups = new(self, settings, learner);
     private int _answerBudget = settings.MaxAnswersInTurn;
     private bool _isAnswerMoreSent;
+    private bool _wasHalted;
 
     /// <summary>The index of the last applied entry.</summary>
     public LogIndex Applied => learner.Applied;
@@ -54,10 +58,17 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     {
         learner.Tick(now, effects);
         _backups.Tick(now);
-        if (HaltReason is null)
-            AnswerNextBatch(now, effects);
-        else
+        if (learner.CannotSave)
+            effects.Send(RoleAddress.Proposer(self), new SnapshotFailed());
+        if (HaltReason is not null)
+        {
+            _wasHalted = true;
             effects.Send(RoleAddress.Proposer(self), new LearnerHalted());
+            return;
+        }
+
+        AnswerNextBatch(now, effects);
+        machines?.Tick(now, effects);
     }
 
     /// <inheritdoc/>
@@ -71,7 +82,17 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
             case VotingStatus status:
                 learner.Reconfigure(status.Membership);
                 break;
+            case SnapshotAssembled assembled:
+                learner.Receive(assembled, effects);
+                break;
             case not (Compacted or NeedSnapshot or FetchSnapshot or SnapshotChunk or SnapshotSaved) when HaltReason is not null:
+                break;
+            case Batch or SaveEnded or MachineVerdict:
+                machines?.Receive(now, message, effects);
+                state.FlushAnswers(effects);
+                break;
+            case BackupAssembled assembled:
+                _backups.Receive(assembled);
                 break;
             case FetchBackup { IsSound: true } backup:
                 _backups.Serve(now, backup, effects);
@@ -85,6 +106,7 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
                 if (!ReferenceEquals(known, learner.Membership))
                     ReportMembership(effects);
                 effects.Send(RoleAddress.Proposer(self), new Applied(Applied, IsWhole: false, state.TakeChanges()));
+                machines?.Proceed(now, hasCaughtUp: !chosen.HasMore, effects);
                 AnswerNextBatch(now, effects);
                 break;
             case Compacted gone:
@@ -98,6 +120,7 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
                 learner.Receive(from, fetch, effects);
                 break;
             case SnapshotChunk chunk:
+                machines?.Receive(now, chunk, effects);
                 if (learner.Receive(chunk, effects))
                     OnReplaced(now, effects);
                 break;
@@ -128,6 +151,9 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
 
     private void OnReplaced(TimeSpan now, Effects effects)
     {
+        if (_wasHalted)
+            effects.Send(RoleAddress.Proposer(self), new LearnerStarted());
+        _wasHalted = false;
         ReportFullState(effects);
         AnswerNextBatch(now, effects);
     }
@@ -158,6 +184,7 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
             effects.Send(RoleAddress.Proposer(self), new LearnerDone(next.Number));
         }
 
+        machines?.Proceed(now, hasCaughtUp: false, effects);
         if (_due.Count == 0 || _isAnswerMoreSent)
             return;
         _isAnswerMoreSent = true;

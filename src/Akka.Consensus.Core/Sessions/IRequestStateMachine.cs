@@ -45,8 +45,16 @@ internal interface IRequestStateMachine
     /// <summary>The time on the node's monotonic clock when the next entries are applied. Only for display.</summary>
     TimeSpan Now { set; }
 
-    /// <summary>Carries out a request.</summary>
+    /// <summary>Carries out a request, or answers <see cref="Deferred"/>.</summary>
     Answer Apply(LogIndex index, RequestId id, Request request);
+
+    /// <summary>The result of a request that was deferred; null if this replica does not have it.</summary>
+    Answer? FindResult(RequestId id) => null;
+
+    /// <summary>The client of a session needs no answers up to this number any more.</summary>
+    void Acknowledged(SessionId session, long upTo)
+    {
+    }
 
     /// <summary>
     /// Carries out a command that belongs to no session, such as one that the state machine's own <see cref="ILeaderWatch"/> proposes.
@@ -75,8 +83,8 @@ internal interface IRequestStateMachine
     /// <summary>How many requests of a session are still active.</summary>
     int CountOf(SessionId session);
 
-    /// <summary>Answers a query.</summary>
-    ReplicaAnswer Answer(TimeSpan now, LogIndex applied, Query query);
+    /// <summary>Answers a query; null if the state machine sends the answer itself, later.</summary>
+    ReplicaAnswer? Answer(TimeSpan now, LogIndex applied, Query query);
 
     /// <summary>See <see cref="IStateMachine.Watched"/>.</summary>
     IEnumerable<IWatched> Watched();

@@ -49,6 +49,15 @@ internal abstract record Answer
     public virtual long CountBytes() => 0;
 }
 
+/// <summary>
+/// Stands in a session for the answer to a request that is taken, but carried out apart from the log. It is never sent: the result follows
+/// as a <see cref="Notice"/>. The sessions' limits must not depend on that result, which a replica may lack or get wrong.
+/// </summary>
+internal sealed record Deferred : Answer
+{
+    public static Deferred Instance { get; } = new();
+}
+
 /// <summary>An operator ends a session, which loses everything that it holds.</summary>
 /// <param name="Session">The session.</param>
 /// <param name="By">The operator, for the history and for the session's client.</param>

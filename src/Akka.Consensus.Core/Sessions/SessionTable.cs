@@ -122,7 +122,11 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
     }
 
     /// <inheritdoc/>
-    public void FlushAnswers(Effects effects) => _answers.Send(_applied, MaxAnswerBytes, effects);
+    public void FlushAnswers(Effects effects)
+    {
+        QueueNotices();
+        _answers.Send(_applied, MaxAnswerBytes, effects);
+    }
 
     /// <inheritdoc/>
     public void Answer(TimeSpan now, LogIndex applied, ClientMessage asked, Effects effects)
@@ -138,8 +142,8 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
                 var page = inner.Queries.Page(opened, SizeOf, inner.Queries.MaxPageBytes, out var isComplete);
                 effects.Send(RoleAddress.Client(query.Client), new SessionQueryAnswer(query.Id, page, isComplete) { Applied = applied });
                 break;
-            case Query query:
-                effects.Send(RoleAddress.Client(query.Client), inner.Answer(now, applied, query) with { Applied = applied });
+            case Query query when inner.Answer(now, applied, query) is { } answer:
+                effects.Send(RoleAddress.Client(query.Client), answer with { Applied = applied });
                 break;
         }
     }
@@ -202,6 +206,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         _sessions.Clear();
         _order.Clear();
         _changes.Clear();
+        _answers = new ClientAnswers();
         inner.Forget();
         inner.Usage.Clear();
         for (var count = reader.ReadCount(); count > 0; count--)
@@ -316,7 +321,8 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
                 CacheAnswer(session, request.Sequence, answer);
         }
 
-        QueueAnswer(id, answer);
+        if ((answer is Deferred ? inner.FindResult(id) : answer) is { } known)
+            QueueAnswer(id, known);
     }
 
     private static TimeSpan ClampDuration(TimeSpan length, TimeSpan least) =>
@@ -327,6 +333,7 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
         if (acknowledged <= session.AcknowledgedUpTo)
             return;
         session.AcknowledgedUpTo = acknowledged;
+        inner.Acknowledged(session.View.Session, acknowledged);
         inner.Usage.AddAnswers(session.View.Session, -session.Answers.RemoveUpTo(acknowledged));
     }
 

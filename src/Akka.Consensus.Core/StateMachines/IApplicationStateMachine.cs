@@ -5,7 +5,7 @@ namespace Akka.Consensus.Core.StateMachines;
 
 /// <summary>
 /// A state machine of the application, as a replica uses it: bytes in, bytes out. It must be deterministic, and has no clock.
-/// <see cref="StateMachineTable"/> handles its exceptions. Not thread-safe.
+/// <see cref="MachineRunner"/> handles its exceptions. Not thread-safe.
 /// </summary>
 internal interface IApplicationStateMachine
 {

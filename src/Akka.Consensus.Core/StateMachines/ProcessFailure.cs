@@ -13,7 +13,7 @@ internal sealed class ProcessFailure(LogIndex index, string name, Exception caus
     public static bool Is(Exception? thrown) => thrown switch
     {
         null => false,
-        OutOfMemoryException or InsufficientExecutionStackException => true,
+        OutOfMemoryException or InsufficientExecutionStackException or CrashedBeforeException => true,
 
         // A library is missing, or has another version.
         TypeLoadException or TypeInitializationException or MissingMemberException or BadImageFormatException => true,
@@ -25,3 +25,6 @@ internal sealed class ProcessFailure(LogIndex index, string name, Exception caus
         _ => Is(thrown.InnerException),
     };
 }
+
+/// <summary>Thrown by the shell in place of a command that has ended this node's process before.</summary>
+internal sealed class CrashedBeforeException(string message) : Exception(message);

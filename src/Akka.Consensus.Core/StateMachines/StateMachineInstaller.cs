@@ -6,7 +6,7 @@ namespace Akka.Consensus.Core.StateMachines;
 /// Installs a state machine of the application, from this log index on. Every replica refuses commands for one that is not installed,
 /// whatever it could run itself.
 /// </summary>
-/// <param name="Name">Its name. The first installation under a name fixes the kind for ever.</param>
+/// <param name="Name">Its name. The first installation under a name fixes the kind until it is retired.</param>
 /// <param name="Kind">Its kind.</param>
 internal sealed record InstallStateMachine(string Name, string Kind) : Command
 {
@@ -23,7 +23,11 @@ internal sealed record InstallStateMachine(string Name, string Kind) : Command
 }
 
 /// <summary>A state machine of this name is installed.</summary>
-internal sealed record InstalledStateMachine(string Name) : IWatched;
+internal sealed record InstalledStateMachine(string Name) : IWatched
+{
+    /// <summary>Whether it no longer is, and the name is free.</summary>
+    public bool IsForgotten { get; init; }
+}
 
 /// <summary>On the leader, installs the state machines that are registered on this node and not yet in the log. Not thread-safe.</summary>
 internal sealed class StateMachineInstaller(IReadOnlyList<RegisteredStateMachine> registered) : ILeaderWatch
@@ -34,8 +38,15 @@ internal sealed class StateMachineInstaller(IReadOnlyList<RegisteredStateMachine
     /// <inheritdoc/>
     public void Observe(TimeSpan now, Applied applied)
     {
+        if (applied.IsWhole)
+            _installed.Clear();
         foreach (var installed in applied.Watched.OfType<InstalledStateMachine>())
-            _installed.Add(installed.Name);
+        {
+            if (installed.IsForgotten)
+                _installed.Remove(installed.Name);
+            else
+                _installed.Add(installed.Name);
+        }
     }
 
     /// <inheritdoc/>

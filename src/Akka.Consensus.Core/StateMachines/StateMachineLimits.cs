@@ -14,9 +14,15 @@ internal static class StateMachineLimits
     /// <summary>The largest number of characters in its kind.</summary>
     public const int MaxKindLength = 512;
 
+    /// <summary>The highest version of a state machine.</summary>
+    public const int MaxVersion = 999_999_999;
+
+    /// <summary>The largest number of characters in <see cref="MachineTerms.Locale"/>.</summary>
+    public const int MaxLocaleLength = 256;
+
     /// <summary>
-    /// How many bytes all state machines of the application together may take in a snapshot. The snapshot must fit into one database row,
-    /// together with sessions and locks.
+    /// In format 2: how many bytes all state machines of the application together may take in a snapshot. The snapshot must fit into one
+    /// database row, together with sessions and locks.
     /// </summary>
     public const int MaxSavedBytes = 128 * 1024 * 1024;
 

@@ -1,42 +1,50 @@
+using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.StateMachines;
 
 /// <summary>
-/// Runs the state machines of the application beside a built-in one. They share its log and its sessions. Deterministic. Not thread-safe.
+/// Holds the state machines of the application beside a built-in one. They share its log and its sessions. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// If a command throws an exception, its client gets an error, the same from every replica: a deterministic state machine throws on all
-/// replicas or on none. But a lack of memory, or of a library, may concern one process only: see <see cref="ProcessFailure"/>. Then the
-/// replica stops, and restarts from its snapshot. If a command has that effect on every voter, an operator has all of them skip it.
-/// A replica that lacks an installed state machine that is in use applies nothing more: see <see cref="CannotApplyException"/>.
+/// From its first <see cref="CheckMachine"/> on, a state machine has a <see cref="MachineLane"/>. What this table answers then depends only
+/// on the log, never on the application's code. Before that, as in format 2, the table calls that code itself: a replica that lacks it
+/// applies nothing more (<see cref="CannotApplyException"/>), and one with a <see cref="ProcessFailure"/> restarts from its snapshot.
 /// </remarks>
 /// <param name="inner">The state machine for all other requests.</param>
 /// <param name="registered">The state machines that this node can run.</param>
-/// <param name="report">Called with the name of a state machine and the exception that it threw.</param>
+/// <param name="report">Called with the name of a state machine and the exception that it threw, on any thread.</param>
 /// <param name="skipped">The log indexes of commands that count as failed on every replica; null for none.</param>
-internal sealed class StateMachineTable(IRequestStateMachine inner, IReadOnlyList<RegisteredStateMachine> registered,
+internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyList<RegisteredStateMachine> registered,
     Action<string, Exception> report, IReadOnlySet<LogIndex>? skipped = null) : IRequestStateMachine
 {
-    private readonly SortedDictionary<string, Installed> _installed = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, InstalledMachine> _installed = new(StringComparer.Ordinal);
     private readonly List<IWatched> _changes = [];
+    private readonly List<Notice> _notices = [];
+    private readonly SortedSet<string> _touched = new(StringComparer.Ordinal);
+    private PendingResults _results = new();
 
-    private sealed class Installed(string kind)
-    {
-        public string Kind { get; } = kind;
-
-        /// <summary>Null until the first command. A state machine that was never used need not be registered.</summary>
-        public IApplicationStateMachine? Running { get; set; }
-    }
-
-    // Kinds of answers in a snapshot. Those of the inner state machine are not negative.
-    private const int Result = -1;
-    private const int Failed = -2;
-    private const int Unknown = -3;
+    // Whether the log has had a check. Then the snapshots have format 3.
+    private bool _hasLanes;
 
     /// <summary>The state machine for all other requests.</summary>
     public IRequestStateMachine Inner => inner;
+
+    /// <summary>The limits of the lanes.</summary>
+    public GroupSettings Settings { get; init; } = new();
+
+    /// <summary>The commands that this node's configuration lets count as failed.</summary>
+    public IReadOnlySet<LogIndex>? Skipped => skipped;
+
+    /// <summary>The installed state machines, by name.</summary>
+    public IReadOnlyDictionary<string, InstalledMachine> Machines => _installed;
+
+    /// <summary>See <see cref="MachineLoad.ResultBytes"/>.</summary>
+    public long ResultBytes => _results.Bytes;
+
+    /// <summary>Set by entries that a restart had better not replay. Whoever takes the snapshot resets it.</summary>
+    public bool NeedsSnapshot { get; set; }
 
     /// <inheritdoc/>
     public SessionLimits Limits => inner.Limits;
@@ -54,26 +62,78 @@ internal sealed class StateMachineTable(IRequestStateMachine inner, IReadOnlyLis
     }
 
     /// <inheritdoc/>
-    public Answer Apply(LogIndex index, RequestId id, Request request) =>
-        request is ApplyCommand apply ? Apply(index, apply) : inner.Apply(index, id, request);
+    public Answer Apply(LogIndex index, RequestId id, Request request) => request switch
+    {
+        ApplyCommand apply => Apply(index, id, apply),
+        RefuseCommand refused => new NoSuchStateMachine(refused.Reason),
+        _ => inner.Apply(index, id, request),
+    };
 
     /// <inheritdoc/>
     public void Apply(LogIndex index, Command command)
     {
-        if (command is not InstallStateMachine install)
-            inner.Apply(index, command);
-        else if (_installed.TryAdd(install.Name, new Installed(install.Kind)))
-            _changes.Add(new InstalledStateMachine(install.Name));
+        switch (command)
+        {
+            case InstallStateMachine install when _installed.TryAdd(install.Name, NewMachine(install.Name, install.Kind)):
+                _changes.Add(new InstalledStateMachine(install.Name));
+                _touched.Add(install.Name);
+                break;
+            case MachineCommand managed when _installed.TryGetValue(managed.Name, out var machine):
+                Manage(index, machine, managed);
+                break;
+            case not (InstallStateMachine or MachineCommand):
+                inner.Apply(index, command);
+                break;
+        }
     }
+
+    /// <summary>Takes the result of a deferred command. It leaves with the next answers.</summary>
+    public void Complete(RequestId id, Answer result)
+    {
+        if (_results.Fill(id, result))
+            _notices.Add(new Notice(id, result));
+    }
+
+    /// <summary>The state machines that have got steps, queries or entries since the last call.</summary>
+    public IReadOnlyList<InstalledMachine> TakeTouched()
+    {
+        if (_touched.Count == 0)
+            return [];
+        List<InstalledMachine> touched = [.. _touched.Select(name => _installed.GetValueOrDefault(name)).OfType<InstalledMachine>()];
+        _touched.Clear();
+        return touched;
+    }
+
+    /// <inheritdoc/>
+    public Answer? FindResult(RequestId id) => _results.Find(id);
+
+    /// <inheritdoc/>
+    public void Acknowledged(SessionId session, long upTo) => _results.Remove(session, upTo);
 
     /// <inheritdoc/>
     public void Opened(LogIndex index, SessionView session) => inner.Opened(index, session);
 
     /// <inheritdoc/>
-    public void Ended(LogIndex index, SessionView session, SessionEnd how, string? by) => inner.Ended(index, session, how, by);
+    public void Ended(LogIndex index, SessionView session, SessionEnd how, string? by)
+    {
+        inner.Ended(index, session, how, by);
+        _results.Remove(session.Session, long.MaxValue);
+        foreach (var machine in _installed.Values)
+        {
+            if (machine.Sessions.Remove(session.Session) && machine.Lane is { } lane)
+                Add(machine, lane, new Step(StepKind.SessionEnd, index, lane.Terms, new RequestId(session.Session, 0), Step.NoCommand));
+        }
+    }
 
     /// <inheritdoc/>
-    public IReadOnlyList<Notice> TakeNotices() => inner.TakeNotices();
+    public IReadOnlyList<Notice> TakeNotices()
+    {
+        if (_notices.Count == 0)
+            return inner.TakeNotices();
+        IReadOnlyList<Notice> notices = [.. inner.TakeNotices(), .. _notices];
+        _notices.Clear();
+        return notices;
+    }
 
     /// <inheritdoc/>
     public IEnumerable<Notice> Remind(SessionId session, IReadOnlyList<long> waiting) => inner.Remind(session, waiting);
@@ -82,8 +142,12 @@ internal sealed class StateMachineTable(IRequestStateMachine inner, IReadOnlyLis
     public int CountOf(SessionId session) => inner.CountOf(session);
 
     /// <inheritdoc/>
-    public ReplicaAnswer Answer(TimeSpan now, LogIndex applied, Query query) =>
-        query is StateMachineQuery asked ? new StateMachineQueryAnswer(asked.Id, Answer(asked)) : inner.Answer(now, applied, query);
+    public ReplicaAnswer? Answer(TimeSpan now, LogIndex applied, Query query)
+    {
+        if (query is not StateMachineQuery asked)
+            return inner.Answer(now, applied, query);
+        return Answer(now, applied, asked) is { } answer ? new StateMachineQueryAnswer(asked.Id, answer) : null;
+    }
 
     /// <inheritdoc/>
     public IEnumerable<IWatched> Watched() => inner.Watched().Concat(_installed.Keys.Select(n => new InstalledStateMachine(n)));
@@ -96,177 +160,123 @@ internal sealed class StateMachineTable(IRequestStateMachine inner, IReadOnlyLis
         return changes;
     }
 
-    /// <inheritdoc/>
-    public void Write(StateWriter writer, Answer answer)
+    /// <summary>Whether a version is in effect under these terms.</summary>
+    protected virtual bool IsInEffect(int version, MachineTerms terms) => version <= terms.Version;
+
+    private InstalledMachine NewMachine(string name, string kind) => new(name, kind, registered.FirstOrDefault(r => r.Name == name));
+
+    private MachineLane NewLane(InstalledMachine machine, MachineCopy copy) => machine.Registered is { } known
+        ? new MachineLane(machine.Name, copy, () => new MachineRunner(known, report), known.Version, Settings)
+        : new MachineLane(machine.Name, copy, newRunner: null, version: 0, Settings);
+
+    private MachineRunner StartInline(InstalledMachine machine, ReadOnlyMemory<byte>? saved)
     {
-        switch (answer)
-        {
-            case CommandResult { Result: var result }:
-                writer.Write(Result);
-                writer.Write(result.Bytes.Span);
-                break;
-            case CommandFailed:
-                writer.Write(Failed);
-                break;
-            case NoSuchStateMachine:
-                writer.Write(Unknown);
-                break;
-            default:
-                inner.Write(writer, answer);
-                break;
-        }
+        var runner = new MachineRunner(machine.Registered ?? throw new CannotApplyException(machine.Lack), report);
+        runner.Start(MachineTerms.None, saved);
+        return runner;
     }
 
-    /// <inheritdoc/>
-    public Answer ReadAnswer(StateReader reader)
+    /// <summary>Finds the state machine of a command or a query.</summary>
+    /// <returns>Null if that is refused.</returns>
+    private InstalledMachine? Find(string target, out Refusal refusal)
     {
-        if (reader.PeekNumber() >= 0)
-            return inner.ReadAnswer(reader);
-        return reader.ReadNumber() switch
+        var address = _installed.ContainsKey(target) ? new MachineAddress(target, Version: 1) : MachineAddress.Parse(target);
+        var machine = _installed.GetValueOrDefault(address.Name);
+
+        // Before its first check the answer must be that of format 2.
+        refusal = machine switch
         {
-            Result => new CommandResult(new Value(reader.ReadBytes().Span)),
-            Failed => new CommandFailed(),
-            Unknown => new NoSuchStateMachine(),
-            var kind => throw new InvariantException($"a snapshot has an answer of the unknown kind {kind}"),
+            { IsRetired: true } => Refusal.Retired,
+            { Lane: not null } => Refusal.Version,
+            _ => Refusal.NotInstalled,
         };
+        return machine is { IsRetired: false } && IsInEffect(address.Version, machine.Lane?.Terms ?? MachineTerms.None) ? machine : null;
     }
 
-    /// <inheritdoc/>
-    /// <remarks>If no state machine of the application is installed, the format is the same as without this class.</remarks>
-    public void Write(StateWriter writer)
+    private Answer Apply(LogIndex index, RequestId id, ApplyCommand apply)
     {
-        inner.Write(writer);
-        if (_installed.Count == 0)
-            return;
-        writer.Write(_installed.Count);
-        var room = StateMachineLimits.MaxSavedBytes;
-        foreach (var (name, installed) in _installed)
+        if (Find(apply.StateMachine, out var refusal) is not { } machine)
+            return new NoSuchStateMachine(refusal);
+        if (machine.Lane is not { } lane)
         {
-            writer.Write(name);
-            writer.Write(installed.Kind);
-            writer.Write(installed.Running is null ? 0 : 1);
-            if (installed.Running is { } running)
-                writer.Write(Save(name, running, ref room).Span);
+            var runner = machine.Inline ??= StartInline(machine, saved: null);
+            return skipped?.Contains(index) == true
+                ? new CommandFailed()
+                : runner.Apply(new CallContext(MachineTerms.None, index, id.Session), apply.Command);
         }
+
+        // The leader refuses commands long before, but only for the sake of voters.
+        if (machine.Registered is null && lane.Copy.Backlog > 4 * Settings.MachineBytes + Settings.MaxPendingBytes)
+            throw new CannotApplyException(machine.Lack);
+        machine.Sessions.Add(id.Session);
+        _results.Expect(id);
+        Add(machine, lane, new Step(StepKind.Command, index, lane.Terms, id, apply.Command));
+        return Deferred.Instance;
     }
 
-    /// <inheritdoc/>
-    public void Forget()
+    private Answer? Answer(TimeSpan now, LogIndex applied, StateMachineQuery asked)
     {
-        inner.Forget();
-        _installed.Clear();
-        _changes.Clear();
+        if (Find(asked.StateMachine, out var refusal) is not { } machine)
+            return new NoSuchStateMachine(refusal);
+        if (machine.Lane is not { } lane)
+            return AnswerInline(machine, asked);
+        if (machine.ConditionAt(now).Condition > StateMachineCondition.Disputed)
+            return new NoSuchStateMachine(Refusal.Stopped);
+        _touched.Add(machine.Name);
+        return lane.TryAdd(now, new LaneQuery(asked, applied, lane.Terms)) ? null : new NoSuchStateMachine(Refusal.Busy);
     }
 
-    /// <inheritdoc/>
-    public void Read(LogIndex index, StateReader reader)
-    {
-        inner.Read(index, reader);
-        for (var count = reader.IsAtEnd ? 0 : reader.ReadCount(); count > 0; count--)
-        {
-            var name = reader.ReadText();
-            var installed = new Installed(reader.ReadText());
-            _installed.Add(name, installed);
-            if (reader.ReadNumber() == 0)
-                continue;
-            installed.Running = Create(name, installed.Kind);
-            Restore(name, installed.Running, reader.ReadBytes());
-        }
-    }
-
-    private Answer Apply(LogIndex index, ApplyCommand apply)
-    {
-        if (!_installed.TryGetValue(apply.StateMachine, out var installed))
-            return new NoSuchStateMachine();
-        var running = installed.Running ??= Create(apply.StateMachine, installed.Kind);
-        if (skipped?.Contains(index) == true)
-            return new CommandFailed();
-        try
-        {
-            return Try(apply.StateMachine, () => running.Apply(apply.Command.Bytes), mustAgree: true);
-        }
-        catch (Exception failure) when (ProcessFailure.Is(failure))
-        {
-            throw new ProcessFailure(index, apply.StateMachine, failure);
-        }
-    }
-
-    private Answer Answer(StateMachineQuery asked)
-    {
-        if (!_installed.TryGetValue(asked.StateMachine, out var installed) || Find(asked.StateMachine, installed.Kind) is not { } known)
-            return new NoSuchStateMachine();
-        return Try(asked.StateMachine, () => (installed.Running ?? known.Create()).Query(asked.Question.Bytes), mustAgree: false);
-    }
-
-    private Answer Try(string name, Func<ReadOnlyMemory<byte>> ask, bool mustAgree)
+    private Answer AnswerInline(InstalledMachine machine, StateMachineQuery asked)
     {
         try
         {
-            var answer = ask();
-            if (answer.Length <= StateMachineLimits.MaxBytes)
-                return new CommandResult(new Value(answer.Span));
-            report(name, new InvalidOperationException(
-                $"it answered {answer.Length} bytes, and {StateMachineLimits.MaxBytes} are the most"));
+            return (machine.Inline ?? StartInline(machine, saved: null)).Query(MachineTerms.None, asked.Question);
         }
-        catch (Exception thrown) when (!mustAgree || !ProcessFailure.Is(thrown))
+        catch (CannotApplyException)
         {
-            report(name, thrown);
+            return machine.Registered is null ? new NoSuchStateMachine() : new CommandFailed();
         }
-
-        return new CommandFailed();
     }
 
-    private ReadOnlyMemory<byte> Save(string name, IApplicationStateMachine running, ref int room)
+    private void Add(InstalledMachine machine, MachineLane lane, Step step)
     {
-        try
-        {
-            var saved = running.Save();
-            room -= saved.Length;
-            if (room >= 0)
-                return saved;
-            throw new InvalidOperationException(
-                $"it takes {saved.Length} bytes in a snapshot, and all together may take {StateMachineLimits.MaxSavedBytes}");
-        }
-        catch (Exception thrown)
-        {
-            report(name, thrown);
-            throw new NotSavedException($"the state machine '{name}' could not be saved: {thrown.Message}");
-        }
+        lane.Add(step);
+        _touched.Add(machine.Name);
     }
 
-    private void Restore(string name, IApplicationStateMachine created, ReadOnlyMemory<byte> saved)
+    private void Manage(LogIndex index, InstalledMachine machine, MachineCommand command)
     {
-        try
+        _touched.Add(machine.Name);
+        machine.Handled = command.Request == 0 ? machine.Handled : command.Request;
+        NeedsSnapshot |= command is not CheckMachine || machine.Inline is not null;
+        switch (command, machine.Lane)
         {
-            created.Restore(saved);
-        }
-        catch (Exception thrown)
-        {
-            report(name, thrown);
-            throw new CannotApplyException(
-                $"the state machine '{name}' cannot load its own snapshot, so this node votes but answers no requests: "
-                    + $"{thrown.Message}");
+            case (CheckMachine check, null) when !machine.IsRetired:
+                machine.Lane = NewLane(machine, new MachineCopy(index, check.Terms, saved: null));
+                if (machine.Inline is { } running)
+                    machine.Lane.TakeOver(running);
+                (machine.Inline, _hasLanes) = (null, true);
+                break;
+            case (CheckMachine { Terms: var terms }, { Terms: var before } lane):
+                terms = before with { Version = Math.Max(before.Version, terms.Version), Limit = terms.Limit };
+                lane.Add(new Step(StepKind.Check, index, terms, default, Step.NoCommand));
+                break;
+            case (SkipCommand skip, { } lane):
+                lane.Skip(skip.Index);
+                break;
+            case (RetireMachine, not null):
+                (machine.IsRetired, machine.Lane, machine.Repair) = (true, null, null);
+                machine.Sessions.Clear();
+                break;
+            case (ForgetMachine, _) when machine.IsRetired:
+                _installed.Remove(machine.Name);
+                _changes.Add(new InstalledStateMachine(machine.Name) { IsForgotten = true });
+                break;
+            case (RepairMachine repair, { Saver: var saver }):
+                machine.Repair = (repair.Source, index);
+                if (saver.Checked == repair.Checked && saver.Digest == repair.Digest)
+                    (machine.Repair, machine.Verdict) = (null, StateMachineCondition.Running);
+                break;
         }
     }
-
-    private IApplicationStateMachine Create(string name, string kind)
-    {
-        try
-        {
-            return Find(name, kind)?.Create() ?? throw Missing(name, kind);
-        }
-        catch (Exception thrown) when (thrown is not (CannotApplyException or OutOfMemoryException))
-        {
-            report(name, thrown);
-            throw new CannotApplyException($"the state machine '{name}' cannot be created, so this node votes but answers no requests "
-                + $"until it is started again: {thrown.Message}");
-        }
-    }
-
-    private CannotApplyException Missing(string name, string kind) => new(
-        $"the log has commands for the state machine '{name}', which is a {kind}, and this node "
-        + (registered.FirstOrDefault(r => r.Name == name) is { } other ? $"has a {other.Kind} of that name" : "has none of that name")
-        + $": register {kind} as '{name}', as on the other voters, and start the node again; until then it votes but answers no requests");
-
-    private RegisteredStateMachine? Find(string name, string kind) => registered.FirstOrDefault(r => r.Name == name && r.Kind == kind);
 }

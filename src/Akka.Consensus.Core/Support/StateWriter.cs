@@ -9,19 +9,25 @@ internal sealed class StateWriter
 {
     // Below .NET's limit for large objects. A buffer that doubles would leave several times a large state as garbage that stays long.
     private const int MaxChunk = 64 * 1024;
+    private const int FirstChunk = 256;
+    private const int MinShared = 4 * FirstChunk;
     private const int MaxNumberBytes = 10;
 
     private readonly List<ReadOnlyMemory<byte>> _full = [];
-    private byte[] _chunk = new byte[256];
+    private byte[] _chunk = new byte[FirstChunk];
     private int _used;
+    private long _fullBytes;
 
     /// <summary>Whether the snapshot leaves the voters. Then it must not contain the secrets of sessions.</summary>
     public bool IsForBackup { get; init; }
 
+    /// <summary>The number of bytes written so far.</summary>
+    public long Length => _fullBytes + _used;
+
     /// <summary>The bytes written so far.</summary>
     public byte[] ToArray()
     {
-        var all = new byte[_full.Sum(chunk => chunk.Length) + _used];
+        var all = new byte[Length];
         var rest = all.AsSpan();
         foreach (var chunk in _full)
         {
@@ -62,6 +68,21 @@ internal sealed class StateWriter
         _used += bytes.Length;
     }
 
+    /// <summary>Writes bytes that are never modified, with their length. Many are not copied before <see cref="ToArray"/>.</summary>
+    public void Share(ReadOnlyMemory<byte> bytes)
+    {
+        if (bytes.Length < MinShared)
+        {
+            Write(bytes.Span);
+            return;
+        }
+
+        Write(bytes.Length);
+        NextChunk(FirstChunk);
+        _full.Add(bytes);
+        _fullBytes += bytes.Length;
+    }
+
     /// <summary>Writes a text that may be null.</summary>
     public void WriteOptional(string? text)
     {
@@ -73,11 +94,13 @@ internal sealed class StateWriter
     private Span<byte> RoomFor(int length)
     {
         if (_chunk.Length - _used < length)
-        {
-            _full.Add(_chunk.AsMemory(0, _used));
-            (_chunk, _used) = (new byte[Math.Max(length, 2 * Math.Min(MaxChunk / 2, _chunk.Length))], 0);
-        }
-
+            NextChunk(Math.Max(length, 2 * Math.Min(MaxChunk / 2, _chunk.Length)));
         return _chunk.AsSpan(_used);
+    }
+
+    private void NextChunk(int length)
+    {
+        _full.Add(_chunk.AsMemory(0, _used));
+        (_fullBytes, _chunk, _used) = (Length, new byte[length], 0);
     }
 }

@@ -67,8 +67,11 @@ internal sealed class Group : UntypedActor
         var proposer = new Proposer(self, quorum, limits);
         var role = new LeaderRole(self, quorum, limits, new BallotLeaderElection(self, quorum, limits.ElectionTimeout), proposer,
             new ProposalDeduplicator(proposer),
-            [new SessionMonitor(), new DelayMonitor(), new StateMachineInstaller(_consensus.StateMachines)], new HandOver(limits),
-                new ReadIndexQueue(limits));
+            [
+                new SessionMonitor(), new DelayMonitor(), new StateMachineInstaller(_consensus.StateMachines),
+                new MachineSupervisor(self, limits, MachineLocale.OfProcess),
+            ],
+            new HandOver(limits), new ReadIndexQueue(limits));
         var reconfigurer = new Reconfigurer(self, role, limits) { IsSoleFounder = quorum.Members.Length == 1 };
         var administered = new AdministeredLeader(self, limits, role, reconfigurer);
         return new RoleIncarnation(administered, new LeaderHooks(role, _consensus, _router, log));
@@ -126,11 +129,15 @@ internal sealed class Group : UntypedActor
         var applications = Logging.GetLogger(Context.System, typeof(IReplicatedStateMachine));
         var machines = new StateMachineTable(locks, _consensus.StateMachines,
             (name, thrown) => applications.Error(thrown, "the state machine '{0}' of the application failed: {1}", name, thrown.Message),
-            _consensus.Settings.SkippedCommands);
+            _consensus.Settings.SkippedCommands)
+        {
+            Settings = limits,
+        };
         var sessions = new SessionTable(machines);
         var core = new Learner(self, quorum, limits, sessions, new SnapshotTransfer()) { Migration = Format1Snapshot.Migrate };
-        var learner = new ReplicaRole(self, limits, core, sessions);
-        return new RoleIncarnation(learner, new ReplicaHooks(learner, locks.History, _consensus.View, log));
+        var keeper = new MachineKeeper(self, limits, core, machines) { Changed = report => ReplicaHooks.Log(report, log) };
+        var learner = new ReplicaRole(self, limits, core, sessions, keeper);
+        return new RoleIncarnation(learner, new ReplicaHooks(learner, keeper, locks.History, _consensus.View, log));
     }
 
     private void Supervise(Role role, Func<IRole> core) => Supervise(role, _ => new RoleIncarnation(core(), new RoleHooks()));

@@ -1,4 +1,5 @@
 using Akka.Consensus.Actors.Metrics;
+using Akka.Consensus.Core;
 
 namespace Akka.Consensus.Actors;
 
@@ -41,6 +42,9 @@ internal sealed class NodeView(ConsensusSettings settings)
         get => Interlocked.Read(ref _applied);
         set => Interlocked.Exchange(ref _applied, value);
     }
+
+    /// <summary>How the application's state machines are on this node.</summary>
+    public IReadOnlyList<MachineReport> Machines { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = [];
 
     /// <summary>The number of entries that this node knows to be chosen but has not applied.</summary>
     public long Behind => Math.Max(0, Committed - Applied);

@@ -206,6 +206,9 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
                     _core.Tick(now, _effects);
                 _hooks.Ticked(now);
                 break;
+            case JobEnded ended:
+                _core.Receive(now, _self, ended.Result(), _effects);
+                break;
             case SaveSnapshotSuccess:
                 Saved(now, isDurable: true);
                 break;
@@ -259,6 +262,9 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
                 break;
             case EffectKind.Save:
                 _snapshots.Save(effect.Snapshot!);
+                break;
+            case EffectKind.Offload:
+                JobEnded.Run((Job)effect.Message!, Self);
                 break;
             case EffectKind.Send:
                 Send(effect);

@@ -61,6 +61,8 @@ internal static class AnswerMapping
                     Leader = CommandMapping.ToProto(status.Leader),
                     IsLeaderHeard = status.IsLeaderHeard,
                     Level = status.Level,
+                    Machines = { status.Machines.Select(StateMachineMapping.ToProto) },
+                    CannotSnapshot = status.CannotSnapshot,
                 };
                 to.StatusAnswer.Voters.AddRange(status.Voters.Select(ToProto));
                 if (status.Health is { } health)
@@ -106,6 +108,8 @@ internal static class AnswerMapping
         {
             Level = Math.Max(Versions.First, from.StatusAnswer.Level),
             Health = from.StatusAnswer.HasHealth ? HealthMapping.FromProto(from.StatusAnswer.Health) : null,
+            Machines = [.. from.StatusAnswer.Machines.Select(StateMachineMapping.FromProto)],
+            CannotSnapshot = from.StatusAnswer.CannotSnapshot,
         },
         Body.StateMachineQueryAnswer => new StateMachineQueryAnswer(from.StateMachineQueryAnswer.Id,
             StateMachineMapping.FromProto(from.StateMachineQueryAnswer.Answer)),

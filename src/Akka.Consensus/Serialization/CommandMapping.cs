@@ -75,6 +75,7 @@ internal static class CommandMapping
         {
             InstallStateMachine = new Proto.InstallStateMachine { Name = install.Name, Kind = install.Kind },
         },
+        MachineCommand managed => new Proto.Command { Machine = StateMachineMapping.ToProto(managed) },
         Reconfigure change => new Proto.Command
         {
             Reconfigure = new Proto.Reconfigure { Next = MembershipMapping.ToProto(change.Next), IsStopSign = change.IsStopSign },
@@ -106,6 +107,7 @@ internal static class CommandMapping
         Proto.Command.BodyOneofCase.EndDelay => new EndDelay(new FencingToken(command.EndDelay), new LogIndex(command.EndDelayAt)),
         Proto.Command.BodyOneofCase.InstallStateMachine =>
             new InstallStateMachine(command.InstallStateMachine.Name, command.InstallStateMachine.Kind),
+        Proto.Command.BodyOneofCase.Machine => StateMachineMapping.FromProto(command.Machine),
         Proto.Command.BodyOneofCase.Reconfigure =>
             new Reconfigure(MembershipMapping.FromProto(command.Reconfigure.Next), command.Reconfigure.IsStopSign),
         Proto.Command.BodyOneofCase.BeginEpoch => new BeginEpoch(command.BeginEpoch),
@@ -167,6 +169,9 @@ internal static class CommandMapping
             case ApplyCommand apply:
                 proto.Apply = StateMachineMapping.ToProto(apply.StateMachine, apply.Command);
                 break;
+            case RefuseCommand refused:
+                proto.Refuse = (int)refused.Reason;
+                break;
             default:
                 throw new SerializationException($"{request.Body.GetType()} is not a known request");
         }
@@ -192,6 +197,7 @@ internal static class CommandMapping
                 new EndSession(new SessionId(request.EndSession.Session), request.EndSession.By),
             Proto.SessionRequest.BodyOneofCase.CancelSequence => new CancelAcquire(request.Name, request.CancelSequence),
             Proto.SessionRequest.BodyOneofCase.Apply => StateMachineMapping.FromProto(request.Apply),
+            Proto.SessionRequest.BodyOneofCase.Refuse => new RefuseCommand((Refusal)request.Refuse),
             _ => throw Unknown("request"),
         };
         return new SessionRequest(new SessionId(request.Session), request.Sequence, request.Acknowledged, body)

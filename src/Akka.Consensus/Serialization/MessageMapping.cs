@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.StateMachines;
 using Body = Akka.Consensus.Serialization.Proto.Packet.BodyOneofCase;
 
 namespace Akka.Consensus.Serialization;
@@ -22,7 +23,8 @@ internal static class MessageMapping
             proto.Applied = answer.Applied.Value;
         if (!LogMapping.TryWrite(packet.Message, proto) && !ClientMapping.TryWrite(packet.Message, proto)
             && !RegisterMapping.TryWrite(packet.Message, proto) && !TransactionMapping.TryWrite(packet.Message, proto)
-            && !MembershipMapping.TryWrite(packet.Message, proto) && !OperatorMapping.TryWrite(packet.Message, proto))
+            && !MembershipMapping.TryWrite(packet.Message, proto) && !OperatorMapping.TryWrite(packet.Message, proto)
+            && !StateMachineMapping.TryWrite(packet.Message, proto))
             throw new SerializationException($"{packet.Message.GetType()} never leaves its node");
         return proto;
     }
@@ -53,6 +55,7 @@ internal static class MessageMapping
         Body.Membership => MembershipMapping.Read(proto.Membership),
         Body.OperatorRequest => OperatorMapping.Read(proto.OperatorRequest),
         Body.OperatorAnswer => OperatorMapping.Read(proto.OperatorAnswer),
+        Body.MachineReports => new MachineReports([.. proto.MachineReports.Reports.Select(StateMachineMapping.FromProto)]),
         _ => LogMapping.TryRead(proto) ?? ClientMapping.Read(proto),
     };
 }

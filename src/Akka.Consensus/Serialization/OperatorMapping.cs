@@ -4,6 +4,7 @@ using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.SinglePaxos;
+using Akka.Consensus.Core.StateMachines;
 using AnswerBody = Akka.Consensus.Serialization.Proto.OperatorAnswer.BodyOneofCase;
 using RequestBody = Akka.Consensus.Serialization.Proto.OperatorRequest.BodyOneofCase;
 
@@ -35,6 +36,12 @@ internal static class OperatorMapping
             RequestBody.FetchBackup => new FetchBackup(client, number, node, new LogIndex(from.AtLeast),
                 new FetchSnapshot(new LogIndex(from.FetchBackup.Index), from.FetchBackup.Offset)),
             RequestBody.ListVotes => new ListVotes(client, number, node, MembershipMapping.FromProto(from.ListVotes)),
+            RequestBody.ManageMachine when from.ManageMachine is var asked =>
+                new ManageMachine(client, number, asked.Request, asked.Name, (MachineAction)asked.Action)
+                {
+                    Index = new LogIndex(asked.Index),
+                    Source = from.Node.Length > 0 ? node : null,
+                },
             _ => throw CommandMapping.Unknown("request of an operator"),
         };
         return request with { IsForwarded = from.IsForwarded, Operator = CommandMapping.FromProto(from.Operator) };
@@ -50,6 +57,7 @@ internal static class OperatorMapping
         AnswerBody.MayStop => new DrainAnswer(from.Number, from.MayStop),
         AnswerBody.BackupChunk => new BackupChunk(from.Number, LogMapping.Read(from.BackupChunk)),
         AnswerBody.Votes => new VotesListed(from.Number, RegisterMapping.FromProto(from.Votes)),
+        AnswerBody.IsMachineManaged => new MachineManaged(from.Number, from.IsMachineManaged),
         _ => throw CommandMapping.Unknown("reply to an operator"),
     };
 
@@ -63,6 +71,11 @@ internal static class OperatorMapping
             FetchBackup(_, _, var node, var atLeast, var (index, offset)) =>
                 new() { Node = node.Value, AtLeast = atLeast.Value, FetchBackup = new() { Index = index.Value, Offset = offset } },
             ListVotes list => new() { Node = list.Node.Value, ListVotes = MembershipMapping.ToProto(list.Page) },
+            ManageMachine asked => new()
+            {
+                Node = asked.Source?.Value ?? "",
+                ManageMachine = new() { Request = asked.Request, Name = asked.Name, Action = (int)asked.Action, Index = asked.Index.Value },
+            },
             _ => throw CommandMapping.Unknown("request of an operator"),
         };
         (proto.Client, proto.Number, proto.IsForwarded) = (request.Client.Value, request.Number, request.IsForwarded);
@@ -78,6 +91,7 @@ internal static class OperatorMapping
         DrainAnswer drained => new() { MayStop = drained.MayStop },
         BackupChunk backup => new() { BackupChunk = LogMapping.Write(backup.Chunk) },
         VotesListed listed => new() { Votes = RegisterMapping.ToProto(listed.Votes) },
+        MachineManaged managed => new() { IsMachineManaged = managed.IsDone },
         _ => null,
     };
 

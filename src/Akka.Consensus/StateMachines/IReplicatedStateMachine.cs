@@ -7,7 +7,8 @@ namespace Akka.Consensus;
 /// </summary>
 /// <remarks>
 /// <para>It must be deterministic: its answers and its state depend only on its commands, never on a clock, random numbers, the machine,
-/// files or other threads. Put such values into the command. It must be fast: its voter answers no requests meanwhile.</para>
+/// files or other threads. Put such values into the command. Its commands and queries wait for one another, but no lock waits for
+/// them.</para>
 /// <para>If <see cref="Apply"/> or <see cref="Query"/> throws, the caller gets a <see cref="StateMachineException"/>, and the voter logs
 /// the exception. Changes made before the exception remain, on every voter alike: validate first, then change.</para>
 /// </remarks>
@@ -16,7 +17,7 @@ public interface IReplicatedStateMachine
     /// <summary>
     /// Identifies the implementation. The voters compare it, so that they never run different state machines under one name. Up to 512
     /// characters; by default the full name of the type. If you rename the type, return the old name. If the same commands are to have
-    /// another effect, register the new state machine under a new name.
+    /// another effect, implement <see cref="IVersionedStateMachine"/>.
     /// </summary>
     string Kind => GetType().ToString();
 
@@ -31,14 +32,14 @@ public interface IReplicatedStateMachine
     ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query);
 
     /// <summary>
-    /// Serializes the whole state. All state machines together may have up to 128 MiB. While this throws, no snapshot is taken, and the
-    /// voters' log grows.
+    /// Serializes the whole state. It may have up to 128 MiB. While this throws, the voters keep the commands since the last
+    /// save, and report it.
     /// </summary>
     ReadOnlyMemory<byte> Save();
 
     /// <summary>
-    /// Restores a state that this or an older version saved. Called before any other method, or not at all. If it throws, its node votes
-    /// but answers no requests.
+    /// Restores a state that this or an older version saved. Called before any other method, or not at all. If it throws, its node does
+    /// not answer for this state machine.
     /// </summary>
     void Restore(ReadOnlyMemory<byte> saved);
 }

@@ -20,21 +20,26 @@ public interface IStateMachineSerializer
 /// <summary>JSON by System.Text.Json. Includes fields, because those of a tuple would otherwise be dropped silently.</summary>
 internal sealed class StateMachineJson : IStateMachineSerializer
 {
-    // Keep-alives wait for a snapshot, and reading takes longer than writing.
+    // Reading takes longer than writing, and as much memory as the state.
     private const int MaxAlwaysChecked = 4 * 1024 * 1024;
 
-    private static readonly JsonSerializerOptions Options = new() { IncludeFields = true };
+    private static readonly JsonSerializerOptions Options = new() { IncludeFields = true, Converters = { MachineLocale.LocalTimes } };
 
     private static readonly JsonSerializerOptions ForStates = new(Options)
     {
         TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { RequireMembers } },
     };
 
+    private static readonly JsonSerializerOptions ForDigests = CreateForDigests();
+
     public static StateMachineJson Instance { get; } = new();
 
     public ReadOnlyMemory<byte> Write<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, Options);
 
     public T Read<T>(ReadOnlyMemory<byte> bytes) => JsonSerializer.Deserialize<T>(bytes.Span, Options)!;
+
+    /// <summary>The digest of a saved state.</summary>
+    public static long Digest<T>(ReadOnlyMemory<byte> saved) => new JsonDigest(ForDigests).Of(saved.Span, typeof(T));
 
     /// <summary>Serializes a state for a snapshot. The log is dropped behind a snapshot, so it must lose nothing.</summary>
     /// <param name="state">The state.</param>
@@ -46,6 +51,14 @@ internal sealed class StateMachineJson : IStateMachineSerializer
         return (hasPassed && saved.Length > MaxAlwaysChecked) || Write(Read<T>(saved)).Span.SequenceEqual(saved)
             ? saved
             : throw new InvalidOperationException($"{typeof(T)} changes when it is read from JSON: use other types or a serializer");
+    }
+
+    // Only options that are read-only keep their contracts.
+    private static JsonSerializerOptions CreateForDigests()
+    {
+        var options = new JsonSerializerOptions(Options);
+        options.MakeReadOnly(populateMissingResolver: true);
+        return options;
     }
 
     private static void RequireMembers(JsonTypeInfo type)

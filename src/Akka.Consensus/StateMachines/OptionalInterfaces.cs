@@ -51,3 +51,10 @@ internal interface ISessionStateMachine
     /// <summary>A session that has sent commands to this state machine has ended.</summary>
     void SessionEnded(long session);
 }
+
+/// <summary>A state machine of the library that knows best how to capture its state, and how to compare it.</summary>
+internal interface ISelfFreezing
+{
+    /// <inheritdoc cref="IApplicationStateMachine.Freeze"/>
+    Func<SavedState> Freeze();
+}

@@ -17,8 +17,9 @@ namespace Akka.Consensus;
 /// <param name="initial">The state before the first command.</param>
 /// <param name="serializer">The serializer of all three types; null for JSON.</param>
 public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState initial, IStateMachineSerializer? serializer = null)
-    : IReplicatedStateMachine
+    : IReplicatedStateMachine, ISelfFreezing
 {
+    private readonly Lazy<bool> _isImmutable = new(() => Immutability.Holds(typeof(TState)));
     private readonly IStateMachineSerializer _serializer = serializer ?? StateMachineJson.Instance;
     private TState _state = initial;
     private bool _hasPassed;
@@ -39,15 +40,29 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
     ReadOnlyMemory<byte> IReplicatedStateMachine.Query(ReadOnlyMemory<byte> query) =>
         _serializer.Write(Apply(_state, _serializer.Read<TCommand>(query)).Answer);
 
-    ReadOnlyMemory<byte> IReplicatedStateMachine.Save()
+    ReadOnlyMemory<byte> IReplicatedStateMachine.Save() => Save(_state);
+
+    void IReplicatedStateMachine.Restore(ReadOnlyMemory<byte> saved) => _state = _serializer.Read<TState>(saved);
+
+    Func<SavedState> ISelfFreezing.Freeze()
+    {
+        // A derived class may implement the interface again, with its own Save.
+        var map = GetType().GetInterfaceMap(typeof(IReplicatedStateMachine));
+        var isOwn = map.TargetMethods[Array.FindIndex(map.InterfaceMethods, m => m.Name == nameof(Save))].DeclaringType
+            == typeof(ReplicatedStateMachine<TState, TCommand, TAnswer>);
+        var (state, saved) = (_state, isOwn && _isImmutable.Value ? null : ((IReplicatedStateMachine)this).Save().ToArray());
+        return () => (saved is null ? Save(state) : saved) is var bytes && isOwn && _serializer is StateMachineJson
+            ? new SavedState(bytes, StateMachineJson.Digest<TState>(bytes))
+            : new SavedState(bytes, SavedState.DigestInAnyOrder(bytes.Span));
+    }
+
+    private ReadOnlyMemory<byte> Save(TState state)
     {
         if (_serializer is not StateMachineJson json)
-            return _serializer.Write(_state);
+            return _serializer.Write(state);
         (var hadPassed, _hasPassed) = (_hasPassed, false);
-        var saved = json.Save(_state, hadPassed);
+        var saved = json.Save(state, hadPassed);
         _hasPassed = true;
         return saved;
     }
-
-    void IReplicatedStateMachine.Restore(ReadOnlyMemory<byte> saved) => _state = _serializer.Read<TState>(saved);
 }

@@ -14,17 +14,20 @@ namespace Akka.Consensus;
 public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtension
 {
     // A new leader must first install the state machines that are registered at its node, so right after the cluster's start one may be
-    // missing.
+    // missing. A version takes effect a moment after its last voter has started, and a leader that cannot answer hands over.
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(100);
 
     private readonly SessionClient _session;
     private readonly TimeSpan _usual;
+    private readonly int _version;
 
     internal ReplicatedStateMachines(ActorSystem system)
+        : this(((ReplicatedLocks)ReplicatedLocks.Get(system)).Client, Consensus.Get(system).Settings.RequestTimeout, version: 1)
     {
-        _session = ((ReplicatedLocks)ReplicatedLocks.Get(system)).Client;
-        _usual = Consensus.Get(system).Settings.RequestTimeout;
     }
+
+    private ReplicatedStateMachines(SessionClient session, TimeSpan usual, int version) =>
+        (_session, _usual, _version) = (session, usual, version);
 
     /// <summary>Returns the state machines for an ActorSystem that is a member or a client of the cluster.</summary>
     /// <exception cref="ConsensusConfigurationException">A setting below <c>akka.consensus</c> is invalid.</exception>
@@ -42,19 +45,27 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
     }
 
     /// <inheritdoc/>
+    public IReplicatedStateMachines WithVersion(int version)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(version, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(version, StateMachineLimits.MaxVersion);
+        return new ReplicatedStateMachines(_session, _usual, version);
+    }
+
+    /// <inheritdoc/>
     public async Task<ReadOnlyMemory<byte>> ApplyAsync(string name, ReadOnlyMemory<byte> command, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
         Check(name, command, nameof(command));
         var limit = Durations.Answer(timeout, _usual, nameof(timeout));
-        var request = new ApplyCommand(name, new Value(command.Span));
+        var request = new ApplyCommand(AddressOf(name), new Value(command.Span));
         var begun = Clock.Now;
         while (true)
         {
             var outcome = await _session.ApplyAsync(request, limit, cancellationToken).ConfigureAwait(false);
             if (outcome is not CommandAnswered answered)
                 throw Failure((NotAcquired)outcome, name);
-            if (answered.Answer is not NoSuchStateMachine || Clock.Now - begun >= _usual)
+            if (!MayPass(answered.Answer, begun, limit))
                 return ResultOf(name, answered.Answer);
             await Task.Delay(AskAgainAfter, cancellationToken).ConfigureAwait(false);
         }
@@ -69,8 +80,12 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         while (true)
         {
             var answer = await AskAsync(name, query, consistency, only: null, limit, cancellationToken).ConfigureAwait(false);
-            if (answer.Answer is not NoSuchStateMachine || Clock.Now - begun >= _usual)
+            if (!MayPass(answer.Answer, begun, limit))
                 return ResultOf(name, answer.Answer);
+
+            // The leader may be able to answer what this node cannot.
+            if (answer.Answer is NoSuchStateMachine { Reason: Refusal.Stopped })
+                consistency = Consistency.Linearizable;
             await Task.Delay(AskAgainAfter, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -88,20 +103,47 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         TimeSpan? timeout, CancellationToken cancellationToken)
     {
         Check(name, query, nameof(query));
-        var question = new Value(query.Span);
+        var (address, question) = (AddressOf(name), new Value(query.Span));
         return _session.AskAsync<StateMachineQueryAnswer>(
-            id => new StateMachineQuery(default, id, name, question, IsLinearizable: true), consistency, timeout, cancellationToken, only);
+            id => new StateMachineQuery(default, id, address, question, IsLinearizable: true), consistency, timeout, cancellationToken,
+            only);
     }
 
-    private static ReadOnlyMemory<byte> ResultOf(string name, Answer answer) => answer switch
+    private string AddressOf(string name) => new MachineAddress(name, _version).ToString() is var address
+        && StateMachineLimits.IsName(address)
+            ? address
+            : throw new ArgumentException($"the name and the version may have {StateMachineLimits.MaxNameLength - 1} characters together",
+                nameof(name));
+
+    /// <summary>Whether a refusal may pass, and the caller still has time.</summary>
+    private bool MayPass(Answer answer, TimeSpan begun, TimeSpan limit) => answer switch
+    {
+        NoSuchStateMachine { Reason: Refusal.NotInstalled } => Clock.Now - begun < _usual,
+        NoSuchStateMachine { Reason: Refusal.Busy } => Clock.Now - begun < limit,
+        NoSuchStateMachine { Reason: Refusal.Stopped or Refusal.Version } => Clock.Now - begun < (limit < _usual ? limit : _usual),
+        _ => false,
+    };
+
+    private ReadOnlyMemory<byte> ResultOf(string name, Answer answer) => answer switch
     {
         CommandResult result => result.Result.Bytes,
-        CommandFailed => throw new StateMachineException(
+        NoSuchStateMachine { Reason: Refusal.Busy } => throw new ConsensusOverloadedException(
+            $"the state machine '{name}' is too far behind its commands: send fewer at once, or make it faster"),
+        NoSuchStateMachine refused => throw new StateMachineException(Explain(name, refused.Reason)),
+        _ => throw new StateMachineException(
             $"the state machine '{name}' threw an exception, or answered more than {StateMachineLimits.MaxBytes} bytes: "
             + "see the voters' logs"),
-        _ => throw new StateMachineException(
-            $"the voters have no state machine '{name}': register it at each of them, in akka.consensus.state-machines "
-            + "or a StateMachineSetup"),
+    };
+
+    private string Explain(string name, Refusal refusal) => refusal switch
+    {
+        Refusal.Stopped => $"the voters do not answer for the state machine '{name}': `akka-consensus state-machines` says why",
+        Refusal.Retired => $"an operator has retired the state machine '{name}'",
+        Refusal.Full => $"the state machine '{name}' takes no commands, because a voter cannot apply or save those that it has: "
+            + "`akka-consensus state-machines` says why",
+        Refusal.Version => $"version {_version} of the state machine '{name}' is not in effect: every voter must run, with that version",
+        _ => $"the voters have no state machine '{name}': register it at each of them, in akka.consensus.state-machines or a "
+            + "StateMachineSetup" + (_version > 1 ? $"; its version {_version} also needs format 3 on every member" : ""),
     };
 
     private static Exception Failure(NotAcquired failure, string name) => failure switch
@@ -112,6 +154,8 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         { Limit: { } limit } => new ConsensusOverloadedException($"a command for '{name}' was not sent: {LimitTexts.Of(limit)}"),
         { Reason: AcquireFailure.TooManyHere } => new ConsensusOverloadedException(
             $"a command for '{name}' was not sent: too many requests of this process are under way; wait for some to finish"),
+        { Reason: AcquireFailure.Overloaded } => new ConsensusOverloadedException(
+            $"a command for '{name}' was not applied: the state machine or the cluster is too far behind; send fewer at once"),
         _ => new ConsensusUnavailableException($"a command for '{name}' was not sent: the cluster did not answer, or has no quorum"),
     };
 

@@ -22,7 +22,7 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
 
     /// <summary>The state machines that this voter can run: those in HOCON and those of the setup. The setup takes precedence.</summary>
     /// <exception cref="ConsensusConfigurationException">One of them cannot be created.</exception>
-    internal static IReadOnlyList<RegisteredStateMachine> RegisteredAt(ActorSystem system)
+    internal static IReadOnlyList<RegisteredStateMachine> RegisteredAt(ActorSystem system, string dataDirectory)
     {
         var found = new SortedDictionary<string, Func<IReplicatedStateMachine>>(StringComparer.Ordinal);
         foreach (var (name, type) in system.Settings.Config.GetConfig(Section).AsEnumerable())
@@ -39,7 +39,7 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
                 found[name] = factory;
         }
 
-        return [.. found.Select(f => Register(f.Key, f.Value))];
+        return [.. found.Select(f => Register(f.Key, f.Value, build => CrashMark.Open(system, dataDirectory, f.Key, build)))];
     }
 
     private IReadOnlyDictionary<string, Func<IReplicatedStateMachine>> Factories => factories;
@@ -52,7 +52,7 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
         return () => (IReplicatedStateMachine)Activator.CreateInstance(found)!;
     }
 
-    private static RegisteredStateMachine Register(string name, Func<IReplicatedStateMachine> create)
+    private static RegisteredStateMachine Register(string name, Func<IReplicatedStateMachine> create, Func<Guid, CrashMark> openMark)
     {
         if (!StateMachineLimits.IsName(name))
         {
@@ -61,9 +61,12 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
         }
 
         string kind;
+        IReplicatedStateMachine sample;
+        int version;
         try
         {
-            kind = create().Kind;
+            sample = create();
+            (kind, version) = (sample.Kind, (sample as IVersionedStateMachine)?.Version ?? 1);
         }
         catch (Exception broken)
         {
@@ -72,20 +75,15 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
                 + $"or a StateMachineSetup: {broken.Message}");
         }
 
+        if (version is < 1 or > StateMachineLimits.MaxVersion)
+            throw new ConsensusConfigurationException($"{Section}.{name}: its Version must be 1 to {StateMachineLimits.MaxVersion}: {version}");
+
+        // Opened by a voter's first instance, when the data directory is locked. The library's own state machines need none.
+        var build = sample.GetType().Module.ModuleVersionId;
+        var mark = sample is ISessionStateMachine ? null : new Lazy<CrashMark>(() => openMark(build));
         return kind.Length > 0 && PlainText.IsValid(kind, StateMachineLimits.MaxKindLength)
-            ? new RegisteredStateMachine(name, kind, () => new Adapter(create()))
+            ? new RegisteredStateMachine(name, kind, () => new MachineAdapter(create(), mark?.Value)) { Version = version }
             : throw new ConsensusConfigurationException(
                 $"{Section}.{name}: its Kind has 1 to {StateMachineLimits.MaxKindLength} characters, and not {kind.Length}");
-    }
-
-    private sealed class Adapter(IReplicatedStateMachine machine) : IApplicationStateMachine
-    {
-        public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command) => machine.Apply(command);
-
-        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => machine.Query(query);
-
-        public ReadOnlyMemory<byte> Save() => machine.Save();
-
-        public void Restore(ReadOnlyMemory<byte> saved) => machine.Restore(saved);
     }
 }

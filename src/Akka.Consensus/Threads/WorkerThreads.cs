@@ -8,7 +8,8 @@ namespace Akka.Consensus.Threads;
 /// <param name="name">The threads' name in a debugger.</param>
 /// <param name="count">The maximum number of threads. A thread starts when work arrives and no other thread is idle.</param>
 /// <param name="run">Processes one work item. Must not throw.</param>
-internal sealed class WorkerThreads<T>(string name, int count, Action<T> run)
+/// <param name="stackBytes">The size of each thread's stack; 0 for the default.</param>
+internal sealed class WorkerThreads<T>(string name, int count, Action<T> run, int stackBytes = 0)
     where T : class
 {
     // A thread that is idle for this long ends, so a burst does not leave idle threads behind.
@@ -39,7 +40,7 @@ internal sealed class WorkerThreads<T>(string name, int count, Action<T> run)
             {
                 worker = new Worker { Next = work };
                 _started++;
-                new Thread(() => Run(worker)) { IsBackground = true, Name = name }.UnsafeStart();
+                new Thread(() => Run(worker), stackBytes) { IsBackground = true, Name = name }.UnsafeStart();
                 return;
             }
             else

@@ -258,6 +258,9 @@ internal sealed class WireGroup
                 host.Snapshot = effect.Snapshot;
                 _onTheirWay.Enqueue((address, address, new SnapshotSaved(effect.Snapshot!.Index, IsDurable: true)));
                 break;
+            case EffectKind.Offload:
+                _onTheirWay.Enqueue((address, address, ((Job)effect.Message!).Run()));
+                break;
             case EffectKind.Send or EffectKind.SendWhenDurable:
                 _onTheirWay.Enqueue((address, effect.To, effect.Message!));
                 break;

@@ -1,0 +1,75 @@
+using Akka.Consensus.Core.StateMachines;
+
+namespace Akka.Consensus.Core.Client;
+
+/// <summary>
+/// Holds a client's commands for state machines back until they may leave. They must not fill the session's window, which its locks need
+/// too. A state machine that the leader calls busy gets fewer at once. Not thread-safe.
+/// </summary>
+internal sealed class CommandQueues(ClientSettings settings)
+{
+    // After a refusal the limit rises by one for this many results.
+    private const double ResultsToRise = 16;
+
+    // Only state machines with commands that wait or are in flight.
+    private readonly SortedDictionary<string, Queue> _queues = new(StringComparer.Ordinal);
+    private int _inFlight;
+
+    private sealed class Queue(double limit)
+    {
+        /// <summary>By the number of the operation, so a refused command keeps its place.</summary>
+        public SortedDictionary<long, ClientOperation> Waiting { get; } = [];
+
+        public int InFlight { get; set; }
+
+        public double Limit { get; set; } = limit;
+
+        public TimeSpan NotBefore { get; set; }
+    }
+
+    private int MaxInFlight => Math.Max(1, 3 * settings.MaxUnanswered / 4);
+
+    /// <summary>Adds a command that is not in flight.</summary>
+    public void Add(ClientOperation command)
+    {
+        if (!_queues.TryGetValue(NameOf(command), out var queue))
+            _queues.Add(NameOf(command), queue = new Queue(MaxInFlight));
+        queue.Waiting.Add(command.Id, command);
+    }
+
+    /// <summary>Takes the next command that may leave, of the state machine with the fewest in flight; null if there is none.</summary>
+    public ClientOperation? TakeNext(TimeSpan now)
+    {
+        if (_queues.Count == 0 || _inFlight >= MaxInFlight)
+            return null;
+        var queue = _queues.Values.Where(q => q.Waiting.Count > 0 && q.InFlight < q.Limit && now >= q.NotBefore).MinBy(q => q.InFlight);
+        if (queue?.Waiting.First().Value is not { } next)
+            return null;
+        queue.Waiting.Remove(next.Id);
+        (queue.InFlight, _inFlight) = (queue.InFlight + 1, _inFlight + 1);
+        return next;
+    }
+
+    /// <summary>A command in flight was refused as too many, and waits again.</summary>
+    public void Refuse(TimeSpan now, ClientOperation command)
+    {
+        var queue = _queues[NameOf(command)];
+        (queue.InFlight, _inFlight) = (queue.InFlight - 1, _inFlight - 1);
+        queue.Limit = Math.Max(1, queue.InFlight);
+        if (queue.InFlight == 0)
+            queue.NotBefore = now + settings.MinBackoff;
+        queue.Waiting.Add(command.Id, command);
+    }
+
+    /// <summary>Removes a command, whether it waits or is in flight.</summary>
+    public void Remove(ClientOperation command)
+    {
+        var queue = _queues[NameOf(command)];
+        if (!queue.Waiting.Remove(command.Id))
+            (queue.InFlight, _inFlight, queue.Limit) = (queue.InFlight - 1, _inFlight - 1, queue.Limit + 1 / ResultsToRise);
+        if (queue.InFlight == 0 && queue.Waiting.Count == 0)
+            _queues.Remove(NameOf(command));
+    }
+
+    private static string NameOf(ClientOperation command) => ((ApplyCommand)command.Body).StateMachine;
+}

@@ -1,0 +1,140 @@
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Support;
+
+namespace Akka.Consensus.Core.Replica;
+
+/// <summary>
+/// Drives the lanes of a replica: starts their jobs, passes their results on, and reports to the proposers. Not thread-safe.
+/// </summary>
+internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learner, StateMachineTable table)
+{
+    // The own proposer admits commands by these reports, so it gets them often.
+    private static readonly TimeSpan LoadInterval = TimeSpan.FromMilliseconds(10);
+
+    private readonly MachineRepair _repair = new(self, settings, learner, table);
+    private readonly Dictionary<string, (MachineReport Report, TimeSpan At)> _told = new(StringComparer.Ordinal);
+    private TimeSpan? _reportedAt;
+    private LogIndex? _appliedAtTick;
+
+    // The lanes wait for the end of the replay: it may skip a command that would end the process, and makes most checks needless.
+    private bool _isReplaying = true;
+
+    /// <summary>The last report of each state machine.</summary>
+    public IEnumerable<MachineReport> Reports => _told.Values.Select(told => told.Report);
+
+    /// <summary>Called with a report whose condition or problem is new.</summary>
+    public Action<MachineReport>? Changed { get; init; }
+
+    /// <summary>The learner has applied entries, or passed on queries.</summary>
+    public void Proceed(TimeSpan now, bool hasCaughtUp, Effects effects)
+    {
+        var wasReplaying = _isReplaying;
+        _isReplaying &= !hasCaughtUp;
+        var touched = table.TakeTouched();
+        foreach (var machine in wasReplaying == _isReplaying ? touched : [.. table.Machines.Values])
+            Proceed(now, machine, effects);
+    }
+
+    /// <summary>Begins what is due, and repeats the reports.</summary>
+    public void Tick(TimeSpan now, Effects effects)
+    {
+        _isReplaying &= _appliedAtTick != learner.Applied;
+        _appliedAtTick = learner.Applied;
+        foreach (var gone in _told.Keys.Where(name => !table.Machines.ContainsKey(name)).ToList())
+            _told.Remove(gone);
+        _repair.Tick(now, effects);
+        foreach (var machine in table.Machines.Values)
+            Proceed(now, machine, effects);
+        if (now - _reportedAt < settings.ElectionTimeout)
+            return;
+        _reportedAt = now;
+        Send([.. table.Machines.Values.Select(machine => machine.Report(now, self, table.ResultBytes))], isForAll: true, effects);
+    }
+
+    /// <summary>Handles a message.</summary>
+    public void Receive(TimeSpan now, IMessage message, Effects effects)
+    {
+        switch (message)
+        {
+            case Batch batch when Find(batch.Name) is { Lane: { } lane } machine && lane.Receive(now, batch):
+                Answer(machine, batch, effects);
+                Proceed(now, machine, effects);
+                break;
+            case SaveEnded ended when Find(ended.Name) is { Lane: { } lane } machine:
+                lane.Receive(now, ended, mayCompact: machine.Repair is null);
+                Proceed(now, machine, effects);
+                break;
+            case MachineVerdict verdict when Find(verdict.Name) is { Lane.Saver: var saver } machine
+                && (saver.Checked, saver.Digest) == (verdict.Checked, verdict.Digest):
+                machine.Verdict = verdict.Condition;
+                Proceed(now, machine, effects);
+                break;
+            case SnapshotChunk chunk:
+                _repair.Receive(now, chunk, effects);
+                break;
+        }
+    }
+
+    /// <summary>Whether clients may see what a state machine has answered.</summary>
+    protected virtual bool MayAnswer(InstalledMachine machine) => machine.Verdict != StateMachineCondition.Differs;
+
+    private static void Reply(LaneQuery asked, Sessions.Answer answer, Effects effects) =>
+        effects.Send(RoleAddress.Client(asked.Query.Client), new StateMachineQueryAnswer(asked.Query.Id, answer) { Applied = asked.At });
+
+    private InstalledMachine? Find(string name) => table.Machines.GetValueOrDefault(name);
+
+    private void Answer(InstalledMachine machine, Batch batch, Effects effects)
+    {
+        var mayAnswer = MayAnswer(machine);
+        foreach (var (request, result) in batch.Results.Where(_ => mayAnswer))
+            table.Complete(request, result);
+        foreach (var (query, answer) in batch.Answers)
+            Reply(query, mayAnswer ? answer : new NoSuchStateMachine(Refusal.Stopped), effects);
+    }
+
+    private void Proceed(TimeSpan now, InstalledMachine machine, Effects effects)
+    {
+        if (machine.Lane is { } lane && !_isReplaying)
+        {
+            lane.Proceed(now, table.Skipped, effects);
+            var turn = Math.Max(0, learner.Voters.IndexOf(self));
+            lane.Saver.Proceed(now, turn, (lane.Copy.Saved?.Length ?? 0) + lane.Copy.Backlog, effects);
+        }
+
+        var report = machine.Report(now, self, table.ResultBytes);
+        foreach (var query in report.IsServing ? [] : machine.Lane?.TakeQueries() ?? [])
+            Reply(query, new NoSuchStateMachine(Refusal.Stopped), effects);
+        Tell(now, report, effects);
+        if (table.NeedsSnapshot && !table.Machines.Values.Any(m => m.Lane is { IsUnsaved: true }))
+            table.NeedsSnapshot = !learner.TrySave(effects);
+    }
+
+    private void Tell(TimeSpan now, MachineReport report, Effects effects)
+    {
+        var (before, at) = _told.GetValueOrDefault(report.Name);
+        var isNews = before is null || report with { Load = before.Load, Backlog = before.Backlog } != before;
+        if (!isNews && (report == before || (now - at < LoadInterval && report.Load.Handled == before!.Load.Handled)))
+            return;
+        _told[report.Name] = (report, now);
+        if ((report.Condition, report.Problem) != (before?.Condition ?? StateMachineCondition.Running, before?.Problem ?? ""))
+            Changed?.Invoke(report);
+        Send([report], isNews, effects);
+    }
+
+    private void Send(List<MachineReport> reports, bool isForAll, Effects effects)
+    {
+        if (reports.Count > 0)
+            effects.Send(RoleAddress.Proposer(self), new MachineReports(reports));
+        if (!isForAll || !learner.Voters.Contains(self))
+            return;
+
+        // Before its first check, the other voters may be of format 2.
+        var shared = reports.Where(r => r.VersionInEffect > 0 || r.Condition == StateMachineCondition.Retired);
+        foreach (var piece in Pieces.Of(shared.Select(r => r with { Load = default }), r => r.Size, maxItems: MachineReports.MaxReports))
+        {
+            foreach (var voter in learner.Voters.Where(voter => voter != self))
+                effects.Send(RoleAddress.Proposer(voter), new MachineReports(piece));
+        }
+    }
+}

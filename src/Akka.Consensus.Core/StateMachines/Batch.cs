@@ -1,0 +1,100 @@
+using Akka.Consensus.Core.Sessions;
+
+namespace Akka.Consensus.Core.StateMachines;
+
+/// <summary>A query that waits in a lane.</summary>
+/// <param name="Query">The query.</param>
+/// <param name="At">It is answered after the steps up to this index, and before any later one.</param>
+/// <param name="Terms">The terms at that index.</param>
+internal sealed record LaneQuery(StateMachineQuery Query, LogIndex At, MachineTerms Terms);
+
+/// <summary>A state that is captured and not yet saved.</summary>
+/// <param name="Index">The index of its check.</param>
+/// <param name="Terms">The terms there.</param>
+/// <param name="Save">Saves it, or throws a <see cref="NotSavedException"/>.</param>
+internal sealed record FrozenState(LogIndex Index, MachineTerms Terms, Func<SavedState> Save);
+
+/// <summary>
+/// The calls of a state machine that one job makes, and their results. Its lane fills it, gives it to the job, and does not touch it before
+/// it comes back.
+/// </summary>
+/// <param name="name">The name of the state machine.</param>
+/// <param name="runner">The instance to call.</param>
+/// <param name="room">How many bytes a saved state may have at all.</param>
+internal sealed class Batch(string name, MachineRunner runner, long room) : IMessage
+{
+    private readonly List<Action> _calls = [];
+
+    public string Name => name;
+
+    public MachineRunner Runner => runner;
+
+    /// <summary>The number of calls.</summary>
+    public int Count => _calls.Count;
+
+    /// <summary>How many steps were done.</summary>
+    public int StepsDone { get; private set; }
+
+    /// <summary>Whether it only applies commands and answers queries. Otherwise its time says nothing about theirs.</summary>
+    public bool IsTypical { get; private set; } = true;
+
+    /// <summary>The log indexes of its first and its last command; zero if it has none.</summary>
+    public (LogIndex First, LogIndex Last) Commands { get; private set; }
+
+    public List<(RequestId Request, Answer Result)> Results { get; } = [];
+
+    public List<(LaneQuery Query, Answer Answer)> Answers { get; } = [];
+
+    /// <summary>The state at its last check; null if it had none.</summary>
+    public FrozenState? Frozen { get; private set; }
+
+    /// <summary>What ended the batch early; null if nothing did.</summary>
+    public Exception? Failure { get; private set; }
+
+    public void AddStart(MachineTerms terms, ReadOnlyMemory<byte>? saved)
+    {
+        IsTypical = false;
+        _calls.Add(() => runner.Start(terms, saved));
+    }
+
+    public void AddFreeze(LogIndex check, MachineTerms terms)
+    {
+        IsTypical = false;
+        _calls.Add(() => Frozen = new FrozenState(check, terms, runner.Freeze(terms, room)));
+    }
+
+    public void Add(LaneQuery query) => _calls.Add(() => Answers.Add((query, runner.Query(query.Terms, query.Query.Question))));
+
+    /// <summary>Adds a step. A check does nothing by itself: see <see cref="AddFreeze"/>.</summary>
+    public void Add(Step step, bool isSkipped)
+    {
+        if (step.Kind == StepKind.Command)
+            Commands = (Commands.First == LogIndex.Zero ? step.Index : Commands.First, step.Index);
+        _calls.Add(() =>
+        {
+            if (step.Kind == StepKind.SessionEnd)
+                runner.SessionEnded(step.Terms, step.Request.Session);
+            else if (step.Kind == StepKind.Command && !isSkipped)
+                Results.Add((step.Request, runner.Apply(new CallContext(step.Terms, step.Index, step.Request.Session), step.Command)));
+            else if (step.Kind != StepKind.Check)
+                Results.Add((step.Request, new CommandFailed()));
+            StepsDone++;
+        });
+    }
+
+    /// <summary>The job.</summary>
+    public IMessage Run()
+    {
+        try
+        {
+            foreach (var call in _calls)
+                call();
+        }
+        catch (Exception failure)
+        {
+            Failure = failure;
+        }
+
+        return this;
+    }
+}

@@ -1,0 +1,123 @@
+using System.Runtime.InteropServices;
+using Akka.Actor;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Support;
+using Akka.Consensus.Files;
+using Microsoft.Win32.SafeHandles;
+
+namespace Akka.Consensus;
+
+/// <summary>
+/// A file that names the command which a state machine is applying. No code runs after a stack overflow, so only this can tell the next
+/// start what ended the process. Thread-safe.
+/// </summary>
+/// <remarks>
+/// A process may also be killed during an innocent command. So only a command that was under way at two ends in a row is not tried again,
+/// and only by the same build. The file is not synced: it must outlive the process, not the machine.
+/// </remarks>
+internal sealed class CrashMark : IDisposable
+{
+    private const int EndsToGiveUp = 2;
+
+    private readonly Lock _gate = new();
+    private readonly string _path;
+    private SafeFileHandle? _file;
+    private Content _content;
+
+    private CrashMark(string path) => _path = path;
+
+    /// <summary>The command that was under way when the last process ended; null if none was.</summary>
+    public LogIndex? Found { get; private set; }
+
+    /// <summary>Opens the mark of a state machine in a voter's data directory, until the ActorSystem ends.</summary>
+    public static CrashMark Open(ActorSystem system, string dataDirectory, string name, Guid build)
+    {
+        var id = Fingerprint.Empty;
+        id.Add(name);
+        var mark = Open(Path.Combine(Path.GetFullPath(dataDirectory), $"applying-{id.Value:x16}"), build);
+        if (mark.Found is { } index)
+        {
+            system.Log.Warning("the last process of this node ended while the state machine '{0}' applied the command at log index {1}",
+                name, index);
+        }
+
+        system.WhenTerminated.ContinueWith(_ => mark.Dispose(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default);
+        return mark;
+    }
+
+    /// <summary>Opens a mark. If the file cannot be used, the mark does nothing.</summary>
+    public static CrashMark Open(string path, Guid build)
+    {
+        var mark = new CrashMark(path);
+        var found = default(Content);
+        Ignoring(() =>
+        {
+            mark._file = OwnFile.Open(path);
+            RandomAccess.Read(mark._file, MemoryMarshal.AsBytes(new Span<Content>(ref found)), 0);
+        });
+        var (suspect, ends) = found.Build == build ? (found.Suspect, found.Ends) : (0, 0);
+        if (found.Applying > 0)
+            (mark.Found, suspect, ends) = (new LogIndex(found.Applying), found.Applying, suspect == found.Applying ? ends + 1 : 1);
+        mark.Store(new Content(Applying: 0, suspect, ends, build));
+        return mark;
+    }
+
+    /// <summary>A command begins.</summary>
+    /// <exception cref="CrashedBeforeException">It must not.</exception>
+    public void Begin(LogIndex command)
+    {
+        lock (_gate)
+        {
+            if (_content.Suspect == command.Value && _content.Ends >= EndsToGiveUp)
+            {
+                throw new CrashedBeforeException("it has ended the process twice, perhaps by a stack overflow. It is tried again by a new "
+                    + $"build, or when {_path} is deleted and the node is started again.");
+            }
+
+            Store(_content with { Applying = command.Value });
+        }
+    }
+
+    /// <summary>A command has returned, or thrown.</summary>
+    public void End(LogIndex command)
+    {
+        lock (_gate)
+            Store(_content with { Applying = 0, Ends = _content.Suspect == command.Value ? 0 : _content.Ends });
+    }
+
+    /// <summary>The process ends in order.</summary>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            Store(_content with { Applying = 0 });
+            _file?.Dispose();
+            _file = null;
+        }
+    }
+
+    // A full disk must not make a command fail on this voter alone.
+    private static void Ignoring(Action use)
+    {
+        try
+        {
+            use();
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The journal reports a broken disk.
+        }
+    }
+
+    private void Store(Content content)
+    {
+        _content = content;
+        if (_file is { } file)
+            Ignoring(() => RandomAccess.Write(file, MemoryMarshal.AsBytes(new ReadOnlySpan<Content>(in content)), 0));
+    }
+
+    [StructLayout(LayoutKind.Sequential)]
+    private readonly record struct Content(long Applying, long Suspect, long Ends, Guid Build);
+}

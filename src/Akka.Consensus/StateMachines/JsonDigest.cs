@@ -1,0 +1,104 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Akka.Consensus.Core.Support;
+
+namespace Akka.Consensus;
+
+/// <summary>
+/// The digest of a state in JSON. The order within dictionaries and sets does not count, because it differs between processes. Neither do
+/// computed members, nor those with a default value: new code may add such members without changing the state. Not thread-safe.
+/// </summary>
+internal sealed class JsonDigest(JsonSerializerOptions options)
+{
+    // Of null, false, zero, and everything that is empty.
+    private const ulong Nothing = 0;
+
+    private readonly Dictionary<Type, bool> _isOrdered = [];
+
+    /// <summary>The digest of a value of a type.</summary>
+    public long Of(ReadOnlySpan<byte> json, Type type)
+    {
+        var reader = new Utf8JsonReader(json);
+        reader.Read();
+        return unchecked((long)Value(ref reader, options.GetTypeInfo(type)));
+    }
+
+    private static ulong Hash(ReadOnlySpan<byte> bytes, ulong seed)
+    {
+        var hash = Fingerprint.Empty;
+        hash.Add(bytes);
+        return Mix(hash.Value, seed);
+    }
+
+    // Digests are added up, so each bit must depend on all others.
+    private static ulong Mix(ulong first, ulong second)
+    {
+        var high = Math.BigMul(first ^ 0x9E3779B97F4A7C15, second ^ 0xD1B54A32D192ED03, out var low);
+        return high ^ low;
+    }
+
+    private ulong Value(ref Utf8JsonReader reader, JsonTypeInfo? type) => reader.TokenType switch
+    {
+        JsonTokenType.StartObject => Members(ref reader, type),
+        JsonTokenType.StartArray => Items(ref reader, type),
+        JsonTokenType.Null or JsonTokenType.False => Nothing,
+        JsonTokenType.Number when reader.ValueSpan is [(byte)'0'] => Nothing,
+        _ => reader.ValueSpan.IsEmpty ? Nothing : Hash(reader.ValueSpan, (ulong)reader.TokenType),
+    };
+
+    private ulong Members(ref Utf8JsonReader reader, JsonTypeInfo? type)
+    {
+        var digest = Nothing;
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            var (name, member) = (Hash(reader.ValueSpan, seed: 0), Find(ref reader, type));
+            var isDiscriminator = type?.PolymorphismOptions is { } derived && reader.ValueTextEquals(derived.TypeDiscriminatorPropertyName);
+            reader.Read();
+            if (isDiscriminator)
+                type = Derived(ref reader, type!.PolymorphismOptions!);
+            var value = Value(ref reader, InfoOf(type?.Kind == JsonTypeInfoKind.Dictionary ? type.ElementType : member?.PropertyType));
+            if (member is null || (value != Nothing && member is not { Set: null, AssociatedParameter: null }))
+                digest = unchecked(digest + Mix(name, value));
+        }
+
+        return digest;
+    }
+
+    private ulong Items(ref Utf8JsonReader reader, JsonTypeInfo? type)
+    {
+        var (digest, item) = (Nothing, InfoOf(type?.ElementType));
+        var isOrdered = type?.Kind == JsonTypeInfoKind.Enumerable && IsOrdered(type.Type);
+        for (ulong place = 0; reader.Read() && reader.TokenType != JsonTokenType.EndArray; place++)
+            digest = unchecked(digest + Mix(Value(ref reader, item), isOrdered ? place : 0));
+        return digest;
+    }
+
+    /// <summary>Only lists, queues and stacks promise an order.</summary>
+    private bool IsOrdered(Type collection)
+    {
+        if (_isOrdered.TryGetValue(collection, out var known))
+            return known;
+        var names = collection.GetInterfaces().Append(collection).Select(t => t.Name.Split('`')[0]).ToList();
+        return _isOrdered[collection] = names.Exists(n => n is "IList" or "IReadOnlyList" or "IImmutableQueue" or "Queue" or "LinkedList"
+            or "IImmutableStack" or "Stack") && !names.Exists(n => n.EndsWith("Set", StringComparison.Ordinal));
+    }
+
+    private JsonTypeInfo? InfoOf(Type? type) => type is null ? null : options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
+
+    private JsonTypeInfo? Derived(ref Utf8JsonReader reader, JsonPolymorphismOptions derived)
+    {
+        object? name = reader.TokenType == JsonTokenType.String ? reader.GetString() : reader.GetInt32();
+        return InfoOf(derived.DerivedTypes.FirstOrDefault(d => Equals(d.TypeDiscriminator, name)).DerivedType);
+    }
+
+    private static JsonPropertyInfo? Find(ref Utf8JsonReader reader, JsonTypeInfo? type)
+    {
+        for (var i = 0; type?.Kind == JsonTypeInfoKind.Object && i < type.Properties.Count; i++)
+        {
+            if (reader.ValueTextEquals(type.Properties[i].Name))
+                return type.Properties[i];
+        }
+
+        return null;
+    }
+}

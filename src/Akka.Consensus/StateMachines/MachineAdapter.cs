@@ -1,0 +1,65 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.StateMachines;
+
+namespace Akka.Consensus;
+
+/// <summary>Lets a replica run an <see cref="IReplicatedStateMachine"/>, with the optional interfaces that it has.</summary>
+internal sealed class MachineAdapter(IReplicatedStateMachine machine, CrashMark? mark) : IApplicationStateMachine
+{
+    private string _locale = "";
+
+    public T Within<T>(CallContext context, Func<T> call)
+    {
+        _locale = context.Terms.Locale;
+        using var locale = MachineLocale.Enter(_locale);
+        (machine as IVersionedStateMachine)?.VersionInEffect = context.Terms.Version;
+        (machine as ISessionStateMachine)?.Context = context;
+        if (mark is null || context.Index == LogIndex.Zero)
+            return call();
+        mark.Begin(context.Index);
+        try
+        {
+            return call();
+        }
+        finally
+        {
+            mark.End(context.Index);
+        }
+    }
+
+    public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command) => machine.Apply(command);
+
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => machine.Query(query);
+
+    public ReadOnlyMemory<byte> Save() => machine.Save();
+
+    public void Restore(ReadOnlyMemory<byte> saved) => machine.Restore(saved);
+
+    public void SessionEnded(SessionId session) => (machine as ISessionStateMachine)?.SessionEnded(session.Value);
+
+    public Func<SavedState> Freeze()
+    {
+        var (save, locale) = (Capture(), _locale);
+        return () =>
+        {
+            using var scope = MachineLocale.Enter(locale);
+            var saved = save();
+            return machine is IDigestibleStateMachine own ? saved with { Digest = own.Digest(saved.Bytes) } : saved;
+        };
+    }
+
+    private Func<SavedState> Capture()
+    {
+        if (machine is not IFreezableStateMachine && machine is ISelfFreezing typed)
+            return typed.Freeze();
+
+        // Copied, because the state machine may use its buffer again.
+        var save = (machine as IFreezableStateMachine)?.Freeze() ?? Returning(machine.Save().ToArray());
+        return () => save() is var bytes && machine is IDigestibleStateMachine
+            ? new SavedState(bytes, Digest: 0)
+            : new SavedState(bytes, SavedState.DigestInAnyOrder(bytes.Span));
+
+        static Func<ReadOnlyMemory<byte>> Returning(byte[] saved) => () => saved;
+    }
+}
