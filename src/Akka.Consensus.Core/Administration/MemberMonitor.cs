@@ -99,6 +99,11 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
         return new MemberProgress(member.Id, leader.Election.Hears(now, member.Id), LogIndex.Max(matched, LogIndex.Zero));
     }
 
+    /// <summary>The version that a member runs; null if it is silent, because it may come back with another.</summary>
+    public int? VersionOf(TimeSpan now, Member member) => !ProgressOf(now, member).IsHeard ? null
+        : member.Role == MemberRole.Voter ? leader.Election.VersionOf(member.Id)
+        : ReportOf(now, member.Id)?.Version;
+
     /// <summary>Whether a member answers, knows that it is one, and lacks only the newest entries.</summary>
     public bool IsCaughtUp(TimeSpan now, Member member) =>
         ProgressOf(now, member) is { IsHeard: true } progress && progress.Reached >= LogIndex.Max(_recent, member.Since);

@@ -54,14 +54,21 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         var (monitor, present) = (Monitor(now), Membership);
         if (change.IsBegun(present) || !MayPropose)
             return null;
-        if ((FindRefusal(change) ?? FindOldVoter(now)) is { } refusal)
+        if (FindRefusal(change) is { } refusal)
             return refusal;
         if (IsSoleFounder && !change.Voters.IsEmpty)
             return $"{self} would found a second group if it lost its disk: restart it with `node --join` (akka.consensus.join = on) first";
-        var missing = change.NewTo(present).Where(id => monitor.ReportOf(now, id) is not { IsMember: false }).ToList();
+
+        // A node that is too old for the level refuses the probe, so it is silent. Its report may be from before the level was raised.
+        var missing = change.NewTo(present)
+            .Where(id => monitor.ReportOf(now, id) is not { IsMember: false } report || report.Version < present.Level).ToList();
         if (missing.FindAll(id => !monitor.Probe(now, id, effects)) is [var silent, ..])
-            return $"no new node {silent} answers: start it first, with an empty folder and `node --join` (akka.consensus.join = on)";
-        if (missing.Count > 0 || (present.Level < Versions.Current && !monitor.HasLedForElectionTimeout(now)))
+        {
+            return $"no new node {silent} answers: start it first, with an empty folder and `node --join` (akka.consensus.join = on). "
+                + $"If it runs, see its log: the group is at level {present.Level}, and refuses a version with an older format";
+        }
+
+        if (missing.Count > 0)
             return null;
 
         var next = change.Begin(present, NextIndex, id => monitor.ReportOf(now, id)!.Journal);
@@ -96,8 +103,8 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     private Membership? NextStep(TimeSpan now)
     {
         var present = Membership;
-        if (present.Level < Versions.Current)
-            return present.Voters.All(id => leader.Election.VersionOf(id) >= Versions.Current && Hears(now, id)) ? present : null;
+        if (present.Level < Versions.Current && CommonVersion(now) is var common && common > present.Level)
+            return present with { Level = common };
         if (present.Former.IsEmpty)
             return TryMakeStopSign(now, present) ?? TryRetire(now) ?? TryReplace(now);
         var ready = present.With(MemberRole.Voter).Count(m => Monitor(now).IsReady(m, Role.RegisterAcceptor));
@@ -136,13 +143,9 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
             : TryMakeStopSign(now, Membership with { Target = Membership.Voters.Replace(silent.Id, spare.Id) });
     }
 
-    private bool Hears(TimeSpan now, NodeId id) => leader.Election.Hears(now, id);
-
-    // A silent voter does not count, or a voter that died during an upgrade could not be replaced.
-    private string? FindOldVoter(TimeSpan now) =>
-        Membership.Voters.Where(id => Hears(now, id) && leader.Election.VersionOf(id) < Versions.Current).ToList() is [var old, ..]
-            ? $"{old} has an older version, which cannot change members: upgrade it first"
-            : null;
+    /// <summary>The newest version that every member is known to have. Learners and leaving members read the log too.</summary>
+    private int CommonVersion(TimeSpan now) =>
+        Math.Min(Versions.Current, Membership.Members.Min(m => Monitor(now).VersionOf(now, m) ?? Versions.First));
 
     private string? FindSilentVoters(TimeSpan now, Membership next)
     {
@@ -155,13 +158,16 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
             : null;
     }
 
-    /// <summary>Every entry raises the level, and records the founders' journals, of which later members know nothing.</summary>
+    /// <summary>
+    /// Every entry records the founders' journals, of which later members know nothing. The entry itself is of version 2, which every
+    /// node has that this one talks to. So a change needs no higher level, and a member that died during an upgrade can be replaced.
+    /// </summary>
     private void Propose(Membership next, Effects effects)
     {
         next = next with
         {
             Revision = Membership.Revision + 1,
-            Level = Versions.Current,
+            Level = Math.Max(next.Level, Versions.Second),
             Members = [.. next.Members.Select(m => m with { Journal = m.Journal ?? leader.Proposer.Journals.Find(m.Id)?.Incarnation })],
         };
         if (leader.Requests.Propose(new Reconfigure(next, IsStopSign: next.Configuration != Membership.Configuration)))

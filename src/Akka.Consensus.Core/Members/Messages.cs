@@ -49,7 +49,11 @@ internal sealed record MembershipNotice(long Configuration, long? Journal) : IMe
 /// <param name="Journal">The incarnation of its journal.</param>
 /// <param name="Applied">The index up to which it has stored and applied the log.</param>
 /// <param name="IsMember">Whether it is, or was, a member of some group.</param>
-internal sealed record MemberReport(long Journal, LogIndex Applied, bool IsMember) : IMessage;
+internal sealed record MemberReport(long Journal, LogIndex Applied, bool IsMember) : IMessage
+{
+    /// <summary>Its version. Version 2 sends none.</summary>
+    public int Version { get; init; } = Versions.Second;
+}
 
 /// <summary>Asks a role whether it can do without the voters of earlier configurations. If not, it does not answer.</summary>
 internal sealed record GetReadiness(long Configuration) : IMessage;

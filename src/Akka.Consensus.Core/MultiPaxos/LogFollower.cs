@@ -45,8 +45,9 @@ internal sealed class LogFollower(NodeId self, AcceptorState state)
 
         // A node fetches only after a group has added it. So one with entries is not new, even if none of them names it yet.
         var isMember = Membership.IsKnown || state.Committed > LogIndex.Zero;
+        var applied = LogIndex.Min(state.Committed, Applied);
         if (from.Role == Role.Proposer)
-            effects.SendWhenDurable(from, new MemberReport(state.Mark.Incarnation, LogIndex.Min(state.Committed, Applied), isMember));
+            effects.SendWhenDurable(from, new MemberReport(state.Mark.Incarnation, applied, isMember) { Version = Versions.Current });
     }
 
     /// <summary>Stores entries that continue this log, and asks for more.</summary>

@@ -17,7 +17,8 @@ internal static class BackupFile
     {
         var content = new Proto.Backup
         {
-            Version = Versions.Current,
+            // The state has the format of the group's level. So while the group may go back to a release, that release reads its backups.
+            Version = Math.Max(Versions.Second, backup.Membership.Level),
             Membership = MembershipMapping.ToProto(backup.Membership),
             Snapshot = EventMapping.ToProto(backup.Snapshot),
             Registers = RegisterMapping.ToProto(ballot: null, backup.Registers),

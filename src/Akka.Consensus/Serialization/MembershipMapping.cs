@@ -15,8 +15,7 @@ internal static class MembershipMapping
         to.Membership = message switch
         {
             MembershipNotice notice => new() { Notice = ToProto(notice) },
-            MemberReport(var journal, var applied, var isMember) =>
-                new() { Report = new() { Journal = (ulong)journal, Applied = applied.Value, IsMember = isMember } },
+            MemberReport report => new() { Report = ToProto(report) },
             GetReadiness asked => new() { GetReadiness = asked.Configuration },
             Ready ready => new() { Ready = ready.Configuration },
             FetchVotes fetch => new() { FetchVotes = ToProto(fetch) },
@@ -30,7 +29,10 @@ internal static class MembershipMapping
     public static IMessage Read(Proto.MembershipMessage from) => from.BodyCase switch
     {
         Body.Notice => new MembershipNotice(from.Notice.Configuration, from.Notice.HasJournal ? (long)from.Notice.Journal : null),
-        Body.Report => new MemberReport((long)from.Report.Journal, new LogIndex(from.Report.Applied), from.Report.IsMember),
+        Body.Report => new MemberReport((long)from.Report.Journal, new LogIndex(from.Report.Applied), from.Report.IsMember)
+        {
+            Version = Math.Max(Versions.Second, from.Report.Version),
+        },
         Body.GetReadiness => new GetReadiness(from.GetReadiness),
         Body.Ready => new Ready(from.Ready),
         Body.FetchVotes => FromProto(from.FetchVotes),
@@ -98,6 +100,14 @@ internal static class MembershipMapping
             proto.Journal = (ulong)journal;
         return proto;
     }
+
+    private static Proto.MemberReport ToProto(MemberReport report) => new()
+    {
+        Journal = (ulong)report.Journal,
+        Applied = report.Applied.Value,
+        IsMember = report.IsMember,
+        Version = report.Version > Versions.Second ? report.Version : 0,
+    };
 
     private static Proto.MembershipNotice ToProto(MembershipNotice notice)
     {

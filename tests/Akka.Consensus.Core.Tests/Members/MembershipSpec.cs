@@ -54,6 +54,8 @@ public sealed class MembershipSpec
     [InlineData(2, 2, 4, 2, "one version at a time")]
     [InlineData(2, 2, 1, 1, "start it with version 2")]
     [InlineData(2, 2, 3, 3, "start it with version 3")]
+    [InlineData(3, 2, 2, 2, null)]
+    [InlineData(3, 3, 2, 1, "start it with version 3")]
     public void Nodes_should_work_together_only_within_one_version_and_the_level(int version, int level, int other, int its, string? advice)
     {
         var refusal = new Stamp(1, 0, level, version).FindRefusal(new Stamp(1, 0, its, other), RoleAddress.Proposer(A));

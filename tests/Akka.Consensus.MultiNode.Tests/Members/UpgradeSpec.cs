@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Rolling upgrades from earlier commits, which these tests build. They need a clone with its history.</summary>
+/// <summary>Rolling upgrades from the last release, which these tests build. They need a clone with its history.</summary>
 [Collection(Alone.Name)]
 [Trait("Tier", "long")]
 public sealed class UpgradeSpec
@@ -15,29 +15,41 @@ public sealed class UpgradeSpec
     private const string Settings = "akka.consensus { election-timeout = 2s, snapshot-interval = 20, log-tail = 5, trim-interval = 10 }";
 
     private const string Release = "94e72c09";
-    private const string LastOfVersion1 = "49ee2c719919b4a46dc4dd5e74481329cb83dc60";
 
     [Fact]
-    public async Task A_group_should_go_from_the_last_release_to_this_version_and_back_without_losing_a_lock()
+    public async Task A_group_should_go_from_the_last_release_to_this_version_without_losing_a_lock()
     {
         var release = await BuildAsync(Release);
         await using var cluster = await RealCluster.StartNodesAsync((_, _) => Settings, program: release);
         var load = await LockLoad.StartAsync(cluster);
         await cluster.DoAsync("decide colour red");
 
-        // Each version leads the other in turn, and each version's tool asks the nodes of both.
-        foreach (var program in new[] { Tool.Executable, release })
+        // Until the last node is upgraded, any node can go back. Each version leads the other, and each version's tool asks both.
+        (string, string)[] steps =
+            [("node-1", Tool.Executable), ("node-2", Tool.Executable), ("node-1", release), ("node-3", Tool.Executable)];
+        foreach (var (node, program) in steps)
         {
-            foreach (var node in cluster.Nodes)
-            {
-                await RestartAsync(cluster, load, node, program);
-                Assert.True(File.Exists(Path.Combine(cluster.FolderOf(node), "journal.dat")));
-                var health = await Tool.EndAsync(Tool.Start("env", [Tool.LongTimeout, release, "health"], contacts: cluster.Contacts));
-                Assert.True(health.ExitCode == 0, $"{health}");
-                await cluster.DoAsync($"leader transfer {node}");
-                await cluster.EachVoterVotesAsync();
-            }
+            await RestartAsync(cluster, load, node, program);
+            Assert.True(File.Exists(Path.Combine(cluster.FolderOf(node), "journal.dat")));
+            await RunReleasedAsync(cluster, release, "health");
+            await cluster.DoAsync($"leader transfer {node}");
+            await cluster.EachVoterVotesAsync();
+            Assert.Contains("Level: 2", await cluster.DoAsync("cluster show"), StringComparison.Ordinal);
         }
+
+        await RestartAsync(cluster, load, "node-1", Tool.Executable);
+        await cluster.UntilLevelIsRaisedAsync();
+        var token = await cluster.GrantAsync("after");
+        await cluster.UntilToldAsync("node-1", "after", events => events.Any(e => e.Token.Value == token));
+        foreach (var command in new[] { "health", "members", "cluster show", "lock old -- true", "decide size large" })
+            await RunReleasedAsync(cluster, release, command);
+
+        await cluster.StopAsync("node-1");
+        cluster.Program = release;
+        Assert.Equal(ExitCodes.Failure, await cluster.Restart("node-1").EndAsync());
+        Assert.Contains("version", cluster.LogOf("node-1").Trim().Split('\n')[^1], StringComparison.Ordinal);
+        cluster.Program = Tool.Executable;
+        await cluster.HealAsync();
 
         await load.JudgeAsync(cluster);
         Assert.Equal("red", await cluster.DoAsync("decide colour blue"));
@@ -66,38 +78,10 @@ public sealed class UpgradeSpec
         }
     }
 
-    [Fact]
-    public async Task A_group_of_version_1_should_be_upgraded_node_by_node_and_raise_its_level()
+    private static async Task RunReleasedAsync(RealCluster cluster, string release, string command)
     {
-        var previous = await BuildAsync(LastOfVersion1);
-        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Settings, program: previous);
-        var load = await LockLoad.StartAsync(cluster);
-        await cluster.DoAsync("decide colour red");
-
-        // Until the last node is upgraded, any node can be rolled back.
-        await RestartAsync(cluster, load, "node-1", Tool.Executable);
-        await RestartAsync(cluster, load, "node-1", previous);
-        await RestartAsync(cluster, load, "node-1", Tool.Executable);
-        await RestartAsync(cluster, load, "node-2", Tool.Executable);
-        await RestartAsync(cluster, load, "node-3", previous);
-        Assert.Contains("Level: 1", await cluster.DoAsync("cluster show"), StringComparison.Ordinal);
-        await RestartAsync(cluster, load, "node-3", Tool.Executable);
-        await cluster.UntilLevelIsRaisedAsync();
-        var token = await cluster.GrantAsync("after");
-        await cluster.UntilToldAsync("node-3", "after", events => events.Any(e => e.Token.Value == token));
-
-        await cluster.DoAsync("leader transfer node-3");
-        await cluster.DoAsync("node drain node-3");
-        Assert.NotEqual("node-3", (await cluster.Members.ListAsync()).Leader);
-        await cluster.StopAsync("node-3");
-        cluster.Program = previous;
-        Assert.Equal(ExitCodes.Failure, await cluster.Restart("node-3").EndAsync());
-        Assert.Contains("version", cluster.LogOf("node-3").Trim().Split('\n')[^1], StringComparison.Ordinal);
-        cluster.Program = Tool.Executable;
-        await cluster.HealAsync();
-
-        await load.JudgeAsync(cluster);
-        Assert.Equal("red", await cluster.DoAsync("decide colour blue"));
+        var ended = await Tool.EndAsync(Tool.Start("env", [Tool.LongTimeout, release, .. command.Split(' ')], contacts: cluster.Contacts));
+        Assert.True(ended.ExitCode == 0, $"{command}: {ended}");
     }
 
     private static async Task RestartAsync(RealCluster cluster, LockLoad load, string node, string program)

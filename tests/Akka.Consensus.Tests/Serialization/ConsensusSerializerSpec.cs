@@ -69,7 +69,7 @@ public sealed class ConsensusSerializerSpec : IDisposable
         new JournalRegistered(-1),
         new JournalMismatch(Mark),
         new Heartbeat(),
-        new HeartbeatReply(Ballot, Ballot, IsContent: true),
+        new HeartbeatReply(Ballot, Ballot, IsContent: true) { Version = Versions.Second },
         new TakeOver(Ballot),
         new TakeOverRefused(Ballot),
         new ClientCommands(Client, Commands) { IsForwarded = true, Secret = Secret },

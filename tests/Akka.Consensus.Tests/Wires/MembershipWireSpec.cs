@@ -13,7 +13,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Wires;
 
-/// <summary>The messages and events that version 2 added survive a serialization round trip.</summary>
+/// <summary>The messages and events that versions 2 and 3 added survive a serialization round trip.</summary>
 public sealed class MembershipWireSpec
 {
     private static readonly NodeId A = new("a");
@@ -41,12 +41,15 @@ public sealed class MembershipWireSpec
         new MembershipNotice(3, -1),
         new MembershipNotice(0, null),
         new MemberReport(-1, Index, IsMember: true),
+        new MemberReport(-1, Index, IsMember: true) { Version = Versions.Third },
         new GetReadiness(3),
         new Ready(3),
         new Heartbeat(3),
-        new HeartbeatReply(Ballot, Ballot, IsContent: true) { Configuration = 3, IsDrained = true },
+        new HeartbeatReply(Ballot, Ballot, IsContent: true) { Configuration = 3, IsDrained = true, Version = Versions.Second },
+        new HeartbeatReply(Ballot, Ballot, IsContent: true) { Version = Versions.Third },
         new HeartbeatReply(Ballot, Ballot, IsContent: true)
         {
+            Version = Versions.Second,
             Health = new HealthReport(Index, IsHalted: true, [new HealthVerdict(A, MemberHealth.NotVoting)]),
         },
         new StatusAnswer(1, A, Ballot, IsLeaderHeard: true, [new VoterStatus(B, true, null, true) { Health = MemberHealth.Unknown }])

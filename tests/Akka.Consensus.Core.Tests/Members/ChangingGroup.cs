@@ -1,0 +1,82 @@
+using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.Tests.Leader;
+
+namespace Akka.Consensus.Core.Tests.Members;
+
+/// <summary>The leader a of the voters a, b and c, in virtual time. The test says how the other nodes answer. Nothing is chosen.</summary>
+internal sealed class ChangingGroup
+{
+    public const long Incarnation = 7;
+
+    private static readonly NodeId Self = LeaderRoleOfThree.Members[0];
+
+    private readonly LeaderRoleOfThree _node = new();
+    private readonly Reconfigurer _reconfigurer;
+
+    public ChangingGroup(Membership membership, GroupSettings? settings = null)
+    {
+        _reconfigurer = new Reconfigurer(Self, _node.Role, settings ?? new GroupSettings());
+        _node.Receive(RoleAddress.Acceptor(Self), new VotingStatus(IsAdmitted: true) { Membership = membership });
+        _node.Establish();
+        _node.Receive(RoleAddress.Learner(Self), new Applied(LogIndex.Zero, IsWhole: true, []));
+
+        // The answers to the election must not count.
+        _node.StandStill(TimeSpan.FromSeconds(2));
+    }
+
+    /// <summary>The versions of the other voters that answer.</summary>
+    public Dictionary<string, int> Voters { get; } = new() { ["b"] = Versions.Current, ["c"] = Versions.Current };
+
+    /// <summary>The reports of the nodes that do not vote.</summary>
+    public Dictionary<string, MemberReport> Others { get; } = [];
+
+    /// <summary>The membership that the leader has proposed; null if it has proposed none.</summary>
+    public Membership? Proposed { get; private set; }
+
+    /// <summary>The founders at a level, and some learners.</summary>
+    public static Membership At(int level, params string[] learners)
+    {
+        var founded = Membership.Founded(LeaderRoleOfThree.Members);
+        var added = learners.Select(id => new Member(new NodeId(id), MemberRole.Learner, LogIndex.Zero, Incarnation));
+        return founded with { Level = level, Members = [.. founded.Members, .. added] };
+    }
+
+    /// <summary>A change in which each letter is an id.</summary>
+    public static MembershipChange Change(string voters = "", string removed = "") =>
+        new([.. voters.Select(id => new NodeId($"{id}"))], [], [.. removed.Select(id => new NodeId($"{id}"))]);
+
+    /// <summary>Lets ten election timeouts pass. An operator repeats a change until it is refused.</summary>
+    /// <returns>The refusal.</returns>
+    public string? Run(MembershipChange? change = null)
+    {
+        var (effects, refusal) = (new Effects(), (string?)null);
+        for (var tick = 0; tick < 100 && refusal is null; tick++)
+        {
+            _node.StandStill(TimeSpan.FromMilliseconds(100));
+            Answer();
+            _reconfigurer.Tick(_node.Now, effects);
+            refusal = change is null ? null : _reconfigurer.Begin(_node.Now, change, effects);
+        }
+
+        Proposed ??= effects.Items.Select(e => e.Message).OfType<Accept>().SelectMany(a => a.Entries).OfType<Reconfigure>()
+            .FirstOrDefault()?.Next;
+        return refusal;
+    }
+
+    private void Answer()
+    {
+        foreach (var (id, version) in Voters)
+        {
+            _node.Receive(RoleAddress.Proposer(new NodeId(id)),
+                new HeartbeatReply(Ballot.Zero, _node.Ballot, IsContent: true) { Version = version });
+        }
+
+        foreach (var (id, report) in Others)
+            _reconfigurer.Receive(_node.Now, RoleAddress.Acceptor(new NodeId(id)), report);
+    }
+}
