@@ -1,10 +1,15 @@
 using System.CommandLine;
 using Akka.Consensus.Benchmarks.Peers;
+using Akka.Consensus.Benchmarks.StateMachines;
 using Akka.Consensus.Cli;
 using BenchmarkDotNet.Configs;
 using BenchmarkDotNet.Jobs;
 using BenchmarkDotNet.Running;
 using BenchmarkDotNet.Toolchains.InProcess.Emit;
+
+// The nodes of `state-machines` are this program, which has their state machines.
+if (args is ["node", ..])
+    return Akka.Consensus.Cli.Program.Main(args);
 
 var seconds = Numbers.Option("--seconds", "How long each load is measured.", 5, 1, 600);
 var rounds = Numbers.Option("--rounds", "How often each system is started and measured.", 3, 1, 100);
@@ -16,6 +21,10 @@ peers.SetAction((parsed, stop) => PeerComparison.RunAsync(parsed.GetValue(rounds
 var scaling = new Command("scaling", "Draw throughput by clients, and latency by voters.") { picture, seconds };
 scaling.SetAction((parsed, stop) => Scaling.RunAsync(parsed.GetRequiredValue(picture), parsed.GetValue(seconds), stop));
 
+var mebibytes = Numbers.Option("--mebibytes", "The size of the large states.", 100, 10, 120);
+var machines = new Command("state-machines", "Measure how long a lock waits beside a busy or a large state machine.") { mebibytes };
+machines.SetAction((parsed, stop) => Bystanders.RunAsync(parsed.GetValue(mebibytes), stop));
+
 var micro = new Command("micro", "Measure the lock table, the codec and the journal with BenchmarkDotNet.");
 micro.SetAction(_ =>
 {
@@ -25,4 +34,5 @@ micro.SetAction(_ =>
     return summaries.All(s => !s.HasCriticalValidationErrors && s.Reports.All(r => r.Success)) ? ExitCodes.Success : ExitCodes.Failure;
 });
 
-return await new RootCommand("The benchmarks of Akka.Consensus, for Linux.") { peers, scaling, micro }.Parse(args).InvokeAsync();
+return await new RootCommand("The benchmarks of Akka.Consensus, for Linux.") { peers, scaling, machines, micro }
+    .Parse(args).InvokeAsync();

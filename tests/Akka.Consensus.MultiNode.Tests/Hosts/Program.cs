@@ -7,6 +7,9 @@ public static class Program
     /// <returns>0 when its ActorSystem has terminated.</returns>
     public static async Task<int> Main(string[] arguments)
     {
+        // As the command's node, but with the state machines of these tests.
+        if (arguments is ["node", ..])
+            return Cli.Program.Main(arguments);
         if (arguments is not [HostApplication.Command, .. var settings])
         {
             await Console.Error.WriteLineAsync("run these tests with `dotnet test`");

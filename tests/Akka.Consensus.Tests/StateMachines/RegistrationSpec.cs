@@ -15,19 +15,22 @@ public sealed class RegistrationSpec : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    [Fact(DisplayName = "The manual's counter should count, and a voter without it should report what to register and resume with it")]
+    [Fact(DisplayName = "The manual's counter should count; a voter without it should serve locks, say what to do, and resume with it")]
     public async Task The_counter_should_count_as_long_as_it_is_registered()
     {
         await using (var voter = new SoleVoter(_folder, Counter))
         {
-            await voter.LockOnceAsync();
+            await UntilAsync(() => voter.Consensus.View.Machines is [{ VersionInEffect: > 0 }]);
             Assert.Equal((1, 1), await Samples.CountAsync(voter.System, CancellationToken.None));
         }
 
-        await using (var lacking = new SoleVoter(_folder))
+        await using (var lacking = new SoleVoter(_folder, "client.request-timeout = 500ms"))
         {
             Assert.Matches("register .*Counter as 'counter'", await lacking.Restarts.ExpectAsync());
-            Assert.False(lacking.Consensus.Failed.IsCompleted);
+            await lacking.LockOnceAsync();
+            var refused = await Assert.ThrowsAsync<StateMachineException>(
+                () => ReplicatedStateMachines.Get(lacking.System).Get<int, long>("counter").ApplyAsync(1, Patience));
+            Assert.Contains("do not answer for the state machine 'counter'", refused.Message, StringComparison.Ordinal);
         }
 
         await using (var voter = new SoleVoter(_folder, Counter))

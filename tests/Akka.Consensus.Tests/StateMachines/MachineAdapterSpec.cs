@@ -1,0 +1,138 @@
+using System.Collections.Immutable;
+using System.Text;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.StateMachines;
+using Xunit;
+
+namespace Akka.Consensus.Tests.StateMachines;
+
+/// <summary>What surrounds each call of an application's state machine.</summary>
+public sealed class MachineAdapterSpec : IDisposable
+{
+    private static readonly Guid Build = new(1, 0, 0, new byte[8]);
+    private static readonly LogIndex Fatal = new(7);
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
+
+    private string MarkFile => Path.Combine(_folder, "mark");
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact(DisplayName = "An immutable state should be serialized only when it is saved, as it was when it was captured")]
+    public void An_immutable_state_should_be_saved_later()
+    {
+        var serializer = new Counting();
+        var machine = new MachineAdapter(new Appender(serializer), mark: null);
+        machine.Apply("1"u8.ToArray());
+
+        var save = machine.Freeze();
+        machine.Apply("2"u8.ToArray());
+
+        Assert.Equal(0, serializer.States);
+        Assert.Equal("[1]", Encoding.UTF8.GetString(save().Bytes.Span));
+    }
+
+    [Fact(DisplayName = "A state that is changed in place should be saved as it was when it was captured")]
+    public void A_mutable_state_should_be_saved_at_once()
+    {
+        var machine = new MachineAdapter(new InPlace(), mark: null);
+        machine.Apply("1"u8.ToArray());
+
+        var save = machine.Freeze();
+        machine.Apply("2"u8.ToArray());
+
+        Assert.Equal("""{"Numbers":[1]}""", Encoding.UTF8.GetString(save().Bytes.Span));
+    }
+
+    [Theory(DisplayName = "A time with an offset should mean what it means in the time zone that the log names")]
+    [InlineData(";Asia/Tokyo", """{"Item1":21,"Item2":"2026-01-01T21:00:00+09:00"}""")]
+    [InlineData("xx-unknown;America/New_York", """{"Item1":7,"Item2":"2026-01-01T07:00:00-05:00"}""")]
+    public void A_time_should_be_read_in_the_zone_of_the_log(string locale, string expected)
+    {
+        var machine = new MachineAdapter(new Hours(), mark: null);
+
+        var answer = machine.Within(new CallContext(MachineTerms.None with { Locale = locale }),
+            () => machine.Apply("\"2026-01-01T14:00:00+02:00\""u8.ToArray()));
+
+        Assert.Equal(expected, Encoding.UTF8.GetString(answer.Span));
+    }
+
+    [Fact(DisplayName = "A command should be named after one end of the process, refused after two, and tried again by a new build")]
+    public void A_command_that_ends_the_process_should_be_given_up()
+    {
+        Assert.Null(Crash(Fatal));
+        Assert.Equal(Fatal, Crash(Fatal));
+
+        using (var third = CrashMark.Open(MarkFile, Build))
+        {
+            third.Begin(new LogIndex(6));
+            third.End(new LogIndex(6));
+            Assert.Throws<CrashedBeforeException>(() => third.Begin(Fatal));
+        }
+
+        using (var fourth = CrashMark.Open(MarkFile, Build))
+            Assert.Throws<CrashedBeforeException>(() => fourth.Begin(Fatal));
+        using var mended = CrashMark.Open(MarkFile, Guid.Empty);
+        mended.Begin(Fatal);
+    }
+
+    [Fact(DisplayName = "Kills during different commands, and an orderly end during one, should blame no command")]
+    public void Innocent_commands_should_not_be_given_up()
+    {
+        Crash(new LogIndex(6));
+        Crash(Fatal);
+        using (var orderly = CrashMark.Open(MarkFile, Build))
+            orderly.Begin(Fatal);
+
+        using var next = CrashMark.Open(MarkFile, Build);
+        next.Begin(Fatal);
+
+        Assert.Null(next.Found);
+    }
+
+    /// <summary>Leaves the file as a process does that ends during a command.</summary>
+    /// <returns>What that process found at its start.</returns>
+    private LogIndex? Crash(LogIndex command)
+    {
+        var mark = CrashMark.Open(MarkFile, Build);
+        mark.Begin(command);
+        var left = File.ReadAllBytes(MarkFile);
+        mark.Dispose();
+        File.WriteAllBytes(MarkFile, left);
+        return mark.Found;
+    }
+
+    private sealed class Counting : IStateMachineSerializer
+    {
+        public int States { get; private set; }
+
+        public ReadOnlyMemory<byte> Write<T>(T value)
+        {
+            States += value is ImmutableList<int> ? 1 : 0;
+            return StateMachineJson.Instance.Write(value);
+        }
+
+        public T Read<T>(ReadOnlyMemory<byte> bytes) => StateMachineJson.Instance.Read<T>(bytes);
+    }
+
+    private sealed class Appender(IStateMachineSerializer serializer) : ReplicatedStateMachine<ImmutableList<int>, int, int>([], serializer)
+    {
+        protected override (ImmutableList<int>, int) Apply(ImmutableList<int> state, int command) => (state.Add(command), command);
+    }
+
+    private sealed record Holder(List<int> Numbers);
+
+    private sealed class InPlace() : ReplicatedStateMachine<Holder, int, int>(new Holder([]))
+    {
+        protected override (Holder, int) Apply(Holder state, int command)
+        {
+            state.Numbers.Add(command);
+            return (state, command);
+        }
+    }
+
+    private sealed class Hours() : ReplicatedStateMachine<int, DateTime, (int, DateTime)>(0)
+    {
+        protected override (int, (int, DateTime)) Apply(int state, DateTime command) => (command.Hour, (command.Hour, command));
+    }
+}
