@@ -50,6 +50,31 @@ public sealed class ConsensusSerializerSpec : IDisposable
         new SessionRequest(Session, 10, 1, new ApplyCommand("counter", new Value([1, 2]))),
     ];
 
+    private static readonly Command[] MachineCommands =
+    [
+        new CheckMachine("counter", new MachineTerms(2, "de-DE;Europe/Berlin", 3)),
+        new SkipCommand("counter", new LogIndex(4)) { Request = 5 },
+        new RetireMachine("counter"),
+        new ForgetMachine("counter"),
+        new RepairMachine("counter", new NodeId("node-1"), new LogIndex(6), -7),
+        new SessionRequest(Session, 11, 1, new RefuseCommand(Refusal.Busy)),
+    ];
+
+    private static readonly MachineReport Report = new(new NodeId("node-1"), "counter", StateMachineCondition.Differs)
+    {
+        Problem = "it differs",
+        Version = 3,
+        VersionInEffect = 2,
+        Bytes = 4,
+        Limit = 5,
+        Backlog = 6,
+        Checked = new LogIndex(7),
+        Digest = -8,
+        SaveTime = TimeSpan.FromSeconds(9),
+        IsSuspect = true,
+        StuckAt = new LogIndex(10),
+    };
+
     public static TheoryData<object> Messages =>
     [
         new Prepare(Ballot),
@@ -141,6 +166,12 @@ public sealed class ConsensusSerializerSpec : IDisposable
         new StatusAnswer(2, new NodeId("node-1"), Ballot, IsLeaderHeard: true,
             [new VoterStatus(new NodeId("node-1"), true, "akka.tcp://a@b:1", true),
                 new VoterStatus(new NodeId("node-2"), false, null, false)]),
+        new StatusAnswer(3, new NodeId("node-1"), Ballot, IsLeaderHeard: true, []) { Machines = [Report], CannotSnapshot = true },
+        new MachineReports([Report, Report with { Digest = null }]),
+        new StateMachineQueryAnswer(8, new NoSuchStateMachine(Refusal.Full)),
+        new ManageMachine(new ClientId("host/1"), 1, 2, "counter", MachineAction.Repair) { Index = new(3), Source = new NodeId("node-1") },
+        new MachineManaged(1, IsDone: true),
+        new Chosen(new LogIndex(1), new Fingerprint(2), MachineCommands),
     ];
 
     public static TheoryData<object> Events =>

@@ -1,0 +1,46 @@
+using System.Text.RegularExpressions;
+using Akka.Consensus.Cli;
+using Xunit;
+
+namespace Akka.Consensus.MultiNode.Tests.StateMachines;
+
+/// <summary>A command that ends the process of every voter.</summary>
+[Trait("Tier", "long")]
+public sealed partial class StackOverflowSpec
+{
+    [Fact(DisplayName = "The next start should name the command, the one after should serve locks, and skipping it should need no code")]
+    public async Task A_command_that_overflows_the_stack_should_be_named_and_skipped()
+    {
+        await using var cluster = await RealCluster.StartNodesAsync(
+            (_, _) => $"akka.consensus.state-machines.tree = \"{typeof(Tree).AssemblyQualifiedName}\"",
+            program: Path.ChangeExtension(typeof(Tree).Assembly.Location, null));
+        await using var client = ClusterConnection.Open(cluster.Access);
+        var tree = ReplicatedStateMachines.Get(client.System).Get<(int, int), int>("tree");
+        await UntilAsync(async () => (await cluster.Locks.GetStatusAsync(Patience)).StateMachines.Count(m => m.VersionInEffect > 0) == 3);
+        Assert.Equal(1, await tree.ApplyAsync((1, 2), Patience));
+
+        // As a supervisor does, until each has given the command up.
+        var fatal = tree.ApplyAsync((2, 1), TimeSpan.FromSeconds(3));
+        await Task.WhenAll(cluster.Nodes.Select(async node =>
+        {
+            for (var ends = 0; ends < 2; ends++)
+            {
+                await UntilAsync(() => !FolderProcesses.On(cluster.FolderOf(node)).Any());
+                cluster.Restart(node);
+                await UntilAsync(() => Named().Count(cluster.LogOf(node)) > ends);
+            }
+
+            await cluster.UntilLoggedAsync(node, "state-machines skip tree");
+        }));
+        await Assert.ThrowsAsync<OutcomeUnknownException>(() => fatal);
+        await cluster.EachVoterVotesAsync();
+
+        var skipped = await cluster.RunAsync("state-machines", "skip", "tree", Named().Match(cluster.LogOf("node-1")).Groups[1].Value);
+
+        Assert.True(skipped.ExitCode == 0, $"{skipped}");
+        Assert.Equal(2, await tree.QueryAsync((0, 1), timeout: Patience));
+    }
+
+    [GeneratedRegex(@"ended while the state machine 'tree' applied the command at log index (\d+)")]
+    private static partial Regex Named();
+}
