@@ -29,11 +29,14 @@ internal sealed class CommandQueues(ClientSettings settings)
 
     private int MaxInFlight => Math.Max(1, 3 * settings.MaxUnanswered / 4);
 
+    // One that does not answer must leave room for the others.
+    private int MaxOfOne => Math.Max(1, settings.MaxUnanswered / 2);
+
     /// <summary>Adds a command that is not in flight.</summary>
     public void Add(ClientOperation command)
     {
         if (!_queues.TryGetValue(NameOf(command), out var queue))
-            _queues.Add(NameOf(command), queue = new Queue(MaxInFlight));
+            _queues.Add(NameOf(command), queue = new Queue(MaxOfOne));
         queue.Waiting.Add(command.Id, command);
     }
 
@@ -66,10 +69,12 @@ internal sealed class CommandQueues(ClientSettings settings)
     {
         var queue = _queues[NameOf(command)];
         if (!queue.Waiting.Remove(command.Id))
-            (queue.InFlight, _inFlight, queue.Limit) = (queue.InFlight - 1, _inFlight - 1, queue.Limit + 1 / ResultsToRise);
+            (queue.InFlight, _inFlight, queue.Limit) = (queue.InFlight - 1, _inFlight - 1, Raised(queue.Limit));
         if (queue.InFlight == 0 && queue.Waiting.Count == 0)
             _queues.Remove(NameOf(command));
     }
+
+    private double Raised(double limit) => Math.Min(MaxOfOne, limit + 1 / ResultsToRise);
 
     private static string NameOf(ClientOperation command) => ((ApplyCommand)command.Body).StateMachine;
 }

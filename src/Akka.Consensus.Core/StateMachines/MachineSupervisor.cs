@@ -97,11 +97,14 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
     /// <summary>The command to propose: a client's own, or its refusal.</summary>
     public Command Admit(TimeSpan now, Command command)
     {
-        if (command is not SessionRequest { Body: ApplyCommand apply } request
-            || !_machines.TryGetValue(MachineAddress.Parse(apply.StateMachine).Name, out var watch)
-            || watch.Reports[self].Report is not { VersionInEffect: > 0 } own)
+        if (command is not SessionRequest { Body: ApplyCommand apply } request || !HasThirdFormat)
             return command;
-        if (FindRefusal(now, watch, own, isOldest: request.Sequence - request.Acknowledged == 1) is { } refusal)
+
+        // Before its first check, the learners would call the state machine themselves.
+        if ((_machines.GetValueOrDefault(apply.StateMachine) ?? _machines.GetValueOrDefault(MachineAddress.Parse(apply.StateMachine).Name))
+            is not { } watch)
+            return request with { Body = new RefuseCommand(Refusal.NotInstalled) };
+        if (FindRefusal(now, watch, watch.Reports[self].Report, isOldest: request.Sequence - request.Acknowledged == 1) is { } refusal)
             return request with { Body = new RefuseCommand(refusal) };
         watch.Admitted++;
         return command;
@@ -186,8 +189,9 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
         if (request.Action == MachineAction.Skip)
         {
             // Its client may have its result.
-            return reports.OfVoters.FirstOrDefault(r => r.IsServing && r.Checked > request.Index) is { } ahead
-                ? (null, $"{ahead.Node} has applied that command: take its state with `akka-consensus state-machines repair {name}`")
+            return reports.OfVoters.FirstOrDefault(r => r.IsServing) is { } running
+                ? (null, $"{running.Node} is not stuck, and may have applied that command: ask again when it is stuck too, or take its "
+                    + $"state with `akka-consensus state-machines repair {name} --from {running.Node}`")
                 : reports.OfVoters.Any(r => r.StuckAt == request.Index || r.Condition == StateMachineCondition.Stalled)
                     ? (new SkipCommand(name, request.Index), "")
                     : (null, $"no voter is stuck at log index {request.Index}: `akka-consensus state-machines` shows where one is");
@@ -219,7 +223,9 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
     private Refusal? FindRefusal(TimeSpan now, Watch watch, MachineReport own, bool isOldest)
     {
         if (!own.IsServing)
-            return Refusal.Stopped;
+            return own.Condition == StateMachineCondition.Retired ? Refusal.Retired : Refusal.Stopped;
+        if (own.VersionInEffect == 0)
+            return Refusal.Busy;
         foreach (var (report, at) in watch.Reports.Values)
         {
             if (report.Backlog > settings.MachineBytes && IsRecent(now, at))
