@@ -3,6 +3,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.StateMachines;
 
 namespace Akka.Consensus.Administration;
 
@@ -21,15 +22,21 @@ internal sealed class OperatorClient(Requests requests, TimeSpan timeout)
     /// <summary>Asks the node that led last. While it is silent, asks the others, which forward the request.</summary>
     public async Task<MembersAnswer> AskLeaderAsync(Func<ClientId, long, OperatorRequest> request, CancellationToken cancellation)
     {
-        RoleAddress[] targets = [new(Role.Proposer, _leader), RoleAddress.Proposer(LockClient.AnyNode)];
-        var answer = await AskAsync<MembersAnswer>(targets, "no leader with a quorum", request, cancellation).ConfigureAwait(false);
+        var answer = await AskLeaderAsync<MembersAnswer>(request, cancellation).ConfigureAwait(false);
         _leader = answer.Leader.Value;
         return answer;
     }
 
+    /// <summary>Asks the leader to act on a state machine.</summary>
+    public Task<MachineManaged> ManageAsync(ManageMachine request, CancellationToken cancellation) =>
+        AskLeaderAsync<MachineManaged>((client, number) => request with { Client = client, Number = number }, cancellation);
+
     /// <summary>Asks a role of one node.</summary>
     public Task<T> AskAsync<T>(RoleAddress role, Func<ClientId, long, OperatorRequest> request, CancellationToken cancellation) =>
         AskAsync<T>([role], $"no node {role.Node}", request, cancellation);
+
+    private Task<T> AskLeaderAsync<T>(Func<ClientId, long, OperatorRequest> request, CancellationToken cancellation) => AskAsync<T>(
+        [new(Role.Proposer, _leader), RoleAddress.Proposer(LockClient.AnyNode)], "no leader with a quorum", request, cancellation);
 
     private async Task<T> AskAsync<T>(RoleAddress[] targets, string nobody, Func<ClientId, long, OperatorRequest> request,
         CancellationToken cancellation)

@@ -86,6 +86,12 @@ public sealed record GroupStatus(string Group, string? Leader, string? Ballot, s
     /// <summary>The newest version whose formats the members write. It rises once all voters have a new version.</summary>
     public int Level { get; init; }
 
+    /// <summary>
+    /// The state machines and Paxos maps on each voter that has reported lately, by name and node. A learner knows only its own. If they
+    /// do not all fit into one message, those without a problem are left out first.
+    /// </summary>
+    public IReadOnlyList<StateMachineStatus> StateMachines { get; init; } = [];
+
     /// <summary>How many more voters may fail while a majority stays healthy. 0 if no leader is known.</summary>
     public int ToleratedFailures => HealthMonitor.ToleratedFailures([.. Members.Select(m => m.Health)]);
 }

@@ -175,6 +175,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
             [.. members])
         {
             Level = status.Level,
+            StateMachines = [.. status.Machines.OrderBy(r => r.Name, StringComparer.Ordinal).ThenBy(r => r.Node).Select(StatusMapping.Of)],
         };
     }
 

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 
 namespace Akka.Consensus.Locks;
@@ -19,6 +20,15 @@ internal static class StatusMapping
             Holding = line.Holding,
             KeptBack = [.. line.KeptBack.Select(k => new KeptBackStatus(k.Token, k.Client, k.Duration))],
         };
+
+    public static StateMachineStatus Of(MachineReport report) => new(report.Name, report.Node.Value, report.Condition)
+    {
+        Problem = report.Problem.Length > 0 ? report.Problem : null,
+        Bytes = report.Bytes,
+        Limit = report.Limit,
+        Version = report.Version,
+        VersionInEffect = report.VersionInEffect,
+    };
 
     private static ClaimStatus Of(Claimant claimant)
     {
