@@ -48,6 +48,7 @@ internal static class CommandTree
         TailCommand.Create(),
         ReleaseCommand.Create(),
         DecideCommand.Create(),
+        StateMachinesCommand.Create(),
         TransactionsCommand.Create(),
         MapCommands.Create(),
         BankNodeCommand.Create(),

@@ -19,6 +19,7 @@ internal static class HelpTexts
         "backup" or "backup verify" => OperatorHelpTexts.Backup,
         "restore" => OperatorHelpTexts.Restore,
         "recover" => OperatorHelpTexts.Recover,
+        "state-machines" or "state-machines skip" or "state-machines retire" or "state-machines repair" => OperatorHelpTexts.StateMachines,
         "health" => Health,
         "locks" => Locks,
         "sessions" => Sessions,
@@ -150,12 +151,14 @@ internal static class HelpTexts
         A voter is healthy if it is admitted, its votes arrive at the leader, and it applies the log; a learner, if it has caught up. A
         read through the node must be confirmed by a quorum too. It has 5 s for that, so a change of leader alone does not make it
         unhealthy. With several contacts, all must be healthy. The answer says how many more failures the group tolerates.
+        A node is unhealthy too if a state machine or a Paxos map has a problem on it, or if it cannot take snapshots. One that takes 80 %
+        of its limit gets a warning, and the node is still healthy.
 
         Examples:
           akka-consensus health --contact akka.tcp://consensus@10.0.0.7:4053
           akka-consensus health                                              all nodes of a local cluster
 
-        Exit codes: 0 healthy; 1 answers, and does not vote or does not apply the log; 64 wrong usage;
+        Exit codes: 0 healthy; 1 answers, and does not vote or does not apply the log, or has such a problem; 64 wrong usage;
           75 does not answer, or reaches no quorum.
         """;
 

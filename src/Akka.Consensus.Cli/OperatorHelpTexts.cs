@@ -38,6 +38,24 @@ internal static class OperatorHelpTexts
         Exit codes: 0 it may be stopped; 1 the group cannot spare it; 64 wrong usage; 75 node not reachable, or no quorum.
         """;
 
+    public const string StateMachines = """
+        A state machine is running; or it answers and has a problem: not-saved, disputed; or it does not answer on that node: differs,
+        stalled, failed, outdated, missing, retired. Locks work in every condition. Each problem says what to do.
+        BYTES is the size of the last saved state. VERSION is that of the node's code, and IN-EFFECT the one that the log has set.
+        A Paxos map is listed as akka.consensus.maps/NAME. NAME alone means the map too, unless a state machine has that name.
+
+        Examples:
+          akka-consensus state-machines
+          akka-consensus state-machines --json
+          akka-consensus state-machines skip orders 48211               no voter can apply the command at that log index
+          akka-consensus state-machines repair orders                   the nodes that differ take the majority's state
+          akka-consensus state-machines repair orders --from node-2     all take the state of node-2, and lose their own
+          akka-consensus state-machines retire prices --force           its data is dropped for good
+
+        Exit codes: 0 listed, or done; 1 refused, or the voters do not agree within --wait; 64 wrong usage;
+          75 cluster not reachable, or no quorum: the outcome is unknown, ask again.
+        """;
+
     public const string Backup = """
         The file holds the state machines and Paxos maps at one index, the decided registers, the members and the epoch of the tokens.
         It is read from followers, and replaces an earlier backup only when it is complete. Keep it as private as the group's data.

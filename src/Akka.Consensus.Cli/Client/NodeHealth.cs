@@ -23,6 +23,9 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
     /// <summary>How many more voters may fail according to the node; null if it did not answer.</summary>
     public int? ToleratedFailures { get; init; }
 
+    /// <summary>One line for each state machine that is near its limit.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     public bool IsHealthy => ExitCode == ExitCodes.Success;
 
     /// <summary>
@@ -80,13 +83,20 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
             return Ill($"it hears a majority, led by {leader}, but no quorum confirmed a read; if that lasts, the nodes' logs say why");
 
         var does = status.Voters.Any(v => v.Node == status.Node) ? "votes" : "learns";
+        if (status.Problems() is [_, ..] problems)
+            return Ill($"it {does} and serves locks, but {string.Join("; ", problems)}", ExitCodes.Failure);
+
         var doubt = status.Health is null ? " (unconfirmed: its release does not check whose votes arrive; ask an upgraded node)" : "";
         return Found($"{node} {does} and reaches a quorum; {(leader == node ? "it" : leader)} leads", doubt, ExitCodes.Success);
 
         NodeHealth Ill(string why, int exitCode = ExitCodes.Unavailable) => Found($"{node} at {contact}: {why}", ".", exitCode);
 
         NodeHealth Found(string says, string end, int exitCode) =>
-            new(contact, node, leader, $"{says}; {HealthReading.Tolerance(tolerated)}{end}", exitCode) { ToleratedFailures = tolerated };
+            new(contact, node, leader, $"{says}; {HealthReading.Tolerance(tolerated)}{end}", exitCode)
+            {
+                ToleratedFailures = tolerated,
+                Warnings = status.Warnings(),
+            };
     }
 
     private static NodeHealth Silent(NodeAddress contact, bool hasTls)

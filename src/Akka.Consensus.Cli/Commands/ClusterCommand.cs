@@ -38,12 +38,14 @@ internal static class ClusterCommand
         Terminal.Out.Line($"Count: {status.Members.Count} nodes");
         Terminal.Out.Line($"Level: {status.Level}");
         Terminal.Out.Line(HealthWords.Tolerance(status.ToleratedFailures));
+        if (StateMachineRows.WithProblems(status) is [_, ..] names)
+            Terminal.Out.Line($"State machines with problems: {string.Join(", ", names)}; see akka-consensus state-machines");
     }
 
     private static ClusterJson ToJson(GroupStatus status) => new(
         status.Group, status.Leader, status.AnsweredBy, status.Members.Count,
         [.. status.Members.Select(m => new MemberJson(m.Id, m.Address, StatusOf(m), m.Role, HealthWords.Of(m.Health)))], status.Level,
-        status.ToleratedFailures);
+        status.ToleratedFailures, StateMachineRows.WithProblems(status));
 
     private static string StatusOf(MemberStatus member) => member switch
     {

@@ -20,8 +20,8 @@ internal static class HealthCommand
             Task.WhenAll(access.Contacts.Select(contact => NodeHealth.OfAsync(connection.System, contact, !access.Tls.IsEmpty, stop))));
         if (json)
         {
-            var each = nodes.Select(n =>
-                new HealthJson(n.Node, n.Contact.ToString(), n.IsHealthy, n.Leader, n.IsHealthy ? null : n.Says, n.ToleratedFailures));
+            var each = nodes.Select(n => new HealthJson(
+                n.Node, n.Contact.ToString(), n.IsHealthy, n.Leader, n.IsHealthy ? null : n.Says, n.ToleratedFailures, n.Warnings));
             Terminal.Out.Line(Json.Text(
                 new HealthsJson(nodes.Length, nodes.All(n => n.IsHealthy), [.. each], nodes.Min(n => n.ToleratedFailures))));
         }
@@ -32,6 +32,8 @@ internal static class HealthCommand
                 Failures.Warn(node.Says);
             else if (!json)
                 Terminal.Out.Line(node.Says);
+            foreach (var warning in node.Warnings)
+                Failures.Warn($"warning: on {node.Node}, {warning}.");
         }
 
         return nodes.Max(n => n.ExitCode);

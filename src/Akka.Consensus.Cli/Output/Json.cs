@@ -24,14 +24,22 @@ internal static class Json
 internal sealed record LeaderJson(string Leader, string? Address, string? Ballot, string AnsweredBy);
 
 /// <summary>Whether one node votes and reaches a quorum. Id is null if it did not answer. Reason is null if it is healthy.</summary>
-internal sealed record HealthJson(string? Id, string Address, bool Healthy, string? Leader, string? Reason, int? ToleratedFailures);
+internal sealed record HealthJson(string? Id, string Address, bool Healthy, string? Leader, string? Reason, int? ToleratedFailures,
+    IReadOnlyList<string> Warnings);
 
 internal sealed record HealthsJson(int Count, bool Healthy, IReadOnlyList<HealthJson> Nodes, int? ToleratedFailures);
 
 internal sealed record MemberJson(string Id, string? Address, string Status, string Role, string Health);
 
 internal sealed record ClusterJson(string Group, string? Leader, string AnsweredBy, int Count, IReadOnlyList<MemberJson> Members,
-    int Level, int ToleratedFailures);
+    int Level, int ToleratedFailures, IReadOnlyList<string> StateMachinesWithProblems);
+
+/// <summary>A state machine on one node. Problem is null if it has none.</summary>
+internal sealed record StateMachineJson(
+    string Name, string Node, string Condition, string? Problem, long Bytes, long Limit, int Version, int VersionInEffect);
+
+/// <summary>Count is the number of different names.</summary>
+internal sealed record StateMachinesJson(string AnsweredBy, int Count, IReadOnlyList<StateMachineJson> StateMachines);
 
 internal sealed record MembersJson(long Configuration, string Leader, bool IsChanging, IReadOnlyList<GroupMemberJson> Members,
     IReadOnlyList<string> Removed, int ToleratedFailures);
@@ -141,6 +149,7 @@ internal sealed record CompareJson(
 [JsonSerializable(typeof(LeaderJson))]
 [JsonSerializable(typeof(HealthsJson))]
 [JsonSerializable(typeof(ClusterJson))]
+[JsonSerializable(typeof(StateMachinesJson))]
 [JsonSerializable(typeof(MembersJson))]
 [JsonSerializable(typeof(BackupJson))]
 [JsonSerializable(typeof(NewGroupJson))]

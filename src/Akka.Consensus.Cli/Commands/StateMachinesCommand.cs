@@ -1,0 +1,107 @@
+using System.CommandLine;
+using Akka.Consensus.Locks;
+
+namespace Akka.Consensus.Cli;
+
+/// <summary><c>state-machines</c>: shows the state machines and Paxos maps, and deals with their problems.</summary>
+internal static class StateMachinesCommand
+{
+    public static Command Create()
+    {
+        var json = ClusterQuery.JsonOption();
+        var command = new Command("state-machines", "Show the state machines and Paxos maps on each voter, and their problems.")
+        {
+            json, CreateSkip(), CreateRetire(), CreateRepair(),
+        };
+        var access = AccessOptions.Of(command);
+        command.SetAction(async parsed =>
+        {
+            var status = await ClusterQuery.AskAsync(access.From(parsed),
+                (locks, stop) => locks.GetStatusAsync(ClusterQuery.Patience, stop));
+            if (parsed.GetValue(json))
+                Terminal.Out.Line(Json.Text(StateMachineRows.ToJson(status)));
+            else
+                StateMachineRows.Print(status, Terminal.Out);
+            return ExitCodes.Success;
+        });
+        return command;
+    }
+
+    /// <summary>The state machine that a name means: the one of that name, or else the map.</summary>
+    public static string Resolve(string name, GroupStatus status)
+    {
+        var map = StateMachineSetup.NameOfMap(name);
+        return status.StateMachines.Any(m => m.Name == map) && status.StateMachines.All(m => m.Name != name) ? map : name;
+    }
+
+    private static Command CreateSkip()
+    {
+        var index = new Argument<long>("INDEX") { Description = "The command's log index, which the problem names." };
+        var command = Create("skip", "Let a command that the voters cannot apply count as failed.", async (admin, name, parsed, stop) =>
+        {
+            await admin.SkipAsync(name, parsed.GetValue(index), stop);
+            return $"the command at log index {parsed.GetValue(index)} of '{name}' counts as failed";
+        });
+        command.Add(index);
+        return command;
+    }
+
+    private static Command CreateRetire()
+    {
+        var force = new Option<bool>("--force") { Description = "Confirm that its data is to be dropped." };
+        var command = Create("retire", "Drop the data of a state machine or a Paxos map for good.", async (admin, name, parsed, stop) =>
+        {
+            if (!parsed.GetValue(force))
+            {
+                throw new CliException(
+                    $"state-machines retire {name}: drops all its data on every node, for good. Use --force to confirm.", ExitCodes.Usage);
+            }
+
+            await admin.RetireAsync(name, stop);
+            return $"'{name}' is retired; its name is free when no voter has it registered";
+        });
+        command.Add(force);
+        return command;
+    }
+
+    private static Command CreateRepair()
+    {
+        var from = new Option<string>("--from")
+        {
+            Description = "The voter whose state is right; the default is one of the majority.",
+            HelpName = "NODE",
+        };
+        var wait = Duration.Option("--wait", "How long to wait until the voters agree.", Duration.Seconds(60), Duration.Seconds(0));
+        var command = Create("repair", "Replace the state on the nodes that differ.", async (admin, name, parsed, stop) =>
+            await admin.RepairAsync(name, parsed.GetValue(from), parsed.GetValue(wait).Length, stop)
+                ? $"the voters agree on '{name}'"
+                : throw new CliException($"the repair of '{name}' has begun, and the voters do not agree yet: one may be down, or still "
+                    + "be fetching the state; see akka-consensus state-machines."));
+        command.Add(from);
+        command.Add(wait);
+        return command;
+    }
+
+    /// <summary>Creates a command that does something to one state machine, and prints the line that this returns.</summary>
+    private static Command Create(string verb, string description,
+        Func<StateMachineAdmin, string, ParseResult, CancellationToken, Task<string>> run)
+    {
+        var name = new Argument<string>("NAME") { Description = "The state machine, or the map." };
+        var command = new Command(verb, description) { name };
+        var access = AccessOptions.Of(command);
+        command.SetAction(parsed => ClusterQuery.AskAsync(access.From(parsed), async (connection, stop) =>
+        {
+            var meant = Resolve(parsed.GetRequiredValue(name), await connection.Locks.GetStatusAsync(ClusterQuery.Patience, stop));
+            try
+            {
+                Terminal.Out.Line(await run(new StateMachineAdmin(connection.System, ClusterQuery.Patience), meant, parsed, stop));
+                return ExitCodes.Success;
+            }
+            catch (ArgumentException wrong)
+            {
+                throw new CliException($"{wrong.Message}.", ExitCodes.Usage);
+            }
+        }));
+        return command;
+    }
+}

@@ -1,0 +1,182 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Configuration;
+using Akka.Consensus.Cli;
+using Akka.Consensus.Locks;
+using Xunit;
+
+namespace Akka.Consensus.MultiNode.Tests.Commands;
+
+/// <summary><c>akka-consensus state-machines</c>, and what other commands say about them. The only voter runs in this process.</summary>
+public sealed partial class StateMachinesCommandSpec : IAsyncLifetime
+{
+    private const string Map = "akka.consensus.maps/prices";
+    private const byte Hangs = 1;
+    private const byte Grows = 2;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
+    private readonly string _contact = $"akka.tcp://consensus@127.0.0.1:{FreePorts.Take(1)}";
+    private readonly TaskCompletionSource _ended = new();
+    private ActorSystem? _voter;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        _ended.SetResult();
+        await StopAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    [Fact]
+    [Trait("Tier", "gate")]
+    public async Task A_map_that_is_no_longer_configured_should_fail_health_until_it_is_retired()
+    {
+        await (await StartAsync(Map)).ApplyAsync(Map, default, Patience);
+        await StopAsync();
+        await StartAsync();
+        await UntilSeenAsync(m => m.Problem is not null);
+
+        var ended = await Task.WhenAll(RunAsync("state-machines"), RunAsync("cluster show"), RunAsync("health", timeout: "5s"),
+            RunAsync("state-machines retire prices"));
+
+        AssertSays(ended[0], 0, $"(?s){Map} +node-1 +missing .*Problem on node-1: .*state-machines retire {Map}");
+        AssertSays(ended[1], 0, $"State machines with problems: {Map}");
+        AssertSays(ended[2], 1, $"serves locks, but .*state-machines retire {Map}");
+        AssertSays(ended[3], 64, "Use --force");
+        AssertSays(await RunAsync("state-machines retire prices --force"), 0, $"'{Map}' is retired");
+        AssertSays(await RunAsync("health"), 0, "node-1 votes");
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task A_command_that_does_not_return_should_be_skipped_as_its_problem_says()
+    {
+        var machines = await StartAsync("orders");
+        var hanging = machines.ApplyAsync("orders", new[] { Hangs }, Patience);
+        var stalled = await UntilSeenAsync(m => m.Condition == StateMachineCondition.Stalled);
+
+        AssertSays(await RunAsync("state-machines skip orders 0"), 64, "a log index must be");
+        AssertSays(await RunAsync(Advice().Match(stalled.Problem!).Groups[1].Value), 0, "counts as failed");
+
+        await Assert.ThrowsAsync<StateMachineException>(() => hanging);
+        await machines.ApplyAsync("orders", default, Patience);
+        AssertSays(await RunAsync("state-machines repair orders --from node-9"), 1, "node-9 is not a voter");
+        AssertSays(await RunAsync("state-machines repair orders --from node-1"), 0, "the voters agree on 'orders'");
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task A_state_machine_near_its_limit_should_get_a_warning_from_health()
+    {
+        await (await StartAsync("orders")).ApplyAsync("orders", new[] { Grows }, Patience);
+        await UntilSeenAsync(m => m.Bytes > 0);
+
+        var (health, list) = (await RunAsync("health --json"), await RunAsync("state-machines --json"));
+
+        AssertSays(health, 0, "warning: on node-1, the state machine 'orders' takes");
+        Assert.Single(JsonDocument.Parse(health.Output).RootElement.GetProperty("nodes")[0].GetProperty("warnings").EnumerateArray());
+        AssertSays(list, 0, """{"name":"orders","node":"node-1","condition":"running","problem":null,"bytes":110000000,""");
+    }
+
+    [Theory]
+    [InlineData("prices", Map, Map)]
+    [InlineData(Map, Map, Map)]
+    [InlineData("prices", "prices", Map, "prices")]
+    [InlineData("other", "other", Map)]
+    public void A_plain_name_should_mean_a_map_unless_a_state_machine_has_it(string given, string meant, params string[] names) =>
+        Assert.Equal(meant, StateMachinesCommand.Resolve(given, Status([.. names.Select(name => new StateMachineStatus(name, "a", 0))])));
+
+    [Fact]
+    public void The_table_should_be_printable_and_name_each_problem_once()
+    {
+        var failed = new StateMachineStatus("x\u001b", "a", StateMachineCondition.NotSaved) { Problem = "a\nb", Bytes = 8, Version = 2 };
+        using var text = new StringWriter();
+
+        StateMachineRows.Print(Status(failed, failed with { Node = "b" }), new LineWriter(text));
+
+        Assert.Equal("""
+            NAME  NODE  CONDITION  BYTES  LIMIT  VERSION  IN-EFFECT
+            x?    a     not-saved  8      -      2        -
+            x?    b     not-saved  8      -      2        -
+            Count: 1 state machines, as a knows them
+            No report from: c
+            Problem on a, b: a?b
+            """.Replace('?', '\uFFFD'), text.ToString().TrimEnd());
+    }
+
+    private static GroupStatus Status(params StateMachineStatus[] machines) =>
+        new("default", "a", null, "a", [.. "abc".Select(id => new MemberStatus($"{id}", null, true, true, "follower"))])
+        {
+            StateMachines = machines,
+        };
+
+    private static void AssertSays(Ended ended, int exitCode, string pattern) =>
+        Assert.True(ended.ExitCode == exitCode && Regex.IsMatch(ended.Output + ended.Error, pattern), ended.ToString());
+
+    [GeneratedRegex("`akka-consensus (state-machines skip [^`]+)`")]
+    private static partial Regex Advice();
+
+    private Task<Ended> RunAsync(string arguments, string timeout = "2m") =>
+        Tool.RunAsync(arguments.Split(' '), _folder, _contact, timeout);
+
+    /// <summary>Starts the voter, and waits until its state machines run as they do in format 3.</summary>
+    private async Task<IReplicatedStateMachines> StartAsync(params string[] names)
+    {
+        var config = ConfigurationFactory.ParseString($$"""
+            akka {
+              loglevel = OFF
+              actor.provider = cluster
+              remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{Address.Parse(_contact).Port}} }
+              cluster { seed-nodes = ["{{_contact}}"], roles = [consensus, "consensus-node.node-1"] }
+              coordinated-shutdown.run-by-clr-shutdown-hook = off
+              consensus { node-id = node-1, members = [node-1], data-dir = "{{Path.Combine(_folder, "node-1")}}" }
+              consensus.client { request-timeout = 60s, session-ttl = 60s }
+            }
+            """).WithFallback(Consensus.ThreadsConfig());
+        var machines = new StateMachineSetup(
+            names.ToDictionary(name => name, _ => (Func<IReplicatedStateMachine>)(() => new Troubled(_ended.Task))));
+        _voter = ActorSystem.Create("consensus", ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), machines));
+        await UntilSeenAsync(m => m.VersionInEffect > 0);
+        return ReplicatedStateMachines.Get(_voter);
+    }
+
+    private Task StopAsync()
+    {
+        (_voter as ExtendedActorSystem)?.Abort();
+        return _voter?.WhenTerminated ?? Task.CompletedTask;
+    }
+
+    private async Task<StateMachineStatus> UntilSeenAsync(Predicate<StateMachineStatus> isSo)
+    {
+        StateMachineStatus? seen = null;
+        await UntilAsync(async () =>
+        {
+            seen = (await ReplicatedLocks.Get(_voter!).GetStatusAsync()).StateMachines.SingleOrDefault();
+            return seen is not null && isSo(seen);
+        }, () => $"{seen}");
+        return seen!;
+    }
+
+    /// <summary>One command does not return before the test ends, and one makes the state larger than 80 % of its limit.</summary>
+    private sealed class Troubled(Task ended) : IReplicatedStateMachine
+    {
+        private int _size;
+
+        public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command)
+        {
+            if (command.Span is [Hangs])
+                ended.Wait();
+            _size = command.Span is [Grows] ? 110_000_000 : _size;
+            return default;
+        }
+
+        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => default;
+
+        public ReadOnlyMemory<byte> Save() => new byte[_size];
+
+        public void Restore(ReadOnlyMemory<byte> saved) => _size = saved.Length;
+    }
+}
