@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Consensus.Client;
+using Akka.Consensus.Core;
 using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -9,7 +10,7 @@ namespace Akka.Consensus.Hosting;
 /// <summary>
 /// The check <c>akka.consensus.quorum</c>. Healthy while a quorum of the voters answers a linearizable read in time, and this node does its
 /// part if it is a voter or a learner: see <see cref="MemberHealth"/>. The result's data has <c>toleratedFailures</c>, the number of
-/// further voters that may fail.
+/// further voters that may fail. A problem of a state machine makes it degraded, or unhealthy if another voter answers for more of them.
 /// </summary>
 public sealed class QuorumHealthCheck : IAkkaHealthCheck
 {
@@ -48,6 +49,20 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
         }
     }
 
+    /// <summary>The result for a node whose group has a quorum.</summary>
+    internal static HealthCheckResult Judge(StatusAnswer status)
+    {
+        var (health, tolerated) = (status.OwnHealth(), status.ToleratedFailures());
+        List<string> findings = [.. status.Problems(), .. status.Warnings()];
+        if (health != MemberHealth.Healthy || findings.Count == 0)
+            return Answered(health == MemberHealth.Healthy ? null : HealthReading.Fault(health), tolerated);
+
+        // A rollout must stop at a voter that its new code has made worse. But a problem that all voters have must not take them all out
+        // of service, and the locks with them.
+        return Result(status.IsWorseThanAVoter() ? HealthStatus.Unhealthy : HealthStatus.Degraded,
+            $"a quorum of the voters answers, but on this node: {string.Join("; ", findings)}", tolerated);
+    }
+
     /// <summary>A verdict needs a heartbeat to arrive. So a node that has just started, or has a new leader, is asked again.</summary>
     private async Task<HealthCheckResult> CheckOwnNodeAsync(ActorSystem system, ConsensusSettings settings, CancellationToken cancellation)
     {
@@ -58,7 +73,7 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
         {
             var (health, waited) = (status.OwnHealth(), Stopwatch.GetElapsedTime(begun));
             if (health == MemberHealth.Healthy || waited >= patience || waited >= settings.Limits.ElectionTimeout / 2)
-                return Answered(health == MemberHealth.Healthy ? null : HealthReading.Fault(health), status.ToleratedFailures());
+                return Judge(status);
             await Task.Delay(Pause, cancellation).ConfigureAwait(false);
         }
 

@@ -35,8 +35,9 @@ public sealed class VoterHealthSpec : IAsyncLifetime
 
         await UntilAllAgreeAsync(ill, MemberHealth.Healthy, tolerated: 1, "bears 1 more failure");
 
+        // It still votes and serves locks, so the group bears as many failures as before.
         await _cluster.CrashAsync(ill, Settings);
-        await UntilAllAgreeAsync(ill, MemberHealth.NotApplying, tolerated: 0, "does not apply the log");
+        await UntilAllAgreeAsync(ill, MemberHealth.Healthy, tolerated: 1, "state machine 'counter'", HealthStatus.Unhealthy);
         await _cluster.CrashAsync(ill);
     }
 
@@ -71,11 +72,11 @@ public sealed class VoterHealthSpec : IAsyncLifetime
         await UntilAllAgreeAsync(2, MemberHealth.Silent, tolerated: 0, "the journal is damaged");
     }
 
-    private async Task UntilAllAgreeAsync(int node, MemberHealth health, int tolerated, string words)
+    private async Task UntilAllAgreeAsync(int node, MemberHealth health, int tolerated, string words, HealthStatus? verdict = null)
     {
         var (id, other) = (TestCluster.IdOf(node), _cluster.Node(node == 0 ? 1 : 0));
-        var verdict = health == MemberHealth.Healthy ? HealthStatus.Healthy : HealthStatus.Unhealthy;
-        var expected = (verdict, health, health, tolerated, tolerated, tolerated, true);
+        verdict ??= health == MemberHealth.Healthy ? HealthStatus.Healthy : HealthStatus.Unhealthy;
+        var expected = (verdict.Value, health, health, tolerated, tolerated, tolerated, true);
         var seen = "";
         await UntilAsync(async () =>
         {
