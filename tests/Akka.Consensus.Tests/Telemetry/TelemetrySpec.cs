@@ -171,6 +171,35 @@ public sealed class TelemetrySpec
         Assert.Equal([3d], lag);
     }
 
+    [Theory]
+    [InlineData("size", 10, 0)]
+    [InlineData("limit", 20, 0)]
+    [InlineData("backlog", 30, 0)]
+    [InlineData("lag", 0.25, 0)]
+    [InlineData("problem", 0, 1)]
+    public void Each_state_machine_should_have_its_gauges(string gauge, double ofRunning, double ofMissing)
+    {
+        using var recording = new Recording("machines");
+        var settings = ConsensusSettings.Create(
+            Configuration.ConfigurationFactory.ParseString("akka.consensus.group = machines").WithFallback(Consensus.DefaultConfig()));
+        var load = new Core.MachineLoad { Lag = TimeSpan.FromMilliseconds(250) };
+        var view = new NodeView(settings)
+        {
+            Machines =
+            [
+                new(settings.NodeId, "running", StateMachineCondition.Running) { Bytes = 10, Limit = 20, Backlog = 30, Load = load },
+                new(settings.NodeId, "missing", StateMachineCondition.Missing) { Problem = "register it" },
+            ],
+        };
+
+        NodeInstruments.Started(view);
+        var running = recording.Ask($"akka.consensus.state_machine.{gauge}", "state_machine", "running");
+        var missing = recording.Ask($"akka.consensus.state_machine.{gauge}", "state_machine", "missing");
+        NodeInstruments.Stopped(view);
+
+        Assert.Equal([ofRunning, ofMissing], running.Concat(missing));
+    }
+
     [Fact(DisplayName = "The manual should name every instrument, and none that does not exist")]
     public void The_manual_should_name_every_instrument()
     {

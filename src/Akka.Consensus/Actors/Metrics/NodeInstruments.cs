@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using Akka.Consensus.Core;
 using Akka.Consensus.Telemetry;
 
 namespace Akka.Consensus.Actors.Metrics;
@@ -14,6 +15,11 @@ internal static class NodeInstruments
         CreateGauge("akka.consensus.leader", n => n.Leads ? 1 : 0, null, "1 on the node that leads and answers, 0 on the others.");
         CreateGauge("akka.consensus.log.applied", n => n.Applied, "{entry}", "The last entry of the log that the node has applied.");
         CreateGauge("akka.consensus.log.lag", n => n.Behind, "{entry}", "Entries that the node knows to be chosen and has not applied.");
+        CreateMachineGauge("size", r => r.Bytes, "By", "The size of the state machine's last saved state.");
+        CreateMachineGauge("limit", r => r.Limit, "By", "How large the state machine's saved state may be.");
+        CreateMachineGauge("backlog", r => r.Backlog, "By", "The commands that the node keeps because no saved state includes them.");
+        CreateMachineGauge("lag", r => r.Load.Lag.TotalSeconds, "s", "How long a command for the state machine would wait.");
+        CreateMachineGauge("problem", r => r.Problem.Length > 0 ? 1L : 0, null, "1 if the state machine has a problem here, else 0.");
     }
 
     public static Tally LeaderChanges { get; } = new(
@@ -49,4 +55,12 @@ internal static class NodeInstruments
 
     private static IEnumerable<Measurement<long>> Observe(Func<NodeView, long> value) =>
         Nodes.Keys.Select(n => new Measurement<long>(value(n), ConsensusTelemetry.Group(n.Group), new("node", n.Node)));
+
+    private static void CreateMachineGauge<T>(string name, Func<MachineReport, T> value, string? unit, string description)
+        where T : struct => ListenerFailures.Catch(() => ConsensusTelemetry.Meter.CreateObservableGauge(
+            $"akka.consensus.state_machine.{name}", () => ObserveMachines(value), unit, description));
+
+    private static IEnumerable<Measurement<T>> ObserveMachines<T>(Func<MachineReport, T> value)
+        where T : struct => Nodes.Keys.SelectMany(n => n.Machines.Select(r =>
+            new Measurement<T>(value(r), ConsensusTelemetry.Group(n.Group), new("node", n.Node), new("state_machine", r.Name))));
 }
