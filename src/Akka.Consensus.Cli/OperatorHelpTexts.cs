@@ -18,7 +18,8 @@ internal static class OperatorHelpTexts
           akka-consensus members promote node-7
           akka-consensus members remove node-1 --dry-run
 
-        Exit codes: 0 done; 1 refused; 64 wrong usage; 75 cluster not reachable, or no quorum: the outcome is unknown, ask again.
+        Exit codes: 0 done; 1 refused, or a new voter does not vote; 64 wrong usage; 75 cluster not reachable, or no quorum: the outcome is
+        unknown, ask again.
         """;
 
     public const string Transfer = """

@@ -158,6 +158,9 @@ internal static class MembersCommand
                     : $"{learner.Id}, which is silent; `members remove {learner.Id}` cancels this change";
             }
 
+            if (!group.IsChanging && group.Members.FirstOrDefault(m => change.Voters.Contains(m.Id)
+                && m.Health is MemberHealth.Silent or MemberHealth.NotVoting) is { } voter)
+                return $"{voter.Id} to vote";
             return !group.IsChanging && group.Members.FirstOrDefault(m => m.Role == MemberRole.Leaving) is { } leaving
                 ? $"{leaving.Id} to leave{(leaving.Answers ? ", after the transactions that began with it: see `transactions`" : "")}"
                 : "a majority of the new voters to have the log and the registers";

@@ -17,6 +17,7 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
     private readonly SortedDictionary<NodeId, (TimeSpan At, MemberReport Report)> _reports = [];
     private readonly SortedDictionary<NodeId, TimeSpan> _heardAt = [];
     private readonly SortedDictionary<NodeId, (TimeSpan First, TimeSpan Last)> _probed = [];
+    private readonly SortedDictionary<NodeId, TimeSpan> _fullSince = [];
     private readonly HashSet<RoleAddress> _ready = [];
     private (TimeSpan At, LogIndex Committed) _sample = (electedAt, leader.Proposer.Committed);
 
@@ -36,7 +37,11 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
         foreach (var (id, _) in _probed.Where(s => now - s.Value.Last >= 2 * settings.ElectionTimeout).ToList())
             _probed.Remove(id);
         foreach (var id in _reports.Keys.Where(id => membership.Find(id) is null && !_probed.ContainsKey(id)).ToList())
+        {
             _reports.Remove(id);
+            _fullSince.Remove(id);
+        }
+
         Role[] asked = !membership.Former.IsEmpty ? [Role.RegisterAcceptor]
             : membership.With(MemberRole.Leaving).Any() ? [Role.Coordinator, Role.CommitAcceptor]
             : [];
@@ -57,9 +62,17 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
     public void Receive(TimeSpan now, RoleAddress from, IMessage message)
     {
         if (message is MemberReport report)
+        {
             _reports[from.Node] = (now, report);
+            if (report.IsFull)
+                _fullSince.TryAdd(from.Node, now);
+            else
+                _fullSince.Remove(from.Node);
+        }
         else if (message is Ready ready && ready.Configuration == Ballot.Configuration)
+        {
             _ready.Add(from);
+        }
     }
 
     /// <summary>Asks a node that is not a member whether it runs.</summary>
@@ -104,9 +117,13 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
         : member.Role == MemberRole.Voter ? leader.Election.VersionOf(member.Id)
         : ReportOf(now, member.Id)?.Version;
 
-    /// <summary>Whether a member answers, knows that it is one, and lacks only the newest entries.</summary>
-    public bool IsCaughtUp(TimeSpan now, Member member) =>
-        ProgressOf(now, member) is { IsHeard: true } progress && progress.Reached >= LogIndex.Max(_recent, member.Since);
+    /// <summary>Whether a member answers, knows that it is one, lacks only the newest entries, and can take them.</summary>
+    public bool IsCaughtUp(TimeSpan now, Member member) => !_fullSince.ContainsKey(member.Id)
+        && ProgressOf(now, member) is { IsHeard: true } progress && progress.Reached >= LogIndex.Max(_recent, member.Since);
+
+    /// <summary>Whether a learner has taken no entries for longer than a snapshot under way would explain.</summary>
+    public bool StaysFull(TimeSpan now, NodeId id) =>
+        ReportOf(now, id) is not null && _fullSince.TryGetValue(id, out var since) && now - since >= GiveUpAfter;
 
     /// <summary>Whether this leader has led for so long that every running voter has answered it.</summary>
     public bool HasLedForElectionTimeout(TimeSpan now) => now - electedAt >= settings.ElectionTimeout;

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus.Core.Administration;
@@ -45,6 +46,14 @@ internal sealed record MemberProgress(NodeId Id, bool IsHeard, LogIndex Reached)
 internal sealed record MembersAnswer(long Number, Membership Membership, NodeId Leader, LogIndex Committed,
     IReadOnlyList<MemberProgress> Progress) : IReply
 {
+    /// <summary>
+    /// The nodes of a change that have not voted for this leader, or have stopped voting. The log may call a node a voter that has
+    /// missed the stop-sign, or has lost its journal. A change is done only when there is none (R8).
+    /// </summary>
+    public IEnumerable<MemberProgress> NotVoting(MembershipChange change) => Progress.Where(p => change.Voters.Contains(p.Id)
+        && !(Membership.Find(p.Id) is { Role: MemberRole.Voter } voter && p.IsHeard && p.Reached >= voter.Since
+            && p.Health != MemberHealth.NotVoting));
+
     /// <summary>Whether a majority of the voters answers and has the log up to an index, not counting one node.</summary>
     public bool HasMajorityWithout(NodeId node, LogIndex index) =>
         Progress.Count(p => p.Id != node && Membership.IsVoter(p.Id) && p.IsHeard && p.Reached >= index) > Membership.Voters.Length / 2;

@@ -52,6 +52,12 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     public string? Begin(TimeSpan now, MembershipChange change, Effects effects)
     {
         var (monitor, present) = (Monitor(now), Membership);
+        if (change.Voters.Where(id => present.Target.Contains(id) && monitor.StaysFull(now, id)).ToList() is [var full, ..])
+        {
+            return $"{full} cannot catch up, and does not vote: it stores no snapshots, so its log is full; its own log says why. "
+                + $"Repair its disk and the change goes on, or remove {full} to cancel the change";
+        }
+
         if (change.IsBegun(present) || !MayPropose)
             return null;
         if (FindRefusal(change) is { } refusal)

@@ -105,7 +105,7 @@ internal sealed record Membership
     public bool IsVoter(NodeId id) => Find(id)?.Role == MemberRole.Voter;
 
     /// <summary>Tells a node that it may fetch the log.</summary>
-    public MembershipNotice NoticeFor(NodeId id) => new(Configuration, Find(id)?.Journal);
+    public MembershipNotice NoticeFor(NodeId id) => new(Configuration, Find(id)?.Journal) { IsVoter = IsVoter(id) };
 
     /// <summary>The quorums of this configuration.</summary>
     public Quorum ToQuorum() => Quorum.Majority(Voters, Configuration);

@@ -36,7 +36,7 @@ internal sealed record MembershipChange(ImmutableArray<NodeId> Voters, Immutable
             present.Retired.Contains(id) || (present.Find(id) is { Role: not MemberRole.Learner } && !next.Contains(id)));
     }
 
-    /// <summary>Whether this change is complete, so that the removed members may be stopped.</summary>
+    /// <summary>Whether the log holds every step of this change, so that the removed members may be stopped.</summary>
     public bool IsDone(Membership present) => IsBegun(present) && Removed.All(present.Retired.Contains)
         && (Voters.IsEmpty || (Voters.All(present.IsVoter) && present.Former.IsEmpty));
 

@@ -43,7 +43,11 @@ internal sealed record GetVotingStatus : IMessage;
 /// <summary>The sender's node has the log up to the start of a configuration. The receiver may fetch it from there.</summary>
 /// <param name="Configuration">The number of the configuration.</param>
 /// <param name="Journal">The incarnation of the receiver's journal according to the log; null if the log names none.</param>
-internal sealed record MembershipNotice(long Configuration, long? Journal) : IMessage;
+internal sealed record MembershipNotice(long Configuration, long? Journal) : IMessage
+{
+    /// <summary>Whether the receiver is a voter of that configuration.</summary>
+    public bool IsVoter { get; init; }
+}
 
 /// <summary>How much of the log is durable on a node.</summary>
 /// <param name="Journal">The incarnation of its journal.</param>
@@ -53,6 +57,9 @@ internal sealed record MemberReport(long Journal, LogIndex Applied, bool IsMembe
 {
     /// <summary>Its version. Version 2 sends none.</summary>
     public int Version { get; init; } = Versions.Second;
+
+    /// <summary>Whether it takes no more entries, because its log is at the limit and no snapshot shortens it.</summary>
+    public bool IsFull { get; init; }
 }
 
 /// <summary>Asks a role whether it can do without the voters of earlier configurations. If not, it does not answer.</summary>

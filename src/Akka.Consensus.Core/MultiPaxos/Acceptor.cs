@@ -127,10 +127,10 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
                 OnFetched(fetched, effects);
                 break;
             case MembershipNotice notice:
-                _follower.Receive(from, notice, effects);
+                _follower.Receive(from, notice, IsFull, effects);
                 break;
-            case Chosen when IsTooLong && !Membership.IsVoter(self):
-                break; // its learner takes no snapshots, so the log would grow without end
+            case Chosen when IsFull:
+                break;
             case Chosen chosen:
                 _follower.Receive(from.Node, chosen, effects);
                 _feed.Push(state, effects);
@@ -188,6 +188,12 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     protected virtual LogIndex TrimPoint(LogIndex ofQuorum, LogIndex own) => IsTooLong ? ofQuorum : LogIndex.Min(ofQuorum, own);
 
     private bool IsTooLong => Membership.Members.Length > 1 && Log.BytesBetween(Log.Start, Last) > settings.MaxLogBytes;
+
+    /// <summary>
+    /// A node that does not vote trims only by its own snapshots, so without them its log would grow without end. It may reach the limit
+    /// just after the leader has found it caught up. Then it still takes the log up to the stop-sign, because the group counts on its vote.
+    /// </summary>
+    private bool IsFull => IsTooLong && !Membership.IsVoter(self) && !_follower.IsAwaited;
 
     private void OnLocalLearnerFetch(Fetch asked, Effects effects)
     {

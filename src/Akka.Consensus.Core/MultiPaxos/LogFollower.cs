@@ -11,6 +11,7 @@ internal sealed class LogFollower(NodeId self, AcceptorState state)
 {
     private readonly HashSet<NodeId> _contradicting = [];
     private long _newest;
+    private long _votesIn;
     private NodeId? _source;
     private bool _hasProgressed;
     private int _turn;
@@ -23,6 +24,9 @@ internal sealed class LogFollower(NodeId self, AcceptorState state)
         _ => true,
     };
 
+    /// <summary>Whether a stop-sign that this node still lacks has made it a voter.</summary>
+    public bool IsAwaited => _votesIn > Membership.Configuration;
+
     /// <summary>What the learner on this node has applied. A node that cannot apply the log must not count as caught up.</summary>
     public LogIndex Applied { get; set; }
 
@@ -30,7 +34,7 @@ internal sealed class LogFollower(NodeId self, AcceptorState state)
 
     /// <summary>Another node has more of the log. A node that joins follows only a group that has added it.</summary>
     /// <exception cref="AmnesiaException">The log names another journal for this node, and this one has voted.</exception>
-    public void Receive(RoleAddress from, MembershipNotice notice, Effects effects)
+    public void Receive(RoleAddress from, MembershipNotice notice, bool isFull, Effects effects)
     {
         if (notice.Journal is { } journal && !state.IsOwn(journal))
         {
@@ -40,14 +44,16 @@ internal sealed class LogFollower(NodeId self, AcceptorState state)
         else if (Membership.IsKnown || notice.Journal is not null)
         {
             (_newest, _source) = (Math.Max(_newest, notice.Configuration), from.Node);
+            if (notice.IsVoter)
+                _votesIn = Math.Max(_votesIn, notice.Configuration);
             Ask(effects);
         }
 
         // A node fetches only after a group has added it. So one with entries is not new, even if none of them names it yet.
         var isMember = Membership.IsKnown || state.Committed > LogIndex.Zero;
-        var applied = LogIndex.Min(state.Committed, Applied);
+        var report = new MemberReport(state.Mark.Incarnation, LogIndex.Min(state.Committed, Applied), isMember);
         if (from.Role == Role.Proposer)
-            effects.SendWhenDurable(from, new MemberReport(state.Mark.Incarnation, applied, isMember) { Version = Versions.Current });
+            effects.SendWhenDurable(from, report with { Version = Versions.Current, IsFull = isFull });
     }
 
     /// <summary>Stores entries that continue this log, and asks for more.</summary>

@@ -65,12 +65,19 @@ public sealed class ConsensusMembers : IConsensusMembers
     {
         ArgumentNullException.ThrowIfNull(change);
         var wanted = change.ToCore();
+        TimeSpan? deadline = null;
         while (true)
         {
             var answer = await _client.AskLeaderAsync((client, number) => new ChangeMembers(client, number, wanted), cancellationToken)
                 .ConfigureAwait(false);
             if (wanted.IsDone(answer.Membership))
-                return Describe(answer);
+            {
+                if (answer.NotVoting(wanted).FirstOrDefault() is not { } voter)
+                    return Describe(answer);
+                if (Clock.Now >= (deadline ??= Clock.Now + _client.Timeout))
+                    throw new OperationRefusedException(WhyNotVoting(voter));
+            }
+
             progress?.Report(Describe(answer));
             await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(false);
         }
@@ -103,6 +110,10 @@ public sealed class ConsensusMembers : IConsensusMembers
             $"{id} cannot be spared: too few of the other voters keep up with the log; `members` shows which, and their logs say why",
             cancellationToken).ConfigureAwait(false);
     }
+
+    private static string WhyNotVoting(MemberProgress voter) => $"{voter.Id} is one of the voters, but does not vote: " + (voter.IsHeard
+        ? "it answers, but does not store the log. Its own log says why: repair it, or replace it by a node with a new id"
+        : "it is silent, or has lost its journal. Start it on its own folder; if that is lost, replace it by a node with a new id");
 
     private static GroupMembers Describe(MembersAnswer answer) => new(answer.Membership.Configuration, answer.Leader.Value,
         answer.Membership.IsChanging,

@@ -28,10 +28,14 @@ internal static class MembershipMapping
 
     public static IMessage Read(Proto.MembershipMessage from) => from.BodyCase switch
     {
-        Body.Notice => new MembershipNotice(from.Notice.Configuration, from.Notice.HasJournal ? (long)from.Notice.Journal : null),
+        Body.Notice => new MembershipNotice(from.Notice.Configuration, from.Notice.HasJournal ? (long)from.Notice.Journal : null)
+        {
+            IsVoter = from.Notice.IsVoter,
+        },
         Body.Report => new MemberReport((long)from.Report.Journal, new LogIndex(from.Report.Applied), from.Report.IsMember)
         {
             Version = Math.Max(Versions.Second, from.Report.Version),
+            IsFull = from.Report.IsFull,
         },
         Body.GetReadiness => new GetReadiness(from.GetReadiness),
         Body.Ready => new Ready(from.Ready),
@@ -107,11 +111,12 @@ internal static class MembershipMapping
         Applied = report.Applied.Value,
         IsMember = report.IsMember,
         Version = report.Version > Versions.Second ? report.Version : 0,
+        IsFull = report.IsFull,
     };
 
     private static Proto.MembershipNotice ToProto(MembershipNotice notice)
     {
-        var proto = new Proto.MembershipNotice { Configuration = notice.Configuration };
+        var proto = new Proto.MembershipNotice { Configuration = notice.Configuration, IsVoter = notice.IsVoter };
         if (notice.Journal is { } journal)
             proto.Journal = (ulong)journal;
         return proto;

@@ -54,6 +54,25 @@ public sealed class JoiningSpec
             Store(new BeginEpoch(1));
 
         Assert.InRange(_acceptor.Last.Value, 2, 9_000);
+        Assert.True(Report(Journal).IsFull);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_node_with_a_full_log_should_take_a_stop_sign_only_if_that_makes_it_a_voter(bool isVoter)
+    {
+        Report(Journal);
+        Store(Added);
+        for (var i = 0; i < 10_000 && !Report(Journal).IsFull; i++)
+            Store(new BeginEpoch(1));
+        var planned = Added.Next with { Revision = 2, Target = isVoter ? [.. Voters, Self] : [Voters[0]] };
+        var next = planned.Seal(_acceptor.Last + 1, Voters[0]);
+
+        Receive(RoleAddress.Acceptor(Voters[0]), next.NoticeFor(Self));
+        Store(new Reconfigure(next, IsStopSign: true));
+
+        Assert.Equal(isVoter ? 1 : 0, _acceptor.Membership.Configuration);
     }
 
     [Fact]

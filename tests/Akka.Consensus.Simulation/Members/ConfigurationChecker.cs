@@ -38,6 +38,9 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
     /// <summary>The last index that any replica has applied.</summary>
     public long Applied { get; private set; }
 
+    /// <summary>Whether a node has ever accepted a ballot.</summary>
+    public bool HasVoted(NodeId node) => _ofOldGroup.Contains(node) || _votes.Keys.Any(vote => vote.Node == node);
+
     /// <summary>A new group continues a part of the log. The nodes of the old group may keep running, and are no longer checked.</summary>
     public void Restart(AcceptorCheckpoint log, IReadOnlyList<Node> old)
     {

@@ -1,6 +1,7 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Leader;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.SinglePaxos;
 using Akka.Consensus.Simulation.Log;
 using GroupSettings = Akka.Consensus.Core.MultiPaxos.GroupSettings;
@@ -13,6 +14,10 @@ internal class MembersCores : LogCores
     public virtual Reconfigurer NewReconfigurer(NodeId self, LeaderRole leader, GroupSettings settings) => new(self, leader, settings);
 
     public virtual RegisterAcceptor NewRegisterAcceptor(NodeId self, int pageSize) => new(self, new Acceptor(self), default, pageSize);
+
+    /// <summary>Whether an operator is told that a change is done.</summary>
+    public virtual bool IsDone(MembershipChange change, MembersAnswer answer) =>
+        change.IsDone(answer.Membership) && !answer.NotVoting(change).Any();
 
     /// <summary>What a restore or a recovery writes into the log instead of an entry.</summary>
     public virtual Command Restored(Command entry) => entry;

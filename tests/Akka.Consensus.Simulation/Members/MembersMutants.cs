@@ -252,6 +252,12 @@ internal sealed class TwoChangesAtOnce : MembersCores
     }
 }
 
+/// <summary>A change is done as soon as the log calls its nodes voters.</summary>
+internal sealed class DoneWithoutAVote : MembersCores
+{
+    public override bool IsDone(MembershipChange change, MembersAnswer answer) => change.IsDone(answer.Membership);
+}
+
 /// <summary>A restored group continues with the tokens of the old epoch.</summary>
 internal sealed class OldEpochKept : MembersCores
 {

@@ -13,7 +13,7 @@ internal sealed class MembersSubject : Subject
 
     // L1, L2 and AC1 are checked here too. Their mutants are in the log and transaction subjects.
     public override IReadOnlyList<string> Oracles { get; } =
-        ["R1", "R2", "R3", "R4", "R5", "R6", "R7", "M5", "amnesia", Liveness.Rule(MembersRun.Changes)];
+        ["R1", "R2", "R3", "R4", "R5", "R6", "R7", "R8", "M5", "amnesia", Liveness.Rule(MembersRun.Changes)];
 
     public override IReadOnlyList<Mutant> Mutants { get; } =
     [
@@ -33,6 +33,7 @@ internal sealed class MembersSubject : Subject
         New("id used again", new IdUsedAgain(), 500, "R5"),
         New("former voters leave early", new FormerVotersLeaveEarly(), 50, "R6"),
         New("former voters never leave", new FormerVotersNeverLeave(), 10, Liveness.Rule(MembersRun.Changes)),
+        New("change done before the new voter has voted", new DoneWithoutAVote(), 200, "R8"),
         New("restored group keeps the old epoch", new OldEpochKept(), 50, "R7"),
         new("old voter taken back after a recovery", r => Run(r with { Shell = new OldVoterTakenBack() }, new MembersCores()), 50, "R7"),
     ];

@@ -32,8 +32,15 @@ internal sealed class Operator(MembersCluster cluster, Node node, Func<Membershi
     {
         if (reply is RequestRefused refused && refused.Reason.Contains("under way", StringComparison.Ordinal))
             World.Probes.Hit(MembersProbe.SecondChangeWasRefused);
-        if (reply is not MembersAnswer answer || _change?.IsDone(answer.Membership) == true)
-            _change = null;
+        if (reply is MembersAnswer answer && _change is { } change)
+        {
+            if (!Cluster.Cores.IsDone(change, answer))
+                return;
+            foreach (var voter in change.Voters.Where(id => !Cluster.Log.HasVoted(id)))
+                World.Violate("R8", $"an operator is told that {voter} votes, and it has never voted");
+        }
+
+        _change = null;
     }
 
     private MembershipChange? Draw(Membership present)

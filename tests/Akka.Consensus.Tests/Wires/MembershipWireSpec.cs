@@ -42,6 +42,8 @@ public sealed class MembershipWireSpec
         new MembershipNotice(0, null),
         new MemberReport(-1, Index, IsMember: true),
         new MemberReport(-1, Index, IsMember: true) { Version = Versions.Third },
+        new MemberReport(-1, Index, IsMember: true) { Version = Versions.Third, IsFull = true },
+        new MembershipNotice(3, -1) { IsVoter = true },
         new GetReadiness(3),
         new Ready(3),
         new Heartbeat(3),
