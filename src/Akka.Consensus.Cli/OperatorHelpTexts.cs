@@ -9,6 +9,7 @@ internal static class OperatorHelpTexts
         it goes on if this command is interrupted, and the command may be repeated. To cancel a change, remove the node that it waits for.
         Afterwards, name the new nodes in akka.cluster.seed-nodes and in the clients' contacts, for their next start. If you use
         transactions, keep a removed node's folder until no participant is in doubt: started again, it serves those that began with it.
+        If the group has maps whose strategy is not paxos, removing a founder needs --force: those maps lose a copy for good.
 
         Examples:
           akka-consensus members                                 who votes since which entry, who learns, who is leaving
@@ -60,6 +61,7 @@ internal static class OperatorHelpTexts
     public const string Backup = """
         The file holds the state machines and Paxos maps at one index, the decided registers, the members and the epoch of the tokens.
         It is read from followers, and replaces an earlier backup only when it is complete. Keep it as private as the group's data.
+        It holds no maps of other strategies, and the command names them.
 
         Examples:
           akka-consensus backup monday.backup

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Client;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
@@ -46,6 +47,7 @@ public sealed class ConsensusSettings
         HeartbeatInterval = Positive(config, "heartbeat-interval");
         HandOverTimeout = Positive(config, "hand-over-timeout");
         SkippedCommands = Read("skip-commands", () => config.GetLongList("skip-commands").Select(i => new LogIndex(i)).ToFrozenSet());
+        FounderMaps = ReadFounderMaps(config, Members);
         MaxBacklog = AtLeastOne(config, "max-backlog");
         PublishEvents = Read("publish-events", () => config.GetBoolean("publish-events"));
         MinBackoff = Positive(config, "restart.min-backoff");
@@ -125,6 +127,9 @@ public sealed class ConsensusSettings
 
     /// <summary>The log indexes of commands for state machines that count as failed.</summary>
     internal IReadOnlySet<LogIndex> SkippedCommands { get; }
+
+    /// <summary>The maps whose strategy is not Paxos.</summary>
+    internal FounderMaps FounderMaps { get; }
 
     /// <summary>The minimum back-off before a failed role restarts.</summary>
     public TimeSpan MinBackoff { get; }
@@ -266,6 +271,13 @@ public sealed class ConsensusSettings
                         + "akka.tcp://consensus@127.0.0.1:4053");
             }
         }
+    }
+
+    private static FounderMaps ReadFounderMaps(Config config, IEnumerable<NodeId> founders)
+    {
+        var names = config.GetConfig("maps").AsEnumerable().Select(map => map.Key)
+            .Where(map => config.GetString($"maps.{map}.strategy", "") is not ("" or "paxos"));
+        return new FounderMaps([.. names.Order(StringComparer.Ordinal).Take(FounderMaps.MaxNames)], [.. founders]);
     }
 
     private static string Required(Config config, string key)

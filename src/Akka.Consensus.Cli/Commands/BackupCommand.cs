@@ -43,12 +43,15 @@ internal static class BackupCommand
         if (json)
         {
             Terminal.Out.Line(Json.Text(new BackupJson(path, backup.Snapshot.Index.Value, backup.Membership.Epoch,
-                backup.Snapshot.State.Length, backup.Registers.Count, [.. backup.Membership.Voters.Select(v => v.Value)])));
+                backup.Snapshot.State.Length, backup.Registers.Count, [.. backup.Membership.Voters.Select(v => v.Value)],
+                backup.OmittedMaps)));
             return ExitCodes.Success;
         }
 
         Terminal.Out.Line($"{path}: index {backup.Snapshot.Index}, epoch {backup.Membership.Epoch}, {backup.Snapshot.State.Length} bytes "
             + $"of state, {backup.Registers.Count} registers, voters {string.Join(", ", backup.Membership.Voters)}");
+        if (backup.OmittedMaps.Count > 0)
+            Terminal.Out.Line($"it does not hold these maps, whose strategy is not paxos: {string.Join(", ", backup.OmittedMaps)}");
         return ExitCodes.Success;
     }
 }

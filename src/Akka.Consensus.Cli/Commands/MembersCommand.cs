@@ -17,15 +17,18 @@ internal static class MembersCommand
             HelpName = "ID",
             Required = true,
         };
+        var force = new Option<bool>("--force") { Description = "Remove a founder even if maps lose their copy on it." };
         var command = new Command("members", "Show or change who votes, and who learns.")
         {
             json,
             Change("add", "Add nodes that were started with `node --join`.",
                 (ids, parsed) => parsed.GetValue(learner) ? MemberChange.AddLearners(ids) : MemberChange.Add(ids), learner),
             Change("promote", "Let learners vote.", (ids, _) => MemberChange.Add(ids)),
-            Change("remove", "Remove members for good.", (ids, _) => MemberChange.Remove(ids)),
+            Change("remove", "Remove members for good.",
+                (ids, parsed) => new MemberChange { Removed = ids, Force = parsed.GetValue(force) }, force),
             Change("replace", "Remove voters and add others, in one step.",
-                (ids, parsed) => new MemberChange { Removed = ids, Voters = parsed.GetRequiredValue(with) }, with),
+                (ids, parsed) => new MemberChange { Removed = ids, Voters = parsed.GetRequiredValue(with), Force = parsed.GetValue(force) },
+                with, force),
         };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => AskAsync(access.From(parsed),
@@ -60,7 +63,7 @@ internal static class MembersCommand
         ]);
     }
 
-    private static Command Change(string name, string description, Func<string[], ParseResult, MemberChange> read, Option? further = null)
+    private static Command Change(string name, string description, Func<string[], ParseResult, MemberChange> read, params Option[] further)
     {
         var ids = new Argument<string[]>("ID") { Description = "The ids of the nodes.", Arity = ArgumentArity.OneOrMore };
         ids.Validators.Add(result =>
@@ -71,8 +74,8 @@ internal static class MembersCommand
         });
         var dryRun = new Option<bool>("--dry-run") { Description = "Only say what this would do to fault tolerance." };
         var command = new Command(name, description) { ids, dryRun };
-        if (further is not null)
-            command.Add(further);
+        foreach (var option in further)
+            command.Add(option);
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => AskAsync(access.From(parsed), async (members, stop) =>
         {

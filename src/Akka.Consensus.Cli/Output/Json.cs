@@ -47,7 +47,8 @@ internal sealed record MembersJson(long Configuration, string Leader, bool IsCha
 internal sealed record GroupMemberJson(string Id, string Role, long Since, bool Answers, long Behind, string Health);
 
 /// <summary>A backup file. Index is the log index of its state; Registers is their number.</summary>
-internal sealed record BackupJson(string File, long Index, int Epoch, long StateBytes, int Registers, IReadOnlyList<string> Voters);
+internal sealed record BackupJson(string File, long Index, int Epoch, long StateBytes, int Registers, IReadOnlyList<string> Voters,
+    IReadOnlyList<string> OmittedMaps);
 
 /// <summary>A restored or recovered group. Id is its only voter, and Start the command that starts it.</summary>
 internal sealed record NewGroupJson(string Id, int Epoch, string Folder, string Start);

@@ -118,7 +118,7 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
         : ReportOf(now, member.Id)?.Version;
 
     /// <summary>Whether a member answers, knows that it is one, lacks only the newest entries, and can take them.</summary>
-    public bool IsCaughtUp(TimeSpan now, Member member) => !_fullSince.ContainsKey(member.Id)
+    public bool IsCaughtUp(TimeSpan now, Member member) => ReportOf(now, member.Id) is not { IsFull: true }
         && ProgressOf(now, member) is { IsHeard: true } progress && progress.Reached >= LogIndex.Max(_recent, member.Since);
 
     /// <summary>Whether a learner has taken no entries for longer than a snapshot under way would explain.</summary>

@@ -46,6 +46,9 @@ internal sealed record MemberProgress(NodeId Id, bool IsHeard, LogIndex Reached)
 internal sealed record MembersAnswer(long Number, Membership Membership, NodeId Leader, LogIndex Committed,
     IReadOnlyList<MemberProgress> Progress) : IReply
 {
+    /// <summary>The maps in the leader's configuration that are not in the log. A leader of version 2 names none.</summary>
+    public FounderMaps Maps { get; init; } = FounderMaps.None;
+
     /// <summary>
     /// The nodes of a change that have not voted for this leader, or have stopped voting. The log may call a node a voter that has
     /// missed the stop-sign, or has lost its journal. A change is done only when there is none (R8).

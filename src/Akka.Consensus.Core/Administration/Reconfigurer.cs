@@ -19,6 +19,9 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     /// <summary>Whether this node would found a group alone if it lost its disk. Its group must not grow, or there could be two.</summary>
     public bool IsSoleFounder { get; init; }
 
+    /// <summary>The maps that lose a copy with a founder.</summary>
+    public FounderMaps Maps { get; init; } = FounderMaps.None;
+
     /// <summary>The newest membership that this node knows. While it serves as the leader, there is no newer one.</summary>
     public Membership Membership => _applied?.Revision > leader.Membership.Revision ? _applied : leader.Membership;
 
@@ -60,7 +63,7 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
 
         if (change.IsBegun(present) || !MayPropose)
             return null;
-        if (FindRefusal(change) is { } refusal)
+        if ((FindRefusal(change) ?? Maps.FindRefusal(change, present)) is { } refusal)
             return refusal;
         if (IsSoleFounder && !change.Voters.IsEmpty)
             return $"{self} would found a second group if it lost its disk: restart it with `node --join` (akka.consensus.join = on) first";
@@ -91,7 +94,10 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
 
     /// <summary>The members, and how far each is.</summary>
     public MembersAnswer Describe(TimeSpan now, long number) =>
-        new(number, Membership, self, leader.Proposer.Committed, [.. Membership.Members.Select(m => Monitor(now).ProgressOf(now, m))]);
+        new(number, Membership, self, leader.Proposer.Committed, [.. Membership.Members.Select(m => Monitor(now).ProgressOf(now, m))])
+        {
+            Maps = Maps,
+        };
 
     /// <summary>Why the membership does not allow a change; null if it does.</summary>
     protected virtual string? FindRefusal(MembershipChange change) => change.FindRefusal(Membership);
@@ -137,6 +143,7 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         return done.Count == 0 ? null : Membership.Retire(done);
     }
 
+    /// <summary><see cref="Maps"/> do not prevent this: the silent voter's copies are away already, and the locks need a voter.</summary>
     private Membership? TryReplace(TimeSpan now)
     {
         var monitor = Monitor(now);

@@ -14,6 +14,9 @@ internal sealed record MembershipChange(ImmutableArray<NodeId> Voters, Immutable
     /// <summary>No change.</summary>
     public static MembershipChange None { get; } = new([], [], []);
 
+    /// <summary>Whether it may take away copies of <see cref="FounderMaps"/>.</summary>
+    public bool IsForced { get; init; }
+
     /// <summary>Whether it names no node.</summary>
     public bool IsEmpty => !Ids.Any();
 

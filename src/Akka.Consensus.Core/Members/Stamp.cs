@@ -7,7 +7,7 @@ namespace Akka.Consensus.Core.Members;
 /// <param name="Version">The sender's version.</param>
 internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
 {
-    /// <summary>Stands for the stamp of version 1, which sends none. Clients and participants send none either, and are not checked.</summary>
+    /// <summary>Stands for the stamp of version 1, which sends none. Clients and participants need no stamp.</summary>
     public static Stamp Absent { get; } = new(Group: null, Epoch: 0, Versions.First, Versions.First);
 
     /// <summary>The stamp of a node of this build.</summary>

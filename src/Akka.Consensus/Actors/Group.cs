@@ -72,7 +72,11 @@ internal sealed class Group : UntypedActor
                 new MachineSupervisor(self, limits, MachineLocale.OfProcess),
             ],
             new HandOver(limits), new ReadIndexQueue(limits));
-        var reconfigurer = new Reconfigurer(self, role, limits) { IsSoleFounder = quorum.Members.Length == 1 };
+        var reconfigurer = new Reconfigurer(self, role, limits)
+        {
+            IsSoleFounder = quorum.Members.Length == 1,
+            Maps = _consensus.Settings.FounderMaps,
+        };
         var administered = new AdministeredLeader(self, limits, role, reconfigurer);
         return new RoleIncarnation(administered, new LeaderHooks(role, _consensus, _router, log));
     }

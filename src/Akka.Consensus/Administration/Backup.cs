@@ -13,10 +13,14 @@ namespace Akka.Consensus.Administration;
 /// <param name="Registers">Every decided register, and those that may be.</param>
 internal sealed record Backup(Membership Membership, Snapshot Snapshot, IReadOnlyList<Proposal> Registers)
 {
+    /// <summary>The group's maps that this backup does not hold, because their strategy is not Paxos.</summary>
+    public IReadOnlyList<string> OmittedMaps { get; init; } = [];
+
     /// <summary>Takes a backup of a running group. It reads from followers, unless no majority answers without the leader.</summary>
     public static async Task<Backup> TakeAsync(OperatorClient client, Action<string> progress, CancellationToken cancellation)
     {
-        var (_, membership, leader, committed, members) = await client.ListAsync(cancellation).ConfigureAwait(false);
+        var answer = await client.ListAsync(cancellation).ConfigureAwait(false);
+        var (_, membership, leader, committed, members) = answer;
         var sources = members.Where(m => membership.IsVoter(m.Id)).OrderByDescending(m => (m.IsHeard, m.Id != leader, m.Reached))
             .Take(membership.ToQuorum().Phase1).Select(m => m.Id).ToList();
         var snapshot = await FetchSnapshotAsync(client, sources, committed, progress, cancellation).ConfigureAwait(false);
@@ -27,7 +31,10 @@ internal sealed record Backup(Membership Membership, Snapshot Snapshot, IReadOnl
         foreach (var source in sources)
             await CopyVotesAsync(client, source, membership.Configuration, highest, cancellation).ConfigureAwait(false);
         return new Backup(MembershipCodec.Read(new StateReader(snapshot.State)) ?? membership, snapshot,
-            [.. highest.Instances.Select(i => new Proposal(i, highest.AcceptedIn(i)!.Value.Value))]);
+            [.. highest.Instances.Select(i => new Proposal(i, highest.AcceptedIn(i)!.Value.Value))])
+        {
+            OmittedMaps = answer.Maps.Names,
+        };
     }
 
     /// <summary>A voter that lacks a state machine has no state to give, so the next one is asked.</summary>

@@ -22,6 +22,7 @@ internal static class BackupFile
             Membership = MembershipMapping.ToProto(backup.Membership),
             Snapshot = EventMapping.ToProto(backup.Snapshot),
             Registers = RegisterMapping.ToProto(ballot: null, backup.Registers),
+            OmittedMaps = { backup.OmittedMaps },
         }.ToByteArray();
         var partial = $"{path}.{Path.GetRandomFileName()}";
         var file = PrivateAccess.Create(partial);
@@ -65,6 +66,9 @@ internal static class BackupFile
         if (proto.Version > Versions.Current)
             throw new InvalidDataException($"{path} has version {proto.Version}, this program {Versions.Current}: use the newer program");
         return new Backup(MembershipMapping.FromProto(proto.Membership), EventMapping.FromProto(proto.Snapshot),
-            RegisterMapping.Proposals(proto.Registers));
+            RegisterMapping.Proposals(proto.Registers))
+        {
+            OmittedMaps = proto.OmittedMaps,
+        };
     }
 }

@@ -52,11 +52,14 @@ public sealed class ConsensusMembers : IConsensusMembers
         ArgumentNullException.ThrowIfNull(change);
         var wanted = change.ToCore();
         var answer = await _client.ListAsync(cancellationToken).ConfigureAwait(false);
-        if (wanted.FindRefusal(answer.Membership) is { } refusal)
+        if ((wanted.FindRefusal(answer.Membership) ?? answer.Maps.FindRefusal(wanted, answer.Membership)) is { } refusal)
             throw new OperationRefusedException(refusal);
         var voters = wanted.VotersAfter(answer.Membership);
         return new MemberChangePlan([.. voters.Select(id => id.Value)],
-            [.. answer.Progress.Where(p => !p.IsHeard && voters.Contains(p.Id)).Select(p => p.Id.Value)]);
+            [.. answer.Progress.Where(p => !p.IsHeard && voters.Contains(p.Id)).Select(p => p.Id.Value)])
+        {
+            MapsLosingCopies = answer.Maps.HoldersAmong(wanted.Removed, answer.Membership).Count > 0 ? answer.Maps.Names : [],
+        };
     }
 
     /// <inheritdoc/>

@@ -35,6 +35,7 @@ public interface IConsensusMembers
     /// <exception cref="ArgumentException">An id is invalid, or named twice.</exception>
     /// <exception cref="OperationRefusedException">
     /// An id is unknown or was used before, a new node does not answer, another change is under way, or the quorum would be lost.
+    /// Or a map would lose a copy: see <see cref="MemberChange.Force"/>.
     /// Or a new voter does not vote: it cannot store the log, or has not voted within the request timeout after the last step.
     /// </exception>
     /// <exception cref="UnauthorizedAccessException">This process lacks the operator secret.</exception>

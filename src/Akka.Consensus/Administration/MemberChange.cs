@@ -16,6 +16,12 @@ public sealed record MemberChange
     /// <summary>The ids of members that shall leave. They can never be used again.</summary>
     public IReadOnlyList<string> Removed { get; init; } = [];
 
+    /// <summary>
+    /// Whether to remove a founder although it holds copies of maps whose strategy is not Paxos. Those maps lose the copy for good, and may
+    /// take no write afterwards. It overrides no other refusal.
+    /// </summary>
+    public bool Force { get; init; }
+
     /// <summary>Adds voters, or promotes learners.</summary>
     public static MemberChange Add(params IReadOnlyList<string> ids) => new() { Voters = ids };
 
@@ -33,7 +39,7 @@ public sealed record MemberChange
         : throw new ArgumentException($"the id of a node must have 1 to {NodeId.MaxLength} characters of valid UTF-16");
 
     internal MembershipChange ToCore() => new MembershipChange(IdsOf(Voters), IdsOf(Learners), IdsOf(Removed)) is { IsSound: true } change
-        ? change
+        ? change with { IsForced = Force }
         : throw new ArgumentException($"a change must name each node only once, and at most {Membership.MaxMembers} nodes; a replacement "
             + "needs a new id");
 
@@ -48,8 +54,12 @@ public sealed record MemberChangePlan(IReadOnlyList<string> Voters, IReadOnlyLis
     /// <summary>How many of the voters may fail, including the silent ones.</summary>
     public int ToleratedFailures => (Voters.Count - 1) / 2;
 
+    /// <summary>The maps that lose a copy for good. Empty unless the change has <see cref="MemberChange.Force"/>.</summary>
+    public IReadOnlyList<string> MapsLosingCopies { get; init; } = [];
+
     /// <summary>One sentence for an operator.</summary>
     public override string ToString() =>
         $"after this the group tolerates the loss of {ToleratedFailures} of {Voters.Count} voters ({string.Join(", ", Voters)})"
-        + (Silent.Count > 0 ? $"; not answering now: {string.Join(", ", Silent)}" : "");
+        + (Silent.Count > 0 ? $"; not answering now: {string.Join(", ", Silent)}" : "")
+        + (MapsLosingCopies.Count > 0 ? $"; these maps lose a copy for good: {string.Join(", ", MapsLosingCopies)}" : "");
 }

@@ -30,7 +30,10 @@ internal static class OperatorMapping
         OperatorRequest request = from.BodyCase switch
         {
             RequestBody.Change => new ChangeMembers(client, number, new MembershipChange(MembershipMapping.FromProto(from.Change.Voters),
-                MembershipMapping.FromProto(from.Change.Learners), MembershipMapping.FromProto(from.Change.Removed))),
+                MembershipMapping.FromProto(from.Change.Learners), MembershipMapping.FromProto(from.Change.Removed))
+            {
+                IsForced = from.Change.IsForced,
+            }),
             RequestBody.TransferLeadership => new TransferLeadership(client, number, node),
             RequestBody.Drain => new Drain(client, number, node),
             RequestBody.FetchBackup => new FetchBackup(client, number, node, new LogIndex(from.AtLeast),
@@ -53,7 +56,10 @@ internal static class OperatorMapping
         AnswerBody.Refused => new RequestRefused(from.Number, from.Refused),
         AnswerBody.Members => new MembersAnswer(from.Number, MembershipMapping.FromProto(from.Members.Membership),
             new NodeId(from.Members.Leader), new LogIndex(from.Members.Committed),
-            [.. from.Members.Progress.Select(FromProto)]),
+            [.. from.Members.Progress.Select(FromProto)])
+        {
+            Maps = new FounderMaps([.. from.Members.FounderMaps], MembershipMapping.FromProto(from.Members.Founders)),
+        },
         AnswerBody.MayStop => new DrainAnswer(from.Number, from.MayStop),
         AnswerBody.BackupChunk => new BackupChunk(from.Number, LogMapping.Read(from.BackupChunk)),
         AnswerBody.Votes => new VotesListed(from.Number, RegisterMapping.FromProto(from.Votes)),
@@ -100,6 +106,7 @@ internal static class OperatorMapping
         Voters = { MembershipMapping.ToProto(change.Voters) },
         Learners = { MembershipMapping.ToProto(change.Learners) },
         Removed = { MembershipMapping.ToProto(change.Removed) },
+        IsForced = change.IsForced,
     };
 
     private static Proto.MembersAnswer ToProto(MembersAnswer answer) => new()
@@ -108,6 +115,8 @@ internal static class OperatorMapping
         Leader = answer.Leader.Value,
         Committed = answer.Committed.Value,
         Progress = { answer.Progress.Select(ToProto) },
+        FounderMaps = { answer.Maps.Names },
+        Founders = { MembershipMapping.ToProto(answer.Maps.Founders) },
     };
 
     private static Proto.MemberProgress ToProto(MemberProgress member)

@@ -18,9 +18,9 @@ internal sealed class ChangingGroup
     private readonly LeaderRoleOfThree _node = new();
     private readonly Reconfigurer _reconfigurer;
 
-    public ChangingGroup(Membership membership, GroupSettings? settings = null)
+    public ChangingGroup(Membership membership, GroupSettings? settings = null, FounderMaps? maps = null)
     {
-        _reconfigurer = new Reconfigurer(Self, _node.Role, settings ?? new GroupSettings());
+        _reconfigurer = new Reconfigurer(Self, _node.Role, settings ?? new GroupSettings()) { Maps = maps ?? FounderMaps.None };
         _node.Receive(RoleAddress.Acceptor(Self), new VotingStatus(IsAdmitted: true) { Membership = membership });
         _node.Establish();
         _node.Receive(RoleAddress.Learner(Self), new Applied(LogIndex.Zero, IsWhole: true, []));

@@ -73,5 +73,6 @@ public sealed class LevelSpec
         Assert.Null(group.Proposed);
     }
 
-    private static MemberReport Report(int version, bool isMember = false) => new(Incarnation, LogIndex.Zero, isMember) { Version = version };
+    private static MemberReport Report(int version, bool isMember = false) =>
+        new(Incarnation, LogIndex.Zero, isMember) { Version = version };
 }

@@ -60,6 +60,8 @@ public sealed class MembershipWireSpec
         },
         new MembersAnswer(2, Membership, A, Index, [new MemberProgress(A, IsHeard: true, Index) { Health = MemberHealth.Healthy }]),
         new ChangeMembers(Client, 1, new MembershipChange([A], [B], [new NodeId("c")])) { IsForwarded = true },
+        new ChangeMembers(Client, 1, new MembershipChange([], [], [A]) { IsForced = true }),
+        new MembersAnswer(1, Membership, A, Index, []) { Maps = new FounderMaps(["stock"], [A, B]) },
         new TransferLeadership(Client, 2, A) { Operator = new ClientSecret(1, 2) },
         new Drain(Client, 3, B),
         new FetchBackup(Client, 4, A, Index, new FetchSnapshot(Index, 5)),

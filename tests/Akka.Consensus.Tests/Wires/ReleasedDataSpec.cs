@@ -90,7 +90,7 @@ public sealed class ReleasedDataSpec : IDisposable
             await using (var offline = Offline(id, folder))
                 await offline.RestoreAsync(backup, epoch);
 
-            await using var voter = new SoleVoter(folder, $"join = on, members = []\n{Settings}", id);
+            await using var voter = new SoleVoter(folder, $"join = on, members = [], maps.cache.strategy = multi-master\n{Settings}", id);
             await voter.LockOnceAsync();
             var early = await ReplicatedLocks.Get(voter.System).Get("early").AcquireAsync(Patience);
             Assert.InRange(early.Token.Value, token + 1, long.MaxValue);
@@ -99,6 +99,7 @@ public sealed class ReleasedDataSpec : IDisposable
             var file = Path.Combine(_folder, "backup");
             BackupFile.Write(file, await Backup.TakeAsync(new OperatorClient(Requests.Get(voter.System), Patience), _ => { }, default));
             (backup, token) = (BackupFile.Read(file), early.Token.Value);
+            Assert.Equal(["cache"], backup.OmittedMaps);
         }
     }
 

@@ -25,6 +25,9 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, ILog
         consensus.Peers.Identity.Membership = after;
         if (after.Configuration != before.Configuration)
             log.Info("the voters of configuration {0} are {1}", after.Configuration, string.Join(", ", after.Voters));
+        var maps = consensus.Settings.FounderMaps;
+        if (maps.HoldersAmong(before.Voters.Except(after.Voters), before) is [_, ..] holders)
+            log.Warning("a founder is removed: {0}", maps.DescribeLoss(holders));
         if (after.Retired.Contains(self))
             log.Warning("{0} was removed from the group, and may be stopped. Its id cannot be used again", self);
     }
