@@ -142,8 +142,10 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         Refusal.Full => $"the state machine '{name}' takes no commands, because a voter cannot apply or save those that it has: "
             + "`akka-consensus state-machines` says why",
         Refusal.Version => $"version {_version} of the state machine '{name}' is not in effect: every voter must run, with that version",
-        _ => $"the voters have no state machine '{name}': register it at each of them, in akka.consensus.state-machines or a "
-            + "StateMachineSetup" + (_version > 1 ? $"; its version {_version} also needs format 3 on every member" : ""),
+        _ => $"the voters have no state machine '{name}': " + (name.StartsWith(StateMachineSetup.NameOfMap(""), StringComparison.Ordinal)
+                ? "configure the map at each of them, with the strategy paxos"
+                : "register it at each of them, in akka.consensus.state-machines or a StateMachineSetup")
+            + (_version > 1 ? $"; its version {_version} also needs format 3 on every member" : ""),
     };
 
     private static Exception Failure(NotAcquired failure, string name) => failure switch
