@@ -9,8 +9,9 @@ namespace Akka.Consensus.Replication;
 /// </summary>
 /// <remarks>
 /// Keys have 1 to 512 characters of valid UTF-16, values up to 16 KiB. Anything else is an <see cref="ArgumentException"/>. Each value has
-/// a version: 0 if the key was never written, and a higher one after each write. Once the ActorSystem has terminated, calls end with an
-/// <see cref="ObjectDisposedException"/>; a write that was under way may have happened.
+/// a version, which is higher than every earlier version of its key, also after a removal. An absent key has the version 0. Once the
+/// ActorSystem has terminated, calls end with an <see cref="ObjectDisposedException"/>; a write that was under way may have happened.
+/// While a voter runs a release that lacks a call, that call ends with a <see cref="ConsensusConfigurationException"/>.
 /// </remarks>
 public interface IReplicatedMap
 {
@@ -44,6 +45,7 @@ public interface IReplicatedMap
     /// <param name="cancellationToken">Stops waiting. The value may still be written.</param>
     /// <returns>The version of the value.</returns>
     /// <exception cref="ArgumentException">The key or the value is invalid.</exception>
+    /// <exception cref="MapFullException">The map would pass its limit. Nothing is written.</exception>
     /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is written.</exception>
     /// <exception cref="OutcomeUnknownException">No answer arrived in time. The value may be written, or may still be.</exception>
     Task<long> PutAsync(string key, ReadOnlyMemory<byte> value, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
@@ -51,11 +53,12 @@ public interface IReplicatedMap
     /// <summary>Writes a value if the key still has the version that the caller has read.</summary>
     /// <param name="key">The key.</param>
     /// <param name="value">The new value.</param>
-    /// <param name="expected">The version that the key must have; 0 if it must never have been written.</param>
+    /// <param name="expected">The version that the key must have; 0 if it must be absent.</param>
     /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting. The value may still be written.</param>
     /// <exception cref="ArgumentException">The key, the value or the version is invalid.</exception>
     /// <exception cref="NotSupportedException">The strategy cannot compare.</exception>
+    /// <exception cref="MapFullException">The map would pass its limit. Nothing is written.</exception>
     /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is written.</exception>
     /// <exception cref="OutcomeUnknownException">No answer arrived in time. The value may be written, or may still be.</exception>
     Task<WriteResult> CompareAndSetAsync(string key, ReadOnlyMemory<byte> value, long expected, TimeSpan? timeout = null,
@@ -69,10 +72,124 @@ public interface IReplicatedMap
     /// <exception cref="ArgumentException">A key, value or version is invalid, a key occurs twice, or the transaction takes more than
     /// 30 KiB.</exception>
     /// <exception cref="NotSupportedException">The strategy has no transactions.</exception>
+    /// <exception cref="MapFullException">The map would pass its limit. Nothing is written.</exception>
     /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is written.</exception>
     /// <exception cref="OutcomeUnknownException">No answer arrived in time. The values may be written, or may still be.</exception>
     Task<WriteResult> TransactAsync(IReadOnlyCollection<KeyVersion> reads, IReadOnlyCollection<KeyValue> writes,
         TimeSpan? timeout = null, CancellationToken cancellationToken = default);
+
+    /// <summary>Removes a key, whatever its version.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
+    /// <param name="cancellationToken">Stops waiting. The change may still happen.</param>
+    /// <returns>Whether the key had a value.</returns>
+    /// <exception cref="ArgumentException">The key is invalid.</exception>
+    /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is changed.</exception>
+    /// <exception cref="OutcomeUnknownException">No answer arrived in time. The change may have happened, or may still.</exception>
+    Task<bool> RemoveAsync(string key, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        throw Lacks(nameof(RemoveAsync));
+
+    /// <summary>Removes a key if it still has the version that the caller has read.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="expected">The version that the key must have.</param>
+    /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
+    /// <param name="cancellationToken">Stops waiting. The change may still happen.</param>
+    /// <exception cref="ArgumentException">The key or the version is invalid.</exception>
+    /// <exception cref="NotSupportedException">The strategy cannot compare.</exception>
+    /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is changed.</exception>
+    /// <exception cref="OutcomeUnknownException">No answer arrived in time. The change may have happened, or may still.</exception>
+    Task<WriteResult> CompareAndRemoveAsync(string key, long expected, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => throw Lacks(nameof(CompareAndRemoveAsync));
+
+    /// <summary>Like <see cref="TransactAsync"/>, and removes keys in the same step.</summary>
+    /// <param name="reads">The keys that were read, with their versions.</param>
+    /// <param name="writes">The values to write.</param>
+    /// <param name="removals">The keys to remove. They may be absent already, and must not be among those that are written.</param>
+    /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
+    /// <param name="cancellationToken">Stops waiting. The change may still happen.</param>
+    /// <exception cref="ArgumentException">A key, value or version is invalid, a key occurs twice, or the transaction takes more than
+    /// 30 KiB.</exception>
+    /// <exception cref="NotSupportedException">The strategy has no transactions.</exception>
+    /// <exception cref="MapFullException">The map would pass its limit. Nothing is written.</exception>
+    /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is changed.</exception>
+    /// <exception cref="OutcomeUnknownException">No answer arrived in time. The change may have happened, or may still.</exception>
+    Task<WriteResult> TransactWithRemovalsAsync(IReadOnlyCollection<KeyVersion> reads, IReadOnlyCollection<KeyValue> writes,
+        IReadOnlyCollection<string> removals, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        throw Lacks(nameof(TransactWithRemovalsAsync));
+
+    /// <summary>
+    /// Writes a value that is removed when this process's session ends: the session that also holds its locks. The last write decides.
+    /// An ordinary write makes the key permanent, and another process's ephemeral write ties it to that process.
+    /// </summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="expected">The version that the key must have; 0 if it must be absent; null for any.</param>
+    /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
+    /// <param name="cancellationToken">Stops waiting. The change may still happen.</param>
+    /// <exception cref="ArgumentException">The key, the value or the version is invalid.</exception>
+    /// <exception cref="NotSupportedException">The strategy is not <c>paxos</c>.</exception>
+    /// <exception cref="MapFullException">The map would pass its limit. Nothing is written.</exception>
+    /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is changed.</exception>
+    /// <exception cref="OutcomeUnknownException">No answer arrived in time. The change may have happened, or may still.</exception>
+    Task<WriteResult> PutEphemeralAsync(string key, ReadOnlyMemory<byte> value, long? expected = null, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => throw Lacks(nameof(PutEphemeralAsync));
+
+    /// <summary>
+    /// Adds to a number, atomically. The number is stored as decimal text, which is also its JSON. An absent key counts as 0. An ephemeral
+    /// key stays with its session.
+    /// </summary>
+    /// <param name="key">The key.</param>
+    /// <param name="amount">What to add. It may be negative.</param>
+    /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
+    /// <param name="cancellationToken">Stops waiting. The change may still happen.</param>
+    /// <returns>The new number, and its version.</returns>
+    /// <exception cref="ArgumentException">The key is invalid.</exception>
+    /// <exception cref="InvalidOperationException">The value is not a 64-bit integer in decimal text. Nothing is written.</exception>
+    /// <exception cref="OverflowException">The sum does not fit into 64 bits. Nothing is written.</exception>
+    /// <exception cref="NotSupportedException">The strategy is not <c>paxos</c>.</exception>
+    /// <exception cref="MapFullException">The map would pass its limit. Nothing is written.</exception>
+    /// <exception cref="ConsensusUnavailableException">The copies that must take part cannot be reached. Nothing is changed.</exception>
+    /// <exception cref="OutcomeUnknownException">No answer arrived in time. The change may have happened, or may still.</exception>
+    Task<MapEntry<long>> IncrementAsync(string key, long amount = 1, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => throw Lacks(nameof(IncrementAsync));
+
+    /// <summary>Reads one page of the keys that begin with a prefix. The map may change between two pages.</summary>
+    /// <param name="prefix">The prefix; empty for all keys.</param>
+    /// <param name="after">Only keys after this one: <see cref="MapPage{T}.Next"/> of the page before; null for the first page.</param>
+    /// <param name="count">The most entries. A page also ends at 30 KiB.</param>
+    /// <param name="consistency">How old the page may be. The default is <see cref="Consistency.Linearizable"/>: up to date.</param>
+    /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="ArgumentException">The prefix or the key is invalid, or the count is not positive.</exception>
+    /// <exception cref="NotSupportedException">The strategy is not <c>paxos</c>.</exception>
+    /// <exception cref="ConsensusUnavailableException">No answer arrived in time.</exception>
+    Task<MapPage<ReadOnlyMemory<byte>>> ListAsync(string prefix = "", string? after = null, int count = int.MaxValue,
+        Consistency consistency = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        throw Lacks(nameof(ListAsync));
+
+    /// <summary>
+    /// Reports each change of a key once, in order, or reports <see cref="MapChangeKind.Missed"/>. It waits while the cluster is
+    /// unavailable, and ends only when it is cancelled.
+    /// </summary>
+    /// <remarks>Polls every <c>akka.consensus.client.observe-interval</c>.</remarks>
+    /// <param name="key">The key.</param>
+    /// <param name="after">Only changes after this version of the map; null to begin now, with <see cref="MapChangeKind.Started"/>.</param>
+    /// <param name="consistency">The level of each poll. A weaker one spares the leader, and may report changes later.</param>
+    /// <param name="cancellationToken">Ends the watch.</param>
+    /// <exception cref="ArgumentException">The key or the version is invalid.</exception>
+    /// <exception cref="NotSupportedException">The strategy is not <c>paxos</c>.</exception>
+    IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchAsync(string key, long? after = null, Consistency consistency = default,
+        CancellationToken cancellationToken = default) => throw Lacks(nameof(WatchAsync));
+
+    /// <summary>Like <see cref="WatchAsync"/>, for all keys that begin with a prefix.</summary>
+    /// <param name="prefix">The prefix; empty for all keys.</param>
+    /// <param name="after">Only changes after this version of the map; null to begin now, with <see cref="MapChangeKind.Started"/>.</param>
+    /// <param name="consistency">The level of each poll. A weaker one spares the leader, and may report changes later.</param>
+    /// <param name="cancellationToken">Ends the watch.</param>
+    /// <exception cref="ArgumentException">The prefix or the version is invalid.</exception>
+    /// <exception cref="NotSupportedException">The strategy is not <c>paxos</c>.</exception>
+    IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchPrefixAsync(string prefix, long? after = null,
+        Consistency consistency = default, CancellationToken cancellationToken = default) => throw Lacks(nameof(WatchPrefixAsync));
 
     /// <summary>
     /// Lists the copies: who serves, and how far each is. After the loss of the node that serves, promote the copy with the highest
@@ -107,4 +224,6 @@ public interface IReplicatedMap
     /// <exception cref="NotSupportedException">The strategy discards no acknowledged write.</exception>
     /// <exception cref="ConsensusUnavailableException">No copy answered in time.</exception>
     Task<IReadOnlyList<DiscardedWrite>> ListDiscardedAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default);
+
+    private NotSupportedException Lacks(string member) => new($"{GetType()} does not implement {member}");
 }

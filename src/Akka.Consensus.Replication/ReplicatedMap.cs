@@ -1,4 +1,5 @@
 using Akka.Consensus.Locks;
+using Akka.Consensus.Replication.Copies;
 using Akka.Consensus.Replication.State;
 using Akka.Consensus.Replication.Wire;
 
@@ -25,6 +26,9 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
     /// <summary>The settings of the map.</summary>
     protected MapSettings Settings => settings;
 
+    /// <summary>What a removal must pass; null if the strategy itself keeps removals from copies that would misread them.</summary>
+    internal RemovalGate? Removals { get; init; }
+
     /// <summary>Why the map cannot be used; null if it can.</summary>
     internal string? Unusable
     {
@@ -49,7 +53,7 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
     {
         MapLimits.CheckKey(key, nameof(key));
         MapLimits.CheckValue(value, nameof(value));
-        var result = await RunAsync([], [new KeyValue(key, value)], timeout, cancellationToken).ConfigureAwait(false);
+        var result = await RunAsync([], [PutOf(new KeyValue(key, value))], timeout, cancellationToken).ConfigureAwait(false);
         return result.Version;
     }
 
@@ -61,20 +65,64 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
         MapLimits.CheckValue(value, nameof(value));
         ArgumentOutOfRangeException.ThrowIfNegative(expected);
         RequireTransactions();
-        return RunAsync([new KeyVersion(key, expected)], [new KeyValue(key, value)], timeout, cancellationToken);
+        return TryRunAsync([new KeyVersion(key, expected)], [PutOf(new KeyValue(key, value))], timeout, cancellationToken);
     }
 
     /// <inheritdoc/>
     public Task<WriteResult> TransactAsync(IReadOnlyCollection<KeyVersion> reads, IReadOnlyCollection<KeyValue> writes,
-        TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        TransactWithRemovalsAsync(reads, writes, [], timeout, cancellationToken);
+
+    /// <inheritdoc/>
+    public async Task<bool> RemoveAsync(string key, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        MapLimits.CheckKey(key, nameof(key));
+        return (await RunAsync([], [RemovalOf(key)], timeout, cancellationToken).ConfigureAwait(false)).Removed > 0;
+    }
+
+    /// <inheritdoc/>
+    public Task<WriteResult> CompareAndRemoveAsync(string key, long expected, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default)
+    {
+        MapLimits.CheckKey(key, nameof(key));
+        ArgumentOutOfRangeException.ThrowIfNegative(expected);
+        RequireTransactions();
+        return TryRunAsync([new KeyVersion(key, expected)], [RemovalOf(key)], timeout, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public Task<WriteResult> TransactWithRemovalsAsync(IReadOnlyCollection<KeyVersion> reads, IReadOnlyCollection<KeyValue> writes,
+        IReadOnlyCollection<string> removals, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(reads);
         ArgumentNullException.ThrowIfNull(writes);
-        if (reads.Count + writes.Count == 0)
+        ArgumentNullException.ThrowIfNull(removals);
+        if (reads.Count + writes.Count + removals.Count == 0)
             throw new ArgumentException("a transaction must read or write at least one key", nameof(writes));
         RequireTransactions();
-        return RunAsync(reads, writes, timeout, cancellationToken);
+        return TryRunAsync(reads, writes.Select(PutOf).Concat(removals.Select(RemovalOf)), timeout, cancellationToken);
     }
+
+    /// <inheritdoc/>
+    public virtual Task<WriteResult> PutEphemeralAsync(string key, ReadOnlyMemory<byte> value, long? expected = null,
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default) => throw OnlyPaxos("no ephemeral keys");
+
+    /// <inheritdoc/>
+    public virtual Task<MapEntry<long>> IncrementAsync(string key, long amount = 1, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => throw OnlyPaxos("no increments");
+
+    /// <inheritdoc/>
+    public virtual Task<MapPage<ReadOnlyMemory<byte>>> ListAsync(string prefix = "", string? after = null, int count = int.MaxValue,
+        Consistency consistency = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        throw OnlyPaxos("no lists of keys");
+
+    /// <inheritdoc/>
+    public virtual IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchAsync(string key, long? after = null,
+        Consistency consistency = default, CancellationToken cancellationToken = default) => throw OnlyPaxos("no watches");
+
+    /// <inheritdoc/>
+    public virtual IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchPrefixAsync(string prefix, long? after = null,
+        Consistency consistency = default, CancellationToken cancellationToken = default) => throw OnlyPaxos("no watches");
 
     /// <inheritdoc/>
     public virtual Task<IReadOnlyList<MapCopy>> ListCopiesAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
@@ -106,18 +154,33 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
     protected NotSupportedException Unsupported(string what) =>
         new($"the map '{Name}' has the strategy {guarantees.Strategy}, and so {what}");
 
-    private async Task<WriteResult> RunAsync(IReadOnlyCollection<KeyVersion> reads, IReadOnlyCollection<KeyValue> writes,
-        TimeSpan? timeout, CancellationToken cancellationToken)
-    {
-        var command = new MapCommand();
-        command.Reads.AddRange(reads.Select(r => new MapRead { Key = r.Key ?? "", Version = r.Version }));
+    /// <summary>A write of a value. It copies the bytes, which the caller may change before they are sent.</summary>
+    protected static MapWrite PutOf(KeyValue write) => new() { Key = write.Key ?? "", Value = Bytes.Wrap(write.Value.ToArray()) };
 
-        // The caller may change its bytes before they are sent.
-        command.Writes.AddRange(writes.Select(w => new MapWrite { Key = w.Key ?? "", Value = Bytes.Wrap(w.Value.ToArray()) }));
+    /// <summary>Checks a transaction, and carries it out.</summary>
+    protected async Task<MapResult> RunAsync(IEnumerable<KeyVersion> reads, IEnumerable<MapWrite> writes, TimeSpan? timeout,
+        CancellationToken cancellationToken)
+    {
+        var command = new MapCommand { Writes = { writes } };
+        command.Reads.AddRange(reads.Select(r => new MapRead { Key = r.Key ?? "", Version = r.Version }));
         MapLimits.Check(command);
-        var result = await WriteAsync(command, LimitOf(timeout), cancellationToken).ConfigureAwait(false);
+        var limit = LimitOf(timeout);
+        if (Removals is { } gate && command.Writes.Any(w => w.IsRemoval))
+            await gate.PassAsync(Name, limit, cancellationToken).ConfigureAwait(false);
+        return await WriteAsync(command, limit, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Like <see cref="RunAsync"/>, with the result that the application gets.</summary>
+    protected async Task<WriteResult> TryRunAsync(IEnumerable<KeyVersion> reads, IEnumerable<MapWrite> writes, TimeSpan? timeout,
+        CancellationToken cancellationToken)
+    {
+        var result = await RunAsync(reads, writes, timeout, cancellationToken).ConfigureAwait(false);
         return new WriteResult(result.IsWritten, result.Version, result.HasConflict ? result.Conflict : null);
     }
+
+    private static MapWrite RemovalOf(string key) => new() { Key = key ?? "", Kind = MapWrite.Types.Kind.Remove };
+
+    private NotSupportedException OnlyPaxos(string what) => Unsupported($"{what}: only the strategy {Strategies.Paxos} has them");
 
     private void RequireTransactions() =>
         Require(guarantees.HasTransactions, "no transactions, and cannot compare: two masters may write at the same time");

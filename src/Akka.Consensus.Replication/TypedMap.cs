@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Replication;
@@ -13,7 +14,7 @@ public sealed class TypedMap<T>(IReplicatedMap map, IStateMachineSerializer? ser
     private readonly IStateMachineSerializer _serializer = serializer ?? StateMachineJson.Instance;
 
     /// <inheritdoc cref="IReplicatedMap.GetAsync"/>
-    /// <returns>The value and its version; the default value and 0 if the key was never written.</returns>
+    /// <returns>The value and its version; the default value and 0 if the key is absent.</returns>
     public async Task<(T? Value, long Version)> GetAsync(string key, Consistency consistency = default, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default)
     {
@@ -33,5 +34,60 @@ public sealed class TypedMap<T>(IReplicatedMap map, IStateMachineSerializer? ser
     /// <inheritdoc cref="IReplicatedMap.TransactAsync"/>
     public Task<WriteResult> TransactAsync(IReadOnlyCollection<KeyVersion> reads, IReadOnlyCollection<(string Key, T Value)> writes,
         TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        map.TransactAsync(reads, [.. writes.Select(w => new KeyValue(w.Key, _serializer.Write(w.Value)))], timeout, cancellationToken);
+        map.TransactAsync(reads, Write(writes), timeout, cancellationToken);
+
+    /// <inheritdoc cref="IReplicatedMap.RemoveAsync"/>
+    public Task<bool> RemoveAsync(string key, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        map.RemoveAsync(key, timeout, cancellationToken);
+
+    /// <inheritdoc cref="IReplicatedMap.CompareAndRemoveAsync"/>
+    public Task<WriteResult> CompareAndRemoveAsync(string key, long expected, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => map.CompareAndRemoveAsync(key, expected, timeout, cancellationToken);
+
+    /// <inheritdoc cref="IReplicatedMap.TransactWithRemovalsAsync"/>
+    public Task<WriteResult> TransactWithRemovalsAsync(IReadOnlyCollection<KeyVersion> reads,
+        IReadOnlyCollection<(string Key, T Value)> writes, IReadOnlyCollection<string> removals, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        map.TransactWithRemovalsAsync(reads, Write(writes), removals, timeout, cancellationToken);
+
+    /// <inheritdoc cref="IReplicatedMap.PutEphemeralAsync"/>
+    public Task<WriteResult> PutEphemeralAsync(string key, T value, long? expected = null, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        map.PutEphemeralAsync(key, _serializer.Write(value), expected, timeout, cancellationToken);
+
+    /// <inheritdoc cref="IReplicatedMap.IncrementAsync"/>
+    /// <remarks>It does not use the serializer. Use it in a map of integers in JSON, which reads the same text.</remarks>
+    public Task<MapEntry<long>> IncrementAsync(string key, long amount = 1, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) => map.IncrementAsync(key, amount, timeout, cancellationToken);
+
+    /// <inheritdoc cref="IReplicatedMap.ListAsync"/>
+    public async Task<MapPage<T>> ListAsync(string prefix = "", string? after = null, int count = int.MaxValue,
+        Consistency consistency = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        var page = await map.ListAsync(prefix, after, count, consistency, timeout, cancellationToken).ConfigureAwait(false);
+        return new MapPage<T>(Read(page.Entries), page.Version, page.Next);
+    }
+
+    /// <inheritdoc cref="IReplicatedMap.WatchAsync"/>
+    public IAsyncEnumerable<MapChange<T>> WatchAsync(string key, long? after = null, Consistency consistency = default,
+        CancellationToken cancellationToken = default) =>
+        ReadAsync(map.WatchAsync(key, after, consistency, cancellationToken), cancellationToken);
+
+    /// <inheritdoc cref="IReplicatedMap.WatchPrefixAsync"/>
+    public IAsyncEnumerable<MapChange<T>> WatchPrefixAsync(string prefix, long? after = null, Consistency consistency = default,
+        CancellationToken cancellationToken = default) =>
+        ReadAsync(map.WatchPrefixAsync(prefix, after, consistency, cancellationToken), cancellationToken);
+
+    private KeyValue[] Write(IEnumerable<(string Key, T Value)> writes) =>
+        [.. writes.Select(w => new KeyValue(w.Key, _serializer.Write(w.Value)))];
+
+    private MapEntry<T>[] Read(IEnumerable<MapEntry<ReadOnlyMemory<byte>>> entries) =>
+        [.. entries.Select(e => new MapEntry<T>(e.Key, _serializer.Read<T>(e.Value), e.Version))];
+
+    private async IAsyncEnumerable<MapChange<T>> ReadAsync(IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> changes,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var change in changes.WithCancellation(cancellationToken).ConfigureAwait(false))
+            yield return new MapChange<T>(change.Kind, change.Version, Read(change.Written), change.Removed);
+    }
 }

@@ -74,6 +74,8 @@ internal sealed class CommitCopy : TransactionalActor<MapState>
         reason = !IsWhole ? $"the copy of {_self} is empty, and others may not be: it may have lost its disk"
             : command.Copies != _places.Nodes.Length ? $"the writer knows {command.Copies} of the {_places.Nodes.Length} copies"
             : state.FindConflict(command) is { } conflict ? $"'{conflict.Conflict}' has the version {conflict.Version}"
+            : command.Writes.FirstOrDefault(w => state.Find(w.Key).RemovedAt >= command.Version) is { } late
+                ? $"'{late.Key}' was removed at a version that the writer does not know"
             : null;
         return reason is not null ? Vote.No : command.Writes.Count == 0 ? Vote.ReadOnly : Vote.Yes;
     }

@@ -43,7 +43,8 @@ internal sealed class CommitMap(ActorSystem system, MapSettings settings, Consen
                 switch (await CommitAsync(complete, still, cancellationToken).ConfigureAwait(false))
                 {
                     case Committed:
-                        return new MapResult { IsWritten = true, Version = complete.Version };
+                        var removed = complete.Writes.Count(w => w.IsRemoval && complete.Reads.Any(r => r.Key == w.Key && r.Version > 0));
+                        return new MapResult { IsWritten = true, Version = complete.Version, Removed = removed };
                     case Aborted aborted:
                         reason = aborted.Reason;
                         break;
@@ -118,9 +119,10 @@ internal sealed class CommitMap(ActorSystem system, MapSettings settings, Consen
             if (read.TryGetValue(key, out var expected) && expected != found.Version)
                 return (null, new MapResult { Version = found.Version, Conflict = key });
             complete.Reads.Add(new MapRead { Key = key, Version = found.Version });
+            complete.Version = Math.Max(complete.Version, Math.Max(found.Version, found.RemovedAt));
         }
 
-        complete.Version = complete.Reads.Max(r => r.Version) + (complete.Writes.Count == 0 ? 0 : 1);
+        complete.Version += complete.Writes.Count == 0 ? 0 : 1;
         MapLimits.Check(complete);
         return (complete, null);
     }

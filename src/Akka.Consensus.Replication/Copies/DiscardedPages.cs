@@ -55,7 +55,10 @@ internal static class DiscardedPages
                 .ConfigureAwait(false);
             if (answer?.Discarded is not { } page)
                 return null;
-            found.AddRange(page.Discarded.Select(d => new DiscardedWrite(d.Entry.Key, d.Entry.Value.Memory, d.Entry.Version, d.Node)));
+            found.AddRange(page.Discarded.Select(d => new DiscardedWrite(d.Entry.Key, d.Entry.Value.Memory, d.Entry.Version, d.Node)
+            {
+                IsRemoval = d.Entry.IsRemoved,
+            }));
             if (page.IsLast)
                 return found;
             request = new DiscardedRequest { AfterKey = found[^1].Key, AfterVersion = found[^1].Version };

@@ -35,7 +35,11 @@ internal sealed class MapAdmin(Func<string, IReplicatedMap> find, ClientSecret s
         if (request.ListDiscarded is { } page)
         {
             var writes = await map.ListDiscardedAsync().ConfigureAwait(false);
-            var all = writes.Select(w => new Discarded { Node = w.Node, Entry = Bytes.EntryOf(w.Key, new MapValue(w.Value, w.Version)) });
+            var all = writes.Select(w => new Discarded
+            {
+                Node = w.Node,
+                Entry = new Entry { Key = w.Key, Value = Bytes.Wrap(w.Value), Version = w.Version, IsRemoved = w.IsRemoval },
+            });
             return new AdminReply { Discarded = DiscardedPages.Next(all, page) };
         }
 

@@ -126,10 +126,13 @@ internal sealed class MasterCopy : UntypedPersistentActor
                 var value = new MapAnswer { Value = Bytes.Wrap(found.Value), Version = found.Version };
                 return new Answer(sender, new MapMessage { Answer = value }, []);
             case MapMessage.ContentOneofCase.Run:
-                var write = payload.Run.Writes[0];
-                var written = await _store.UpdateAsync(write.Key, before => before.Write(write.Value, _index, DateTimeOffset.UtcNow))
-                    .ConfigureAwait(false);
-                var result = new MapResult { IsWritten = true, Version = written.Latest.Version };
+                var (write, result) = (payload.Run.Writes[0], new MapResult { IsWritten = true });
+                var written = await _store.UpdateAsync(write.Key, before =>
+                {
+                    result.Removed = write.IsRemoval && before.Latest.Version > 0 ? 1 : 0;
+                    return before.Write(write.Value, _index, DateTimeOffset.UtcNow, write.IsRemoval);
+                }).ConfigureAwait(false);
+                result.Version = written.Version;
                 return new Answer(sender, new MapMessage { Result = result }, [written.Entry], IsToBeSent: true);
             case MapMessage.ContentOneofCase.Merge:
                 var changed = new List<MergedEntry>();

@@ -26,8 +26,11 @@ internal sealed record MergedValue(MergedEntry Entry) : IReplicatedData<MergedVa
     /// <summary>A key that nobody has written.</summary>
     public static MergedValue Of(string key) => new(new MergedEntry { Key = key });
 
-    /// <summary>The value that counts.</summary>
-    public MapValue Latest => Entry.Values.Count == 0 ? default : new MapValue(Entry.Values[^1].Value.Memory, Entry.Values[^1].Version);
+    /// <summary>The value that counts; version 0 if there is none, or it is a removal.</summary>
+    public MapValue Latest => Entry.Values is [.., { IsRemoved: false } last] ? new MapValue(last.Value.Memory, last.Version) : default;
+
+    /// <summary>The version of the write that counts, also of a removal.</summary>
+    public long Version => Entry.Values is [.., var last] ? last.Version : 0;
 
     /// <summary>The writes that lost against a concurrent one.</summary>
     public IEnumerable<Entry> Discarded => Losers(Entry).Concat(Entry.Discarded);
@@ -39,11 +42,12 @@ internal sealed record MergedValue(MergedEntry Entry) : IReplicatedData<MergedVa
     /// <param name="value">The value.</param>
     /// <param name="node">The index of the node that writes.</param>
     /// <param name="now">The time by its clock.</param>
-    public MergedValue Write(ByteString value, int node, DateTimeOffset now)
+    /// <param name="isRemoval">Whether the write removes the key. It is kept like a value, so that it wins against older writes.</param>
+    public MergedValue Write(ByteString value, int node, DateTimeOffset now, bool isRemoval = false)
     {
         var time = (long)(now - Origin).TotalMilliseconds << (CounterBits + NodeBits);
-        var next = ((Latest.Version >> NodeBits) + 1) << NodeBits;
-        var written = new ConcurrentValue { Version = Math.Max(time, next) | (long)node, Value = value };
+        var next = ((Version >> NodeBits) + 1) << NodeBits;
+        var written = new ConcurrentValue { Version = Math.Max(time, next) | (long)node, Value = value, IsRemoved = isRemoval };
         written.Seen.AddRange(Entry.Values.SelectMany(v => v.Seen.Append(v.Version)).GroupBy(NodeOf).OrderBy(g => g.Key)
             .Select(g => g.Max()));
         return With([written], Discarded);
@@ -64,7 +68,7 @@ internal sealed record MergedValue(MergedEntry Entry) : IReplicatedData<MergedVa
         writer.Seen.Any(s => NodeOf(s) == NodeOf(version) && s >= version);
 
     private static IEnumerable<Entry> Losers(MergedEntry entry) => entry.Values.SkipLast(1).Reverse()
-        .Select(v => new Entry { Key = entry.Key, Value = v.Value, Version = v.Version });
+        .Select(v => new Entry { Key = entry.Key, Value = v.Value, Version = v.Version, IsRemoved = v.IsRemoved });
 
     private MergedValue With(IEnumerable<ConcurrentValue> values, IEnumerable<Entry> discarded)
     {

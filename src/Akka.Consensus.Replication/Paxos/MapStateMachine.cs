@@ -1,33 +1,183 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Security.Cryptography;
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Replication.State;
 using Akka.Consensus.Replication.Wire;
 using Google.Protobuf;
+using Failure = Akka.Consensus.Replication.Wire.MapResult.Types.Failure;
+using QueryKind = Akka.Consensus.Replication.Wire.MapQuery.Types.Kind;
+using WriteKind = Akka.Consensus.Replication.Wire.MapWrite.Types.Kind;
 
 namespace Akka.Consensus.Replication.Paxos;
 
 /// <summary>A map as a state machine of the replicated log. Voters create it by its name: see <c>akka.consensus.maps</c>.</summary>
-internal sealed class MapStateMachine : IReplicatedStateMachine
+/// <remarks>
+/// Version 1 is that of 94e72c09, whose voters may apply the same log: every write is a plain one, every query reads one key, and there is
+/// no history.
+/// </remarks>
+internal sealed class MapStateMachine
+    : IReplicatedStateMachine, IVersionedStateMachine, IFreezableStateMachine, IDigestibleStateMachine, ISessionStateMachine
 {
-    private MapState _state = MapState.Empty;
+    /// <summary>The version with removals, lists, watches, ephemeral keys and increments.</summary>
+    public const int CompleteVersion = 2;
+
+    // The history takes at most this fraction of the limit.
+    private const int HistoryShare = 16;
+
+    private KeyTable _keys = new([]);
+    private History _history = new([]);
+
+    // The version of the last change. It only rises, so no key ever has a version twice.
+    private long _position;
 
     /// <inheritdoc/>
     public string Kind => "Akka.Consensus.Replication.Map";
+
+    /// <inheritdoc/>
+    public int Version => CompleteVersion;
+
+    /// <inheritdoc/>
+    public int VersionInEffect { get; set; } = 1;
+
+    /// <inheritdoc/>
+    public CallContext Context { private get; set; } = new(MachineTerms.None);
+
+    private bool IsComplete => VersionInEffect >= CompleteVersion;
+
+    /// <summary>The bytes that are set aside for the history, so that the watches of a full map still work.</summary>
+    private long HistoryRoom => Math.Clamp(Context.Terms.Limit / HistoryShare, 0, History.MaxBytes);
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command)
     {
         var parsed = MapCommand.Parser.ParseFrom(command.Span);
         MapLimits.Check(parsed);
-        (_state, var result) = _state.Run(parsed);
-        return result.ToByteArray();
+        if (!IsComplete)
+        {
+            foreach (var write in parsed.Writes)
+                write.Kind = WriteKind.Put;
+        }
+
+        var result = parsed.FindConflict(key => _keys.Find(key)?.Version ?? 0) ?? Run(parsed);
+        return result.Failure == Failure.None || parsed.KnowsFailures
+            ? result.ToByteArray()
+            : throw new InvalidOperationException($"the map refused a write ({result.Failure}) from a client of an older release");
     }
 
     /// <inheritdoc/>
-    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) =>
-        _state.Find(MapQuery.Parser.ParseFrom(query.Span).Key).ToByteArray();
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query)
+    {
+        var (asked, answer) = (MapQuery.Parser.ParseFrom(query.Span), new MapAnswer { Position = _position });
+        switch (IsComplete ? asked.Kind : QueryKind.Get)
+        {
+            case QueryKind.Get:
+                if (_keys.Find(asked.Key) is { } found)
+                    (answer.Value, answer.Version) = (found.Value, found.Version);
+                break;
+            case QueryKind.List:
+                answer.Page = _keys.List(asked.Key, asked.AfterKey, asked.Count);
+                break;
+            case QueryKind.ChangesOfKey:
+                answer.Page = _history.After(asked.AfterVersion, _position, key => key == asked.Key);
+                break;
+            case QueryKind.ChangesOfPrefix:
+                answer.Page = _history.After(asked.AfterVersion, _position, key => key.StartsWith(asked.Key, StringComparison.Ordinal));
+                break;
+            default:
+                throw new ArgumentException($"a query of the kind {asked.Kind} is unknown", nameof(query));
+        }
+
+        return answer.ToByteArray();
+    }
 
     /// <inheritdoc/>
-    public ReadOnlyMemory<byte> Save() => _state.Save().ToByteArray();
+    /// <remarks>Each key is a change of its own, because all of them together may not fit into a watcher's page.</remarks>
+    public void SessionEnded(long session)
+    {
+        foreach (var key in _keys.KeysOf(session))
+            Commit([new Entry { Key = key, Version = _position + 1, IsRemoved = true }]);
+    }
 
     /// <inheritdoc/>
-    public void Restore(ReadOnlyMemory<byte> saved) => _state = MapState.Restore(SavedMap.Parser.ParseFrom(saved.Span));
+    public ReadOnlyMemory<byte> Save() => Freeze()();
+
+    /// <inheritdoc/>
+    public Func<ReadOnlyMemory<byte>> Freeze()
+    {
+        var (position, entries, changes) = (_position, _keys.Entries, _history.Changes);
+        return () => new SavedMap { Position = position, Entries = { entries }, History = { changes } }.ToByteArray();
+    }
+
+    /// <inheritdoc/>
+    public long Digest(ReadOnlyMemory<byte> saved) => BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(saved.Span));
+
+    /// <inheritdoc/>
+    public void Restore(ReadOnlyMemory<byte> saved)
+    {
+        var map = SavedMap.Parser.ParseFrom(saved.Span);
+        (_position, _keys, _history) = (map.Position, new KeyTable(map.Entries), new History(map.History));
+    }
+
+    /// <summary>Carries out all writes of a command, or none.</summary>
+    private MapResult Run(MapCommand command)
+    {
+        var (result, changes, growth) = (new MapResult { IsWritten = true }, new List<Entry>(), 0);
+        foreach (var write in command.Writes)
+        {
+            var (before, change) = (_keys.Find(write.Key), write.ToEntry(_position + 1));
+            switch (write.Kind)
+            {
+                case WriteKind.Put:
+                    break;
+                case WriteKind.Remove when before is null:
+                    continue;
+                case WriteKind.Remove:
+                    result.Removed++;
+                    break;
+                case WriteKind.PutEphemeral when command.Writes.Count == 1:
+                    change.Session = Context.Session.Value;
+                    break;
+                case WriteKind.Increment when command.Writes.Count == 1:
+                    if (Increment(before, write.Amount, change, result) is not Failure.None and var failure)
+                        return new MapResult { Failure = failure };
+                    break;
+                default:
+                    throw new ArgumentException($"a write of the kind {write.Kind} is unknown, or must be the only one", nameof(command));
+            }
+
+            growth += (change.IsRemoved ? 0 : Sizes.Of(change)) - Sizes.Of(before);
+            changes.Add(change);
+        }
+
+        if (growth > 0 && Sizes.Empty + _keys.Size + growth + HistoryRoom > Context.Terms.Limit)
+            return new MapResult { Failure = Failure.Full };
+        if (changes.Count > 0)
+            Commit(changes);
+        result.Version = _position;
+        return result;
+    }
+
+    /// <summary>Puts the sum into the change and into the result.</summary>
+    private static Failure Increment(Entry? before, long amount, Entry change, MapResult result)
+    {
+        var text = before is null ? "0"u8 : before.Value.Span;
+        if (!long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
+            return Failure.NotANumber;
+        if ((Int128)number + amount != unchecked(number + amount))
+            return Failure.Overflow;
+        result.Number = number + amount;
+        change.Value = ByteString.CopyFromUtf8(result.Number.ToString(CultureInfo.InvariantCulture));
+        if (before is { HasSession: true })
+            change.Session = before.Session;
+        return Failure.None;
+    }
+
+    private void Commit(List<Entry> changes)
+    {
+        _position++;
+        foreach (var change in changes)
+            _keys.Apply(change);
+        _history.Add(changes, IsComplete ? HistoryRoom : 0);
+    }
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Replication.State;
 using Akka.Consensus.Replication.Wire;
 using Google.Protobuf;
 
@@ -27,9 +28,72 @@ internal sealed class PaxosMap(ActorSystem system, MapSettings settings, Consens
 
     public override CausalToken Seen => _machines.Seen;
 
-    protected override async Task<MapResult> WriteAsync(MapCommand command, TimeSpan limit, CancellationToken cancellationToken) =>
-        MapResult.Parser.ParseFrom((await AskAsync(
-            () => _machines.ApplyAsync(_machine, command.ToByteArray(), limit, cancellationToken)).ConfigureAwait(false)).Span);
+    /// <summary>For the commands and queries that a voter of the first version would misread.</summary>
+    private IReplicatedStateMachines Complete => ((IReplicatedStateMachines)_machines).WithVersion(MapStateMachine.CompleteVersion);
+
+    public override Task<WriteResult> PutEphemeralAsync(string key, ReadOnlyMemory<byte> value, long? expected = null,
+        TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        MapLimits.CheckKey(key, nameof(key));
+        MapLimits.CheckValue(value, nameof(value));
+        ArgumentOutOfRangeException.ThrowIfNegative(expected ?? 0, nameof(expected));
+        var write = PutOf(new KeyValue(key, value));
+        write.Kind = MapWrite.Types.Kind.PutEphemeral;
+        return TryRunAsync(expected is { } version ? [new KeyVersion(key, version)] : [], [write], timeout, cancellationToken);
+    }
+
+    public override async Task<MapEntry<long>> IncrementAsync(string key, long amount = 1, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default)
+    {
+        MapLimits.CheckKey(key, nameof(key));
+        var write = new MapWrite { Key = key, Kind = MapWrite.Types.Kind.Increment, Amount = amount };
+        var result = await RunAsync([], [write], timeout, cancellationToken).ConfigureAwait(false);
+        return new MapEntry<long>(key, result.Number, result.Version);
+    }
+
+    public override async Task<MapPage<ReadOnlyMemory<byte>>> ListAsync(string prefix = "", string? after = null, int count = int.MaxValue,
+        Consistency consistency = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        MapLimits.CheckPrefix(prefix, nameof(prefix));
+        MapLimits.CheckPrefix(after ?? "", nameof(after));
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
+        var query = new MapQuery { Kind = MapQuery.Types.Kind.List, Key = prefix, AfterKey = after ?? "", Count = count };
+        var answer = await QueryAsync(query, consistency, timeout, cancellationToken).ConfigureAwait(false);
+        var entries = answer.Page.Entries;
+        return new([.. entries.Select(e => new MapEntry<ReadOnlyMemory<byte>>(e.Key, e.Value.Memory, e.Version))], answer.Position,
+            answer.Page.IsLast ? null : entries[^1].Key);
+    }
+
+    public override IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchAsync(string key, long? after = null,
+        Consistency consistency = default, CancellationToken cancellationToken = default)
+    {
+        MapLimits.CheckKey(key, nameof(key));
+        return Watch(MapQuery.Types.Kind.ChangesOfKey, key, after, consistency, cancellationToken);
+    }
+
+    public override IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchPrefixAsync(string prefix, long? after = null,
+        Consistency consistency = default, CancellationToken cancellationToken = default)
+    {
+        MapLimits.CheckPrefix(prefix, nameof(prefix));
+        return Watch(MapQuery.Types.Kind.ChangesOfPrefix, prefix, after, consistency, cancellationToken);
+    }
+
+    protected override async Task<MapResult> WriteAsync(MapCommand command, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        command.KnowsFailures = true;
+        var machines = command.Writes.All(w => w.Kind == MapWrite.Types.Kind.Put) ? _machines : Complete;
+        var result = MapResult.Parser.ParseFrom((await AskAsync(
+            () => machines.ApplyAsync(_machine, command.ToByteArray(), limit, cancellationToken)).ConfigureAwait(false)).Span);
+        return result.Failure switch
+        {
+            MapResult.Types.Failure.None => result,
+            MapResult.Types.Failure.NotANumber => throw new InvalidOperationException(
+                $"'{command.Writes[0].Key}' cannot be incremented: its value is not a 64-bit integer in decimal text"),
+            MapResult.Types.Failure.Overflow => throw new OverflowException(
+                $"'{command.Writes[0].Key}' cannot be incremented by {command.Writes[0].Amount}: the sum does not fit into 64 bits"),
+            _ => throw new MapFullException($"the map '{Name}' is full, and nothing was written: remove keys, or write smaller values"),
+        };
+    }
 
     protected override async Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit,
         CancellationToken cancellationToken)
@@ -66,6 +130,21 @@ internal sealed class PaxosMap(ActorSystem system, MapSettings settings, Consens
         }
     }
 
+    private IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> Watch(MapQuery.Types.Kind kind, string key, long? after,
+        Consistency consistency, CancellationToken cancellationToken)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(after ?? 0, nameof(after));
+        var watcher = new Watcher(
+            (version, level, token) => QueryAsync(new MapQuery { Kind = kind, Key = key, AfterVersion = version }, level, null, token),
+            ((ReplicatedLocks)ReplicatedLocks.Get(system)).Client.Epoch, consistency, consensus.ObserveInterval);
+        return watcher.RunAsync(after, cancellationToken);
+    }
+
+    private async Task<MapAnswer> QueryAsync(MapQuery query, Consistency consistency, TimeSpan? timeout,
+        CancellationToken cancellationToken) => Parse(await AskAsync(
+            () => Complete.QueryAsync(_machine, query.ToByteArray(), consistency, LimitOf(timeout), cancellationToken))
+            .ConfigureAwait(false));
+
     private static MapAnswer Parse(ReadOnlyMemory<byte> answer) => MapAnswer.Parser.ParseFrom(answer.Span);
 
     private async Task<ReadOnlyMemory<byte>> AskAsync(Func<Task<ReadOnlyMemory<byte>>> ask)
@@ -74,10 +153,9 @@ internal sealed class PaxosMap(ActorSystem system, MapSettings settings, Consens
         {
             return await ask().ConfigureAwait(false);
         }
-        catch (StateMachineException lacking)
+        catch (StateMachineException failed)
         {
-            throw new ConsensusConfigurationException($"a voter cannot use the map '{Name}': every voter needs the package "
-                + $"Akka.Consensus.Replication, and akka.consensus.maps.{Name}.strategy = {Strategies.Paxos}: {lacking.Message}");
+            throw new ConsensusConfigurationException($"the map '{Name}' cannot serve this call: {failed.Message}");
         }
     }
 }

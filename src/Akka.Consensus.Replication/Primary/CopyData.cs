@@ -54,7 +54,7 @@ internal sealed record CopyData
         var position = pieces[0].Position;
         var lost = Map.Values.Where(v => !Positions.Contains(epochs, position, v.Value.Version)).Select(v => new Discarded
         {
-            Entry = Bytes.EntryOf(v.Key, v.Value),
+            Entry = v.Value,
             Node = Epochs.Last(e => e.Number == Positions.EpochOf(v.Value.Version)).Server,
         });
         return this with

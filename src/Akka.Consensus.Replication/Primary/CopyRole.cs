@@ -56,9 +56,10 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         var version = _next.Map.Position;
         if (_next.Map.FindConflict(command) is not { } result)
         {
+            var removed = command.Writes.Count(w => w.IsRemoval && _next.Map.VersionOf(w.Key) > 0);
             if (command.Writes.Count > 0)
                 version = Write(command.Writes);
-            result = new MapResult { IsWritten = true, Version = version };
+            result = new MapResult { IsWritten = true, Version = version, Removed = removed };
         }
 
         shell.WhenDurable(() => reply(new MapMessage { Result = result }));

@@ -28,9 +28,8 @@ internal static class Pieces
             size += further;
         }
 
-        foreach (var (key, value) in copy.Map.Values)
+        foreach (var entry in copy.Map.Values.Values)
         {
-            var entry = Bytes.EntryOf(key, value);
             Room(entry.CalculateSize());
             current.Entries.Add(entry);
         }

@@ -29,6 +29,14 @@ internal static class MapLimits
         PlainText.Require(key, MaxKeyLength, parameter);
     }
 
+    /// <summary>Throws if a prefix is invalid. It may be empty.</summary>
+    /// <exception cref="ArgumentException">The prefix is invalid.</exception>
+    public static void CheckPrefix(string prefix, string parameter)
+    {
+        ArgumentNullException.ThrowIfNull(prefix, parameter);
+        PlainText.Require(prefix, MaxKeyLength, parameter);
+    }
+
     /// <summary>Throws if a value is too large.</summary>
     /// <exception cref="ArgumentException">The value is too large.</exception>
     public static void CheckValue(ReadOnlyMemory<byte> value, string parameter)

@@ -6,6 +6,4 @@ namespace Akka.Consensus.Replication.Wire;
 internal static class Bytes
 {
     public static ByteString Wrap(ReadOnlyMemory<byte> bytes) => UnsafeByteOperations.UnsafeWrap(bytes);
-
-    public static Entry EntryOf(string key, MapValue value) => new() { Key = key, Value = Wrap(value.Value), Version = value.Version };
 }

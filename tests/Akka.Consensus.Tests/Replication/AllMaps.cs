@@ -24,6 +24,9 @@ public sealed class AllMaps : IAsyncLifetime
     /// <summary>The map of a member that has no copy, and reads from that of the third voter.</summary>
     public IReplicatedMap OfMember(string strategy) => ReplicatedMaps.Get(_member).Get(strategy);
 
+    /// <summary>A new client outside the cluster, which has only the Paxos map.</summary>
+    public ActorSystem Outsider() => _cluster.Outsider("akka.consensus.maps.paxos.strategy = paxos");
+
     public async Task InitializeAsync()
     {
         _member = _cluster.Member($"akka.consensus {{ {Settings("read-from = node-3")} }}");

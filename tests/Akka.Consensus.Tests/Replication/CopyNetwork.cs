@@ -128,7 +128,8 @@ internal sealed class CopyNetwork
 
         public void Write(string key)
         {
-            var command = new MapCommand { Writes = { new MapWrite { Key = key } } };
+            var isRemoval = _network.Acknowledged.Count % 3 == 2;
+            var command = new MapCommand { Writes = { isRemoval ? MapMachine.Remove(key) : MapMachine.Put(key, "") } };
             Role.Run(command, answer =>
             {
                 if (answer.Result is { } result)

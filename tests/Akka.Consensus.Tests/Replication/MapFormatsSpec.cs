@@ -75,6 +75,12 @@ public sealed class MapFormatsSpec : IDisposable
         Command,
         MapState.Of([Entry], 6),
         new MergedValue(Merged),
+        new MapEvent { Written = new LogEntry { Version = 4, Writes = { MapMachine.Remove("b") } } },
+        new MapMessage { Answer = new MapAnswer { RemovedAt = 1, Position = 2 } },
+        new MapMessage { Result = new MapResult { IsWritten = true, Version = 1, Removed = 1 } },
+        new MapCommand { Writes = { MapMachine.Increment("a", -2) }, KnowsFailures = true },
+        MapState.Of([new Entry { Key = "a", Version = 3, IsRemoved = true }], 6),
+        new MergedValue(new MergedEntry { Key = "a", Values = { new ConcurrentValue { Version = 9, IsRemoved = true } } }),
     ];
 
     private readonly ActorSystem _system = ActorSystem.Create("formats", ConfigurationFactory.FromResource<ReplicatedMaps>(

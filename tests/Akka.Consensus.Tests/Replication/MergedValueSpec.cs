@@ -43,4 +43,17 @@ public sealed class MergedValueSpec
         Assert.Equal("apart", ByteString.CopyFrom(second.Merge(apart).Latest.Value.Span).ToStringUtf8());
         Assert.Equal(second.Latest.Version, Assert.Single(apart.Merge(second).Discarded).Version);
     }
+
+    [Fact(DisplayName = "A removal should win against what it has seen, and lose against a later write like any other")]
+    public void A_removal_should_be_a_write()
+    {
+        var first = MergedValue.Of("key").Write(ByteString.CopyFromUtf8("first"), node: 0, Start);
+        var removed = first.Write(ByteString.Empty, node: 1, Start, isRemoval: true);
+        var again = removed.Write(ByteString.CopyFromUtf8("again"), node: 0, Start.AddHours(-1)); // with a clock that is behind
+        var apart = first.Write(ByteString.CopyFromUtf8("apart"), node: 2, Start.AddHours(1));
+
+        Assert.Equal(0, first.Merge(removed).Latest.Version);
+        Assert.True(again.Latest.Version > removed.Version);
+        Assert.True(Assert.Single(removed.Merge(apart).Discarded).IsRemoved);
+    }
 }
