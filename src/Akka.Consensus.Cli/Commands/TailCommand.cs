@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using Akka.Consensus.Core.Locks;
-using Microsoft.Win32.SafeHandles;
 
 namespace Akka.Consensus.Cli;
 
@@ -26,29 +25,8 @@ internal static class TailCommand
     private static Task<int> RunAsync(string? name, Access access, bool json)
     {
         LockNames.CheckKnown(name);
-        return ClusterQuery.AskAsync(access, async (locks, stop) =>
-        {
-            // Writes directly to the pipe. The console ignores the error when the reader has ended, but `tail | head` should end.
-            using var pipe = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
-            await using var writer = new StreamWriter(pipe) { AutoFlush = true };
-
-            // Not so in a file: a stream keeps its own position there, and would overwrite what others append.
-            var output = pipe.CanSeek ? Terminal.Out : new LineWriter(writer);
-            try
-            {
-                await FollowAsync(locks, name, json ? PrintJson : PrintRow, output, stop);
-            }
-            catch (OperationCanceledException) when (stop.IsCancellationRequested)
-            {
-                // Ctrl+C is the normal end.
-            }
-            catch (IOException)
-            {
-                // The reader of the pipe has ended.
-            }
-
-            return ExitCodes.Success;
-        });
+        return ClusterQuery.AskAsync(access,
+            (locks, stop) => EndlessOutput.WriteAsync(output => FollowAsync(locks, name, json ? PrintJson : PrintRow, output, stop), stop));
     }
 
     private static async Task FollowAsync(
