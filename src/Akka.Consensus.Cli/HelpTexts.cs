@@ -33,7 +33,8 @@ internal static class HelpTexts
         "bench locks" => BenchLocks,
         "bench capacity" => BenchCapacity,
         "bench transactions" => BenchTransactions,
-        "map" or "map copies" or "map promote" or "map discarded" => Map,
+        "map" or "map get" or "map put" or "map remove" or "map list" or "map watch" => MapKeys,
+        "map copies" or "map promote" or "map discarded" => MapCopies,
         "compare" => Compare,
         _ => Root,
     };
@@ -252,7 +253,23 @@ internal static class HelpTexts
         Exit codes: 0; 1 nothing is decided (without VALUE); 64 wrong usage; 75 no majority answered within 5 s: it may still be decided.
         """;
 
-    private const string Map = """
+    private const string MapKeys = """
+        get, put, remove, list and watch work on maps with the strategy paxos. Values are shown as text, with control characters escaped.
+        --json has their exact bytes, in Base64. A watch reports every change, or says that it has missed some: then list the keys again.
+
+        Examples:
+          akka-consensus map put settings shop/colour green
+          akka-consensus map get settings shop/colour --json                 with its version
+          akka-consensus map put settings shop/colour red --if-version 7     only if nobody has changed it; 0 if it must be absent
+          akka-consensus map remove settings shop/colour
+          akka-consensus map list settings shop/                             the keys that begin with shop/
+          akka-consensus map watch settings shop/ --prefix --after 7         their changes after version 7, until Ctrl+C
+
+        Exit codes: 0; 1 the key is absent or has another version, the map is full, or there is no such map; 64 wrong usage; 75 no answer:
+        a write may have happened.
+        """;
+
+    private const string MapCopies = """
         With the strategies master-slave and backups one copy serves. When its node is lost, make sure that it is stopped, and promote the
         copy with the highest position. Writes that this copy lacks are listed as discarded when a node that has them returns.
 

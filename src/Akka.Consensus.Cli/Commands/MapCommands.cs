@@ -6,7 +6,7 @@ using Akka.Consensus.Replication.Wire;
 
 namespace Akka.Consensus.Cli;
 
-/// <summary><c>map</c>: what an operator does when the node that serves a replicated map is lost.</summary>
+/// <summary><c>map</c>, and what an operator does when the node that serves a replicated map is lost.</summary>
 internal static class MapCommands
 {
     // The voter itself waits for silent copies.
@@ -20,8 +20,13 @@ internal static class MapCommands
         var promote = Create("promote", "Let another copy serve: a slave, or the last backup.",
             (parsed, ask, json) => PrintCopiesAsync(ask(new AdminRequest { Promote = parsed.GetRequiredValue(node) }), json));
         promote.Add(node);
-        return new Command("map", "Inspect a replicated map, and restore it after the loss of a node.")
+        return new Command("map", "Read, write and watch a replicated map, and restore it after the loss of a node.")
         {
+            MapKeyCommands.CreateGet(),
+            MapKeyCommands.CreatePut(),
+            MapKeyCommands.CreateRemove(),
+            MapKeyCommands.CreateList(),
+            MapKeyCommands.CreateWatch(),
             Create("copies", "Show which copy serves, and each copy's position.", (_, ask, json) => PrintCopiesAsync(ask(new()), json)),
             promote,
             Create("discarded", "List acknowledged writes that are no longer in the map.", (_, ask, json) => PrintWritesAsync(ask, json)),
@@ -87,7 +92,8 @@ internal static class MapCommands
         {
             var after = writes is [.., var last] ? new DiscardedRequest { AfterKey = last.Key, AfterVersion = last.Version } : new();
             page = (await ask(new AdminRequest { ListDiscarded = after })).Discarded;
-            writes.AddRange(page.Discarded.Select(d => new DiscardedJson(d.Entry.Key, d.Entry.Version, d.Node, [.. d.Entry.Value])));
+            writes.AddRange(page.Discarded.Select(
+                d => new DiscardedJson(d.Entry.Key, d.Entry.Version, d.Node, [.. d.Entry.Value], d.Entry.IsRemoved)));
         }
         while (!page.IsLast);
 
@@ -97,8 +103,8 @@ internal static class MapCommands
             return;
         }
 
-        TextTable.Write(Terminal.Out,
-            [["KEY", "VERSION", "NODE", "BYTES"], .. writes.Select(w => new[] { w.Key, $"{w.Version}", w.Node, $"{w.Value.Length}" })]);
+        var rows = writes.Select(w => new[] { w.Key, $"{w.Version}", w.Node, w.IsRemoval ? "removed" : $"{w.Value.Length}" });
+        TextTable.Write(Terminal.Out, [["KEY", "VERSION", "NODE", "BYTES"], .. rows]);
         Terminal.Out.Line($"Count: {writes.Count} writes");
     }
 }

@@ -106,9 +106,22 @@ internal sealed record CopyJson(string Node, string State, long? Position);
 
 internal sealed record CopiesJson(IReadOnlyList<CopyJson> Copies);
 
-internal sealed record DiscardedJson(string Key, long Version, string Node, byte[] Value);
+internal sealed record DiscardedJson(string Key, long Version, string Node, byte[] Value, bool IsRemoval);
 
 internal sealed record DiscardedListJson(int Count, IReadOnlyList<DiscardedJson> Writes);
+
+/// <summary>A key of a map. Value is in Base64, and null if the key is absent. Text is null also if the value is not UTF-8.</summary>
+internal sealed record MapEntryJson(string Key, long Version, byte[]? Value, string? Text);
+
+/// <summary>Version is that of the new value; if nothing was written, the key's present one.</summary>
+internal sealed record MapPutJson(string Key, bool Written, long Version);
+
+internal sealed record MapRemoveJson(string Key, bool Removed);
+
+/// <summary>A watch after Version reports whatever the list may lack.</summary>
+internal sealed record MapListJson(int Count, long Version, IReadOnlyList<MapEntryJson> Entries);
+
+internal sealed record MapChangeJson(string Event, long Version, IReadOnlyList<MapEntryJson> Written, IReadOnlyList<string> Removed);
 
 internal sealed record BenchJson(
     int Clients, bool Hot, double Seconds, long Pairs, double PairsPerSecond, double P50Ms, double P99Ms, long Errors)
@@ -164,6 +177,11 @@ internal sealed record CompareJson(
 [JsonSerializable(typeof(TransactionsJson))]
 [JsonSerializable(typeof(CopiesJson))]
 [JsonSerializable(typeof(DiscardedListJson))]
+[JsonSerializable(typeof(MapEntryJson))]
+[JsonSerializable(typeof(MapPutJson))]
+[JsonSerializable(typeof(MapRemoveJson))]
+[JsonSerializable(typeof(MapListJson))]
+[JsonSerializable(typeof(MapChangeJson))]
 [JsonSerializable(typeof(BenchJson))]
 [JsonSerializable(typeof(TransactionsBenchJson))]
 [JsonSerializable(typeof(CapacityJson))]
