@@ -24,6 +24,7 @@ internal sealed record FrozenState(LogIndex Index, MachineTerms Terms, Func<Save
 internal sealed class Batch(string name, MachineRunner runner, long room) : IMessage
 {
     private readonly List<Action> _calls = [];
+    private long _current;
 
     public string Name => name;
 
@@ -38,8 +39,11 @@ internal sealed class Batch(string name, MachineRunner runner, long room) : IMes
     /// <summary>Whether it only applies commands and answers queries. Otherwise its time says nothing about theirs.</summary>
     public bool IsTypical { get; private set; } = true;
 
-    /// <summary>The log indexes of its first and its last command; zero if it has none.</summary>
-    public (LogIndex First, LogIndex Last) Commands { get; private set; }
+    /// <summary>The log index of its last command; zero if it has none.</summary>
+    public LogIndex LastCommand { get; private set; }
+
+    /// <summary>The log index of the command that is being applied; zero during any other call. The lane may read it at any time.</summary>
+    public LogIndex Current => new(Volatile.Read(ref _current));
 
     public List<(RequestId Request, Answer Result)> Results { get; } = [];
 
@@ -69,15 +73,17 @@ internal sealed class Batch(string name, MachineRunner runner, long room) : IMes
     public void Add(Step step, bool isSkipped)
     {
         if (step.Kind == StepKind.Command)
-            Commands = (Commands.First == LogIndex.Zero ? step.Index : Commands.First, step.Index);
+            LastCommand = step.Index;
         _calls.Add(() =>
         {
+            Volatile.Write(ref _current, step.Kind == StepKind.Command ? step.Index.Value : 0);
             if (step.Kind == StepKind.SessionEnd)
                 runner.SessionEnded(step.Terms, step.Request.Session);
             else if (step.Kind == StepKind.Command && !isSkipped)
                 Results.Add((step.Request, runner.Apply(new CallContext(step.Terms, step.Index, step.Request.Session), step.Command)));
             else if (step.Kind != StepKind.Check)
                 Results.Add((step.Request, new CommandFailed()));
+            Volatile.Write(ref _current, 0);
             StepsDone++;
         });
     }

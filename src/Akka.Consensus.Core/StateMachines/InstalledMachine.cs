@@ -89,7 +89,7 @@ internal sealed class InstalledMachine(string name, string kind, RegisteredState
             Digest = saver.Digest,
             SaveTime = saver.Time,
             IsSuspect = Verdict == StateMachineCondition.Differs,
-            StuckAt = lane.StuckAt,
+            StuckAt = lane.FindStuck(now),
             Load = new MachineLoad(lane.LagAt(now), lane.Cost, resultBytes, lane.LastCheck,
                 HasChanged: copy.Steps is [.., var last] && last.Index > lane.LastCheck, Handled),
         };

@@ -31,6 +31,9 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     private int _done;
     private bool _isStarted;
 
+    // The last step that any runner has done.
+    private LogIndex _applied;
+
     // Whether the state at the copy's index is still to be captured: for its digest, and for the copy if that is unsaved.
     private bool _mustFreezeBase = true;
 
@@ -60,9 +63,6 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
 
     /// <summary>How long a call takes.</summary>
     public TimeSpan Cost { get; private set; }
-
-    /// <summary>The command that has failed more than once; zero if there is none.</summary>
-    public LogIndex StuckAt => _failures.Count > 1 ? _failures.Command : LogIndex.Zero;
 
     /// <summary>Continues with the instance that has applied the commands so far.</summary>
     public void TakeOver(MachineRunner running) => (_runner, _isStarted, IsUnsaved) = (running, true, true);
@@ -95,6 +95,15 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     public TimeSpan LagAt(TimeSpan now) =>
         (Copy.Steps.Count - _done + _queries.Count) * Cost + (_batch is null ? TimeSpan.Zero : now - _batchAt);
 
+    /// <summary>
+    /// The command that has failed more than once, or does not return; zero if there is none. One that this lane has applied before does not
+    /// count, and must not be skipped: its client may have its result.
+    /// </summary>
+    public LogIndex FindStuck(TimeSpan now) =>
+        (FindStalled(now)?.Current ?? (_failures.Count > 1 ? _failures.Command : LogIndex.Zero)) is var command && command > _applied
+            ? command
+            : LogIndex.Zero;
+
     /// <summary>Why the lane does not advance, and what to do; null if it advances.</summary>
     public (StateMachineCondition Condition, string Problem)? FindObstacle(TimeSpan now)
     {
@@ -106,12 +115,12 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
 
         if (_failures.Count > 0)
             return (StateMachineCondition.Failed, _failures.Text);
-        if (_batch is not { IsTypical: true, Commands: var (first, last) } || now - _batchAt < TimeoutsToStall * settings.ElectionTimeout)
+        if (FindStalled(now) is not { Current: var command })
             return null;
-        return (StateMachineCondition.Stalled, first == LogIndex.Zero
+        return (StateMachineCondition.Stalled, command == LogIndex.Zero
             ? $"a query of the state machine '{name}' does not return: start this node again"
-            : $"the state machine '{name}' does not return from a call at log index {first}{(last > first ? $" to {last}" : "")}: start "
-                + $"this node again; if one command stalls every voter, {SkipAdvice(first)}");
+            : $"the state machine '{name}' does not return from the command at log index {command}: start this node again."
+                + SkipAdvice(command));
     }
 
     /// <summary>A command counts as failed. If the runner may have begun it, a new one starts from the saved state.</summary>
@@ -120,7 +129,7 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
         var place = Copy.Skip(command);
         if (place < 0)
             return;
-        if (place < _done || command <= _batch?.Commands.Last)
+        if (place < _done || command <= _batch?.LastCommand)
             Rewind();
         _failures = (0, default, default, "");
     }
@@ -167,13 +176,14 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
             return false;
         var took = now - _batchAt;
         (_batch, _done, _isStarted) = (null, _done + batch.StepsDone, batch.Runner.IsStarted);
+        _applied = LogIndex.Max(_applied, batch.StepsDone > 0 ? Copy.Steps[_done - 1].Index : LogIndex.Zero);
         if (batch.Frozen is { } frozen)
             Saver.Add(now, frozen, batch.StepsDone == 0 && !IsUnsaved ? TimeSpan.Zero : took);
         if (batch is { IsTypical: true, Count: > 0 })
             Cost = Cost == TimeSpan.Zero ? took / batch.Count : (3 * Cost + took / batch.Count) / 4;
         if (batch.Failure is { } failure)
             Fail(now, failure);
-        else if (_failures.Command == LogIndex.Zero || batch.Commands.Last >= _failures.Command)
+        else if (_failures.Command == LogIndex.Zero || batch.LastCommand >= _failures.Command)
             _failures = (0, default, default, "");
         return true;
     }
@@ -194,11 +204,15 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
         IsUnsaved = false;
     }
 
-    private string SkipAdvice(LogIndex command) => $"`akka-consensus state-machines skip {name} {command}` lets it count as failed";
+    private string SkipAdvice(LogIndex command) =>
+        command > _applied ? $" If no voter can apply it, `akka-consensus state-machines skip {name} {command}` lets it count as failed" : "";
+
+    private Batch? FindStalled(TimeSpan now) =>
+        _batch is { IsTypical: true } && now - _batchAt >= TimeoutsToStall * settings.ElectionTimeout ? _batch : null;
 
     private void Fill(Batch batch, IReadOnlySet<LogIndex>? skipped)
     {
-        // Alone after a start or a failure, so that a command which never returns is known by its index.
+        // Alone after a start or a failure, because nothing tells how long a call takes.
         var size = Cost == TimeSpan.Zero || _failures.Count > 0 ? 1 : Math.Clamp(BatchTime / Cost, 1, MaxBatch);
         for (var next = _done; batch.Count < size;)
         {
@@ -228,7 +242,7 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
         var count = command == _failures.Command ? _failures.Count + 1 : 1;
         var text = failure is ProcessFailure { InnerException.Message: var cause }
             ? $"the command at log index {command} for the state machine '{name}' cannot be applied in this process: "
-                + $"{PlainText.Shorten(cause, MachineReport.MaxProblemLength / 2)} If no voter can apply it, {SkipAdvice(command)}"
+                + $"{PlainText.Shorten(cause, MachineReport.MaxProblemLength / 2)}{SkipAdvice(command)}"
             : $"{PlainText.Shorten(failure.Message, MachineReport.MaxProblemLength / 2)} Deploy code that can, or take another voter's "
                 + $"state with `akka-consensus state-machines repair {name}`";
         _failures = (count, now + (count == 1 ? 1 : TimeoutsToRetry) * settings.ElectionTimeout, command, text);

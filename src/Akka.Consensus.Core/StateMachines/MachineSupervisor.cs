@@ -189,10 +189,11 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
         if (request.Action == MachineAction.Skip)
         {
             // Its client may have its result.
-            return reports.OfVoters.FirstOrDefault(r => r.IsServing) is { } running
-                ? (null, $"{running.Node} is not stuck, and may have applied that command: ask again when it is stuck too, or take its "
-                    + $"state with `akka-consensus state-machines repair {name} --from {running.Node}`")
-                : reports.OfVoters.Any(r => r.StuckAt == request.Index || r.Condition == StateMachineCondition.Stalled)
+            return reports.OfVoters.FirstOrDefault(r => r.Condition <= StateMachineCondition.Failed
+                && (r.StuckAt == LogIndex.Zero || r.StuckAt > request.Index)) is { } ahead
+                ? (null, $"{ahead.Node} is not stuck at that command, and may have applied it: ask again when it is stuck too, or take its "
+                    + $"state with `akka-consensus state-machines repair {name} --from {ahead.Node}`")
+                : reports.OfVoters.Any(r => r.StuckAt == request.Index)
                     ? (new SkipCommand(name, request.Index), "")
                     : (null, $"no voter is stuck at log index {request.Index}: `akka-consensus state-machines` shows where one is");
         }
