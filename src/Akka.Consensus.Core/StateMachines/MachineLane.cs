@@ -31,6 +31,9 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     private int _done;
     private bool _isStarted;
 
+    // Whether the runner is half changed, and waits for the save that lets it be replaced.
+    private bool _isSpoiled;
+
     // The last step that any runner has done.
     private LogIndex _applied;
 
@@ -152,7 +155,8 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     public void Proceed(TimeSpan now, IReadOnlySet<LogIndex>? skipped, Effects effects)
     {
         var hasWork = _mustFreezeBase || _done < Copy.Steps.Count || _queries.Count > 0;
-        if (!hasWork || _runner is null || _batch is not null || Terms.Version > version || (_failures.Count > 0 && now < _failures.RetryAt))
+        if (!hasWork || _runner is null || _isSpoiled || _batch is not null || Terms.Version > version
+            || (_failures.Count > 0 && now < _failures.RetryAt))
             return;
 
         // A state that format 2 let grow beyond the limit must be saved, so that it can shrink.
@@ -202,6 +206,8 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
             return;
         _done -= Copy.Compact(ended.Frozen.Index, ended.Frozen.Terms, saved.Bytes);
         IsUnsaved = false;
+        if (_isSpoiled)
+            Rewind();
     }
 
     private string SkipAdvice(LogIndex command) =>
@@ -251,7 +257,8 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
 
     private void Rewind()
     {
+        (_batch, _isSpoiled) = (null, IsUnsaved);
         if (!IsUnsaved)
-            (_runner, _batch, _done, _isStarted, _mustFreezeBase, Saver) = (newRunner?.Invoke(), null, 0, false, true, new MachineSaver(name));
+            (_runner, _done, _isStarted, _mustFreezeBase, Saver) = (newRunner?.Invoke(), 0, false, true, new MachineSaver(name));
     }
 }
