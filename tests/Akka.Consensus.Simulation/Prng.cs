@@ -11,6 +11,7 @@ internal enum RandomStream
     Faults,
     Applications,
     Attackers,
+    Machines,
 }
 
 /// <summary>

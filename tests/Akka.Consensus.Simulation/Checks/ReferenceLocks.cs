@@ -30,7 +30,9 @@ internal sealed class ReferenceLocks(TableLimits limits)
     private readonly SortedDictionary<SessionId, Session> _sessions = [];
     private readonly ReferenceQueues _lines = new(limits.Upgrades);
     private readonly List<ExpectedAnswer> _answers = [];
-    private readonly HashSet<string> _stateMachines = [];
+
+    // The version in effect of each state machine that is installed; 0 before its first check.
+    private readonly Dictionary<string, int> _stateMachines = [];
     private LogIndex _index;
 
     private ByteRefusal _refusal;
@@ -124,7 +126,10 @@ internal sealed class ReferenceLocks(TableLimits limits)
                 Serve();
                 break;
             case InstallStateMachine install:
-                _stateMachines.Add(install.Name);
+                _stateMachines.TryAdd(install.Name, 0);
+                break;
+            case CheckMachine check:
+                _stateMachines[check.Name] = Math.Max(_stateMachines[check.Name], check.Terms.Version);
                 break;
             case SessionRequest request:
                 Apply(request, tokens);
@@ -253,15 +258,23 @@ internal sealed class ReferenceLocks(TableLimits limits)
                 if (session.IsInWindow(cancel.Sequence, limits.Window))
                     session.Answers.TryAdd(cancel.Sequence, new Cancelled());
                 return new Cancelled();
-            case ApplyCommand apply when !_stateMachines.Contains(apply.StateMachine):
-                return new NoSuchStateMachine();
-            case ApplyCommand { Command.Bytes: var command }:
-                return command.Length < sizeof(long) || (command.Span[0] & 7) == 0 ? new CommandFailed() : typeof(CommandResult);
+            case RefuseCommand refused:
+                return new NoSuchStateMachine(refused.Reason);
+            case ApplyCommand apply:
+                return Apply(MachineAddress.Parse(apply.StateMachine), apply.Command.Bytes.Span);
             case ForceRelease force:
                 return Revoke(force, tokens);
             default:
                 throw new InvalidOperationException($"the reference does not know {request.Body}");
         }
+    }
+
+    private Said Apply(MachineAddress address, ReadOnlySpan<byte> command)
+    {
+        if (!_stateMachines.TryGetValue(address.Name, out var version) || address.Version > Math.Max(1, version))
+            return new NoSuchStateMachine(version == 0 ? Refusal.NotInstalled : Refusal.Version);
+        var throws = address.Name == Chain.Name && (command.Length < sizeof(long) || (command[0] & 7) == 0);
+        return throws ? new CommandFailed() : typeof(CommandResult);
     }
 
     private Said Acquire(ReferenceClaim claim)

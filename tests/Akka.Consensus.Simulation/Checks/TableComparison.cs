@@ -39,6 +39,7 @@ internal static class TableComparison
     /// </summary>
     public static string? WrongAnswer(SessionTable table, LockHistory history, LogIndex index)
     {
+        table.Answer(new Effects());
         foreach (var (owner, first) in history.Answers)
         {
             if (table.Find(owner.Session) is null || history.AnsweredAt(new SessionAnswer(owner.Session, owner.Sequence, first)) > index)

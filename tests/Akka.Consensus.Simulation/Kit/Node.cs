@@ -6,10 +6,14 @@ namespace Akka.Consensus.Simulation.Kit;
 /// <summary>A process that hosts roles, each with a journal on the node's single disk. The roles start, crash and pause together.</summary>
 internal sealed class Node : Process
 {
+    /// <summary>The duration of a call that never returns.</summary>
+    public const long Forever = 1000 * Schedule.Second;
+
     private const long TickInterval = 100 * Schedule.Millisecond;
 
     private readonly List<RoleHost> _roles = [];
     private bool _isUp;
+    private long _spent;
 
     internal Node(World world, int number, string name, Clock clock)
         : base(world, number, name, clock)
@@ -134,6 +138,12 @@ internal sealed class Node : Process
             role.Disk.Unhang();
         }
     }
+
+    /// <summary>The code that runs now takes this much virtual time, in its job or in its role.</summary>
+    public void Spend(long time) => _spent += time;
+
+    /// <summary>The time that was spent since the last call.</summary>
+    internal long TakeSpent() => Interlocked.Exchange(ref _spent, 0);
 
     internal void Add(RoleHost role) => _roles.Add(role);
 

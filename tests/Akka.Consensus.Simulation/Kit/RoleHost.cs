@@ -6,10 +6,17 @@ namespace Akka.Consensus.Simulation.Kit;
 /// <summary>Drives one role of one node as the actor shell does: executes its effects in order, on the role's own journal.</summary>
 internal sealed class RoleHost : IRecipient
 {
+    // How long a job waits for a thread: mostly, and at times.
+    private const long ShortJobDelay = 200;
+    private const long LongJobDelay = 30 * Schedule.Millisecond;
+
     private readonly Effects _effects = new();
     private readonly Queue<IOutcome> _untold = new();
     private readonly Func<IRole> _create;
     private readonly Action<IOutcome> _tell;
+
+    // The messages that wait while the role is in a slow call; null while it is not.
+    private Queue<Action>? _mailbox;
     private TimeSpan _tickedAt = TimeSpan.MinValue / 2;
 
     internal RoleHost(Group group, Node node, RoleAddress address, Func<IRole> create, Action<IOutcome> tell)
@@ -83,6 +90,7 @@ internal sealed class RoleHost : IRecipient
             return 0;
         Group.Dying(this);
         Core = null;
+        _mailbox = null;
         _effects.Clear();
         Incarnation++;
         Snapshots.Crash();
@@ -121,6 +129,12 @@ internal sealed class RoleHost : IRecipient
     {
         if (Core is null)
             return;
+        if (_mailbox is not null)
+        {
+            Postpone(_mailbox, from, message, hops);
+            return;
+        }
+
         Group.Received(this, from, message);
         Core.Receive(Node.Now, from, message, _effects);
         Hops = hops + 1;
@@ -130,7 +144,8 @@ internal sealed class RoleHost : IRecipient
     public void Tick()
     {
         // As in the shell, a role gets no more ticks than its pace requires.
-        if (Core is null || Core.Pace == Pace.Idle || (Core.Pace == Pace.Slow && Node.Now - _tickedAt < Group.SlowTickInterval))
+        if (Core is null || _mailbox is not null || Core.Pace == Pace.Idle
+            || (Core.Pace == Pace.Slow && Node.Now - _tickedAt < Group.SlowTickInterval))
             return;
         _tickedAt = Node.Now;
         Core.Tick(Node.Now, _effects);
@@ -162,11 +177,50 @@ internal sealed class RoleHost : IRecipient
         for (var i = 0; i < effects.Count; i++)
             Execute(effects[i]);
         Hops = 0;
+        if (Node.TakeSpent() is > 0 and var spent)
+            Block(spent);
         _effects.Clear();
         if (Core is not null)
             Group.Stepped(this);
         while (_untold.TryDequeue(out var outcome))
             Tell(outcome);
+    }
+
+    private void Run(Job job)
+    {
+        var random = Node.World.Random;
+        Later(random.Between(1, random.Percent(3) ? LongJobDelay : ShortJobDelay), () =>
+        {
+            var result = job.Run();
+            Later(Node.TakeSpent(), () => Receive(Address, result));
+        });
+    }
+
+    private void Postpone(Queue<Action> mailbox, RoleAddress from, IMessage message, int hops) =>
+        mailbox.Enqueue(() => Receive(from, message, hops));
+
+    private void Block(long time)
+    {
+        var mailbox = _mailbox = new Queue<Action>();
+        Later(time, () =>
+        {
+            _mailbox = null;
+            while (mailbox.TryDequeue(out var receive))
+                receive();
+        });
+    }
+
+    /// <summary>Does something in this incarnation, unless that ends first.</summary>
+    private void Later(long delay, Action action)
+    {
+        var incarnation = Incarnation;
+        if (delay >= Node.Forever)
+            return;
+        Node.World.Schedule.After(delay, () => Node.Run(() =>
+        {
+            if (incarnation == Incarnation)
+                action();
+        }));
     }
 
     private void Execute(Effect effect)
@@ -179,6 +233,9 @@ internal sealed class RoleHost : IRecipient
             case EffectKind.Save:
                 Group.Saving(this, effect.Snapshot!);
                 Snapshots.Save(effect.Snapshot!);
+                break;
+            case EffectKind.Offload:
+                Run((Job)effect.Message!);
                 break;
             case EffectKind.Send:
                 Group.Send(this, effect.To, effect.Message!);

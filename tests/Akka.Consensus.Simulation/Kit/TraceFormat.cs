@@ -8,6 +8,7 @@ using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.StateMachines;
 
 namespace Akka.Consensus.Simulation.Kit;
 
@@ -40,6 +41,10 @@ internal static class TraceFormat
             + $"committed {t.Committed}",
         Snapshot s => $"Snapshot of {s.Index} {s.Log.Value:x16}, {s.State.Length} bytes {s.Checksum.Value:x16}",
         SnapshotChunk c => $"SnapshotChunk of {c.Index} {c.Whole.Value:x16}, bytes {c.Offset} to {c.Offset + c.Bytes.Length} of {c.Length}",
+        MachineReports r => $"MachineReports {List(r.Reports)}",
+        Batch b => $"Batch of {b.Name}: {b.Count} calls, up to {b.LastCommand}, {b.StepsDone} steps done {b.Failure?.GetType().Name}",
+        SaveEnded s => $"SaveEnded of {s.Name} at {s.Frozen.Index}: {s.Saved?.Bytes.Length} bytes {s.Failure}",
+        SnapshotAssembled s => $"SnapshotAssembled {Of(s.Snapshot)}",
         Command c => Of(c),
         IMessage m when RegisterTraceFormat.Of(m) is { } words => $"{m.GetType().Name} {words}".TrimEnd(),
         IEvent e when RegisterTraceFormat.Of(e) is { } words => words,

@@ -88,6 +88,9 @@ internal sealed class ClientProcess : Process, IRecipient
     /// <summary>The time, by its own clock, at which it considers its locks lost unless it hears from the group.</summary>
     public TimeSpan? Deadline => _core.Deadline;
 
+    /// <summary>Whether its commands and queries are for the map. Otherwise they are for the <see cref="Chain"/>.</summary>
+    public bool UsesMap { get; set; }
+
     public bool IsClosing { get; private set; }
 
     public SessionId? Session => _core.Session;

@@ -6,6 +6,7 @@ using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Simulation.Kit;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log;
 
@@ -32,6 +33,7 @@ internal sealed class LogCluster
             ItemLimits = new ItemLimits(plan.Group.MaxBatchBytes, plan.Limits.AnswerBytes),
             AllowsUnknownAddresses = plan.Attackers > 0,
         };
+        Deployment = plan.Machines is { } machines ? new Deployment(world, machines, NodeMachines.Sound.Registered) : null;
         Voters = [.. nodes.Select(n => new Voter(this, n))];
         Watch = new Watch(this);
         Group.Observers.AddFacts(Watch);
@@ -52,6 +54,9 @@ internal sealed class LogCluster
 
     public Watch Watch { get; }
 
+    /// <summary>Null if the applications have no state machines.</summary>
+    public Deployment? Deployment { get; }
+
     public IReadOnlyList<Voter> Voters { get; }
 
     /// <summary>Picks the node that a client contacts when any node will do.</summary>
@@ -67,8 +72,8 @@ internal sealed class LogCluster
     public static LogCluster New(RunRequest request, LogCores cores, Func<LogPlan, LogPlan>? change = null)
     {
         var random = new Prng(request.Seed, RandomStream.Plan);
-        var plan = LogPlan.Draw(random).WithStateMachine(random).With(request.Changes);
-        plan = change?.Invoke(plan) ?? plan;
+        var plan = LogPlan.Draw(random).With(request.Changes);
+        plan = (change?.Invoke(plan) ?? plan).WithStateMachines(random);
         var world = new World(request, plan.Faults, maxNodes: 8) { Attackers = plan.Attackers };
         return new LogCluster(world, plan, cores, world.AddNodes(plan.Nodes));
     }

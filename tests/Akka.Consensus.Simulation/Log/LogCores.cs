@@ -5,9 +5,11 @@ using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log;
 
@@ -26,10 +28,10 @@ internal class LogCores
 
     /// <summary>The proposer with the other parts of the leader role.</summary>
     public virtual LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
-        IReadOnlyList<RegisteredStateMachine> registered) =>
+        IReadOnlyList<ILeaderWatch> machines) =>
         new(self, quorum, settings,
         NewElection(self, quorum, settings), proposer, NewRequests(proposer),
-        [NewMonitor(), NewDelays(), new StateMachineInstaller(registered)], NewHandOver(settings), NewQuestions(settings));
+        [NewMonitor(), NewDelays(), .. machines], NewHandOver(settings), NewQuestions(settings));
 
     /// <summary>Whether the API accepts this request from an application; otherwise the call throws.</summary>
     public virtual bool MayAsk(Request request) => request.IsBounded;
@@ -54,9 +56,15 @@ internal class LogCores
     public virtual LockTable NewLocks(TableLimits limits) => new(limits);
 
     /// <summary>The state machines that handle session requests: the locks, and an application's state machine.</summary>
-    public IRequestStateMachine NewRequests(TableLimits limits) => Chain.Beside(NewLocks(limits));
+    public IRequestStateMachine NewRequests(TableLimits limits, NodeMachines machines) => NewMachines(NewLocks(limits), machines);
 
-    public virtual SessionTable NewTable(TableLimits limits) => new(NewRequests(limits));
+    public virtual StateMachineTable NewMachines(IRequestStateMachine locks, NodeMachines machines) =>
+        new(locks, machines.Registered, (_, _) => { }) { Settings = machines.Settings };
+
+    public virtual MachineKeeper NewKeeper(NodeId self, GroupSettings settings, Learner learner, StateMachineTable table) =>
+        new(self, settings, learner, table);
+
+    public virtual SessionTable NewTable(TableLimits limits, NodeMachines machines) => new(NewRequests(limits, machines));
 
     public virtual Learner NewLearner(NodeId self, Quorum quorum, GroupSettings settings, IStateMachine state) =>
         new(self, quorum, settings, state, new SnapshotTransfer());

@@ -3,6 +3,7 @@ using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Simulation.Kit;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log;
 
@@ -52,8 +53,11 @@ internal sealed record LogPlan
     /// <summary>Whether one client sends what no correct client would.</summary>
     public bool HasExtremeClient { get; init; }
 
-    /// <summary>Whether an application has its own state machine in the log.</summary>
-    public bool HasStateMachine { get; init; }
+    /// <summary>The state machines of the applications; null if they have none.</summary>
+    public MachinePlan? Machines { get; init; }
+
+    /// <summary>From when leaders move the state machines into their lanes.</summary>
+    public long ThirdFormatFrom { get; init; }
 
     /// <summary>The number of malicious processes: see <see cref="Hostile.Attacker"/>.</summary>
     public int Attackers { get; init; }
@@ -131,11 +135,22 @@ internal sealed record LogPlan
     }
 
     /// <summary>In some runs, adds a few clients that have their own state machine, and room for their sessions.</summary>
-    public LogPlan WithStateMachine(Prng random) => !random.Percent(10) ? this : this with
+    public LogPlan WithStateMachines(Prng random)
     {
-        HasStateMachine = true,
-        Limits = Limits with { Sessions = Limits.Sessions + 4 },
-    };
+        if (!random.Percent(15) && Environment.GetEnvironmentVariable("HACK") is null)
+            return this;
+
+        // The command that fails on the only voter would be skipped, and the lock table's reference does not go back.
+        var trouble = random.Pick(MachinePlan.Passing);
+        var machines = MachinePlan.Draw(random, trouble == Trouble.Fails && Nodes == 1 ? Trouble.None : trouble);
+        return this with
+        {
+            Machines = machines,
+            ThirdFormatFrom = random.Pick([0, 0, random.Between(0, Faults.FaultyTime), long.MaxValue]),
+            Group = machines.Limit(Group),
+            Limits = Limits with { Sessions = Limits.Sessions + 6 },
+        };
+    }
 
     /// <summary>The same plan with the changes that a user requested or a shrinker tries.</summary>
     public LogPlan With(PlanChanges changes)
@@ -161,6 +176,7 @@ internal sealed record LogPlan
         $"nodes stay down for up to {Faults.DownMax / Ms} ms, links are cut for up to {Faults.PartitionMax / Ms} ms",
         Group.ToString(),
         Client.ToString(),
+        .. Machines is null ? [] : new[] { $"{Machines}, format 3 from {ThirdFormatFrom / Ms} ms" },
     ];
 
     public static LogPlan Draw(Prng random)

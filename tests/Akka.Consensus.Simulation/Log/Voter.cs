@@ -2,7 +2,9 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Simulation.Kit;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log;
 
@@ -17,13 +19,14 @@ internal sealed class Voter
             () => cores.NewAcceptor(Id, quorum, settings, (long)cluster.World.Random.Next()));
         Proposer = cluster.Group.Add(node, RoleAddress.Proposer(Id),
             () => cores.NewLeaderRole(Id, quorum, settings, cores.NewProposer(Id, quorum, settings),
-                cluster.Plan.HasStateMachine ? Chain.Registered : []));
+                [new StateMachineInstaller(cluster.Deployment?.RegisteredOn(node) ?? []), new TimedSupervisor(cluster, Id)]));
         Learner = cluster.Group.Add(node, RoleAddress.Learner(Id), () =>
         {
-            var table = cores.NewTable(cluster.Plan.Limits);
+            var table = cores.NewTable(cluster.Plan.Limits, new NodeMachines(cluster.Deployment?.RegisteredOn(node) ?? [], settings));
             table.Locks.Queries = settings;
             var observed = new ObservedStateMachine(table, (index, command) => cluster.Group.Delivered(Learner!, index, command));
-            return new ReplicaRole(Id, settings, cores.NewLearner(Id, quorum, settings, observed), table);
+            var learner = cores.NewLearner(Id, quorum, settings, observed);
+            return new ReplicaRole(Id, settings, learner, table, cores.NewKeeper(Id, settings, learner, table.Machines));
         });
     }
 
@@ -47,4 +50,10 @@ internal sealed class Voter
 
     /// <summary>Asks the node to stop. It hands over its leadership first.</summary>
     public void Leave() => Node.Run(() => Proposer.Call<LeaderRole>((core, now, effects) => core.Leave(now, effects)));
+
+    /// <summary>This log has no entries that raise its level, so the plan says when it has format 3.</summary>
+    private sealed class TimedSupervisor(LogCluster cluster, NodeId self) : MachineSupervisor(self, cluster.Plan.Group, locale: "")
+    {
+        protected override bool HasThirdFormat => cluster.World.Schedule.Now >= cluster.Plan.ThirdFormatFrom;
+    }
 }

@@ -4,6 +4,7 @@ using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Simulation.Checks;
 using Akka.Consensus.Simulation.Kit;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log;
 
@@ -34,7 +35,10 @@ internal sealed class Watch : Observer
         Cluster = cluster;
         Majority = cluster.Plan.Nodes / 2 + 1;
         Chosen = new ChosenLog(Majority, cluster.World.Violate);
-        Locks = new LockHistory(cluster.Cores.NewTable(cluster.Plan.Limits), cluster.Plan.Limits);
+        Locks = new LockHistory(cluster.Cores.NewTable(cluster.Plan.Limits, NodeMachines.Sound), cluster.Plan.Limits);
+        Machines = cluster.Deployment is { } deployment
+            ? new MachineChecker(cluster.Group, deployment, cluster.Plan.Group, cluster.Plan.Limits)
+            : null;
         _acceptors = [.. cluster.Voters.Select(_ => new DurableAcceptor())];
         _reserved = new long[_acceptors.Length];
         _snapshots = new LogIndex[_acceptors.Length];
@@ -49,6 +53,9 @@ internal sealed class Watch : Observer
     public ChosenLog Chosen { get; }
 
     public LockHistory Locks { get; }
+
+    /// <summary>Null if the applications have no state machines.</summary>
+    public MachineChecker? Machines { get; }
 
     /// <summary>The highest log index reported to any client. Every later request must reflect it.</summary>
     public LogIndex Acknowledged { get; private set; }
@@ -196,6 +203,7 @@ internal sealed class Watch : Observer
     private void BecameChosen(LogIndex index, Command command)
     {
         var step = Locks.Apply(index, command);
+        Machines?.Chosen(command);
         foreach (var checker in _onChosen)
             checker.Chosen(step);
     }

@@ -26,6 +26,9 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
     /// <summary>Raised when a membership is chosen. The argument is the previous membership.</summary>
     public event Action<Membership>? Changed;
 
+    /// <summary>Raised when an entry is chosen.</summary>
+    public event Action<Command>? Chose;
+
     /// <summary>The membership at the end of the chosen log.</summary>
     public Membership Membership { get; private set; } = founded;
 
@@ -138,6 +141,7 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
             && 2 * voters.Count(v => _votes.GetValueOrDefault((ballot, v)) > Last) > voters.Count)
         {
             _chosen.Add(_proposed[(ballot, Last + 1)]);
+            Chose?.Invoke(_chosen[^1]);
             if (_chosen[^1] is Reconfigure change)
                 Take(change);
         }

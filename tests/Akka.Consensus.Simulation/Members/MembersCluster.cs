@@ -6,7 +6,9 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Simulation.Kit;
+using Akka.Consensus.Simulation.Machines;
 using SinglePaxos = Akka.Consensus.Core.SinglePaxos;
 
 namespace Akka.Consensus.Simulation.Members;
@@ -19,6 +21,7 @@ internal sealed class MembersCluster : Observer
         (World, Plan, Cores) = (world, plan, cores);
         Group = new Group(world);
         Nodes = [.. world.AddNodes(MembersPlan.Nodes)];
+        Deployment = plan.Machines is { } machines ? new Deployment(world, machines, [MapRequests.Registered]) : null;
         var founders = Quorum.Majority([.. Nodes.Take(plan.Founders).Select(n => n.Id)]);
         Log = new ConfigurationChecker(world, Membership.Founded(founders.Members));
         Group.Observers.AddRange([this, Log]);
@@ -33,6 +36,9 @@ internal sealed class MembersCluster : Observer
     public MembersCores Cores { get; }
 
     public Group Group { get; }
+
+    /// <summary>Null if the applications have no map.</summary>
+    public Deployment? Deployment { get; }
 
     /// <summary>The nodes that are, were, or may become members of the present group.</summary>
     public List<Node> Nodes { get; }
@@ -75,14 +81,16 @@ internal sealed class MembersCluster : Observer
         Add(Role.Acceptor, () => Cores.NewAcceptor(id, quorum, settings, (long)World.Random.Next()));
         Add(Role.Proposer, () =>
         {
-            var leader = Cores.NewLeaderRole(id, quorum, settings, Cores.NewProposer(id, quorum, settings), registered: []);
+            var leader = Cores.NewLeaderRole(id, quorum, settings, Cores.NewProposer(id, quorum, settings),
+                [new StateMachineInstaller(Deployment?.RegisteredOn(node) ?? []), Cores.NewSupervisor(id, settings)]);
             return new AdministeredLeader(id, settings, leader, Cores.NewReconfigurer(id, leader, settings));
         });
         Add(Role.Learner, () =>
         {
-            var table = Cores.NewTable(TableLimits.Standard);
+            var table = Cores.NewTable(TableLimits.Standard, new NodeMachines(Deployment?.RegisteredOn(node) ?? [], settings));
             var observed = new ObservedStateMachine(table, (index, entry) => Group.Delivered(RoleOf(node, Role.Learner), index, entry));
-            return new ReplicaRole(id, settings, Cores.NewLearner(id, quorum, settings, observed), table);
+            var learner = Cores.NewLearner(id, quorum, settings, observed);
+            return new ReplicaRole(id, settings, learner, table, Cores.NewKeeper(id, settings, learner, table.Machines));
         });
         Add(Role.RegisterAcceptor, () => Cores.NewRegisterAcceptor(id, Plan.PageSize));
         Add(Role.RegisterProposer, () => new SinglePaxos.Proposer(id, quorum, limits, World.Random.Next()));

@@ -3,6 +3,7 @@ using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.SinglePaxos;
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Simulation.Log;
 using GroupSettings = Akka.Consensus.Core.MultiPaxos.GroupSettings;
 
@@ -12,6 +13,8 @@ namespace Akka.Consensus.Simulation.Members;
 internal class MembersCores : LogCores
 {
     public virtual Reconfigurer NewReconfigurer(NodeId self, LeaderRole leader, GroupSettings settings) => new(self, leader, settings);
+
+    public virtual MachineSupervisor NewSupervisor(NodeId self, GroupSettings settings) => new(self, settings, locale: "");
 
     public virtual RegisterAcceptor NewRegisterAcceptor(NodeId self, int pageSize) => new(self, new Acceptor(self), default, pageSize);
 

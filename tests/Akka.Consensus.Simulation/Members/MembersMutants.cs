@@ -5,7 +5,6 @@ using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
-using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Simulation.Kit;
 using RegisterAcceptor = Akka.Consensus.Core.SinglePaxos.RegisterAcceptor;
 
@@ -61,7 +60,7 @@ internal sealed class LearnerCounted : MembersCores
         new Wrong(self, settings, new AcceptorState(self, quorum, incarnation));
 
     public override LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
-        IReadOnlyList<RegisteredStateMachine> registered) => new WrongLeader(self, quorum, settings, proposer);
+        IReadOnlyList<ILeaderWatch> machines) => new WrongLeader(self, quorum, settings, proposer);
 
     private sealed class WrongLeader(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer)
         : LeaderRole(self, quorum, settings, new(self, quorum, settings.ElectionTimeout), proposer, new(proposer), [new SessionMonitor()],
@@ -84,7 +83,7 @@ internal sealed class RemovedLeaderAnswers : MembersCores
         new Wrong(self, settings, new AcceptorState(self, quorum, incarnation));
 
     public override LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
-        IReadOnlyList<RegisteredStateMachine> registered) => new WrongLeader(self, quorum, settings, proposer);
+        IReadOnlyList<ILeaderWatch> machines) => new WrongLeader(self, quorum, settings, proposer);
 
     private sealed class WrongLeader(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer)
         : LeaderRole(self, quorum, settings, new(self, quorum, settings.ElectionTimeout), proposer, new(proposer), [new SessionMonitor()],

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Simulation.Kit;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Members;
 
@@ -32,6 +33,9 @@ internal sealed record MembersPlan(FaultPlan Faults, int Founders, bool LosesDis
     private static readonly Fault[] Excluded =
         [Fault.WipedDisk, Fault.RevertedDisk, Fault.FlippedBit, Fault.RefusedSnapshot, Fault.LeftBroken, Fault.ExcessiveDrift];
 
+    /// <summary>The map of the applications; null if they have none.</summary>
+    public MachinePlan? Machines { get; init; }
+
     public static MembersPlan Draw(Prng random, PlanChanges changes)
     {
         var faults = FaultPlan.Draw(random);
@@ -51,6 +55,31 @@ internal sealed record MembersPlan(FaultPlan Faults, int Founders, bool LosesDis
             random.Pick([Ending.None, Ending.None, Ending.None, Ending.Restore, Ending.Recover]));
     }
 
+    /// <summary>Adds a map to every fourth seed, with each trouble in turn. Some of these runs have no other faults.</summary>
+    /// <param name="seed">The seed.</param>
+    /// <param name="calm">A trouble that the run must have, and no other fault; null for that of the seed.</param>
+    public MembersPlan WithMap(ulong seed, Trouble? calm)
+    {
+        const int OneIn = 4;
+        if (calm is null && seed % OneIn != 2 && Environment.GetEnvironmentVariable("HACK") is null)
+            return this;
+        var (random, troubles) = (new Prng(seed, RandomStream.Machines), Enum.GetValues<Trouble>());
+        var machines = MachinePlan.Draw(random, calm ?? troubles[seed / OneIn % (ulong)troubles.Length]);
+        var plan = this with { Machines = machines, Group = machines.Limit(Group), Ending = Ending.None };
+
+        // With other faults the map may still be in format 2 when its code goes, and then nobody can retire it.
+        if (calm is null && machines.Trouble != Trouble.Abandoned && random.Percent(60))
+            return plan;
+        return plan with
+        {
+            Machines = (calm is Trouble.Slow or Trouble.Large or Trouble.Missing ? machines.AtItsWorst() : machines).Calmly(),
+            Faults = FaultPlan.None with { FaultyTime = machines.Trouble == Trouble.Hangs ? 18 * Schedule.Second : 10 * Schedule.Second },
+            Founders = 3,
+            LosesDisks = false,
+        };
+    }
+
     public IEnumerable<string> Describe() =>
-        [.. Faults.Describe(), $"{Founders} founders, disks are lost: {LosesDisks}, pages of {PageSize}, ending: {Ending}", $"{Group}"];
+        [.. Faults.Describe(), $"{Founders} founders, disks are lost: {LosesDisks}, pages of {PageSize}, ending: {Ending}", $"{Group}",
+            Machines?.ToString() ?? "no map"];
 }

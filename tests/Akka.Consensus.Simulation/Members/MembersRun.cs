@@ -5,6 +5,7 @@ using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Simulation.Faults;
 using Akka.Consensus.Simulation.Kit;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Members;
 
@@ -20,15 +21,18 @@ internal sealed class MembersRun
     private readonly World _world;
     private readonly MembersCluster _cluster;
     private readonly MemberFaults _faults;
+    private readonly MembersMachines? _machines;
     private readonly string[] _participants;
     private MembershipChange? _wanted;
 
-    public MembersRun(RunRequest request, MembersCores cores)
+    public MembersRun(RunRequest request, MembersCores cores, Trouble? calm = null)
     {
-        var plan = MembersPlan.Draw(new Prng(request.Seed, RandomStream.Plan), request.Changes);
+        var plan = MembersPlan.Draw(new Prng(request.Seed, RandomStream.Plan), request.Changes)
+            .WithMap(request.Seed, calm);
         _world = new World(request, plan.Faults);
         _cluster = new MembersCluster(_world, plan, cores);
         _faults = new MemberFaults(_cluster);
+        _machines = _cluster.Deployment is { } deployment ? new MembersMachines(_cluster, deployment) : null;
         _participants = [AddParticipant(), AddParticipant()];
         var probes = new MembersProbes(_cluster);
         _cluster.Group.Observers.Add(probes);
@@ -36,6 +40,8 @@ internal sealed class MembersRun
     }
 
     private Membership Membership => _cluster.Membership;
+
+    private bool IsCalm => _cluster.Plan.Machines is { IsCalm: true };
 
     public RunResult Run(ulong seed) =>
         RunResult.Of(seed, _world, _cluster.Plan.Describe(), Play, () => _cluster.Log.Configurations);
@@ -46,12 +52,21 @@ internal sealed class MembersRun
         AddClients();
         injector.Start();
         injector.Begin();
-        _faults.Begin();
+        if (!IsCalm)
+            _faults.Begin();
         _world.PassUntil(_world.Plan.FaultyTime);
         injector.Heal();
+        _machines?.Cure();
+        if (IsCalm)
+        {
+            _machines?.Demand(isExcused: () => false);
+            return;
+        }
+
         if (_faults.Wiped is { } wiped && Membership.Find(wiped.Id)?.Role == MemberRole.Learner)
             Change(new MembershipChange([], [], [wiped.Id]));
         Replace(_faults.Wiped?.Id ?? _world.Random.Pick(Membership.Voters));
+        _machines?.Demand(isExcused: () => _faults.MayHaveLostMajority);
         if (_cluster.Plan.Ending == Ending.None || _faults.MayHaveLostMajority)
             return;
         var disaster = new Disaster(_cluster, _seen);
@@ -90,8 +105,16 @@ internal sealed class MembersRun
     private List<Node> AddClients()
     {
         var first = _world.Clients.Count;
-        AddClient(node => new TransactionUser(_cluster, node, _seen, _participants));
-        for (var i = 0; i < 2; i++)
+        if (_machines is { } machines)
+        {
+            AddClient(node => new MapUser(_cluster, node, machines, isFickle: false));
+            AddClient(node => new MapUser(_cluster, node, machines, isFickle: true));
+            AddClient(node => new MachineOperator(_cluster, node, machines));
+        }
+
+        if (!IsCalm)
+            AddClient(node => new TransactionUser(_cluster, node, _seen, _participants));
+        for (var i = 0; i < 2 && !IsCalm; i++)
         {
             AddClient(node => new LockUser(_cluster, node, _seen));
             AddClient(node => new RegisterUser(_cluster, node, _seen));

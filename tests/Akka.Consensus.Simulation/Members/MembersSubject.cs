@@ -1,4 +1,5 @@
 using Akka.Consensus.Simulation.Kit;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Members;
 
@@ -9,11 +10,14 @@ internal sealed class MembersSubject : Subject
 
     public override string Unit => "configurations begun";
 
-    public override IReadOnlyList<Enum> Probes { get; } = [.. Kit.Probes.Of<MembersProbe>()];
+    public override IReadOnlyList<Enum> Probes { get; } = [.. Kit.Probes.Of<MembersProbe>(), .. Kit.Probes.Of<OperatedMachineProbe>()];
 
     // L1, L2 and AC1 are checked here too. Their mutants are in the log and transaction subjects.
     public override IReadOnlyList<string> Oracles { get; } =
-        ["R1", "R2", "R3", "R4", "R5", "R6", "R7", "R8", "M5", "amnesia", Liveness.Rule(MembersRun.Changes)];
+    [
+        "R1", "R2", "R3", "R4", "R5", "R6", "R7", "R8", "M5", "amnesia", Liveness.Rule(MembersRun.Changes),
+        "A1", "A2", "A3", "A4", "A5", "A6", "A7", Liveness.Rule(MembersMachines.Flagged), Liveness.Rule(MembersMachines.Equal),
+    ];
 
     public override IReadOnlyList<Mutant> Mutants { get; } =
     [
@@ -36,11 +40,30 @@ internal sealed class MembersSubject : Subject
         New("change done before the new voter has voted", new DoneWithoutAVote(), 200, "R8"),
         New("restored group keeps the old epoch", new OldEpochKept(), 50, "R7"),
         new("old voter taken back after a recovery", r => Run(r with { Shell = new OldVoterTakenBack() }, new MembersCores()), 50, "R7"),
+        New("slow state machine in the learner", new MachinesInTheLearner(), Trouble.Slow, "A1"),
+        New("large state saved in the learner", new MachinesInTheLearner(), Trouble.Large, "A1"),
+        New("missing state machine halts the learner", new MachinesInTheLearner(), Trouble.Missing, "A1"),
+        New("command that never returns in the learner", new MachinesInTheLearner(), Trouble.PoisonHangs, "A1"),
+        New("commands admitted whatever the lag", new LagIgnored(), Trouble.Slow, "A6"),
+        New("map without a limit", new MachineBytesIgnored(), Trouble.Large, "A7"),
+        New("commands kept without a limit", new MachineBytesIgnored(), Trouble.Unsavable, "A7"),
+        New("digests never compared", DigestsMisjudged.Never, Trouble.Differs, Liveness.Rule(MembersMachines.Flagged)),
+        New("digests of different checks compared", DigestsMisjudged.AcrossChecks, Trouble.None, "A3"),
+        New("copy that differs answers", new DifferingCopyAnswers(), Trouble.Differs, "A4"),
+        New("version of one voter in effect", new VersionOfOneVoter(), Trouble.RollOut, "A5"),
+        New("command applied before its version", new VersionNotAwaited(), Trouble.RollOut, "A5"),
+        New("keys outlive their session", new KeysOutliveTheirSession(), Trouble.None, "A2"),
+        New("skip ignored", new OperatorIgnored(), Trouble.PoisonFails, Liveness.Rule(MembersMachines.Equal)),
+        New("repair ignored", new OperatorIgnored(), Trouble.Differs, Liveness.Rule(MembersMachines.Equal)),
+        New("retirement ignored", new OperatorIgnored(), Trouble.Abandoned, Liveness.Rule(MembersMachines.Equal)),
     ];
 
     public override RunResult Run(RunRequest request) => Run(request, new MembersCores());
 
     private static Mutant New(string name, MembersCores cores, int seeds, string oracle) => new(name, r => Run(r, cores), seeds, oracle);
+
+    private static Mutant New(string name, MembersCores cores, Trouble calm, string oracle) =>
+        new(name, r => new MembersRun(r, cores, calm).Run(r.Seed), Seeds: 20, oracle);
 
     private static RunResult Run(RunRequest request, MembersCores cores) => new MembersRun(request, cores).Run(request.Seed);
 }

@@ -13,6 +13,9 @@ internal static class TableViews
     {
         public LockTable Locks => (LockTable)(table.Inner is StateMachineTable { Inner: var inner } ? inner : table.Inner);
 
+        /// <summary>The application's state machines. Only for a table that has them.</summary>
+        public StateMachineTable Machines => (StateMachineTable)table.Inner;
+
         /// <summary>The number of revoked locks whose clients have not acknowledged the revocation.</summary>
         public int Revoked => table.Locks.Revoked;
 
@@ -25,7 +28,13 @@ internal static class TableViews
 
         public void ClearEvents() => table.TakeChanges();
 
-        public void Answer(Effects effects) => table.FlushAnswers(effects);
+        /// <summary>Runs the lanes to their ends, in this thread, and sends the answers.</summary>
+        public void Answer(Effects effects)
+        {
+            foreach (var lane in (table.Inner as StateMachineTable)?.TakeTouched().Select(m => m.Lane).OfType<MachineLane>() ?? [])
+                Drain(table.Machines, lane);
+            table.FlushAnswers(effects);
+        }
 
         public void Read(StateReader reader) => table.Read(LogIndex.Zero, reader);
 
@@ -43,6 +52,20 @@ internal static class TableViews
             var before = table.Find(session);
             table.Apply(TimeSpan.Zero, index, command, effects);
             return table.Find(session) is null ? before : null;
+        }
+    }
+
+    private static void Drain(StateMachineTable table, MachineLane lane)
+    {
+        for (var jobs = new Effects(); ; jobs.Clear())
+        {
+            lane.Proceed(TimeSpan.Zero, table.Skipped, jobs);
+            if (jobs.Items is not [{ Message: Job job }])
+                return;
+            var batch = (Batch)job.Run();
+            lane.Receive(TimeSpan.Zero, batch);
+            foreach (var (request, result) in batch.Results)
+                table.Complete(request, result);
         }
     }
 }

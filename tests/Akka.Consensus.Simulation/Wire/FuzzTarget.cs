@@ -38,6 +38,8 @@ internal sealed record FuzzTarget(string Name, Action<byte[]> Read, Type Refusal
             new("SealedPacket", bytes => MessageCodec.ReadWithReceiver(bytes), typeof(SerializationException),
                 SamplesOf(Proto.SealedPacket.Descriptor)),
             new("state", ReadState, typeof(InvariantException), States()),
+            new("copy", bytes => StateMachineTable.FindCopy(new Snapshot(default, default, bytes, default), Chain.Name),
+                typeof(InvariantException), States()),
             Of(Proto.LatencyReport.Parser, LatencyReport.FromProto),
             new("Event", bytes => MessageCodec.ReadEvent(bytes), typeof(SerializationException), SamplesOf(Proto.Event.Descriptor)),
             OfMaps("L1", MapMessage.Descriptor), OfMaps("E1", MapEvent.Descriptor), OfMaps("C1", MapCommand.Descriptor),
@@ -112,14 +114,29 @@ internal sealed record FuzzTarget(string Name, Action<byte[]> Read, Type Refusal
             ];
             for (var i = 0; i < requests.Length; i++)
                 table.Apply(new LogIndex(++index), new SessionRequest(session, i + 1, 0, requests[i]) { Secret = secret }, effects);
+            if (client == 2)
+                table.Apply(new LogIndex(++index), new CheckMachine(Chain.Name, new MachineTerms(Version: 1, "", Limit: 1000)), effects);
             if (client == 3)
                 table.Apply(new LogIndex(++index), new ExpireSession(session), effects);
+            Save(table.Machines);
             var writer = new StateWriter();
             table.Write(writer);
             states.Add(writer.ToArray());
         }
 
         return states;
+    }
+
+    /// <summary>Lets a lane save the state that it has taken over. There is no snapshot before that.</summary>
+    private static void Save(StateMachineTable table)
+    {
+        if (table.Machines[Chain.Name].Lane is not { IsUnsaved: true } lane)
+            return;
+        var jobs = new Effects();
+        lane.Proceed(TimeSpan.Zero, skipped: null, jobs);
+        lane.Receive(TimeSpan.Zero, (Batch)((Job)jobs.Items[^1].Message!).Run());
+        lane.Saver.Proceed(TimeSpan.Zero, turn: 0, bytes: 0, jobs);
+        lane.Receive(TimeSpan.Zero, (SaveEnded)((Job)jobs.Items[^1].Message!).Run(), mayCompact: true);
     }
 
     private static SessionTable NewTable() => new(Chain.Beside(new LockTable(TableLimits.Standard)));

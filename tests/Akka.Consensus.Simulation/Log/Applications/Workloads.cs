@@ -11,6 +11,7 @@ internal sealed class Workloads(LogCluster cluster)
     private readonly List<ChainClient> _linkers = [];
     private readonly Dictionary<ClientId, string> _notes = [];
     private ExtremeClient? _extremeClient;
+    private MapClient? _mapClient;
 
     /// <summary>The log.</summary>
     public LogCluster Cluster => cluster;
@@ -21,7 +22,10 @@ internal sealed class Workloads(LogCluster cluster)
         for (var i = 0; i < cluster.Plan.Clients; i++)
             Add(former: null);
         _extremeClient = cluster.Plan.HasExtremeClient ? new ExtremeClient(cluster.AddClient()) : null;
-        for (var i = 0; i < ChainClientCount && cluster.Plan.HasStateMachine; i++)
+        if (cluster.Watch.Machines is not { } machines)
+            return;
+        _mapClient = new MapClient(cluster.AddClient(), machines.History);
+        for (var i = 0; i < ChainClientCount; i++)
             _linkers.Add(new ChainClient(cluster.AddClient(), _notes, onlyAsks: i == 0));
     }
 
@@ -32,6 +36,8 @@ internal sealed class Workloads(LogCluster cluster)
             return;
         if (_linkers.Find(l => l.Client == former) is { } linker)
             _linkers.Add(new ChainClient(cluster.AddClient(former), _notes, linker.OnlyAsks));
+        else if (cluster.Watch.Machines is { } machines && _mapClient?.Client.IsUp == false)
+            _mapClient = new MapClient(cluster.AddClient(former == _mapClient.Client ? former : null), machines.History);
         else
             _all.Add(new Workload(cluster.AddClient(former), left: () => Add(former: null)));
     }
@@ -41,6 +47,8 @@ internal sealed class Workloads(LogCluster cluster)
     {
         _all.ForEach(w => w.EndFaults());
         _extremeClient?.EndFaults();
+        if (_mapClient?.Client is { IsUp: true } mapClient)
+            mapClient.Close();
         foreach (var linker in _linkers)
             linker.EndFaults();
     }

@@ -6,6 +6,7 @@ using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Simulation.Checks;
 using Akka.Consensus.Simulation.Kit;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log.Checks;
 
@@ -15,6 +16,7 @@ namespace Akka.Consensus.Simulation.Log.Checks;
 internal sealed class ChosenWasProposed(Watch watch) : LogChecker(watch)
 {
     private readonly HashSet<ulong> _asked = [];
+    private readonly HashSet<RequestId> _commands = [];
     private readonly HashSet<FencingToken> _keptBack = [];
 
     public override string Id => "P6";
@@ -30,7 +32,9 @@ internal sealed class ChosenWasProposed(Watch watch) : LogChecker(watch)
             ExpireSession expire => WasOpened(expire.Session, step.Index),
             ReportSessionIdle note => WasOpened(note.Session, step.Index),
             EndDelay end => _keptBack.Contains(end.Token),
-            InstallStateMachine install => Cluster.Plan.HasStateMachine && (install.Name, install.Kind) == (Chain.Name, Chain.Name),
+            InstallStateMachine install => IsRegistered(install.Name) && install.Kind == install.Name,
+            CheckMachine check => IsRegistered(check.Name) && World.Schedule.Now >= Cluster.Plan.ThirdFormatFrom,
+            SessionRequest { Body: RefuseCommand } refused => _commands.Contains(new RequestId(refused.Session, refused.Sequence)),
             _ => _asked.Contains(Watch.Chosen.Contents.Of(step.Command)),
         };
         _keptBack.UnionWith(step.Losses.Select(l => l.Token));
@@ -43,9 +47,13 @@ internal sealed class ChosenWasProposed(Watch watch) : LogChecker(watch)
     {
         if (message is not ClientCommands { Commands: var commands })
             return;
+        _commands.UnionWith(commands.OfType<SessionRequest>().Where(r => r.Body is ApplyCommand)
+            .Select(r => new RequestId(r.Session, r.Sequence)));
         _asked.UnionWith(commands.Select(Watch.Chosen.Contents.Of));
         _asked.UnionWith(commands.Select(c => Watch.Chosen.Contents.Of(c.AskedBy(isOperators: false))));
     }
+
+    private bool IsRegistered(string name) => Cluster.Plan.Machines is not null && name is (Chain.Name or MapRequests.Name);
 
     private bool WasOpened(SessionId session, LogIndex before) =>
         session.Value < before.Value && Watch.Chosen[new LogIndex(session.Value)] is OpenSession;

@@ -23,7 +23,7 @@ internal sealed class CommandsMakeOneChain(Watch watch) : LogChecker(watch)
 
     public override void OnOutcome(ClientProcess client, IOutcome outcome)
     {
-        switch (outcome)
+        switch (client.UsesMap ? null : outcome)
         {
             case CommandAnswered { Answer: CommandResult { Result: var told } } answered:
                 World.Probes.Hit(LogProbe.CommandWasApplied);

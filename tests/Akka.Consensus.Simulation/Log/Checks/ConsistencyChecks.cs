@@ -22,9 +22,10 @@ internal abstract class ChainReads(Watch watch) : LogChecker(watch)
     {
         long? place = outcome switch
         {
+            _ when client.UsesMap => null,
             CommandAnswered { Answer: CommandResult { Result: var before } } => Link.Read(before.Bytes).Place + 1,
             Answered { Answer: StateMachineQueryAnswer { Answer: CommandResult { Result: var last } } } => Link.Read(last.Bytes).Place,
-            Answered { Answer: StateMachineQueryAnswer { Answer: NoSuchStateMachine } } => 0,
+            Answered { Answer: StateMachineQueryAnswer { Answer: NoSuchStateMachine { Reason: Refusal.NotInstalled } } } => 0,
             _ => null,
         };
         if (place is not { } told)

@@ -1,15 +1,17 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Simulation.Checks;
 using Akka.Consensus.Simulation.Kit;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log.Checks;
 
 /// <summary>
 /// S1: a snapshot at an index equals the reference at that index, whichever node takes it: a table restored from its bytes has the same
-/// state and gives the same answers. All snapshots at one index have the same bytes.
+/// state and gives the same answers. All snapshots at one index have the same bytes, unless a state machine has a lane.
 /// </summary>
 internal sealed class SnapshotsAreReplays(Watch watch) : LogChecker(watch)
 {
@@ -17,8 +19,15 @@ internal sealed class SnapshotsAreReplays(Watch watch) : LogChecker(watch)
     private const int AskedOnceIn = 5;
 
     private readonly Dictionary<LogIndex, byte[]> _states = [];
+    private LogIndex? _firstCheck;
 
     public override string Id => "S1";
+
+    public override void Chosen(LockStep step)
+    {
+        if (step.Command is CheckMachine)
+            _firstCheck ??= step.Index;
+    }
 
     public override void Saving(RoleHost role, Snapshot snapshot)
     {
@@ -26,13 +35,14 @@ internal sealed class SnapshotsAreReplays(Watch watch) : LogChecker(watch)
             throw Broken($"{role.Node.Id} takes a snapshot at {snapshot.Index} of another log");
         if (_states.TryGetValue(snapshot.Index, out var known))
         {
-            if (!known.AsSpan().SequenceEqual(snapshot.State))
+            if (known.AsSpan().SequenceEqual(snapshot.State))
+                return;
+            if (!(_firstCheck <= snapshot.Index))
                 throw Broken($"{role.Node.Id} takes a snapshot at {snapshot.Index} in other bytes than another did");
-            return;
         }
 
-        _states.Add(snapshot.Index, snapshot.State);
-        var restored = Cluster.Cores.NewTable(TableLimits.Standard);
+        _states[snapshot.Index] = snapshot.State;
+        var restored = Cluster.Cores.NewTable(TableLimits.Standard, NodeMachines.Sound);
         restored.Read(new StateReader(snapshot.State));
         if (TableComparison.Difference(restored, Watch.Locks, snapshot.Index) is { } shown)
             throw Broken($"{role.Node.Id} takes a snapshot at {snapshot.Index} that is not what was there: {shown}");

@@ -4,7 +4,7 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
-using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
@@ -12,8 +12,8 @@ namespace Akka.Consensus.Simulation.Log.Hostile;
 internal sealed class AnybodyRevokes : LogCores
 {
     public override LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
-        IReadOnlyList<RegisteredStateMachine> registered) =>
-        base.NewLeaderRole(self, quorum, settings with { OperatorSecret = default }, proposer, registered);
+        IReadOnlyList<ILeaderWatch> machines) =>
+        base.NewLeaderRole(self, quorum, settings with { OperatorSecret = default }, proposer, machines);
 }
 
 /// <summary>A cancel that refers to itself, or to a later request, throws when it is executed.</summary>
@@ -31,11 +31,11 @@ internal sealed class CancelOfItself : LogCores
 /// <summary>The number of locks is limited, but their bytes are not.</summary>
 internal sealed class NoLimitInBytes : LogCores
 {
-    public override SessionTable NewTable(TableLimits limits) => base.NewTable(limits with
+    public override SessionTable NewTable(TableLimits limits, NodeMachines machines) => base.NewTable(limits with
     {
         BytesOfSession = long.MaxValue,
         AnswerBytesOfSession = long.MaxValue,
         BytesOfClient = long.MaxValue,
         Bytes = long.MaxValue,
-    });
+    }, machines);
 }

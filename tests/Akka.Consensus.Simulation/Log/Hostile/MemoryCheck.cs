@@ -32,7 +32,8 @@ internal sealed class MemoryCheck(LogCluster cluster)
         var (limits, counted) = (cluster.Plan.Limits, table.Locks.Usage.Bytes);
 
         // The history is not counted: its number of events is bounded, and it is not part of snapshots.
-        var measured = ObjectSize.Of(table) - ObjectSize.Of(table.Locks.History);
+        // The application's state machines have a limit of their own: see A7.
+        var measured = ObjectSize.Of(table, table.Machines.Machines) - ObjectSize.Of(table.Locks.History);
 
         // Each session may have one answer beyond the limit: the oldest one that is requested again.
         var most = limits.Bytes + table.Count * 4096L;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.StateMachines;
 
 namespace Akka.Consensus.Simulation.Log.Hostile;
 
@@ -16,7 +17,8 @@ internal sealed class MessageGenerator(Prng random, Palette palette)
     private static readonly Type[] Concrete = [.. typeof(IMessage).Assembly.GetTypes()
         .Where(t => t is { IsAbstract: false, IsInterface: false } && !t.ContainsGenericParameters)
         .Where(t => !t.IsAssignableTo(typeof(IMigratedEntry))) // it contains any command, also itself
-            .OrderBy(t => t.FullName, StringComparer.Ordinal)];
+            .Except([typeof(Job), typeof(Batch), typeof(SaveEnded)]) // they contain code, and never leave their role
+        .OrderBy(t => t.FullName, StringComparer.Ordinal)];
 
     private static readonly Dictionary<Type, Type[]> Kinds = [];
     private static readonly Lock KindsLock = new();

@@ -15,9 +15,11 @@ internal static class ObjectSize
 
     private static readonly ConcurrentDictionary<Type, (int Size, FieldInfo[] References)> Layouts = new();
 
-    public static long Of(object root)
+    /// <param name="root">The object.</param>
+    /// <param name="without">Objects that do not count, nor what only they refer to.</param>
+    public static long Of(object root, params IEnumerable<object> without)
     {
-        var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);
+        var seen = new HashSet<object>(without, ReferenceEqualityComparer.Instance);
         var waiting = new Stack<object>([root]);
         var bytes = 0L;
         while (waiting.TryPop(out var next))

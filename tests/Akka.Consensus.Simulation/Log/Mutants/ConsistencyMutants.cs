@@ -3,7 +3,6 @@ using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
-using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
@@ -39,12 +38,12 @@ internal sealed class SeenForgottenWithTheNode : LogCores
 internal sealed class AnswersThoughBehind : LogCores
 {
     public override LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
-        IReadOnlyList<RegisteredStateMachine> registered) => new Wrong(this, self, quorum, settings, proposer, registered);
+        IReadOnlyList<ILeaderWatch> machines) => new Wrong(this, self, quorum, settings, proposer, machines);
 
     private sealed class Wrong(LogCores cores, NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
-        IReadOnlyList<RegisteredStateMachine> registered)
+        IReadOnlyList<ILeaderWatch> machines)
         : LeaderRole(self, quorum, settings, cores.NewElection(self, quorum, settings), proposer, cores.NewRequests(proposer),
-        [cores.NewMonitor(), cores.NewDelays(), new StateMachineInstaller(registered)], cores.NewHandOver(settings),
+        [cores.NewMonitor(), cores.NewDelays(), .. machines], cores.NewHandOver(settings),
         cores.NewQuestions(settings))
     {
         protected override LogIndex FloorOf(Query query) => LogIndex.Zero;

@@ -5,7 +5,6 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
-using Akka.Consensus.Core.StateMachines;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
@@ -25,7 +24,7 @@ internal sealed class PastMaxHoldReleasedAsIfInTime : LogCores
 internal sealed class DelayOfALostSessionEndedAtOnce : LogCores
 {
     public override LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
-        IReadOnlyList<RegisteredStateMachine> registered)
+        IReadOnlyList<ILeaderWatch> machines)
     {
         var lost = new HashSet<SessionId>();
         return new LeaderRole(self, quorum, settings, NewElection(self, quorum, settings), proposer, new Requests(proposer, lost),

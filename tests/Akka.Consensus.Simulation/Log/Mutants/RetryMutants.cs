@@ -2,13 +2,14 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
 /// <summary>A retried acquire gets the lock again, with another token.</summary>
 internal sealed class NewTokenOnARetry : LogCores
 {
-    public override SessionTable NewTable(TableLimits limits) => new Wrong(NewRequests(limits));
+    public override SessionTable NewTable(TableLimits limits, NodeMachines machines) => new Wrong(NewRequests(limits, machines));
 
     private sealed class Wrong(IRequestStateMachine requests) : SessionTable(requests)
     {
@@ -26,7 +27,7 @@ internal sealed class NewTokenOnARetry : LogCores
 /// <summary>A retried command for an application's state machine is executed again, and gets the first answer.</summary>
 internal sealed class CommandTwiceOnARetry : LogCores
 {
-    public override SessionTable NewTable(TableLimits limits) => new Wrong(NewRequests(limits));
+    public override SessionTable NewTable(TableLimits limits, NodeMachines machines) => new Wrong(NewRequests(limits, machines));
 
     private sealed class Wrong(IRequestStateMachine requests) : SessionTable(requests)
     {

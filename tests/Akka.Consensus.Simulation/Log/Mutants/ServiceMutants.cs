@@ -4,6 +4,7 @@ using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
@@ -189,7 +190,7 @@ internal sealed class ExpiryOutsideTheLog : LogCores
 /// <summary>A retried acquire moves to the end of the queue.</summary>
 internal sealed class OrderLostOnARetry : LogCores
 {
-    public override SessionTable NewTable(TableLimits limits) => new Wrong(NewRequests(limits));
+    public override SessionTable NewTable(TableLimits limits, NodeMachines machines) => new Wrong(NewRequests(limits, machines));
 
     private sealed class Wrong(IRequestStateMachine requests) : SessionTable(requests)
     {

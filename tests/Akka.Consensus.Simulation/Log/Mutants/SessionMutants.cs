@@ -1,13 +1,14 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
 /// <summary>Executes any client's requests for a session.</summary>
 internal sealed class SessionOfAnybody : LogCores
 {
-    public override SessionTable NewTable(TableLimits limits) => new Wrong(NewRequests(limits));
+    public override SessionTable NewTable(TableLimits limits, NodeMachines machines) => new Wrong(NewRequests(limits, machines));
 
     private sealed class Wrong(IRequestStateMachine requests) : SessionTable(requests)
     {

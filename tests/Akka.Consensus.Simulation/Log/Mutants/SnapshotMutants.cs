@@ -4,13 +4,14 @@ using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
 /// <summary>Leaves the sessions, and the answers in their windows, out of a snapshot.</summary>
 internal sealed class SnapshotWithoutSessions : LogCores
 {
-    public override SessionTable NewTable(TableLimits limits) => new Wrong(NewRequests(limits));
+    public override SessionTable NewTable(TableLimits limits, NodeMachines machines) => new Wrong(NewRequests(limits, machines));
 
     private sealed class Wrong(IRequestStateMachine requests) : SessionTable(requests)
     {

@@ -4,7 +4,7 @@ using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
-using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log.Mutants;
 
@@ -14,7 +14,7 @@ internal sealed class TextNotChecked : LogCores
     public override bool MayAsk(Request request) => true;
 
     public override LeaderRole NewLeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer,
-        IReadOnlyList<RegisteredStateMachine> registered) =>
+        IReadOnlyList<ILeaderWatch> machines) =>
         new Wrong(this, self, quorum, settings, proposer);
 
     private sealed class Wrong(LogCores cores, NodeId self, Quorum quorum, GroupSettings settings, Proposer proposer)
@@ -35,7 +35,7 @@ internal sealed class BatchBeyondItsBytes : LogCores
 /// <summary>All answers to a client go in one message, however long they are.</summary>
 internal sealed class AnswersOfAnyLength : LogCores
 {
-    public override SessionTable NewTable(TableLimits limits) => new Wrong(NewRequests(limits));
+    public override SessionTable NewTable(TableLimits limits, NodeMachines machines) => new Wrong(NewRequests(limits, machines));
 
     private sealed class Wrong(IRequestStateMachine requests) : SessionTable(requests)
     {

@@ -2,6 +2,7 @@ using Akka.Consensus.Simulation.Faults;
 using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Log.Applications;
 using Akka.Consensus.Simulation.Log.Checks;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log.Runs;
 
@@ -37,13 +38,27 @@ internal sealed class LogRun(LogCluster cluster)
         }
     }
 
+    /// <summary>The learners that had trouble start again, with the other roles that are down.</summary>
+    private void CureStateMachines()
+    {
+        if (cluster.Deployment is not { Plan.Trouble: not Trouble.None } deployment)
+            return;
+        foreach (var voter in cluster.Voters.Where(v => deployment.Afflicted.Contains(v.Node)))
+        {
+            deployment.Cure(voter.Node);
+            voter.Learner.Crash();
+        }
+    }
+
     private void Play()
     {
         var faults = new FaultInjector(World, new LogFaultModel(cluster, _workloads.Add));
         faults.Start();
         _workloads.Begin();
         faults.Begin();
+        cluster.Deployment?.Begin(() => World.Random.Pick(cluster.Voters).Node);
         World.PassUntil(World.Plan.FaultyTime);
+        CureStateMachines();
         var healthy = faults.Heal().Select(n => cluster.Voters[n.Number]).ToList();
         _workloads.EndFaults();
         var recovery = new Recovery(cluster, healthy);

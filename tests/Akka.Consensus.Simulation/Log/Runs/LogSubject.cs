@@ -1,6 +1,7 @@
 using Akka.Consensus.Simulation.Checks;
 using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Log.Checks;
+using Akka.Consensus.Simulation.Machines;
 
 namespace Akka.Consensus.Simulation.Log.Runs;
 
@@ -14,7 +15,8 @@ internal sealed class LogSubject : Subject
     public override string Unit => "commands chosen";
 
     /// <inheritdoc/>
-    public override IReadOnlyList<Enum> Probes { get; } = [.. Kit.Probes.Of<Probe>(), .. Kit.Probes.Of<LogProbe>()];
+    public override IReadOnlyList<Enum> Probes { get; } =
+        [.. Kit.Probes.Of<Probe>(), .. Kit.Probes.Of<LogProbe>(), .. Kit.Probes.Of<MachineProbe>()];
 
     /// <inheritdoc/>
     public override IReadOnlyList<string> Oracles { get; } =

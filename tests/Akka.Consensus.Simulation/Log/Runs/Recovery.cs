@@ -157,6 +157,7 @@ internal sealed class Recovery
             && n.ProposerCore?.Leader == leader.ProposerCore!.Proposer.Ballot
             && learner.Applied == _cluster.Watch.Chosen.Last
             && learner.Log == _cluster.Watch.Locks.FingerprintAt(learner.Applied)
+            && learner.Table.Machines.Machines.Values.All(m => m.ConditionAt(n.Node.Now).Condition == StateMachineCondition.Running)
             && learner.Table.Sessions.SequenceEqual(_cluster.Watch.Locks.Table.Sessions));
     }
 }

@@ -1,0 +1,148 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Replication.Wire;
+using Akka.Consensus.Simulation.Kit;
+using Google.Protobuf;
+using IMessage = Akka.Consensus.Core.IMessage;
+
+namespace Akka.Consensus.Simulation.Machines;
+
+/// <summary>
+/// Checks that nothing is silently wrong. A2: every answer and every saved state of the map is the reference's, and no skip takes back a
+/// result that was sent. A3: no copy is flagged without differing. A4: a flagged copy computes no answer. In a calm run also A5 to A7: a
+/// version waits for every voter, and the lag and the sizes stay bounded.
+/// </summary>
+internal sealed class MachineChecker : Observer
+{
+    // The commands that the applications have open when the leader begins to refuse, and those until the next report.
+    private const long BacklogSlack = 48 * 1024;
+
+    private readonly World _world;
+    private readonly Deployment _deployment;
+    private readonly GroupSettings _settings;
+    private readonly MachineProbes _probes;
+    private readonly Dictionary<(ClientId Client, long Id), Value> _questions = [];
+    private readonly Dictionary<RequestId, Answer> _sent = [];
+    private (RoleHost Role, string Name)? _flagged;
+
+    public MachineChecker(Group group, Deployment deployment, GroupSettings settings, TableLimits limits)
+    {
+        (_world, _deployment, _settings) = (group.World, deployment, settings);
+        (_probes, History) = (new MachineProbes(_world), new MapHistory(limits));
+        group.Observers.AddRange([this, _probes]);
+    }
+
+    public MapHistory History { get; }
+
+    /// <summary>Takes the next chosen entry.</summary>
+    public void Chosen(Command entry)
+    {
+        var before = History.Present;
+        History.Add(entry);
+        if (entry is ExpireSession or CloseSession && History.Present.Position > before.Position)
+            _world.Probes.Hit(MachineProbe.KeyEndedWithItsSession);
+        foreach (var (request, sent) in entry is SkipCommand ? _sent : [])
+        {
+            if (History.ResultOf(request) != sent)
+                _world.Violate("A2", $"{entry} changes the result of {request}, which a voter has sent");
+        }
+    }
+
+    public override void Received(RoleHost to, RoleAddress from, IMessage message)
+    {
+        switch (message)
+        {
+            case AnswerClient { Asked: StateMachineQuery query } when MachineAddress.Parse(query.StateMachine).Name == MapRequests.Name:
+                _questions[(query.Client, query.Id)] = query.Question;
+                break;
+            case SnapshotChunk when _deployment.Tainted.Any(node => node.Id == from.Node):
+                _deployment.Tainted.Add(to.Node);
+                break;
+            case Batch batch when MachineOf(to, batch.Name) is { Verdict: StateMachineCondition.Differs }:
+                _flagged = (to, batch.Name);
+                break;
+            case SaveEnded { Name: MapRequests.Name, Saved: { } saved, Frozen.Index: var at } when IsSound(to)
+                && !saved.Bytes.Span.SequenceEqual(History.At(at).Save()):
+                _world.Violate("A2", $"{to.Name} saves {SavedMap.Parser.ParseFrom(saved.Bytes.Span)} at {at}, where the map is "
+                    + $"{SavedMap.Parser.ParseFrom(History.At(at).Save())}");
+                break;
+        }
+    }
+
+    public override void Stepped(RoleHost role) => _flagged = null;
+
+    public override void Sent(RoleHost from, RoleAddress to, IMessage message)
+    {
+        switch (message)
+        {
+            case SessionAnswers answers:
+                foreach (var answer in answers.Items)
+                    Judge(from, new RequestId(answer.Session, answer.Sequence), answer.Answer);
+                break;
+            case StateMachineQueryAnswer { Answer: CommandResult result } answer
+                when _questions.TryGetValue((new ClientId(to.Name), answer.Id), out var question):
+                Judge(from, MapQuery.Parser.ParseFrom(question.Bytes.Span), answer.Applied, result);
+                break;
+            case MachineReports reports when to.Node == from.Node.Id:
+                foreach (var report in reports.Reports)
+                    Judge(from, report);
+                break;
+        }
+    }
+
+    private static InstalledMachine? MachineOf(RoleHost role, string name) =>
+        (role.Core as ReplicaRole)?.Table.Machines.Machines.GetValueOrDefault(name);
+
+    private bool IsSound(RoleHost role) => !_deployment.Tainted.Contains(role.Node);
+
+    private void Judge(RoleHost from, RequestId request, Answer answer)
+    {
+        if (History.ResultOf(request) is not { } expected)
+            return;
+        RequireUnflagged(from);
+        if (answer == expected && answer is CommandResult { Result: var result } && _sent.TryAdd(request, answer))
+            _probes.Note(MapResult.Parser.ParseFrom(result.Bytes.Span));
+        else if (answer != expected && IsSound(from))
+            _world.Violate("A2", $"{from.Name} answers {request} with {Show(answer)}; expected {Show(expected)}");
+
+        static object Show(Answer told) =>
+            told is CommandResult { Result.Bytes: var bytes } ? MapResult.Parser.ParseFrom(bytes.Span) : told;
+    }
+
+    private void Judge(RoleHost from, MapQuery query, LogIndex at, CommandResult result)
+    {
+        RequireUnflagged(from);
+        var expected = History.At(at).Answer(query);
+        _probes.Note(query, expected);
+        var bytes = result.Result.Bytes.Span;
+        if (IsSound(from) && !bytes.SequenceEqual(expected.ToByteArray()))
+            _world.Violate("A2", $"{from.Name} answers {query} at {at} with {MapAnswer.Parser.ParseFrom(bytes)}; expected {expected}");
+    }
+
+    private void Judge(RoleHost from, MachineReport report)
+    {
+        // If the difference has spread, those who have it may be the majority.
+        var tainted = _deployment.Tainted.Count;
+        if ((report.Condition == StateMachineCondition.Disputed && tainted == 0)
+            || (report.Condition == StateMachineCondition.Differs && IsSound(from) && tainted < 2))
+            _world.Violate("A3", $"{from.Name} has the right state, and reports: {report.Problem}");
+        if (!_deployment.Plan.IsCalm)
+            return;
+        if (report.Condition == StateMachineCondition.Outdated && _deployment.Plan.Trouble != Trouble.RollBack)
+            _world.Violate("A5", $"{from.Name} has never had a later version, and reports: {report.Problem}");
+        if (_deployment.Plan is { Trouble: Trouble.Slow, IsEverywhere: true } && report.Load.Lag > 2 * _settings.ElectionTimeout)
+            _world.Violate("A6", $"a command would wait for {report.Load.Lag} on {from.Name}");
+        if (report.Bytes > _settings.MachineBytes || report.Backlog > _settings.MachineBytes + BacklogSlack)
+            _world.Violate("A7", $"{from.Name} keeps a state of {report.Bytes} bytes, and {report.Backlog} bytes of commands");
+    }
+
+    private void RequireUnflagged(RoleHost from)
+    {
+        if (_flagged == (from, MapRequests.Name))
+            _world.Violate("A4", $"{from.Name} answers from a copy that it knows to differ");
+    }
+}

@@ -1,0 +1,56 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Client;
+using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Simulation.Kit;
+using Akka.Consensus.Simulation.Machines;
+
+namespace Akka.Consensus.Simulation.Members;
+
+/// <summary>
+/// Reads the leader's reports, and does what they advise. It skips as soon as one voter advises that, so the leader must refuse what is
+/// unsafe. It also moves the leadership now and then.
+/// </summary>
+internal sealed partial class MachineOperator(MembersCluster cluster, Node node, MembersMachines machines) : Requester(cluster, node)
+{
+    private static readonly RoleAddress Any = RoleAddress.Proposer(LockClient.AnyNode);
+
+    private ManageMachine? _request;
+
+    protected override RequestTarget? Next()
+    {
+        if (machines.Plan.IsCalm && !World.Faults.IsOver && Random.Percent(2))
+            return new RequestTarget(Any, new TransferLeadership(Id, ++Number, Random.Pick(Cluster.Membership.Voters)));
+        if (_request is null && Random.Percent(10) && Cluster.Leader is { } leader
+            && Cluster.RoleOf(leader, Role.Proposer).Core is AdministeredLeader { Leader.Machines: { } supervisor })
+            _request = Decide([.. supervisor.Describe(leader.Now).Where(r => Cluster.Membership.IsVoter(r.Node))]);
+        return _request is null ? null : new RequestTarget(Any, _request with { Number = ++Number });
+    }
+
+    protected override void Answered(IReply reply)
+    {
+        if (reply is not MachineManaged { IsDone: false })
+            _request = null;
+    }
+
+    [GeneratedRegex(@"state-machines skip map (?<index>\d+)")]
+    private static partial Regex SkipAdvice();
+
+    private ManageMachine? Decide(IReadOnlyList<MachineReport> reports)
+    {
+        if (reports.Count == 0)
+            return null;
+        var (report, repair) = (Random.Pick(reports), new ManageMachine(Id, ++Number, Number, MapRequests.Name, MachineAction.Repair));
+        if (long.TryParse(SkipAdvice().Match(report.Problem).Groups["index"].Value, CultureInfo.InvariantCulture, out var index))
+            return repair with { Action = MachineAction.Skip, Index = new LogIndex(index) };
+        return report.Condition switch
+        {
+            StateMachineCondition.Missing when machines.Plan.Trouble == Trouble.Abandoned => repair with { Action = MachineAction.Retire },
+            StateMachineCondition.Differs => repair,
+            StateMachineCondition.Disputed => repair with { Source = report.Node },
+            _ => null,
+        };
+    }
+}
