@@ -62,7 +62,8 @@ internal sealed class InstalledMachine(string name, string kind, RegisteredState
             (StateMachineCondition.Differs, _) => (Verdict, $"the state machine '{name}' has another state on this node than on a majority "
                 + $"of the voters, so this node does not answer for it: `akka-consensus state-machines repair {name}` takes their state"),
             (StateMachineCondition.Disputed, _) => (Verdict, $"the state machine '{name}' has different states on the voters, and no "
-                + $"majority has the same: make it deterministic, and choose one with `akka-consensus state-machines repair {name} --from`"),
+                + "majority has the same: make it deterministic, and choose one with "
+                + $"`akka-consensus state-machines repair {name} --from`"),
             (_, { } failure) => (StateMachineCondition.NotSaved, $"{PlainText.Shorten(failure, MachineReport.MaxProblemLength / 2)} Its "
                 + "commands are kept until it can be saved, and refused when they are too many: correct the state, or its serializer"),
             _ => (StateMachineCondition.Running, ""),

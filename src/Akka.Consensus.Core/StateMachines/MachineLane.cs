@@ -99,8 +99,8 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
         (Copy.Steps.Count - _done + _queries.Count) * Cost + (_batch is null ? TimeSpan.Zero : now - _batchAt);
 
     /// <summary>
-    /// The command that has failed more than once, or does not return; zero if there is none. One that this lane has applied before does not
-    /// count, and must not be skipped: its client may have its result.
+    /// The command that has failed more than once, or does not return; zero if there is none. One that this lane has applied before does
+    /// not count, and must not be skipped: its client may have its result.
     /// </summary>
     public LogIndex FindStuck(TimeSpan now) =>
         (FindStalled(now)?.Current ?? (_failures.Count > 1 ? _failures.Command : LogIndex.Zero)) is var command && command > _applied
@@ -112,8 +112,8 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     {
         if (Terms.Version > version)
         {
-            return (StateMachineCondition.Outdated, $"version {Terms.Version} of the state machine '{name}' is in effect, and this node has "
-                + $"version {version}: a version is never lowered, so deploy the newer code");
+            return (StateMachineCondition.Outdated, $"version {Terms.Version} of the state machine '{name}' is in effect, and this node "
+                + $"has version {version}: a version is never lowered, so deploy the newer code");
         }
 
         if (_failures.Count > 0)
@@ -210,8 +210,9 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
             Rewind();
     }
 
-    private string SkipAdvice(LogIndex command) =>
-        command > _applied ? $" If no voter can apply it, `akka-consensus state-machines skip {name} {command}` lets it count as failed" : "";
+    private string SkipAdvice(LogIndex command) => command > _applied
+        ? $" If no voter can apply it, `akka-consensus state-machines skip {name} {command}` lets it count as failed"
+        : "";
 
     private Batch? FindStalled(TimeSpan now) =>
         _batch is { IsTypical: true } && now - _batchAt >= TimeoutsToStall * settings.ElectionTimeout ? _batch : null;

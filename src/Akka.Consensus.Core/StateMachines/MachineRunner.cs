@@ -65,8 +65,10 @@ internal sealed class MachineRunner(RegisteredStateMachine registered, Action<st
 
     /// <summary>Saves the state now, as format 2 does.</summary>
     /// <exception cref="NotSavedException">It threw, or is larger than the room.</exception>
-    public ReadOnlyMemory<byte> Save(long room) => Saving(() => Machine.Within(new CallContext(MachineTerms.None), Machine.Save) is var saved
-        && saved.Length <= room ? saved : throw TooLarge(saved.Length, $"all together may take {StateMachineLimits.MaxSavedBytes}"));
+    public ReadOnlyMemory<byte> Save(long room) => Saving(() =>
+        Machine.Within(new CallContext(MachineTerms.None), Machine.Save) is var saved && saved.Length <= room
+            ? saved
+            : throw TooLarge(saved.Length, $"all together may take {StateMachineLimits.MaxSavedBytes}"));
 
     /// <summary>Captures the state. The result saves it on any thread, or throws a <see cref="NotSavedException"/>.</summary>
     public Func<SavedState> Freeze(MachineTerms terms, long room)

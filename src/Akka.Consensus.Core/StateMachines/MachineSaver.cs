@@ -33,7 +33,7 @@ internal sealed class MachineSaver(string name)
     /// <summary>Takes a captured state, in place of one that still waits.</summary>
     public void Add(TimeSpan now, FrozenState frozen, TimeSpan took) => (_waiting, _frozenAt, _freezeTime) = (frozen, now, took);
 
-    /// <summary>Begins a save when it is this node's turn. A large state costs processor time and memory, so the voters take turns.</summary>
+    /// <summary>Begins a save when it is this node's turn. A large state costs time and memory, so the voters take turns.</summary>
     public void Proceed(TimeSpan now, int turn, long bytes, Effects effects)
     {
         if (_waiting is not { } frozen || _saving is not null)

@@ -26,5 +26,5 @@ internal sealed class ProcessFailure(LogIndex index, string name, Exception caus
     };
 }
 
-/// <summary>Thrown by the shell in place of a command that has ended this node's process before.</summary>
+/// <summary>Thrown by the shell in place of a command or query that has ended this node's process before.</summary>
 internal sealed class CrashedBeforeException(string message) : Exception(message);

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Akka.Actor;
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Files;
@@ -9,12 +8,12 @@ using Microsoft.Win32.SafeHandles;
 namespace Akka.Consensus;
 
 /// <summary>
-/// A file that names the command which a state machine is applying. No code runs after a stack overflow, so only this can tell the next
-/// start what ended the process. Thread-safe.
+/// A file that names the command or query which a state machine is working on. No code runs after a stack overflow, so only this can tell
+/// the next start what ended the process. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A process may also be killed during an innocent command. So only a command that was under way at two ends in a row is not tried again,
-/// and only by the same build. The file is not synced: it must outlive the process, not the machine.
+/// A process may also be killed during an innocent call. So only a call that was under way at two ends in a row is not tried again, and
+/// only by the same build. The file is not synced: it must outlive the process, not the machine.
 /// </remarks>
 internal sealed class CrashMark : IDisposable
 {
@@ -27,8 +26,16 @@ internal sealed class CrashMark : IDisposable
 
     private CrashMark(string path) => _path = path;
 
-    /// <summary>The command that was under way when the last process ended; null if none was.</summary>
-    public LogIndex? Found { get; private set; }
+    /// <summary>The call that was under way when the last process ended: a command's log index, or see <see cref="Of"/>.</summary>
+    public long? Found { get; private set; }
+
+    /// <summary>The number of a query. It is negative, so that it is no log index.</summary>
+    public static long Of(ReadOnlySpan<byte> query)
+    {
+        var print = Fingerprint.Empty;
+        print.Add(query);
+        return unchecked((long)print.Value) | long.MinValue;
+    }
 
     /// <summary>Opens the mark of a state machine in a voter's data directory, until the ActorSystem ends.</summary>
     public static CrashMark Open(ActorSystem system, string dataDirectory, string name, Guid build)
@@ -36,10 +43,10 @@ internal sealed class CrashMark : IDisposable
         var id = Fingerprint.Empty;
         id.Add(name);
         var mark = Open(Path.Combine(Path.GetFullPath(dataDirectory), $"applying-{id.Value:x16}"), build);
-        if (mark.Found is { } index)
+        if (mark.Found is { } call)
         {
-            system.Log.Warning("the last process of this node ended while the state machine '{0}' applied the command at log index {1}",
-                name, index);
+            system.Log.Warning("the last process of this node ended while the state machine '{0}' {1}", name,
+                call > 0 ? $"applied the command at log index {call}" : "answered a query");
         }
 
         system.WhenTerminated.ContinueWith(_ => mark.Dispose(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously,
@@ -58,33 +65,33 @@ internal sealed class CrashMark : IDisposable
             RandomAccess.Read(mark._file, MemoryMarshal.AsBytes(new Span<Content>(ref found)), 0);
         });
         var (suspect, ends) = found.Build == build ? (found.Suspect, found.Ends) : (0, 0);
-        if (found.Applying > 0)
-            (mark.Found, suspect, ends) = (new LogIndex(found.Applying), found.Applying, suspect == found.Applying ? ends + 1 : 1);
+        if (found.Applying != 0)
+            (mark.Found, suspect, ends) = (found.Applying, found.Applying, suspect == found.Applying ? ends + 1 : 1);
         mark.Store(new Content(Applying: 0, suspect, ends, build));
         return mark;
     }
 
-    /// <summary>A command begins.</summary>
+    /// <summary>A call begins.</summary>
     /// <exception cref="CrashedBeforeException">It must not.</exception>
-    public void Begin(LogIndex command)
+    public void Begin(long call)
     {
         lock (_gate)
         {
-            if (_content.Suspect == command.Value && _content.Ends >= EndsToGiveUp)
+            if (_content.Suspect == call && _content.Ends >= EndsToGiveUp)
             {
                 throw new CrashedBeforeException("it has ended the process twice, perhaps by a stack overflow. It is tried again by a new "
                     + $"build, or when {_path} is deleted and the node is started again.");
             }
 
-            Store(_content with { Applying = command.Value });
+            Store(_content with { Applying = call });
         }
     }
 
-    /// <summary>A command has returned, or thrown.</summary>
-    public void End(LogIndex command)
+    /// <summary>A call has returned, or thrown.</summary>
+    public void End(long call)
     {
         lock (_gate)
-            Store(_content with { Applying = 0, Ends = _content.Suspect == command.Value ? 0 : _content.Ends });
+            Store(_content with { Applying = 0, Ends = _content.Suspect == call ? 0 : _content.Ends });
     }
 
     /// <summary>The process ends in order.</summary>

@@ -15,22 +15,13 @@ internal sealed class MachineAdapter(IReplicatedStateMachine machine, CrashMark?
         using var locale = MachineLocale.Enter(_locale);
         (machine as IVersionedStateMachine)?.VersionInEffect = context.Terms.Version;
         (machine as ISessionStateMachine)?.Context = context;
-        if (mark is null || context.Index == LogIndex.Zero)
-            return call();
-        mark.Begin(context.Index);
-        try
-        {
-            return call();
-        }
-        finally
-        {
-            mark.End(context.Index);
-        }
+        return context.Index == LogIndex.Zero ? call() : Marked(context.Index.Value, call);
     }
 
     public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command) => machine.Apply(command);
 
-    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => machine.Query(query);
+    public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) =>
+        mark is null ? machine.Query(query) : Marked(CrashMark.Of(query.Span), () => machine.Query(query));
 
     public ReadOnlyMemory<byte> Save() => machine.Save();
 
@@ -47,6 +38,19 @@ internal sealed class MachineAdapter(IReplicatedStateMachine machine, CrashMark?
             var saved = save();
             return machine is IDigestibleStateMachine own ? saved with { Digest = own.Digest(saved.Bytes) } : saved;
         };
+    }
+
+    private T Marked<T>(long number, Func<T> call)
+    {
+        mark?.Begin(number);
+        try
+        {
+            return call();
+        }
+        finally
+        {
+            mark?.End(number);
+        }
     }
 
     private Func<SavedState> Capture()

@@ -76,7 +76,10 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
         }
 
         if (version is < 1 or > StateMachineLimits.MaxVersion)
-            throw new ConsensusConfigurationException($"{Section}.{name}: its Version must be 1 to {StateMachineLimits.MaxVersion}: {version}");
+        {
+            throw new ConsensusConfigurationException(
+                $"{Section}.{name}: its Version must be 1 to {StateMachineLimits.MaxVersion}: {version}");
+        }
 
         // Opened by a voter's first instance, when the data directory is locked. The library's own state machines need none.
         var build = sample.GetType().Module.ModuleVersionId;

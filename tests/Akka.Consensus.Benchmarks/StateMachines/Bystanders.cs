@@ -101,7 +101,8 @@ internal static class Bystanders
     private static Task<double> LockAsync(ActorSystem client, CancellationToken end)
     {
         var own = ReplicatedLocks.Get(client).Get($"pairs/{Guid.NewGuid()}");
-        return LongestAsync(async () => await (await own.AcquireAsync(TimeSpan.FromMinutes(1), CancellationToken.None)).DisposeAsync(), end);
+        return LongestAsync(
+            async () => await (await own.AcquireAsync(TimeSpan.FromMinutes(1), CancellationToken.None)).DisposeAsync(), end);
     }
 
     /// <summary>Repeats a call.</summary>

@@ -37,8 +37,8 @@ public sealed class DigestSpec
 
     private static long Digest(string json) => StateMachineJson.Digest<State>(Encoding.UTF8.GetBytes(json));
 
-    private sealed record State(long Sum, ImmutableDictionary<string, int> Stock, ImmutableHashSet<string> Tags, ImmutableList<string> Queue,
-        Part? Next)
+    private sealed record State(long Sum, ImmutableDictionary<string, int> Stock, ImmutableHashSet<string> Tags,
+        ImmutableList<string> Queue, Part? Next)
     {
         public long Twice => 2 * Sum;
     }

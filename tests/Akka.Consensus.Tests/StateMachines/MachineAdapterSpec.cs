@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text;
-using Akka.Consensus.Core;
 using Akka.Consensus.Core.StateMachines;
 using Xunit;
 
@@ -9,8 +8,9 @@ namespace Akka.Consensus.Tests.StateMachines;
 /// <summary>What surrounds each call of an application's state machine.</summary>
 public sealed class MachineAdapterSpec : IDisposable
 {
+    private const long Fatal = 7;
+
     private static readonly Guid Build = new(1, 0, 0, new byte[8]);
-    private static readonly LogIndex Fatal = new(7);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
@@ -65,8 +65,8 @@ public sealed class MachineAdapterSpec : IDisposable
 
         using (var third = CrashMark.Open(MarkFile, Build))
         {
-            third.Begin(new LogIndex(6));
-            third.End(new LogIndex(6));
+            third.Begin(6);
+            third.End(6);
             Assert.Throws<CrashedBeforeException>(() => third.Begin(Fatal));
         }
 
@@ -76,10 +76,22 @@ public sealed class MachineAdapterSpec : IDisposable
         mended.Begin(Fatal);
     }
 
+    [Fact(DisplayName = "A query that has ended the process twice should be refused, and another one answered")]
+    public void A_query_that_ends_the_process_should_be_given_up()
+    {
+        Crash(CrashMark.Of("1"u8));
+        Crash(CrashMark.Of("1"u8));
+        using var mark = CrashMark.Open(MarkFile, Build);
+        var machine = new MachineAdapter(new InPlace(), mark);
+
+        Assert.False(machine.Query("2"u8.ToArray()).IsEmpty);
+        Assert.Throws<CrashedBeforeException>(() => machine.Query("1"u8.ToArray()));
+    }
+
     [Fact(DisplayName = "Kills during different commands, and an orderly end during one, should blame no command")]
     public void Innocent_commands_should_not_be_given_up()
     {
-        Crash(new LogIndex(6));
+        Crash(6);
         Crash(Fatal);
         using (var orderly = CrashMark.Open(MarkFile, Build))
             orderly.Begin(Fatal);
@@ -92,7 +104,7 @@ public sealed class MachineAdapterSpec : IDisposable
 
     /// <summary>Leaves the file as a process does that ends during a command.</summary>
     /// <returns>What that process found at its start.</returns>
-    private LogIndex? Crash(LogIndex command)
+    private long? Crash(long command)
     {
         var mark = CrashMark.Open(MarkFile, Build);
         mark.Begin(command);
