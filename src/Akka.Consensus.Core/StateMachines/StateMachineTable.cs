@@ -1,6 +1,5 @@
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
-using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.StateMachines;
 

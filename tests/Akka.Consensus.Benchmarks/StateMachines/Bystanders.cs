@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Consensus.Cli;
 using Akka.Consensus.Core;
-using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 
 namespace Akka.Consensus.Benchmarks.StateMachines;

@@ -3,7 +3,6 @@ using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
-using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Tests.Leader;
 
 namespace Akka.Consensus.Core.Tests.Members;

@@ -1,5 +1,4 @@
 using Akka.Consensus.Core.Administration;
-using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Xunit;

@@ -25,7 +25,7 @@ public sealed partial class StackOverflowSpec
         {
             for (var ends = 0; ends < 2; ends++)
             {
-                await UntilAsync(() => !FolderProcesses.On(cluster.FolderOf(node)).Any());
+                await UntilAsync(() => FolderProcesses.On(cluster.FolderOf(node)).Count == 0);
                 cluster.Restart(node);
                 await UntilAsync(() => Named().Count(cluster.LogOf(node)) > ends);
             }
