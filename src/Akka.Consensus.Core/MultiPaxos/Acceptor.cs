@@ -21,7 +21,9 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     private readonly EntryTransfer _transfer = new();
     private readonly ChosenFeed _feed = new(self, settings);
     private readonly LogFollower _follower = new(self, state);
+    private readonly Turn _turn = new(settings);
     private LogIndex _snapshotted;
+    private TimeSpan _now;
 
     // The first ballot of a configuration often arrives just before the stop-sign does.
     private Prepare? _earlyPrepare;
@@ -95,6 +97,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         var before = Membership;
+        _now = now;
         Handle(from, message, effects);
         if (Membership.Revision != before.Revision)
             OnReconfigured(before, effects);
@@ -391,7 +394,11 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
         if (point <= Log.Start)
             return;
         var upTo = LogIndex.Max(new LogIndex(point.Value - settings.TailEntries), Log.StartOfLast(settings.TailBytes, point));
-        if (upTo - Log.Start >= settings.TrimInterval || (upTo > Log.Start && Log.BytesBetween(Log.Start, upTo) >= settings.TrimBytes))
+        if (upTo - Log.Start < settings.TrimInterval && (upTo <= Log.Start || Log.BytesBetween(Log.Start, upTo) < settings.TrimBytes))
+            return;
+
+        // The entries that stay are written again, and no vote is stored meanwhile.
+        if (_turn.HasCome(_now, IsTooLong ? 0 : Membership.Voters.IndexOf(self), Log.BytesBetween(upTo, Last)))
             state.TrimUpTo(upTo, effects);
     }
 }

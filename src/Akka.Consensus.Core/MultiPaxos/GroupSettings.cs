@@ -64,7 +64,7 @@ internal sealed record GroupSettings : QueryLimits
     /// <summary>A snapshot is also due after this many bytes of commands: large commands lead to more frequent snapshots.</summary>
     public long SnapshotBytes { get; init; } = 32 * MiB;
 
-    /// <summary>A larger snapshot is copied and checksummed on another thread.</summary>
+    /// <summary>A larger snapshot is completed on another thread. For a larger write, the voters take turns.</summary>
     public long InlineSnapshotBytes { get; init; } = 4 * MiB;
 
     /// <summary>How many bytes one state machine of the application may take when it is saved. Its other limits follow from this.</summary>

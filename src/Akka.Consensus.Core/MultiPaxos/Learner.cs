@@ -24,6 +24,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     private readonly StallDetector _retry = new(TimeoutsToRetry * settings.ElectionTimeout);
     private readonly StallDetector _silence = new(settings.ElectionTimeout);
     private readonly StallDetector _transferStall = new(settings.ElectionTimeout);
+    private readonly Turn _turn = new(settings);
     private Fingerprint _log = Fingerprint.Empty;
     private Snapshot? _snapshot;
     private Snapshot? _saving;
@@ -37,6 +38,9 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     private bool _hasProgressed;
     private bool _isTransferIdle;
     private bool _isAssembling;
+
+    // A large snapshot that is captured, and waits for this node's turn.
+    private (LogIndex Index, Fingerprint Log, StateWriter State)? _captured;
 
     // The entry or the snapshot at which this learner has halted.
     private LogIndex _haltedAt;
@@ -78,15 +82,11 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     /// <summary>Whether the last attempt to take or store a snapshot has failed.</summary>
     public bool CannotSave { get; private set; }
 
-    /// <summary>A snapshot of the present state.</summary>
+    /// <summary>The present state for a backup; null if it is large. Then a job completes it, and returns it in a message.</summary>
     /// <exception cref="NotSavedException">The state cannot be written now.</exception>
-    public Snapshot Capture(bool isForBackup = false) => Core.Snapshot.Of(Applied, _log, WriteState(isForBackup).ToArray());
-
-    /// <summary>A snapshot of the present state; null if it is large. Then a job completes it, and returns it in a message.</summary>
-    /// <exception cref="NotSavedException">The state cannot be written now.</exception>
-    public Snapshot? Capture(bool isForBackup, Func<Snapshot, IMessage> message, Effects effects)
+    public Snapshot? CaptureForBackup(Func<Snapshot, IMessage> message, Effects effects)
     {
-        var (index, log, writer) = (Applied, _log, WriteState(isForBackup));
+        var (index, log, writer) = (Applied, _log, WriteState(isForBackup: true));
         if (writer.Length <= settings.InlineSnapshotBytes)
             return Core.Snapshot.Of(index, log, writer.ToArray());
         effects.Offload(() => message(Core.Snapshot.Of(index, log, writer.ToArray())));
@@ -97,6 +97,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     /// <returns>Whether it has tried.</returns>
     public bool TrySave(Effects effects)
     {
+        Assemble(effects);
         if (_saving is not null || _isAssembling)
             return false;
         Save(effects);
@@ -142,6 +143,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         _hasAsked = _isFed = false;
         ReportSnapshot(effects);
         Retry(now, effects);
+        AssembleInTurn(now, effects);
 
         _silence.Observe(now, isWaiting: quorum.Members.Length > 1 && HaltReason is null, _hasProgressed);
         _transferStall.Observe(now, isWaiting: transfer.Source is not null, transfer.HasProgressed);
@@ -193,6 +195,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
 
         _hasProgressed |= Applied > before;
         SaveIfDue(before, effects);
+        AssembleInTurn(now, effects);
         if (from != self && Applied > before)
             Ask(from, effects);
         else if (from == self && MustAsk(chosen, before))
@@ -338,18 +341,26 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         var isDue = before.Value / settings.SnapshotInterval < Applied.Value / settings.SnapshotInterval
             || _bytesSince >= settings.SnapshotBytes;
         if (isDue && _bytesSince >= (_snapshot?.State.Length ?? 0))
-            Save(effects);
+            Begin(effects);
     }
 
     private void Save(Effects effects)
+    {
+        Begin(effects);
+        Assemble(effects);
+    }
+
+    /// <summary>Stores a small snapshot. A large one is only captured.</summary>
+    private void Begin(Effects effects)
     {
         if (_saving is not null || _isAssembling)
             return;
         try
         {
-            var snapshot = HaltReason is null ? Capture(isForBackup: false, large => new SnapshotAssembled(large), effects) : _snapshot;
-            _isAssembling = snapshot is null && HaltReason is null;
-            if (snapshot is not null)
+            var writer = HaltReason is null ? WriteState(isForBackup: false) : null;
+            if (writer?.Length > settings.InlineSnapshotBytes)
+                (_captured, _isAssembling) = ((Applied, _log, writer), true);
+            else if ((writer is null ? _snapshot : Core.Snapshot.Of(Applied, _log, writer.ToArray())) is { } snapshot)
                 Store(snapshot, effects);
         }
         catch (NotSavedException)
@@ -358,6 +369,21 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         }
 
         _bytesSince = 0;
+    }
+
+    private void AssembleInTurn(TimeSpan now, Effects effects)
+    {
+        if (_captured is { State.Length: var bytes } && _turn.HasCome(now, Voters.IndexOf(self), bytes))
+            Assemble(effects);
+    }
+
+    private void Assemble(Effects effects)
+    {
+        if (_captured is not var (index, log, writer))
+            return;
+        _captured = null;
+        _turn.Reset();
+        effects.Offload(() => new SnapshotAssembled(Core.Snapshot.Of(index, log, writer.ToArray())));
     }
 
     private void Store(Snapshot snapshot, Effects effects)

@@ -52,7 +52,7 @@ internal sealed class BackupSource(NodeId self, GroupSettings settings, Learner 
         {
             if (!_isAssembling && (_snapshot is null || _snapshot.Index < fetch.AtLeast))
             {
-                _snapshot = learner.Capture(isForBackup: true, large => new BackupAssembled(large), effects);
+                _snapshot = learner.CaptureForBackup(large => new BackupAssembled(large), effects);
                 _isAssembling = _snapshot is null;
             }
 

@@ -98,7 +98,9 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
         if (machine.Lane is { } lane && !_isReplaying)
         {
             lane.Proceed(now, table.Skipped, effects);
-            var turn = Math.Max(0, learner.Voters.IndexOf(self));
+
+            // Waiting must not let the commands pile up until they are refused.
+            var turn = lane.Copy.Backlog > settings.MachineBytes / 4 * 3 ? 0 : Math.Max(0, learner.Voters.IndexOf(self));
             lane.Saver.Proceed(now, turn, (lane.Copy.Saved?.Length ?? 0) + lane.Copy.Backlog, effects);
         }
 

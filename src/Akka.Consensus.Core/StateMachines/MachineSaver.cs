@@ -6,9 +6,10 @@ internal sealed record SaveEnded(string Name, FrozenState Frozen, SavedState? Sa
 /// <summary>Saves the captured states of one lane on another thread, one at a time. Not thread-safe.</summary>
 internal sealed class MachineSaver(string name)
 {
-    // A guess until a save was timed. JSON is this slow in a young process.
+    // A guess until the save of a large state was timed. JSON is this slow in a young process.
     private const long BytesInSecond = 20 * 1024 * 1024;
     private const int SmallState = 64 * 1024;
+    private const int LargeState = 4 * 1024 * 1024;
 
     private static readonly TimeSpan Negligible = TimeSpan.FromMilliseconds(50);
 
@@ -17,6 +18,7 @@ internal sealed class MachineSaver(string name)
     private TimeSpan _frozenAt;
     private TimeSpan _begunAt;
     private TimeSpan _freezeTime;
+    private double _secondsForAByte = 1.0 / BytesInSecond;
 
     /// <summary>The last check that has ended.</summary>
     public LogIndex Checked { get; private set; }
@@ -38,7 +40,7 @@ internal sealed class MachineSaver(string name)
     {
         if (_waiting is not { } frozen || _saving is not null)
             return;
-        var expected = TimeSpan.FromTicks(Math.Max(Time.Ticks, bytes * TimeSpan.TicksPerSecond / BytesInSecond));
+        var expected = TimeSpan.FromSeconds(Math.Max(Time.TotalSeconds, bytes * _secondsForAByte));
         if (expected > Negligible && now - _frozenAt < turn * expected)
             return;
         (_saving, _waiting, _begunAt) = (frozen, null, now);
@@ -55,6 +57,8 @@ internal sealed class MachineSaver(string name)
         // The first save of a small state mostly measures the compiler.
         var isWarmUp = Checked == LogIndex.Zero && ended.Saved?.Bytes.Length < SmallState;
         (_saving, Time) = (null, isWarmUp ? TimeSpan.Zero : _freezeTime + now - _begunAt);
+        if (ended.Saved?.Bytes.Length is >= LargeState and var bytes)
+            _secondsForAByte = Time.TotalSeconds / bytes;
         (Checked, Digest, Failure) = (ended.Frozen.Index, ended.Saved?.Digest, ended.Failure);
         return true;
     }
