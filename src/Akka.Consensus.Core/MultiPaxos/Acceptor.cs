@@ -397,8 +397,12 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
         if (upTo - Log.Start < settings.TrimInterval && (upTo <= Log.Start || Log.BytesBetween(Log.Start, upTo) < settings.TrimBytes))
             return;
 
-        // The entries that stay are written again, and no vote is stored meanwhile.
-        if (_turn.HasCome(_now, IsTooLong ? 0 : Membership.Voters.IndexOf(self), Log.BytesBetween(upTo, Last)))
+        // The entries that stay are written again, and no vote is stored meanwhile. A leader would be deposed for that, so it waits for a
+        // snapshot that leaves fewer.
+        var staying = Log.BytesBetween(upTo, Last);
+        var wouldStall = Accepted.Node == self && Membership.Voters.Length > 1
+            && staying > Math.Max(settings.TrimBytes, settings.InlineSnapshotBytes);
+        if (IsTooLong || (!wouldStall && _turn.HasCome(_now, Membership.Voters.IndexOf(self), staying)))
             state.TrimUpTo(upTo, effects);
     }
 }

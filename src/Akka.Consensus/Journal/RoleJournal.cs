@@ -73,9 +73,8 @@ internal sealed class RoleJournal
     /// <param name="durable">Call this when the row is on disk.</param>
     public StoredRow Add(IEvent change, out Action durable)
     {
-        var row = _chain.Add(change);
-        var stamp = _chain.Last;
-        durable = () => Raise(stamp);
+        var row = _chain.Add(change, out var stamp);
+        durable = () => Raise(stamp.Value);
         return row;
     }
 
@@ -85,7 +84,7 @@ internal sealed class RoleJournal
         null => null,
         JournalException known => known,
         var damage => JournalFailures.Damaged(_rows.Name,
-            $"'{_persistenceId}' cannot be used after row {_chain.Last.Number} ({damage.Message.TrimEnd('.')})".ReplaceLineEndings(" "),
+            $"'{_persistenceId}' cannot be used after row {_chain.Count} ({damage.Message.TrimEnd('.')})".ReplaceLineEndings(" "),
                 damage),
     };
 

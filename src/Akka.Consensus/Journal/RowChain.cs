@@ -23,24 +23,34 @@ internal sealed class RowChain(string journal, string persistenceId, SerializerW
 {
     private readonly byte[] _owner = Encoding.UTF8.GetBytes(persistenceId);
     private readonly JournalReplay _replay = new();
+    private Lazy<RowStamp> _last = new(default(RowStamp));
 
-    /// <summary>The last row that was read or added; its number is 0 before the first.</summary>
-    public RowStamp Last { get; private set; }
+    /// <summary>The number of the last row that was read or added; 0 before the first.</summary>
+    public long Count { get; private set; }
+
+    /// <summary>The last row that was read or added.</summary>
+    public RowStamp Last => _last.Value;
 
     /// <summary>Creates the row after <see cref="Last"/> and makes it the new <see cref="Last"/>.</summary>
-    public StoredRow Add(IEvent change)
+    public StoredRow Add(IEvent change) => Add(change, out _);
+
+    /// <inheritdoc cref="Add(IEvent)"/>
+    /// <remarks>
+    /// A checkpoint of the log may have a hundred megabytes, and its role shares a thread with the leader. So it is serialized by whoever
+    /// first asks for its bytes, and so are the rows that wait behind it. Ask in the order of the rows.
+    /// </remarks>
+    public StoredRow Add(IEvent change, out Lazy<RowStamp> stamp)
     {
-        var row = new Proto.Row
+        var (previous, bytes) = (_last, Array.Empty<byte>());
+        var own = stamp = new Lazy<RowStamp>(() => Seal(change, previous.Value, out bytes));
+        if (previous.IsValueCreated && change is not Core.MultiPaxos.AcceptorCheckpoint)
+            _ = own.Value;
+        (_last, Count) = (own, Count + 1);
+        return new StoredRow(() =>
         {
-            Number = Last.Number + 1,
-            Previous = ToBytes(Last.Checksum),
-            Manifest = serializer.Manifest(change),
-            Event = UnsafeByteOperations.UnsafeWrap(serializer.ToBinary(change)),
-        };
-        var checksum = ChecksumOf(row);
-        row.Checksum = ToBytes(checksum);
-        Last = new RowStamp(row.Number, checksum);
-        return new StoredRow(row.ToByteArray());
+            _ = own.Value;
+            return bytes;
+        });
     }
 
     /// <summary>Reads the next row, and checks that it is intact and follows <see cref="Last"/>.</summary>
@@ -65,7 +75,7 @@ internal sealed class RowChain(string journal, string persistenceId, SerializerW
             throw Corrupt(number, $"stands where row {Last.Number + 1} should be");
         if (number == Last.Number + 1)
             RequireFollows(row, number);
-        Last = new RowStamp(number, checksum);
+        (_last, Count) = (new(new RowStamp(number, checksum)), number);
         return _replay.Read(number, change is ICheckpoint) ? change : null;
     }
 
@@ -75,6 +85,21 @@ internal sealed class RowChain(string journal, string persistenceId, SerializerW
     {
         if (_replay.Missing is { } missing)
             throw Corrupt(_replay.FoundInstead, $"stands where row {missing} should be, and no later row replaces what is missing");
+    }
+
+    private RowStamp Seal(IEvent change, RowStamp previous, out byte[] bytes)
+    {
+        var row = new Proto.Row
+        {
+            Number = previous.Number + 1,
+            Previous = ToBytes(previous.Checksum),
+            Manifest = serializer.Manifest(change),
+            Event = UnsafeByteOperations.UnsafeWrap(serializer.ToBinary(change)),
+        };
+        var checksum = ChecksumOf(row);
+        row.Checksum = ToBytes(checksum);
+        bytes = row.ToByteArray();
+        return new RowStamp(row.Number, checksum);
     }
 
     private Proto.Row Parse(StoredRow stored, long number)

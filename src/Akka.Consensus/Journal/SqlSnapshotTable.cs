@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Core;
+using Akka.Consensus.Serialization;
 using Akka.Event;
 using Akka.Serialization;
 
@@ -24,7 +25,8 @@ internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots
         """;
 
     private const string Select = """
-        SELECT sequence_number, snapshot, serializer_id, manifest FROM snapshot WHERE persistence_id = @p0 ORDER BY sequence_number LIMIT 1
+        SELECT sequence_number, snapshot, serializer_id, manifest, created FROM snapshot WHERE persistence_id = @p0
+        ORDER BY sequence_number LIMIT 1
         """;
 
     private readonly DatabaseThread _database = new(ISnapshotTable.ThreadName, store.OpenSnapshots);
@@ -45,15 +47,19 @@ internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots
         try
         {
             _database.Command(Create).ExecuteNonQuery();
+            var pieces = PiecesOf(persistenceId);
             using var reader = _database.Command(Select, persistenceId).ExecuteReader();
             if (!reader.Read())
                 return null;
-            var stored = system.Serialization.Deserialize((byte[])reader[1], reader.GetInt32(2), (string)reader[3]);
+            var (manifest, created) = ((string)reader[3], reader.GetInt64(4));
+            pieces = manifest == SnapshotPieces.Manifest ? pieces : null;
+            var stored = system.Serialization.Deserialize((byte[])reader[1], reader.GetInt32(2),
+                pieces is null ? manifest : ConsensusSerializer.SnapshotManifest);
 
             // A learner stores no events, so the sequence number of its snapshot is 0.
-            return stored is Snapshot snapshot && reader.GetInt64(0) == 0
-                ? snapshot
-                : throw new InvalidDataException("the stored row is not a learner's snapshot");
+            if (stored is not Snapshot snapshot || reader.GetInt64(0) != 0)
+                throw new InvalidDataException("the stored row is not a learner's snapshot");
+            return pieces is null ? snapshot : snapshot with { State = pieces.Read(created) };
         }
         catch (Exception damage) when (!JournalFailures.IsTransient(damage, store.Rows.IsDamage))
         {
@@ -69,8 +75,16 @@ internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots
         {
             var serializer = (SerializerWithStringManifest)system.Serialization.FindSerializerFor(snapshot);
             _database.Command(Create).ExecuteNonQuery();
-            WriteFence.Write(_database.Command(Replace, persistenceId, DateTime.UtcNow.Ticks, serializer.ToBinary(snapshot),
-                serializer.Manifest(snapshot), serializer.Identifier));
+            var (pieces, created, manifest) = (PiecesOf(persistenceId), DateTime.UtcNow.Ticks, serializer.Manifest(snapshot));
+            if (pieces is not null && snapshot is Snapshot large && SnapshotPieces.Suit(large))
+            {
+                pieces.Write(created, large.State);
+                (snapshot, manifest) = (large with { State = [] }, SnapshotPieces.Manifest);
+            }
+
+            WriteFence.Write(
+                _database.Command(Replace, persistenceId, created, serializer.ToBinary(snapshot), manifest, serializer.Identifier));
+            pieces?.Tidy();
         }
         catch (Exception damage) when (store.Rows.IsDamage(damage))
         {
@@ -82,6 +96,14 @@ internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots
             // The statement would keep a copy of the snapshot in memory.
             _database.Disconnect();
         }
+    }
+
+    /// <summary>Null for a database on a server, which another process may take over between two pieces.</summary>
+    private SnapshotPieces? PiecesOf(string persistenceId)
+    {
+        var pieces = store.Fence == WriteFence.None ? new SnapshotPieces(_database, persistenceId) : null;
+        pieces?.Tidy();
+        return pieces;
     }
 
     private void PutAside(string found, ILoggingAdapter log)

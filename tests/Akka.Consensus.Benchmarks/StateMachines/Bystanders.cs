@@ -64,26 +64,36 @@ internal static class Bystanders
         await using var held = await WarmUpAsync(other, _ => Task.CompletedTask, stop);
         var before = await StatusAsync(other, stop);
 
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var (bystander, small) = (LockAsync(other, end.Token), LongestAsync(() => write(-1), end.Token));
         var clock = Stopwatch.StartNew();
-        var options = new ParallelOptions { MaxDegreeOfParallelism = Writers, CancellationToken = stop };
-        await Parallel.ForAsync(0, writes, options, async (i, _) => await write(i));
+        var filling = await WriteAllAsync(Writers, TimeSpan.Zero);
         var filled = clock.Elapsed;
 
         // Writing everything once more makes the voters save the full state, and take a snapshot of it.
-        await Parallel.ForAsync(0, writes, options, async (i, _) => await write(i));
-        await Task.Delay(2 * Phase, stop);
-        await end.CancelAsync();
+        var full = await WriteAllAsync(writers: 1, 2 * Phase);
         var saved = (await StatusAsync(other, stop)).Machines.Where(m => m.Name == name).ToList();
-        Console.WriteLine($"{title}: slowest pair {await bystander:F0} ms, slowest small command {await small:F0} ms; filled in "
-            + $"{filled.TotalSeconds:F1} s; {saved.Min(m => m.Bytes) >> 20} MiB saved in {saved.Max(m => m.SaveTime).TotalSeconds:F1} s; "
+        Console.WriteLine($"{title}: filled in {filled.TotalSeconds:F1} s, with {filling}; written again with {full}; "
+            + $"{saved.Min(m => m.Bytes) >> 20} MiB saved in {saved.Max(m => m.SaveTime).TotalSeconds:F1} s; "
             + $"peak memory {cluster.PeakMemory} MiB; {await OutcomeAsync(other, before, held, stop)}");
 
         cluster.Restart();
         clock.Restart();
-        await writer(cluster.Connect())(-1);
-        Console.WriteLine($"{title}: from a restart of all to the first write {clock.Elapsed.TotalSeconds:F1} s");
+        var later = cluster.Connect();
+        await using var first = await ReplicatedLocks.Get(later).Get("first").AcquireAsync(TimeSpan.FromMinutes(1), stop);
+        var locked = clock.Elapsed;
+        await writer(later)(-1);
+        Console.WriteLine($"{title}: from a restart of all to the first lock {locked.TotalSeconds:F1} s, "
+            + $"and to the first write {clock.Elapsed.TotalSeconds:F1} s");
+
+        async Task<string> WriteAllAsync(int writers, TimeSpan rest)
+        {
+            using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            var (bystander, small) = (LockAsync(other, end.Token), LongestAsync(() => write(-1), end.Token));
+            var options = new ParallelOptions { MaxDegreeOfParallelism = writers, CancellationToken = stop };
+            await Parallel.ForAsync(0, writes, options, async (i, _) => await write(i));
+            await Task.Delay(rest, stop);
+            await end.CancelAsync();
+            return $"a slowest pair of {await bystander:F0} ms and a slowest small command of {await small:F0} ms";
+        }
     }
 
     /// <summary>Runs the code once that is measured afterwards.</summary>

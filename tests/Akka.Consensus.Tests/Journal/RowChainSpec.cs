@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Consensus.Core;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
@@ -34,6 +35,22 @@ public sealed class RowChainSpec
         reading.Read(first, 1);
 
         Assert.Equal(writing.Add(Events[1]).Bytes, reading.Add(Events[1]).Bytes);
+    }
+
+    [Fact(DisplayName = "A checkpoint of the log, and the rows behind it, should be serialized only when their bytes are needed")]
+    public void A_checkpoint_should_be_serialized_later()
+    {
+        var genesis = new Core.Members.Genesis(new NodeId("a"), [new NodeId("a")], 1);
+        var checkpoint = new Core.MultiPaxos.AcceptorCheckpoint(genesis, 1, Ballot.Zero, Ballot.Zero, default, default, [], default);
+        var serializer = (ConsensusSerializer)RuntimeHelpers.GetUninitializedObject(typeof(ConsensusSerializer));
+        var (writing, reading) = (new RowChain("journal", "role", serializer), new RowChain("journal", "role", serializer));
+
+        var (first, second) = (writing.Add(checkpoint, out var stamp), writing.Add(new Core.MultiPaxos.Promised(Ballot.Zero)));
+
+        Assert.False(stamp.IsValueCreated);
+        Assert.IsType<Core.MultiPaxos.AcceptorCheckpoint>(reading.Read(first, 1));
+        Assert.IsType<Core.MultiPaxos.Promised>(reading.Read(second, 2));
+        Assert.Equal(writing.Last, reading.Last);
     }
 
     [Fact(DisplayName = "Every flipped bit in a row should be detected, and the error should name the file and the row")]
