@@ -89,7 +89,8 @@ public sealed class StateMachineSnapshotSpec
             new TooManyRequests(TableLimit.Bytes), new Granted(new FencingToken(5)) { Others = [new FencingToken(6),
                 new FencingToken(7)], Note = "note" },
             new Mismatch("pool", 3), new TooManyReentries("a"), new Deadlock("a waits for b, b waits for a"),
-            new CommandResult(new Value([1, 2])), new CommandFailed(), new NoSuchStateMachine(),
+            new CommandResult(new Value([1, 2])), new CommandFailed(), new NoSuchStateMachine(), new NoSuchStateMachine(Refusal.Busy),
+            Deferred.Instance,
         ];
 
         // Revoked is a notice and is never stored as an answer. The session table writes EndSessionAnswer itself.

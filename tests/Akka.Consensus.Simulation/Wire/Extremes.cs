@@ -121,7 +121,7 @@ internal static class Extremes
 
         switch (field.FieldType)
         {
-            case FieldType.Int64:
+            case FieldType.Int64 or FieldType.SInt64:
                 foreach (var number in new[] { long.MinValue, -1, 0, 1, limit.Min, limit.Max, int.MaxValue, int.MaxValue + 1L,
                     long.MaxValue }.Distinct())
                     yield return number;

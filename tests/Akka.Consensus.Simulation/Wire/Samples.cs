@@ -82,7 +82,7 @@ internal static class Samples
 
     private static object ValueOf(FieldDescriptor field) => field.FieldType switch
     {
-        FieldType.Int64 => 1L,
+        FieldType.Int64 or FieldType.SInt64 => 1L,
         FieldType.Int32 => field.Name switch
         {
             "kind" => 1,

@@ -242,7 +242,10 @@ public sealed class PeersSpec : IAsyncLifetime
         Identity = { Membership = Core.Members.Membership.Founded([Other]) },
     };
 
-    private static Packet Said(Core.RoleAddress? from) => new(from ?? Core.RoleAddress.Proposer(Other), new Heartbeat());
+    private static Packet Said(Core.RoleAddress? from) => new(from ?? Core.RoleAddress.Proposer(Other), new Heartbeat())
+    {
+        Stamp = Core.Members.Stamp.Of(Core.Members.Membership.Founded([Other])),
+    };
 
     /// <summary>Returns the origin of a message from an actor of another process, optionally sealed for a recipient.</summary>
     private Origin OriginOf(Peers peers, NodeAddress at, Core.RoleAddress? from = null, Core.RoleAddress? to = null) => peers.OriginOf(

@@ -7,7 +7,7 @@ using Xunit;
 namespace Akka.Consensus.Tests.Journal;
 
 /// <summary>Large snapshots in <c>snapshots.db</c>.</summary>
-public sealed class SnapshotPiecesSpec : IAsyncLifetime
+public sealed class SnapshotPiecesSpec : IAsyncLifetime, IAsyncDisposable
 {
     private const string Id = "other-learner";
     private const string Pieces = "SELECT count(*) FROM snapshot_piece";
@@ -21,7 +21,9 @@ public sealed class SnapshotPiecesSpec : IAsyncLifetime
 
     public Task InitializeAsync() => _voter.LockOnceAsync();
 
-    public async Task DisposeAsync()
+    async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
+
+    public async ValueTask DisposeAsync()
     {
         await _voter.DisposeAsync();
         Directory.Delete(_folder, recursive: true);

@@ -60,7 +60,7 @@ public sealed class StructureSpec
             [""],
             ["Tables"],
             ["Kit", "Wire"],
-            ["Checks", "Faults"],
+            ["Checks", "Faults", "Machines"],
             ["Log", "Registers"],
             ["Transactions"],
             ["Together", "Members"],

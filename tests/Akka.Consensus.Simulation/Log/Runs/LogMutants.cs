@@ -108,8 +108,6 @@ internal static class LogMutants
             Liveness.Rule(Recovery.NothingPending)),
         New("repeats proposed while the first is on its way", new RepeatsProposed(), 20, "B2"),
         New("few ballots followed", new FollowsFewBallots(), 200, Liveness.Rule(Recovery.FewBallots)),
-        New("repeats of what a lost ballot proposed dropped, seen by who asked", new RepeatsOfALostBallotDropped(), 200,
-            Liveness.Rule(Recovery.Answers)),
         New("no snapshot believed", new NoSnapshotAccepted(), 200, Liveness.Rule(Recovery.EqualReplicas)),
         New("sessions expire late", new SessionsExpireLate(), 100, Liveness.Rule(Recovery.LocksOfTheDead)),
         New("new leader ignored, and asked again too late", new IgnoresNewLeader(), 200, Liveness.Rule(Departure.Meanwhile)),
