@@ -44,6 +44,9 @@ internal class HandOver(GroupSettings settings)
     /// </summary>
     public bool IsOver => _step == Step.Over;
 
+    /// <summary>For how many state machines a node could not answer. The fewer, the earlier it is asked.</summary>
+    public Func<NodeId, int> Drawbacks { private get; set; } = _ => 0;
+
     /// <summary>Starts the transfer: this node is about to stop.</summary>
     /// <param name="now">The time on the node's monotonic clock.</param>
     /// <param name="isLeader">Whether this node leads. If not, there is nothing to transfer.</param>
@@ -120,8 +123,8 @@ internal class HandOver(GroupSettings settings)
         SendTakeOver(_successor, own, effects);
     }
 
-    /// <summary>The follower with the longest log, of those that are alive and were not asked yet.</summary>
+    /// <summary>The follower with the fewest drawbacks and the longest log, of those that are alive and were not asked yet.</summary>
     private Progress? Next(Proposer proposer, Func<NodeId, bool> hears) =>
         proposer.Followers.Where(f => f.IsAlive && hears(f.Member) && !_asked.Contains(f.Member) && f.Member == (_wanted ?? f.Member))
-            .MaxBy(f => f.Matched);
+            .MaxBy(f => (-Drawbacks(f.Member), f.Matched));
 }

@@ -95,6 +95,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <summary>Hands over the leadership: to the wanted node, or to any because this node is about to stop.</summary>
     public void Leave(TimeSpan now, Effects effects, NodeId? wanted = null)
     {
+        handOver.Drawbacks = node => Machines?.CountStopped(now, node) ?? 0;
         handOver.Begin(now, proposer.IsEstablished, wanted);
         HandOver(now, effects);
     }
@@ -210,7 +211,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         {
             foreach (var watch in watches)
                 watch.Propose(now, settings.ElectionTimeout, requests.Propose);
-            if (Machines?.FindBetterLeader(now) is { } better && election.Hears(now, better))
+            if (Machines?.FindBetterLeader(now, node => election.Hears(now, node)) is { } better)
                 Leave(now, effects, better);
         }
 

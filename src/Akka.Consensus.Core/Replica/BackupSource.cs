@@ -18,7 +18,7 @@ internal sealed record BackupChunk(long Number, SnapshotChunk Chunk) : IReply;
 internal sealed record BackupAssembled(Snapshot Snapshot) : IMessage;
 
 /// <summary>Takes a snapshot for a backup, and keeps it while an operator fetches it. Not thread-safe.</summary>
-internal sealed class BackupSource(NodeId self, GroupSettings settings, Learner learner)
+internal sealed class BackupSource(NodeId self, GroupSettings settings, Learner learner, MachineKeeper? machines)
 {
     private static readonly TimeSpan Retention = TimeSpan.FromSeconds(30);
 
@@ -48,6 +48,8 @@ internal sealed class BackupSource(NodeId self, GroupSettings settings, Learner 
     private IReply? Answer(TimeSpan now, FetchBackup fetch, Effects effects)
     {
         _askedAt = now;
+        if (machines?.FindDiffering() is { } name)
+            return new RequestRefused(fetch.Number, $"the state machine '{name}' on {self} differs from the majority's: repair it first");
         try
         {
             if (!_isAssembling && (_snapshot is null || _snapshot.Index < fetch.AtLeast))

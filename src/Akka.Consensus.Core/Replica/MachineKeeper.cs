@@ -26,6 +26,9 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
     /// <summary>Called with a report whose condition or problem is new.</summary>
     public Action<MachineReport>? Changed { get; init; }
 
+    /// <summary>The name of a state machine whose state here is not the majority's; null if there is none.</summary>
+    public string? FindDiffering() => table.Machines.Values.FirstOrDefault(m => m.Verdict == StateMachineCondition.Differs)?.Name;
+
     /// <summary>The learner has applied entries, or passed on queries.</summary>
     public void Proceed(TimeSpan now, bool hasCaughtUp, Effects effects)
     {
@@ -67,6 +70,8 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
                 break;
             case MachineVerdict verdict when Find(verdict.Name) is { Lane.Saver: var saver } machine
                 && (saver.Checked, saver.Digest) == (verdict.Checked, verdict.Digest):
+                // Otherwise it would answer again after a restart, until the digests are compared anew.
+                table.NeedsSnapshot |= verdict.Condition == StateMachineCondition.Differs && machine.Verdict != verdict.Condition;
                 machine.Verdict = verdict.Condition;
                 Proceed(now, machine, effects);
                 break;

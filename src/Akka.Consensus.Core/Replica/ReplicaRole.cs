@@ -14,7 +14,7 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
 {
     private readonly List<AnswerClient> _early = [];
     private readonly Queue<AnswerClient> _due = new();
-    private readonly BackupSource _backups = new(self, settings, learner);
+    private readonly BackupSource _backups = new(self, settings, learner, machines);
     private int _answerBudget = settings.MaxAnswersInTurn;
     private bool _isAnswerMoreSent;
     private bool _wasHalted;

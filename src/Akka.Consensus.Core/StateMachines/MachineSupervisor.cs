@@ -18,6 +18,7 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
     private const int TimeoutsToStale = 3;
     private const int TimeoutsToCheck = 120;
     private const int TimeoutsToRetry = 10;
+    private const int TimeoutsToHandOver = 2;
 
     // Saving a state takes at most about one part in so many of a voter's time, unless its commands pile up.
     private const int RestAfterSave = 50;
@@ -127,21 +128,26 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
     }
 
     /// <summary>A voter that answers for more state machines than this leader does; null if there is none, or it is too early.</summary>
-    public NodeId? FindBetterLeader(TimeSpan now)
+    public NodeId? FindBetterLeader(TimeSpan now, Func<NodeId, bool> isAlive)
     {
         var timeout = settings.ElectionTimeout;
-        if (now < _handedOverAt + TimeoutsToRetry * timeout || !_machines.Values.Any(w => now - w.StoppedAt >= timeout))
+        if (now < _handedOverAt + TimeoutsToHandOver * timeout || !_machines.Values.Any(w => now - w.StoppedAt >= timeout))
             return null;
-        var best = Membership.Voters.OrderBy(voter => Stopped(now, voter).Count()).FirstOrDefault(self);
-        if (Stopped(now, best).Count() >= Stopped(now, self).Count())
+        var best = Membership.Voters.Where(isAlive).OrderBy(voter => CountStopped(now, voter)).FirstOrDefault(self);
+        if (CountStopped(now, best) >= CountStopped(now, self))
             return null;
         _handedOverAt = now;
         return best;
     }
 
+    /// <summary>For how many state machines with a lane a voter does not answer, or has not reported since this node stopped to.</summary>
+    public int CountStopped(TimeSpan now, NodeId voter) =>
+        _machines.Values.Count(w => w.Reports[self].Report.VersionInEffect > 0 && !(w.Reports.TryGetValue(voter, out var last)
+            && last.Report.IsServing && IsRecent(now, last.At) && !(last.At <= w.StoppedAt)));
+
     /// <summary>Why a voter should not take over from this leader; null if it may.</summary>
     public string? FindObjection(TimeSpan now, NodeId voter) =>
-        Stopped(now, voter).Count() > Stopped(now, self).Count()
+        CountStopped(now, voter) > CountStopped(now, self)
         && Reports(now).FirstOrDefault(r => r.Node == voter && r is { IsServing: false, Problem.Length: > 0 }) is { } stopped
             ? $"{voter} would hand the leadership back: {stopped.Problem}"
             : null;
@@ -215,11 +221,6 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
         ? new VoterReports(own, [.. watch.Reports.Values.Where(r => IsRecent(now, r.At) && Membership.IsVoter(r.Report.Node))
             .Select(r => r.Report)], Membership.Voters.Length)
         : null;
-
-    /// <summary>The state machines with a lane for which a voter does not answer, or has not reported since this node stopped to.</summary>
-    private IEnumerable<Watch> Stopped(TimeSpan now, NodeId voter) =>
-        _machines.Values.Where(w => w.Reports[self].Report.VersionInEffect > 0 && !(w.Reports.TryGetValue(voter, out var last)
-            && last.Report.IsServing && IsRecent(now, last.At) && !(last.At <= w.StoppedAt)));
 
     private Refusal? FindRefusal(TimeSpan now, Watch watch, MachineReport own, bool isOldest)
     {

@@ -153,6 +153,10 @@ internal sealed class PaxosMap(ActorSystem system, MapSettings settings, Consens
         {
             return await ask().ConfigureAwait(false);
         }
+        catch (StateMachineException failed) when (failed.IsStopped)
+        {
+            throw new ConsensusUnavailableException($"the map '{Name}' is unavailable: {failed.Message}");
+        }
         catch (StateMachineException failed)
         {
             throw new ConsensusConfigurationException($"the map '{Name}' cannot serve this call: {failed.Message}");

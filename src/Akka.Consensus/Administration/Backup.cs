@@ -37,7 +37,7 @@ internal sealed record Backup(Membership Membership, Snapshot Snapshot, IReadOnl
         };
     }
 
-    /// <summary>A voter that lacks a state machine has no state to give, so the next one is asked.</summary>
+    /// <summary>A voter that lacks a state machine, or differs, has no state to give, so the next one is asked.</summary>
     private static async Task<Snapshot> FetchSnapshotAsync(OperatorClient client, List<NodeId> sources, LogIndex atLeast,
         Action<string> progress, CancellationToken cancellation)
     {
@@ -46,7 +46,7 @@ internal sealed record Backup(Membership Membership, Snapshot Snapshot, IReadOnl
         {
             return await FetchSnapshotAsync(client, sources[0], atLeast, cancellation).ConfigureAwait(false);
         }
-        catch (ConsensusUnavailableException) when (sources.Count > 1)
+        catch (Exception failure) when (failure is ConsensusUnavailableException or OperationRefusedException && sources.Count > 1)
         {
             return await FetchSnapshotAsync(client, sources[1..], atLeast, progress, cancellation).ConfigureAwait(false);
         }

@@ -58,4 +58,8 @@ public interface IReplicatedStateMachines
 /// <summary>
 /// A state machine of the application threw an exception, or no state machine has that name. The message says what to do.
 /// </summary>
-public sealed class StateMachineException(string message) : Exception(message);
+public sealed class StateMachineException(string message) : Exception(message)
+{
+    /// <summary>Whether no voter answered for the state machine. Another one may do so later.</summary>
+    internal bool IsStopped { get; init; }
+}

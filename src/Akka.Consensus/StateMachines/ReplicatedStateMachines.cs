@@ -129,7 +129,10 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         CommandResult result => result.Result.Bytes,
         NoSuchStateMachine { Reason: Refusal.Busy } => throw new ConsensusOverloadedException(
             $"the state machine '{name}' is too far behind its commands: send fewer at once, or make it faster"),
-        NoSuchStateMachine refused => throw new StateMachineException(Explain(name, refused.Reason)),
+        NoSuchStateMachine refused => throw new StateMachineException(Explain(name, refused.Reason))
+        {
+            IsStopped = refused.Reason == Refusal.Stopped,
+        },
         _ => throw new StateMachineException(
             $"the state machine '{name}' threw an exception, or answered more than {StateMachineLimits.MaxBytes} bytes: "
             + "see the voters' logs"),
@@ -142,10 +145,10 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         Refusal.Full => $"the state machine '{name}' takes no commands, because a voter cannot apply or save those that it has: "
             + "`akka-consensus state-machines` says why",
         Refusal.Version => $"version {_version} of the state machine '{name}' is not in effect: every voter must run, with that version",
-        _ => $"the voters have no state machine '{name}': " + (name.StartsWith(StateMachineSetup.NameOfMap(""), StringComparison.Ordinal)
+        _ => (_version > 1 ? $"version {_version} of '{name}' needs format 3: upgrade every member. If all are upgraded, " : "")
+            + $"the voters have no state machine '{name}': " + (name.StartsWith(StateMachineSetup.NameOfMap(""), StringComparison.Ordinal)
                 ? "configure the map at each of them, with the strategy paxos"
-                : "register it at each of them, in akka.consensus.state-machines or a StateMachineSetup")
-            + (_version > 1 ? $"; its version {_version} also needs format 3 on every member" : ""),
+                : "register it at each of them, in akka.consensus.state-machines or a StateMachineSetup"),
     };
 
     private static Exception Failure(NotAcquired failure, string name) => failure switch

@@ -1,5 +1,7 @@
 using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.StateMachines;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Leader;
@@ -18,6 +20,23 @@ public sealed class HandOverSpec
         _node.Establish();
 
         Assert.Equal((RoleAddress.Proposer(Second), (IMessage)new TakeOver(_node.Ballot)), TakeOverIn(_node.Leave()));
+    }
+
+    [Fact]
+    public void A_leader_should_prefer_a_follower_that_answers_for_its_state_machines()
+    {
+        var members = LeaderRoleOfThree.Members;
+        var supervisor = new MachineSupervisor(members[0], new GroupSettings(), locale: "");
+        var node = new LeaderRoleOfThree(further: supervisor);
+        node.Establish();
+        supervisor.Membership = Membership.Founded([.. members]);
+        foreach (var member in members)
+        {
+            var condition = member == Second ? StateMachineCondition.Differs : StateMachineCondition.Running;
+            node.Receive(RoleAddress.Learner(member), new MachineReports([new(member, "till", condition) { VersionInEffect = 1 }]));
+        }
+
+        Assert.Equal(RoleAddress.Proposer(Third), TakeOverIn(node.Leave())?.To);
     }
 
     [Fact]

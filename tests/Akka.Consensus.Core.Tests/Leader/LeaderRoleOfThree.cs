@@ -19,13 +19,13 @@ internal sealed class LeaderRoleOfThree
 
     private readonly Effects _effects = new();
 
-    public LeaderRoleOfThree(GroupSettings? limits = null)
+    public LeaderRoleOfThree(GroupSettings? limits = null, params ILeaderWatch[] further)
     {
         var quorum = Quorum.Majority(Members);
         var settings = limits ?? new GroupSettings();
         var proposer = new Proposer(Members[0], quorum, settings);
         Role = new LeaderRole(Members[0], quorum, settings, new BallotLeaderElection(Members[0], quorum, settings.ElectionTimeout),
-            proposer, new ProposalDeduplicator(proposer), [new SessionMonitor(), new DelayMonitor()], new HandOver(settings),
+            proposer, new ProposalDeduplicator(proposer), [new SessionMonitor(), new DelayMonitor(), .. further], new HandOver(settings),
                 new ReadIndexQueue(settings));
         Role.Recover(new ProposerCheckpoint(0, [.. Members.Select(m => new KnownJournal(m, default))]));
         Receive(RoleAddress.Acceptor(Members[0]), new VotingStatus(IsAdmitted: true));

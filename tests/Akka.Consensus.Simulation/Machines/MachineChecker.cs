@@ -134,7 +134,11 @@ internal sealed class MachineChecker : Observer
             return;
         if (report.Condition == StateMachineCondition.Outdated && _deployment.Plan.Trouble != Trouble.RollBack)
             _world.Violate("A5", $"{from.Name} has never had a later version, and reports: {report.Problem}");
-        if (_deployment.Plan is { Trouble: Trouble.Slow, IsEverywhere: true } && report.Load.Lag > 2 * _settings.ElectionTimeout)
+
+        // The commands that were open when the calls became slow were admitted before anybody could know.
+        var isKnown = _world.Schedule.Now > _deployment.Plan.From + 2 * _deployment.Plan.Callers * _deployment.Plan.Cost;
+        if (_deployment.Plan is { Trouble: Trouble.Slow, IsEverywhere: true } && isKnown
+            && report.Load.Lag > 2 * _settings.ElectionTimeout)
             _world.Violate("A6", $"a command would wait for {report.Load.Lag} on {from.Name}");
         if (report.Bytes > _settings.MachineBytes || report.Backlog > _settings.MachineBytes + BacklogSlack)
             _world.Violate("A7", $"{from.Name} keeps a state of {report.Bytes} bytes, and {report.Backlog} bytes of commands");

@@ -1,4 +1,8 @@
 using Akka.Actor;
+using Akka.Consensus.Administration;
+using Akka.Consensus.Client;
+using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Hosting;
 using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -16,7 +20,7 @@ public sealed class StateMachineAdminSpec(StateMachineAdminSpec.Voters voters) :
     private readonly IReplicatedStateMachines _machines = ReplicatedStateMachines.Get(voters.Operator);
 
     [Fact]
-    public async Task A_voter_that_differs_should_be_unhealthy_until_it_is_repaired()
+    public async Task A_voter_that_differs_should_be_unhealthy_and_give_no_backup_until_it_is_repaired()
     {
         await UntilAllAsync("odd", Running);
         await _machines.ApplyAsync("odd", Counter.Write(Fickle.OneDiffers), Patience);
@@ -24,6 +28,12 @@ public sealed class StateMachineAdminSpec(StateMachineAdminSpec.Voters voters) :
         var odd = all.FindIndex(m => m.Condition == Differs);
         Assert.Contains("state-machines repair odd", all[odd].Problem, StringComparison.Ordinal);
         Assert.Equal(HealthStatus.Unhealthy, await CheckAsync(odd));
+
+        var (client, source) = (new OperatorClient(Requests.Get(voters.Operator), Patience), new Core.NodeId(TestCluster.IdOf(odd)));
+        await Assert.ThrowsAsync<OperationRefusedException>(() => client.AskAsync<BackupChunk>(Core.RoleAddress.Learner(source),
+            (id, number) => new FetchBackup(id, number, source, default, new(default, 0)), default));
+        var backup = await Backup.TakeAsync(client, _ => { }, default);
+        Assert.Equal(0, Counter.Read(StateMachineTable.FindCopy(backup.Snapshot, "odd")!.Saved!.Value));
 
         Assert.True(await _admin.RepairAsync("odd", timeout: Patience));
 
