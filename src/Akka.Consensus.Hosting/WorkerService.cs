@@ -54,7 +54,7 @@ internal sealed class WorkerService(string name, Func<Func<CancellationToken, Ta
 
     private async Task RunAsync(Func<CancellationToken, Task> loop, CancellationToken stop)
     {
-        var delay = new RetryDelay(FirstDelay, LongestDelay);
+        var delay = new RetryDelay(FirstDelay, LongestDelay, Random.Shared);
         while (!stop.IsCancellationRequested)
         {
             var begun = TimeProvider.System.GetTimestamp();

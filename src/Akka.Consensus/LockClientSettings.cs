@@ -1,3 +1,4 @@
+using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Client;
 
@@ -20,6 +21,9 @@ internal sealed record LockClientSettings
 
     /// <inheritdoc cref="ConsensusSettings.ClientTick"/>
     public TimeSpan TickInterval { get; init; } = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>The clock, timers, threads and randomness.</summary>
+    public ClientRuntime Runtime { get; init; } = ClientRuntime.Real;
 
     /// <summary>The settings of the core.</summary>
     public ClientSettings Core { get; init; } = new() { OperatorSecret = OperatorSecretOf(configured: "") };

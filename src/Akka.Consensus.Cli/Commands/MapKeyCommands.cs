@@ -87,7 +87,8 @@ internal static class MapKeyCommands
         command.SetAction(parsed => ClusterQuery.AskAsync(access.From(parsed), async (connection, stop) =>
         {
             var settings = new MapSettings(parsed.GetRequiredValue(name), Strategies.Paxos, ReadFrom: "", BackupInterval: default);
-            var map = new PaxosMap(connection.System, settings, Consensus.Get(connection.System).Settings);
+            var machines = (ReplicatedStateMachines)ReplicatedStateMachines.Get(connection.System);
+            var map = new PaxosMap(machines, settings, Consensus.Get(connection.System).Settings);
             try
             {
                 return await run(parsed, map, parsed.GetValue(json), stop);

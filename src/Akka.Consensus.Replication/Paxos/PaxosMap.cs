@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication.State;
@@ -8,7 +7,7 @@ using Google.Protobuf;
 namespace Akka.Consensus.Replication.Paxos;
 
 /// <summary>A map that the replicated log keeps: each write is a command of the log.</summary>
-internal sealed class PaxosMap(ActorSystem system, MapSettings settings, ConsensusSettings consensus)
+internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings settings, ConsensusSettings consensus)
     : ReplicatedMap(settings, consensus.RequestTimeout, Offered)
 {
     private static readonly Guarantees Offered = new()
@@ -22,7 +21,7 @@ internal sealed class PaxosMap(ActorSystem system, MapSettings settings, Consens
         Limits = "A majority of the voters must be up. Without one there are only reads of one copy.",
     };
 
-    private readonly ReplicatedStateMachines _machines = (ReplicatedStateMachines)ReplicatedStateMachines.Get(system);
+    private readonly ReplicatedStateMachines _machines = machines;
     private readonly string _machine = StateMachineSetup.NameOfMap(settings.Name);
     private readonly NodeId? _near = settings.Nearest(consensus);
 
@@ -81,9 +80,9 @@ internal sealed class PaxosMap(ActorSystem system, MapSettings settings, Consens
     protected override async Task<MapResult> WriteAsync(MapCommand command, TimeSpan limit, CancellationToken cancellationToken)
     {
         command.KnowsFailures = true;
-        var machines = command.Writes.All(w => w.Kind == MapWrite.Types.Kind.Put) ? _machines : Complete;
+        var target = command.Writes.All(w => w.Kind == MapWrite.Types.Kind.Put) ? _machines : Complete;
         var result = MapResult.Parser.ParseFrom((await AskAsync(
-            () => machines.ApplyAsync(_machine, command.ToByteArray(), limit, cancellationToken)).ConfigureAwait(false)).Span);
+            () => target.ApplyAsync(_machine, command.ToByteArray(), limit, cancellationToken)).ConfigureAwait(false)).Span);
         return result.Failure switch
         {
             MapResult.Types.Failure.None => result,
@@ -136,7 +135,7 @@ internal sealed class PaxosMap(ActorSystem system, MapSettings settings, Consens
         ArgumentOutOfRangeException.ThrowIfNegative(after ?? 0, nameof(after));
         var watcher = new Watcher(
             (version, level, token) => QueryAsync(new MapQuery { Kind = kind, Key = key, AfterVersion = version }, level, null, token),
-            ((ReplicatedLocks)ReplicatedLocks.Get(system)).Client.Epoch, consistency, consensus.ObserveInterval);
+            _machines.Session.Epoch, consistency, consensus.ObserveInterval, _machines.Session.Runtime);
         return watcher.RunAsync(after, cancellationToken);
     }
 

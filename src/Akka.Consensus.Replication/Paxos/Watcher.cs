@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Akka.Consensus.Client;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication.Wire;
 
@@ -9,8 +10,9 @@ namespace Akka.Consensus.Replication.Paxos;
 /// <param name="epoch">The group's epoch. After a restore from a backup it is another one, and versions are given again.</param>
 /// <param name="consistency">The level of each poll.</param>
 /// <param name="interval">How long to wait when there are no new changes, or no answer.</param>
+/// <param name="runtime">Has the timers.</param>
 internal sealed class Watcher(Func<long, Consistency, CancellationToken, Task<MapAnswer>> changesAfter, Func<int> epoch,
-    Consistency consistency, TimeSpan interval)
+    Consistency consistency, TimeSpan interval, ClientRuntime runtime)
 {
     public async IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> RunAsync(long? after,
         [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -40,7 +42,7 @@ internal sealed class Watcher(Func<long, Consistency, CancellationToken, Task<Ma
                     yield return ChangeOf(version);
                 position = page.UpTo;
                 if (page.IsLast)
-                    await Task.Delay(interval, cancellationToken).ConfigureAwait(false);
+                    await runtime.DelayAsync(interval, cancellationToken).ConfigureAwait(false);
             }
         }
     }
@@ -70,7 +72,7 @@ internal sealed class Watcher(Func<long, Consistency, CancellationToken, Task<Ma
                 // the cluster may answer soon
             }
 
-            await Task.Delay(interval, cancellationToken).ConfigureAwait(false);
+            await runtime.DelayAsync(interval, cancellationToken).ConfigureAwait(false);
         }
     }
 }

@@ -2,22 +2,11 @@ using Akka.Actor;
 using Akka.Consensus.Actors.Hooks;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Administration;
-using Akka.Consensus.Core.AtomicCommit;
-using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 using Akka.Consensus.Core.Election;
-using Akka.Consensus.Core.Format1;
-using Akka.Consensus.Core.Leader;
-using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
-using Akka.Consensus.Core.MultiPaxos;
-using Akka.Consensus.Core.Replica;
-using Akka.Consensus.Core.Sessions;
-using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Serialization;
 using Akka.Event;
 using Akka.Pattern;
-using SinglePaxos = Akka.Consensus.Core.SinglePaxos;
 
 namespace Akka.Consensus.Actors;
 
@@ -26,6 +15,7 @@ internal sealed class Group : UntypedActor
 {
     private readonly Consensus _consensus;
     private readonly Router _router;
+    private readonly VoterCores _cores;
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
     // The children that must keep running, each with the action that starts it again.
@@ -36,56 +26,39 @@ internal sealed class Group : UntypedActor
         _consensus = consensus;
         _router = router;
         var settings = consensus.Settings;
-        var self = settings.NodeId;
         var quorum = settings.Join ? Quorum.None : Quorum.Majority(settings.Members);
-        var limits = settings.Limits;
-        Supervise(Role.Acceptor, log => NewAcceptor(self, quorum, limits, log));
-        Supervise(Role.Learner, log => NewLearner(self, quorum, limits, log));
-        Supervise(Role.Proposer, log => NewProposer(self, quorum, limits, log));
-        Supervise(Role.RegisterAcceptor, () => new SinglePaxos.RegisterAcceptor(self, new SinglePaxos.Acceptor(self),
-            limits.OperatorSecret, SinglePaxos.RegisterLimits.PageSize));
-        Supervise(Role.RegisterProposer,
-            () => new SinglePaxos.Proposer(self, quorum, SinglePaxos.RegisterLimits.Standard, (ulong)Random.Shared.NextInt64()));
-        Supervise(Role.RegisterLearner, () => new SinglePaxos.Learner(self, SinglePaxos.RegisterLimits.Standard));
-        Supervise(Role.CommitAcceptor, () => new AcceptorRole(self, settings.Commit));
+        _cores = new VoterCores(settings.NodeId, quorum, settings, consensus.StateMachines, Random.Shared);
+        Supervise(Role.Acceptor, NewAcceptor);
+        Supervise(Role.Learner, NewLearner);
+        Supervise(Role.Proposer, NewProposer);
+        Supervise(Role.RegisterAcceptor, _cores.NewRegisterAcceptor);
+        Supervise(Role.RegisterProposer, _cores.NewRegisterProposer);
+        Supervise(Role.RegisterLearner, _cores.NewRegisterLearner);
+        Supervise(Role.CommitAcceptor, _cores.NewCommitAcceptor);
         var active = ActiveTransactions.Get(Context.System);
-        Supervise(Role.Coordinator, _ => NewCoordinator(self, quorum, settings.Commit, active));
+        Supervise(Role.Coordinator, _ => NewCoordinator(active));
         OpenGateway();
     }
 
     /// <summary>The actor's name. The name of the group itself belongs to an <see cref="Inlet"/>.</summary>
     public static string NameOf(string group) => $"{group}-roles";
 
-    private RoleIncarnation NewAcceptor(NodeId self, Quorum quorum, GroupSettings limits, ILoggingAdapter log)
+    private RoleIncarnation NewAcceptor(ILoggingAdapter log)
     {
-        var acceptor = new Acceptor(self, quorum, limits, Random.Shared.NextInt64()) { Migration = Format1Entry.Migrate };
+        var acceptor = _cores.NewAcceptor();
         return new RoleIncarnation(acceptor, new AcceptorHooks(acceptor, _consensus, log));
     }
 
-    private RoleIncarnation NewProposer(NodeId self, Quorum quorum, GroupSettings limits, ILoggingAdapter log)
+    private RoleIncarnation NewProposer(ILoggingAdapter log)
     {
-        var proposer = new Proposer(self, quorum, limits);
-        var role = new LeaderRole(self, quorum, limits, new BallotLeaderElection(self, quorum, limits.ElectionTimeout), proposer,
-            new ProposalDeduplicator(proposer),
-            [
-                new SessionMonitor(), new DelayMonitor(), new StateMachineInstaller(_consensus.StateMachines),
-                new MachineSupervisor(self, limits, MachineLocale.OfProcess),
-            ],
-            new HandOver(limits), new ReadIndexQueue(limits));
-        var reconfigurer = new Reconfigurer(self, role, limits)
-        {
-            IsSoleFounder = quorum.Members.Length == 1,
-            Maps = _consensus.Settings.FounderMaps,
-        };
-        var administered = new AdministeredLeader(self, limits, role, reconfigurer);
-        return new RoleIncarnation(administered, new LeaderHooks(role, _consensus, _router, log));
+        var proposer = _cores.NewProposer();
+        return new RoleIncarnation(proposer, new LeaderHooks(proposer.Leader, _consensus, _router, log));
     }
 
-    private static RoleIncarnation NewCoordinator(NodeId self, Quorum quorum, CommitSettings settings, ActiveTransactions active)
+    private RoleIncarnation NewCoordinator(ActiveTransactions active)
     {
-        var coordinator = new CoordinatorRole(self, quorum.Members, settings, new CoordinatorState(self, settings),
-            (ulong)Random.Shared.NextInt64());
-        return new RoleIncarnation(coordinator, new CoordinatorHooks(coordinator, self, active));
+        var coordinator = _cores.NewCoordinator();
+        return new RoleIncarnation(coordinator, new CoordinatorHooks(coordinator, _consensus.Settings.NodeId, active));
     }
 
     protected override void OnReceive(object message)
@@ -127,20 +100,12 @@ internal sealed class Group : UntypedActor
         _consensus.Peers.At(greeting.Seed, Role.Proposer).Tell(heartbeat.Local().For(new Core.RoleAddress(Role.Proposer, "")), proposer);
     }
 
-    private RoleIncarnation NewLearner(NodeId self, Quorum quorum, GroupSettings limits, ILoggingAdapter log)
+    private RoleIncarnation NewLearner(ILoggingAdapter log)
     {
-        var locks = new LockTable(TableLimits.Standard) { Queries = limits };
         var applications = Logging.GetLogger(Context.System, typeof(IReplicatedStateMachine));
-        var machines = new StateMachineTable(locks, _consensus.StateMachines,
+        var (learner, keeper, locks) = _cores.NewLearner(
             (name, thrown) => applications.Error(thrown, "the state machine '{0}' of the application failed: {1}", name, thrown.Message),
-            _consensus.Settings.SkippedCommands)
-        {
-            Settings = limits,
-        };
-        var sessions = new SessionTable(machines);
-        var core = new Learner(self, quorum, limits, sessions, new SnapshotTransfer()) { Migration = Format1Snapshot.Migrate };
-        var keeper = new MachineKeeper(self, limits, core, machines) { Changed = report => ReplicaHooks.Log(report, log) };
-        var learner = new ReplicaRole(self, limits, core, sessions, keeper);
+            report => ReplicaHooks.Log(report, log));
         return new RoleIncarnation(learner, new ReplicaHooks(learner, keeper, locks.History, _consensus.View, log));
     }
 

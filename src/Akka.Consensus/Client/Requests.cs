@@ -8,19 +8,21 @@ namespace Akka.Consensus.Client;
 /// <summary>Sends an ActorSystem's requests to registers and transaction coordinators. Thread-safe.</summary>
 internal sealed class Requests : IExtension
 {
-    private readonly IActorRef _actor;
+    private readonly Action<object> _post;
+    private readonly ClientRuntime _runtime;
     private readonly CallLimit _limit;
     private readonly SystemTermination _end;
     private long _last;
 
-    private Requests(ExtendedActorSystem system)
+    /// <param name="settings">The settings.</param>
+    /// <param name="runtime">Completes the tasks.</param>
+    /// <param name="ended">Completes when the host has stopped for good.</param>
+    /// <param name="start">Starts the host of a <see cref="RequestClientShell"/>, and returns how to post a message to it.</param>
+    public Requests(ConsensusSettings settings, ClientRuntime runtime, Task ended, Func<CallLimit, Action<object>> start)
     {
-        Settings = Consensus.Get(system).Settings;
-        _limit = new CallLimit(Settings.Client.MaxOperations);
-        _end = new SystemTermination(system.WhenTerminated);
-        var (settings, transport, limit) = (Settings, ClientTransports.Get(system).Transport, _limit);
-        var actor = Props.Create(() => new RequestClientActor(settings, transport, limit));
-        _actor = system.SystemActorOf(actor.WithDispatcher("akka.consensus.dispatcher"), "consensus-requests");
+        (Settings, _runtime, _end) = (settings, runtime, new SystemTermination(ended));
+        _limit = new CallLimit(settings.Client.MaxOperations);
+        _post = start(_limit);
     }
 
     /// <summary>The settings.</summary>
@@ -62,13 +64,13 @@ internal sealed class Requests : IExtension
         }
 
         var number = Interlocked.Increment(ref _last);
-        var result = new TaskCompletionSource<IReply?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _actor.Tell(new RequestCall(number, questions, timeout, result));
-        using var registration = cancellation.Register(() =>
+        var result = new TaskCompletionSource<IReply?>(_runtime.Completion);
+        _post(new RequestCall(number, questions, timeout, result));
+        using var registration = _runtime.OnCancel(() =>
         {
             if (result.TrySetCanceled(cancellation))
-                _actor.Tell(new CancelRequest(number));
-        });
+                _post(new CancelRequest(number));
+        }, cancellation);
         return await _end.WaitUnlessTerminatedAsync(result.Task).ConfigureAwait(false);
     }
 
@@ -76,6 +78,15 @@ internal sealed class Requests : IExtension
     internal sealed class Provider : ExtensionIdProvider<Requests>
     {
         /// <inheritdoc/>
-        public override Requests CreateExtension(ExtendedActorSystem system) => new(system);
+        public override Requests CreateExtension(ExtendedActorSystem system)
+        {
+            var (settings, transport) = (Consensus.Get(system).Settings, ClientTransports.Get(system).Transport);
+            return new Requests(settings, ClientRuntime.Real, system.WhenTerminated, limit =>
+            {
+                var props = Props.Create(() => new RequestClientActor(settings, transport, limit));
+                var actor = system.SystemActorOf(props.WithDispatcher("akka.consensus.dispatcher"), "consensus-requests");
+                return message => actor.Tell(message);
+            });
+        }
     }
 }

@@ -15,6 +15,8 @@ internal sealed class Election(string name, ReplicatedLocks locks) : IElection
 
     public string Name => name;
 
+    public Client.ClientRuntime Runtime => locks.Client.Runtime;
+
     public async Task<Leadership> CampaignAsync(string value, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(value);
@@ -27,7 +29,7 @@ internal sealed class Election(string name, ReplicatedLocks locks) : IElection
     {
         // Each enumeration has its own observer.
         await foreach (var change in new Observer(new Log(_lock, consistency, locks),
-            locks.Client.Settings.ObserveInterval).RunAsync(cancellationToken).ConfigureAwait(false))
+            locks.Client.Settings.ObserveInterval, Runtime).RunAsync(cancellationToken).ConfigureAwait(false))
             yield return change;
     }
 

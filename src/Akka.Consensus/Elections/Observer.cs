@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Akka.Consensus.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
 
@@ -10,7 +11,8 @@ namespace Akka.Consensus.Elections;
 /// </summary>
 /// <param name="log">The source of the events.</param>
 /// <param name="interval">How long to wait when there are no new events, or no answer.</param>
-internal sealed class Observer(IElectionLog log, TimeSpan interval)
+/// <param name="runtime">Has the timers.</param>
+internal sealed class Observer(IElectionLog log, TimeSpan interval, ClientRuntime runtime)
 {
     /// <summary>
     /// How often to ask all voters for events that one has forgotten. A voter that lags may remember them when it has caught up.
@@ -45,7 +47,7 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval)
 
             Advance(page);
             if (page.IsComplete)
-                await Task.Delay(interval, cancellationToken).ConfigureAwait(false);
+                await runtime.DelayAsync(interval, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -62,7 +64,7 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval)
             var pages = await Task.WhenAll(others.Select(TryAskAsync)).ConfigureAwait(false);
             if (pages.FirstOrDefault(p => p is not null && Follows(p) && p.UpTo > _position) is { } remembered)
                 return remembered;
-            await Task.Delay(interval, cancellationToken).ConfigureAwait(false);
+            await runtime.DelayAsync(interval, cancellationToken).ConfigureAwait(false);
         }
 
         return null;
@@ -95,7 +97,7 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval)
 
             if (page.IsComplete && Follows(page) && _epoch == log.Epoch)
                 return;
-            await Task.Delay(interval, cancellationToken).ConfigureAwait(false);
+            await runtime.DelayAsync(interval, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -135,7 +137,7 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval)
                 // the cluster may answer soon
             }
 
-            await Task.Delay(interval, cancellationToken).ConfigureAwait(false);
+            await runtime.DelayAsync(interval, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -1,3 +1,5 @@
+using Akka.Consensus.Client;
+using Akka.Consensus.Elections;
 using Akka.Consensus.Fencing;
 using Akka.Consensus.Locks;
 
@@ -28,7 +30,8 @@ public static class WhileHeldExtensions
     {
         ArgumentNullException.ThrowIfNull(replicatedLock);
         ArgumentNullException.ThrowIfNull(work);
-        return RunAsync(stop => replicatedLock.AcquireAsync(timeout: null, stop), held => held, work, cancellationToken);
+        return RunAsync(stop => replicatedLock.AcquireAsync(timeout: null, stop), held => held, work,
+            (replicatedLock as ReplicatedLock)?.Runtime ?? ClientRuntime.Real, cancellationToken);
     }
 
     /// <summary>
@@ -48,14 +51,15 @@ public static class WhileHeldExtensions
         ArgumentNullException.ThrowIfNull(election);
         ArgumentNullException.ThrowIfNull(value);
         ArgumentNullException.ThrowIfNull(work);
-        return RunAsync(stop => election.CampaignAsync(value, timeout: null, stop), term => term.Handle, work, cancellationToken);
+        return RunAsync(stop => election.CampaignAsync(value, timeout: null, stop), term => term.Handle, work,
+            (election as Election)?.Runtime ?? ClientRuntime.Real, cancellationToken);
     }
 
     private static async Task RunAsync<TGrant>(Func<CancellationToken, Task<TGrant>> acquire, Func<TGrant, LockHandle> handleOf,
-        Func<TGrant, CancellationToken, Task> work, CancellationToken stop)
+        Func<TGrant, CancellationToken, Task> work, ClientRuntime runtime, CancellationToken stop)
         where TGrant : class
     {
-        var delay = new RetryDelay(FirstDelay, LongestDelay);
+        var delay = new RetryDelay(FirstDelay, LongestDelay, runtime.Random);
         while (true)
         {
             if (await TryAcquireAsync(acquire, stop).ConfigureAwait(false) is { } grant)
@@ -71,7 +75,7 @@ public static class WhileHeldExtensions
                     delay.Reset();
             }
 
-            await Task.Delay(delay.Next(), stop).ConfigureAwait(false);
+            await runtime.DelayAsync(delay.Next(), stop).ConfigureAwait(false);
         }
     }
 
@@ -95,7 +99,7 @@ public static class WhileHeldExtensions
         try
         {
             ended.Token.ThrowIfCancellationRequested();
-            await work(ended.Token).ConfigureAwait(false);
+            await held.Runtime.CallAsync(() => work(ended.Token)).ConfigureAwait(false);
             return held.State != LockState.Lost;
         }
         catch (OperationCanceledException) when (held.State == LockState.Lost || stop.IsCancellationRequested)

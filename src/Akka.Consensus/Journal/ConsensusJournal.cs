@@ -21,6 +21,9 @@ internal class ConsensusJournal : AsyncWriteJournal
     /// <summary>Called by Akka.Persistence.</summary>
     public ConsensusJournal() => _writer = new JournalWriter(_table);
 
+    /// <param name="beforeWrite">Throws to make a write fail, in the TestKit.</param>
+    protected ConsensusJournal(Action beforeWrite) => _writer = new JournalWriter(_table, beforeWrite);
+
     public override Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken) =>
         _table.Thread.RunAsync(() => _table.Highest(persistenceId));
 

@@ -9,7 +9,7 @@ namespace Akka.Consensus.Journal;
 /// <summary>
 /// Writes the rows of a node's roles with group commit: all rows that arrive during one sync go into the next write. Thread-safe.
 /// </summary>
-internal sealed class JournalWriter(IJournalTable table)
+internal sealed class JournalWriter(IJournalTable table, Action? beforeWrite = null)
 {
     private const int MaxRows = 400;
 
@@ -48,6 +48,7 @@ internal sealed class JournalWriter(IJournalTable table)
 
     private void Write(List<IPersistentRepresentation> rows)
     {
+        beforeWrite?.Invoke();
         table.Write(rows);
         foreach (var row in rows)
             ((StoredRow)row.Payload).OnDurable?.Invoke();

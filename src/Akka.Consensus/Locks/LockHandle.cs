@@ -1,12 +1,10 @@
 using System.Runtime.CompilerServices;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Locks.Session;
-using Akka.Consensus.Threads;
 
 namespace Akka.Consensus;
 
@@ -20,7 +18,7 @@ public sealed class LockHandle : IAsyncDisposable
     private readonly CancellationTokenSource _lost = new();
     private readonly SessionLease _lease;
     private readonly HandleActions _actions;
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource _changed;
     private Ending? _ending;
     private Task? _release;
 
@@ -38,7 +36,8 @@ public sealed class LockHandle : IAsyncDisposable
         Request = new RequestId(acquired.Session, acquired.Sequence);
         _lease = lease;
         _actions = actions;
-        HoldUntil = call.Terms.EndOfHold(Clock.Now);
+        _changed = new TaskCompletionSource(Runtime.Completion);
+        HoldUntil = call.Terms.EndOfHold(Runtime.Now);
         Delay = request.Delay;
         Value = request.Value;
     }
@@ -88,7 +87,7 @@ public sealed class LockHandle : IAsyncDisposable
         {
             if (Volatile.Read(ref _ending) is null)
             {
-                if (HoldUntil is { } end && Clock.Now >= end)
+                if (HoldUntil is { } end && Runtime.Now >= end)
                     OnLost(LossReason.HeldTooLong, by: null);
                 else if (_lease.State is var state && state != LockState.Lost)
                     return state;
@@ -107,6 +106,8 @@ public sealed class LockHandle : IAsyncDisposable
 
     internal Akka.Event.ILoggingAdapter Log => _actions.Log;
 
+    internal ClientRuntime Runtime => _lease.Runtime;
+
     internal SessionId Session => _lease.Session;
 
     /// <summary>When the hold ends at the latest, by the client's clock; null for no limit.</summary>
@@ -119,7 +120,7 @@ public sealed class LockHandle : IAsyncDisposable
     internal string? Value { get; }
 
     /// <summary>How long the lock is certain to be held if the cluster does not answer again.</summary>
-    internal TimeSpan Left => Deadline - Clock.Now;
+    internal TimeSpan Left => Deadline - Runtime.Now;
 
     private TimeSpan Deadline => HoldUntil is { } end && end < _lease.Deadline ? end : _lease.Deadline;
 
@@ -136,7 +137,7 @@ public sealed class LockHandle : IAsyncDisposable
             var changed = Volatile.Read(ref _changed).Task;
             var state = State;
             if (state == last)
-                await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
+                await Runtime.WaitAsync(changed, cancellationToken).ConfigureAwait(false);
             else
                 yield return state;
             last = state;
@@ -144,7 +145,7 @@ public sealed class LockHandle : IAsyncDisposable
     }
 
     /// <summary>
-    /// The deadlines until which the lock is certain to be held, by <see cref="Clock"/>: the present one, then each extension at once. Ends
+    /// The deadlines until which the lock is certain to be held, by the client's clock: the present one, then each extension at once. Ends
     /// when the lock is lost or released.
     /// </summary>
     internal async IAsyncEnumerable<TimeSpan> DeadlinesAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -156,7 +157,7 @@ public sealed class LockHandle : IAsyncDisposable
             if (State is LockState.Lost or LockState.Released)
                 yield break;
             yield return Deadline;
-            await Task.WhenAny(changed, extended).WaitAsync(cancellationToken).ConfigureAwait(false);
+            await Runtime.WaitAsync(Task.WhenAny(changed, extended), cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -192,7 +193,8 @@ public sealed class LockHandle : IAsyncDisposable
     /// Releases the lock. Completes when the cluster confirms it, or when the lock is lost. Further calls have no effect.
     /// </summary>
     /// <param name="cancellationToken">Stops waiting, but not the release.</param>
-    public Task ReleaseAsync(CancellationToken cancellationToken = default) => ReleaseOnce(message: null).WaitAsync(cancellationToken);
+    public Task ReleaseAsync(CancellationToken cancellationToken = default) =>
+        Runtime.WaitAsync(ReleaseOnce(message: null), cancellationToken);
 
     /// <summary>Releases the lock and leaves a message to the next holder, if one waits.</summary>
     /// <param name="message">At most 1024 characters. The next holder finds it in <see cref="Message"/>. It is dropped if no owner
@@ -201,7 +203,7 @@ public sealed class LockHandle : IAsyncDisposable
     public Task ReleaseAsync(string message, CancellationToken cancellationToken = default)
     {
         LockOptions.CheckText(message, nameof(message));
-        return ReleaseOnce(message).WaitAsync(cancellationToken);
+        return Runtime.WaitAsync(ReleaseOnce(message), cancellationToken);
     }
 
     /// <summary>Releases the lock. Waits for the cluster for <c>request-timeout</c> at most, and never throws.</summary>
@@ -211,7 +213,7 @@ public sealed class LockHandle : IAsyncDisposable
         {
             var released = ReleaseAsync();
             if (!BlockingCall.IsOn || released.IsCompleted)
-                await released.WaitAsync(_actions.DisposeTimeout).ConfigureAwait(false);
+                await released.WaitAsync(_actions.DisposeTimeout, Runtime.Time).ConfigureAwait(false);
         }
         catch (Exception unconfirmed) when (unconfirmed is TimeoutException or OperationCanceledException)
         {
@@ -224,7 +226,7 @@ public sealed class LockHandle : IAsyncDisposable
         // A lock whose deadline has passed is lost, even if no check has noticed it yet. It must not look released.
         _ = State;
         Interlocked.CompareExchange(ref _ending, new Ending.Released(), null);
-        var mine = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var mine = new TaskCompletionSource<Task>(Runtime.Completion);
         if (Interlocked.CompareExchange(ref _release, mine.Task.Unwrap(), null) is { } running)
             return running;
         _lease.Remove(this);
@@ -249,7 +251,7 @@ public sealed class LockHandle : IAsyncDisposable
     /// other handles or the actor, and do not wait for the .NET thread pool, which the application may have exhausted. Their exceptions are
     /// logged and do not affect other callbacks.
     /// </summary>
-    internal void TellOfLoss(CancellationTokenSource lost) => OwnThreads.Callbacks.Add(() =>
+    internal void TellOfLoss(CancellationTokenSource lost) => Runtime.RunCallbacks(() =>
     {
         try
         {
@@ -264,7 +266,7 @@ public sealed class LockHandle : IAsyncDisposable
 
     internal void OnChanged()
     {
-        Interlocked.Exchange(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
+        Runtime.Complete(Interlocked.Exchange(ref _changed, new TaskCompletionSource(Runtime.Completion)));
         Changed?.Invoke();
     }
 

@@ -11,6 +11,8 @@ internal sealed class ReplicatedLock(Acquire request, LockOptions options, Sessi
 {
     public string Name => request.Name;
 
+    public Client.ClientRuntime Runtime => client.Runtime;
+
     public async Task<LockHandle> AcquireAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         var result = await AskAsync(timeout, queued: null, cancellationToken).ConfigureAwait(false);

@@ -15,7 +15,7 @@ public sealed class ConsensusRegister : IConsensusRegister, IExtension
 
     private readonly Requests _requests;
 
-    internal ConsensusRegister(ExtendedActorSystem system) => _requests = Requests.Get(system);
+    internal ConsensusRegister(Requests requests) => _requests = requests;
 
     /// <summary>Returns the registers for an ActorSystem.</summary>
     /// <exception cref="ConsensusConfigurationException">A setting below <c>akka.consensus</c> is invalid.</exception>
@@ -92,5 +92,5 @@ public sealed class ConsensusRegister : IConsensusRegister, IExtension
 public sealed class ConsensusRegisterProvider : ExtensionIdProvider<ConsensusRegister>
 {
     /// <inheritdoc/>
-    public override ConsensusRegister CreateExtension(ExtendedActorSystem system) => new(system);
+    public override ConsensusRegister CreateExtension(ExtendedActorSystem system) => new(Requests.Get(system));
 }

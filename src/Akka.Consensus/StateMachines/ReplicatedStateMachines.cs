@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Client;
@@ -26,7 +25,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
     {
     }
 
-    private ReplicatedStateMachines(SessionClient session, TimeSpan usual, int version) =>
+    internal ReplicatedStateMachines(SessionClient session, TimeSpan usual, int version) =>
         (_session, _usual, _version) = (session, usual, version);
 
     /// <summary>Returns the state machines for an ActorSystem that is a member or a client of the cluster.</summary>
@@ -36,6 +35,10 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
 
     /// <inheritdoc/>
     public CausalToken Seen => new(_session.Current.Seen);
+
+    internal SessionClient Session => _session;
+
+    private TimeSpan Now => _session.Runtime.Now;
 
     /// <inheritdoc/>
     public StateMachineClient<TCommand, TAnswer> Get<TCommand, TAnswer>(string name, IStateMachineSerializer? serializer = null)
@@ -59,7 +62,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         Check(name, command, nameof(command));
         var limit = Durations.Answer(timeout, _usual, nameof(timeout));
         var request = new ApplyCommand(AddressOf(name), new Value(command.Span));
-        var begun = Clock.Now;
+        var begun = Now;
         while (true)
         {
             var outcome = await _session.ApplyAsync(request, limit, cancellationToken).ConfigureAwait(false);
@@ -67,7 +70,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
                 throw Failure((NotAcquired)outcome, name);
             if (!MayPass(answered.Answer, begun, limit))
                 return ResultOf(name, answered.Answer);
-            await Task.Delay(AskAgainAfter, cancellationToken).ConfigureAwait(false);
+            await _session.Runtime.DelayAsync(AskAgainAfter, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -76,7 +79,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         Consistency consistency = default, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         var limit = Durations.Answer(timeout, _usual, nameof(timeout));
-        var begun = Clock.Now;
+        var begun = Now;
         while (true)
         {
             var answer = await AskAsync(name, query, consistency, only: null, limit, cancellationToken).ConfigureAwait(false);
@@ -86,7 +89,7 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
             // The leader may be able to answer what this node cannot.
             if (answer.Answer is NoSuchStateMachine { Reason: Refusal.Stopped })
                 consistency = Consistency.Linearizable;
-            await Task.Delay(AskAgainAfter, cancellationToken).ConfigureAwait(false);
+            await _session.Runtime.DelayAsync(AskAgainAfter, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -118,9 +121,9 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
     /// <summary>Whether a refusal may pass, and the caller still has time.</summary>
     private bool MayPass(Answer answer, TimeSpan begun, TimeSpan limit) => answer switch
     {
-        NoSuchStateMachine { Reason: Refusal.NotInstalled } => Clock.Now - begun < _usual,
-        NoSuchStateMachine { Reason: Refusal.Busy } => Clock.Now - begun < limit,
-        NoSuchStateMachine { Reason: Refusal.Stopped or Refusal.Version } => Clock.Now - begun < (limit < _usual ? limit : _usual),
+        NoSuchStateMachine { Reason: Refusal.NotInstalled } => Now - begun < _usual,
+        NoSuchStateMachine { Reason: Refusal.Busy } => Now - begun < limit,
+        NoSuchStateMachine { Reason: Refusal.Stopped or Refusal.Version } => Now - begun < (limit < _usual ? limit : _usual),
         _ => false,
     };
 

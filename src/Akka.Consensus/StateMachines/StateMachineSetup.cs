@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
+using Akka.Configuration;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Support;
 
@@ -22,24 +23,26 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
 
     /// <summary>The state machines that this voter can run: those in HOCON and those of the setup. The setup takes precedence.</summary>
     /// <exception cref="ConsensusConfigurationException">One of them cannot be created.</exception>
-    internal static IReadOnlyList<RegisteredStateMachine> RegisteredAt(ActorSystem system, string dataDirectory)
+    internal static IReadOnlyList<RegisteredStateMachine> RegisteredAt(ActorSystem system, string dataDirectory) => RegisteredBy(
+        system.Settings.Config, system.Settings.Setup.Get<StateMachineSetup>().GetOrElse(null!),
+        (name, build) => CrashMark.Open(system, dataDirectory, name, build));
+
+    /// <inheritdoc cref="RegisteredAt"/>
+    internal static IReadOnlyList<RegisteredStateMachine> RegisteredBy(Config config, StateMachineSetup? setup,
+        Func<string, Guid, CrashMark?> openMark)
     {
         var found = new SortedDictionary<string, Func<IReplicatedStateMachine>>(StringComparer.Ordinal);
-        foreach (var (name, type) in system.Settings.Config.GetConfig(Section).AsEnumerable())
+        foreach (var (name, type) in config.GetConfig(Section).AsEnumerable())
             found[name] = FactoryOf(name, type.GetString());
-        foreach (var (map, _) in system.Settings.Config.GetConfig(Maps).AsEnumerable())
+        foreach (var (map, _) in config.GetConfig(Maps).AsEnumerable())
         {
-            if (system.Settings.Config.GetString($"{Maps}.{map}.strategy", "") == "paxos")
+            if (config.GetString($"{Maps}.{map}.strategy", "") == "paxos")
                 found[NameOfMap(map)] = FactoryOf(NameOfMap(map), MapType);
         }
 
-        if (system.Settings.Setup.Get<StateMachineSetup>() is { HasValue: true, Value: var setup })
-        {
-            foreach (var (name, factory) in setup.Factories)
-                found[name] = factory;
-        }
-
-        return [.. found.Select(f => Register(f.Key, f.Value, build => CrashMark.Open(system, dataDirectory, f.Key, build)))];
+        foreach (var (name, factory) in setup?.Factories ?? Enumerable.Empty<KeyValuePair<string, Func<IReplicatedStateMachine>>>())
+            found[name] = factory;
+        return [.. found.Select(f => Register(f.Key, f.Value, build => openMark(f.Key, build)))];
     }
 
     private IReadOnlyDictionary<string, Func<IReplicatedStateMachine>> Factories => factories;
@@ -52,7 +55,7 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
         return () => (IReplicatedStateMachine)Activator.CreateInstance(found)!;
     }
 
-    private static RegisteredStateMachine Register(string name, Func<IReplicatedStateMachine> create, Func<Guid, CrashMark> openMark)
+    private static RegisteredStateMachine Register(string name, Func<IReplicatedStateMachine> create, Func<Guid, CrashMark?> openMark)
     {
         if (!StateMachineLimits.IsName(name))
         {
@@ -83,7 +86,7 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
 
         // Opened by a voter's first instance, when the data directory is locked. The library's own state machines need none.
         var build = sample.GetType().Module.ModuleVersionId;
-        var mark = sample is ISessionStateMachine ? null : new Lazy<CrashMark>(() => openMark(build));
+        var mark = sample is ISessionStateMachine ? null : new Lazy<CrashMark?>(() => openMark(build));
         return kind.Length > 0 && PlainText.IsValid(kind, StateMachineLimits.MaxKindLength)
             ? new RegisteredStateMachine(name, kind, () => new MachineAdapter(create(), mark?.Value)) { Version = version }
             : throw new ConsensusConfigurationException(

@@ -1,3 +1,4 @@
+using Akka.Consensus.Client;
 using Akka.Consensus.Elections;
 using Xunit;
 
@@ -34,7 +35,7 @@ public sealed class ObserverSpec
             };
 
             var seen = new List<LeaderChange>();
-            await foreach (var change in new Observer(replicas, TimeSpan.Zero).RunAsync(CancellationToken.None))
+            await foreach (var change in new Observer(replicas, TimeSpan.Zero, ClientRuntime.Real).RunAsync(CancellationToken.None))
             {
                 seen.Add(change);
                 if (asked >= 60 && change.Leader == replicas.Leader)
@@ -138,7 +139,7 @@ public sealed class ObserverSpec
     }
 
     private static IAsyncEnumerable<LeaderChange> Observe(Replicas replicas) =>
-        new Observer(replicas, TimeSpan.FromMilliseconds(1)).RunAsync(CancellationToken.None);
+        new Observer(replicas, TimeSpan.FromMilliseconds(1), ClientRuntime.Real).RunAsync(CancellationToken.None);
 
     private static void Until(Replicas replicas, Func<Replicas, bool> condition)
     {

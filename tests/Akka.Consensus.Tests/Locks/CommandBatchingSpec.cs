@@ -1,3 +1,4 @@
+using Akka.Consensus.Client;
 using Akka.Consensus.Locks.Session;
 using Xunit;
 
@@ -6,7 +7,7 @@ namespace Akka.Consensus.Tests.Locks;
 /// <summary>When a client's commands wait for others.</summary>
 public sealed class CommandBatchingSpec
 {
-    private readonly CommandBatching _batching = new();
+    private readonly CommandBatching _batching = new(ClientRuntime.Real);
 
     [Fact(DisplayName = "A single caller should never wait")]
     public void A_single_caller_should_never_wait()

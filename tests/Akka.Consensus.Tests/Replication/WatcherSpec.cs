@@ -1,3 +1,4 @@
+using Akka.Consensus.Client;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Replication.Paxos;
@@ -66,5 +67,5 @@ public sealed class WatcherSpec
 
     private IAsyncEnumerator<MapChange<ReadOnlyMemory<byte>>> Watch(long? after, Consistency consistency = default) =>
         new Watcher((version, _, _) => Task.FromResult(_next.TryDequeue(out var answer) ? answer() : _map.ChangesAfter(version)),
-            () => _epoch, consistency, TimeSpan.FromMilliseconds(1)).RunAsync(after, default).GetAsyncEnumerator();
+            () => _epoch, consistency, TimeSpan.FromMilliseconds(1), ClientRuntime.Real).RunAsync(after, default).GetAsyncEnumerator();
 }

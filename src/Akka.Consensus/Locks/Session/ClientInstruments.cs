@@ -26,8 +26,12 @@ internal static class ClientInstruments
         ConsensusTelemetry.Meter, "akka.consensus.acquire.duration",
             "Time from the call to its outcome, including the wait for other holders.");
 
-    /// <summary>A session was opened. Its locks are counted from now on.</summary>
-    public static void Opened(SessionLease lease, string group) => Leases[lease] = group;
+    /// <summary>A session was opened. Its locks are counted from now on, unless it is simulated: another thread counts them.</summary>
+    public static void Opened(SessionLease lease, string group)
+    {
+        if (lease.Runtime == Client.ClientRuntime.Real)
+            Leases[lease] = group;
+    }
 
     /// <summary>A session ended.</summary>
     public static void Ended(SessionLease lease, bool isLost)

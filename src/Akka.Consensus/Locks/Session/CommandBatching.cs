@@ -1,3 +1,4 @@
+using Akka.Consensus.Client;
 using Akka.Event;
 
 namespace Akka.Consensus.Locks.Session;
@@ -6,7 +7,7 @@ namespace Akka.Consensus.Locks.Session;
 /// Decides when a client's commands wait, so that they leave together: a message costs the voters far more than one more command in it.
 /// A single caller never waits, and nobody waits beyond the client's next answer or tick. Not thread-safe: used by one shell.
 /// </summary>
-internal sealed class CommandBatching
+internal sealed class CommandBatching(ClientRuntime runtime)
 {
     // With so many messages unanswered, further commands wait (Nagle, RFC 896).
     private const int MaxUnanswered = 2;
@@ -33,7 +34,7 @@ internal sealed class CommandBatching
         if (callers < 2 || _isPoolLate)
             return;
         _resuming++;
-        ThreadPool.UnsafeQueueUserWorkItem(static post => post(CallersResumed.Instance), post, preferLocal: false);
+        PostAfterCallers(post);
     }
 
     /// <summary>The shell has got <see cref="CallersResumed"/>, possibly from before its restart.</summary>
@@ -45,6 +46,9 @@ internal sealed class CommandBatching
 
     /// <summary>The application may have exhausted the pool. Then nothing waits for it until it has caught up.</summary>
     public void OnTick() => _isPoolLate = _resuming > 0;
+
+    // A method of its own, so that a single caller allocates no closure.
+    private void PostAfterCallers(Action<object> post) => runtime.RunAfterCallers(() => post(CallersResumed.Instance));
 }
 
 /// <summary>The callers that got their results together have had their turn in the thread pool.</summary>

@@ -14,6 +14,7 @@ internal sealed class CurrentSession
     /// <summary>The session's deadline; null if there is no session.</summary>
     public SessionLease? Lease
     {
+        get => Volatile.Read(ref _lease);
         set => Volatile.Write(ref _lease, value);
     }
 

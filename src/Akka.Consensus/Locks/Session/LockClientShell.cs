@@ -15,9 +15,9 @@ namespace Akka.Consensus.Locks.Session;
 /// message. Not thread-safe: its host passes it one message at a time.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "Stop ends the lease.")]
-internal sealed class LockClientShell
+internal sealed class LockClientShell : IClientShell
 {
-    private readonly CommandBatching _batching = new();
+    private readonly CommandBatching _batching;
     private readonly List<TaskCompletionSource> _closing = [];
     private readonly Effects _effects = new();
     private readonly ILockClientHost _host;
@@ -37,16 +37,16 @@ internal sealed class LockClientShell
         (_host, _log, _settings, _actions, _calls, _current) = (host, host.Log, settings, actions, calls, current);
 
         // A new name after each restart: an answer to a request from before the restart must not match a later request.
-        var (id, secret) = ClientName.New();
-        _core = new LockClient(id, secret, settings.Core, new Backoff(settings.Core, (ulong)Random.Shared.NextInt64()),
-            firstAttempt: Random.Shared.Next());
-        Address = RoleAddress.Client(id);
+        var (id, secret) = settings.Runtime.NewName();
+        _core = new LockClient(id, secret, settings.Core, new Backoff(settings.Core, (ulong)settings.Runtime.Random.NextInt64()),
+            firstAttempt: settings.Runtime.Random.Next());
+        (Address, _batching) = (RoleAddress.Client(id), new CommandBatching(settings.Runtime));
     }
 
-    /// <summary>The address to which voters send their answers.</summary>
+    /// <inheritdoc/>
     public RoleAddress Address { get; }
 
-    /// <summary>Whether it needs no <see cref="Tick"/> until the next call.</summary>
+    /// <inheritdoc/>
     public bool IsIdle => _core.IsIdle;
 
     /// <summary>
@@ -60,7 +60,7 @@ internal sealed class LockClientShell
         // The process has one session for all its locks: a request that fails must fail alone.
         try
         {
-            if (!Handle(Clock.Now, message))
+            if (!Handle(_settings.Runtime.Now, message))
                 return false;
         }
         catch (Exception broken) when (broken is not InvariantException)
@@ -241,7 +241,7 @@ internal sealed class LockClientShell
         }
         else if (_lease is null)
         {
-            _lease = new SessionLease(_core.Session!.Value, deadline, suspendedFrom);
+            _lease = new SessionLease(_core.Session!.Value, deadline, suspendedFrom, _settings.Runtime);
             ClientInstruments.Opened(_lease, _settings.Group);
         }
         else
@@ -366,7 +366,7 @@ internal sealed class LockClientShell
     /// <summary>Releases a lock that was granted but that no caller wants.</summary>
     private void Release(long operation)
     {
-        _core.Cancel(Clock.Now, operation, _effects);
+        _core.Cancel(_settings.Runtime.Now, operation, _effects);
         FlushSoon();
     }
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Client;
@@ -59,6 +58,8 @@ internal sealed class SessionClient
 
     public LockClientSettings Settings { get; }
 
+    public ClientRuntime Runtime => Settings.Runtime;
+
     /// <inheritdoc cref="IClientTransport.Epoch"/>
     public required Func<int> Epoch { get; init; }
 
@@ -81,7 +82,7 @@ internal sealed class SessionClient
         if (!_acquires.TryEnter())
             return new NotAcquired(0, AcquireFailure.TooManyHere);
         var call = new ApplyCall(NextId(), request, limit,
-            new TaskCompletionSource<IOutcome>(TaskCreationOptions.RunContinuationsAsynchronously));
+            new TaskCompletionSource<IOutcome>(Runtime.Completion));
         _post(call);
         using var registration = CancelWith(call.Operation, call.Result, cancellationToken);
         return await _end.WaitUnlessTerminatedAsync(call.Result.Task).ConfigureAwait(false);
@@ -97,7 +98,7 @@ internal sealed class SessionClient
         var limit = Limit(timeout);
         if (!_queries.TryEnter())
             throw ConsensusOverloadedException.OfQuestions(Settings.Core.MaxQueries);
-        var (id, result) = (NextId(), new TaskCompletionSource<bool?>(TaskCreationOptions.RunContinuationsAsynchronously));
+        var (id, result) = (NextId(), new TaskCompletionSource<bool?>(Runtime.Completion));
         _post(new ForceReleaseCall(id, request(), limit, result));
         using var registration = CancelWith(id, result, cancellationToken);
         return await _end.WaitUnlessTerminatedAsync(result.Task).ConfigureAwait(false)
@@ -145,7 +146,7 @@ internal sealed class SessionClient
     /// <inheritdoc cref="LockClient.HasUnfinished"/>
     public Task<bool> HasUnfinishedAsync(string name)
     {
-        var result = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var result = new TaskCompletionSource<bool>(Runtime.Completion);
         _post(new UnfinishedCall(name, result));
         return _end.WaitUnlessTerminatedAsync(result.Task);
     }
@@ -153,9 +154,10 @@ internal sealed class SessionClient
     /// <summary>Closes the client's session and waits for the cluster's confirmation, up to the limit.</summary>
     public async Task CloseAsync(TimeSpan limit)
     {
-        var closed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var closed = new TaskCompletionSource(Runtime.Completion);
         _post(new CloseCall(closed));
-        await _end.WaitUnlessTerminatedAsync(closed.Task).WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _end.WaitUnlessTerminatedAsync(closed.Task).WaitAsync(limit, Runtime.Time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     // A method of its own, so that an acquire that is not measured allocates no closure.
@@ -170,7 +172,7 @@ internal sealed class SessionClient
     private async Task<AcquireResult> AcquireAcrossSessionsAsync(Acquire request, LockOptions options, TimeSpan? timeout,
         Action<int>? queued, CancellationToken cancellationToken)
     {
-        var begun = Clock.Now;
+        var begun = Runtime.Now;
         while (true)
         {
             var result = await PlainAcquireAsync(request, options, Left(), queued, cancellationToken).ConfigureAwait(false);
@@ -181,7 +183,7 @@ internal sealed class SessionClient
         }
 
         TimeSpan? Left() =>
-            timeout is not { } limit ? null : limit - (Clock.Now - begun) is var left && left > TimeSpan.Zero ? left : TimeSpan.Zero;
+            timeout is not { } limit ? null : limit - (Runtime.Now - begun) is var left && left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 
     private async Task<AcquireResult> PlainAcquireAsync(Acquire request, LockOptions options, TimeSpan? timeout, Action<int>? queued,
@@ -208,7 +210,7 @@ internal sealed class SessionClient
             Within = owner.Session,
         };
         var call = new AcquireCall(NextId(), asked, terms, owner, queued,
-            new TaskCompletionSource<AcquireResult>(TaskCreationOptions.RunContinuationsAsynchronously));
+            new TaskCompletionSource<AcquireResult>(Runtime.Completion));
         _post(call);
         using var registration = CancelWith(call.Operation, call.Result, cancellationToken);
 
@@ -227,7 +229,7 @@ internal sealed class SessionClient
 
     private Task ReleaseAsync(LockHandle handle, string? message)
     {
-        var result = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var result = new TaskCompletionSource(Runtime.Completion);
         _post(new ReleaseCall(handle.Operation, message, result));
         if (!_end.WaitFor(result.Task, Settings.RequestTimeout))
             return result.Task;
@@ -251,7 +253,7 @@ internal sealed class SessionClient
     {
         if (!_queries.TryEnter())
             throw ConsensusOverloadedException.OfQuestions(Settings.Core.MaxQueries);
-        var (id, result) = (NextId(), new TaskCompletionSource<IQueryAnswer?>(TaskCreationOptions.RunContinuationsAsynchronously));
+        var (id, result) = (NextId(), new TaskCompletionSource<IQueryAnswer?>(Runtime.Completion));
         _post(call(id, result));
         using var registration = CancelWith(id, result, cancellationToken);
         if (limit < TimeSpan.MaxValue && !_end.WaitFor(result.Task, limit + BlockingGrace))
@@ -261,11 +263,11 @@ internal sealed class SessionClient
 
     /// <summary>When the caller cancels, ends its task at once, and tells the client.</summary>
     private CancellationTokenRegistration CancelWith<T>(long operation, TaskCompletionSource<T> result, CancellationToken token) =>
-        !token.CanBeCanceled ? default : token.Register(() =>
+        !token.CanBeCanceled ? default : Runtime.OnCancel(() =>
         {
             if (result.TrySetCanceled(token))
                 _post(new CancelCall(operation));
-        });
+        }, token);
 
     private TimeSpan Limit(TimeSpan? timeout) => Durations.Answer(timeout, Settings.RequestTimeout, nameof(timeout));
 

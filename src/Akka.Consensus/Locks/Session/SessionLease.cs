@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
-using Akka.Consensus.Actors;
+using Akka.Consensus.Client;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Sessions;
-using Akka.Consensus.Threads;
 
 namespace Akka.Consensus.Locks.Session;
 
@@ -21,9 +20,9 @@ internal sealed class SessionLease : IDisposable
     private volatile bool _isOver;
     private TaskCompletionSource? _extension;
 
-    public SessionLease(SessionId session, TimeSpan deadline, TimeSpan suspendedFrom)
+    public SessionLease(SessionId session, TimeSpan deadline, TimeSpan suspendedFrom, ClientRuntime? runtime = null)
     {
-        Session = session;
+        (Session, Runtime) = (session, runtime ?? ClientRuntime.Real);
         Extend(deadline, suspendedFrom);
         CheckAndWait();
     }
@@ -34,11 +33,13 @@ internal sealed class SessionLease : IDisposable
     /// <summary>The session.</summary>
     public SessionId Session { get; }
 
+    public ClientRuntime Runtime { get; }
+
     public LockState State
     {
         get
         {
-            var now = Clock.Now.Ticks;
+            var now = Runtime.Now.Ticks;
             if (Volatile.Read(ref _isLost) == 1)
                 return LockState.Lost;
             if (now < Interlocked.Read(ref _deadline))
@@ -48,7 +49,7 @@ internal sealed class SessionLease : IDisposable
         }
     }
 
-    /// <summary>The time, by <see cref="Clock"/>, from which the session counts as lost.</summary>
+    /// <summary>The time, by <see cref="ClientRuntime.Now"/>, from which the session counts as lost.</summary>
     public TimeSpan Deadline => new(Interlocked.Read(ref _deadline));
 
     /// <summary>Completes at the next extension of the deadline.</summary>
@@ -56,7 +57,7 @@ internal sealed class SessionLease : IDisposable
     {
         get
         {
-            var mine = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var mine = new TaskCompletionSource(Runtime.Completion);
             return (Interlocked.CompareExchange(ref _extension, mine, null) ?? mine).Task;
         }
     }
@@ -109,11 +110,11 @@ internal sealed class SessionLease : IDisposable
             return;
         Announce(state == LockState.Suspended);
         var next = state == LockState.Suspended ? Interlocked.Read(ref _deadline) : Interlocked.Read(ref _suspendedFrom);
-        var left = new TimeSpan(next) - Clock.Now;
+        var left = new TimeSpan(next) - Runtime.Now;
 
         // Only one timer at a time: each one sets the next when it fires, so a second would never end.
         var mine = Interlocked.Increment(ref _alarm);
-        OwnThreads.Deadlines.Set(left > TimeSpan.Zero ? left + TimeSpan.FromMilliseconds(1) : TimeSpan.Zero, CheckAndWait,
+        Runtime.SetDeadline(left > TimeSpan.Zero ? left + TimeSpan.FromMilliseconds(1) : TimeSpan.Zero, CheckAndWait,
             isCancelled: () => _isOver || Interlocked.Read(ref _alarm) != mine);
     }
 

@@ -1,0 +1,74 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
+using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.Format1;
+using Akka.Consensus.Core.Leader;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.StateMachines;
+using SinglePaxos = Akka.Consensus.Core.SinglePaxos;
+
+namespace Akka.Consensus.Actors;
+
+/// <summary>Creates the cores of a voter's roles, for its actors or for a simulation.</summary>
+/// <param name="self">The voter.</param>
+/// <param name="quorum">The founders; none for a node that joins.</param>
+/// <param name="settings">The settings.</param>
+/// <param name="registered">The application's state machines.</param>
+/// <param name="random">Gives incarnations and seeds.</param>
+internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings settings, IReadOnlyList<RegisteredStateMachine> registered,
+    Random random)
+{
+    private readonly GroupSettings _limits = settings.Limits;
+
+    public Acceptor NewAcceptor() => new(self, quorum, _limits, random.NextInt64()) { Migration = Format1Entry.Migrate };
+
+    public AdministeredLeader NewProposer()
+    {
+        var proposer = new Proposer(self, quorum, _limits);
+        var role = new LeaderRole(self, quorum, _limits, new BallotLeaderElection(self, quorum, _limits.ElectionTimeout), proposer,
+            new ProposalDeduplicator(proposer),
+            [
+                new SessionMonitor(), new DelayMonitor(), new StateMachineInstaller(registered),
+                new MachineSupervisor(self, _limits, MachineLocale.OfProcess),
+            ],
+            new HandOver(_limits), new ReadIndexQueue(_limits));
+        var reconfigurer = new Reconfigurer(self, role, _limits)
+        {
+            IsSoleFounder = quorum.Members.Length == 1,
+            Maps = settings.FounderMaps,
+        };
+        return new AdministeredLeader(self, _limits, role, reconfigurer);
+    }
+
+    /// <param name="failed">Called with the name of a state machine and the exception that it threw.</param>
+    /// <param name="changed">Called with a new condition of a state machine.</param>
+    public (ReplicaRole Role, MachineKeeper Keeper, LockTable Locks) NewLearner(Action<string, Exception> failed,
+        Action<MachineReport> changed)
+    {
+        var locks = new LockTable(TableLimits.Standard) { Queries = _limits };
+        var machines = new StateMachineTable(locks, registered, failed, settings.SkippedCommands) { Settings = _limits };
+        var sessions = new SessionTable(machines);
+        var core = new Learner(self, quorum, _limits, sessions, new SnapshotTransfer()) { Migration = Format1Snapshot.Migrate };
+        var keeper = new MachineKeeper(self, _limits, core, machines) { Changed = changed };
+        return (new ReplicaRole(self, _limits, core, sessions, keeper), keeper, locks);
+    }
+
+    public IRole NewRegisterAcceptor() => new SinglePaxos.RegisterAcceptor(self, new SinglePaxos.Acceptor(self), _limits.OperatorSecret,
+        SinglePaxos.RegisterLimits.PageSize);
+
+    public IRole NewRegisterProposer() =>
+        new SinglePaxos.Proposer(self, quorum, SinglePaxos.RegisterLimits.Standard, (ulong)random.NextInt64());
+
+    public IRole NewRegisterLearner() => new SinglePaxos.Learner(self, SinglePaxos.RegisterLimits.Standard);
+
+    public IRole NewCommitAcceptor() => new AcceptorRole(self, settings.Commit);
+
+    public CoordinatorRole NewCoordinator() =>
+        new(self, quorum.Members, settings.Commit, new CoordinatorState(self, settings.Commit), (ulong)random.NextInt64());
+}
