@@ -1,7 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster.Hosting;
-using Akka.Cluster.Sharding;
-using Akka.Consensus;
 using Akka.Consensus.Fencing;
 using Akka.Consensus.Hosting;
 using Akka.Hosting;
@@ -13,7 +11,6 @@ WebApplicationBuilder builder = WebApplication.CreateBuilder(new WebApplicationO
     Args = args,
     ContentRootPath = AppContext.BaseDirectory,
 });
-builder.Services.AddSingleton(await Stock.OpenAsync(builder.Configuration.GetConnectionString("Shop")!));
 builder.Services.AddHealthChecks();
 builder.Services.AddReplicatedLocks();
 builder.Services.AddAkka("shop", akka => akka
@@ -21,27 +18,18 @@ builder.Services.AddAkka("shop", akka => akka
     .WithRemoting(builder.Configuration.GetSection("Remote").Get<RemoteOptions>()!)
     .WithClustering(builder.Configuration.GetSection("Cluster").Get<ClusterOptions>())
     .WithConsensus(builder.Configuration.GetSection("Consensus"))
-    .WithConsensusDowning()
-    .WithConsensusLease()
-    .WithConsensusHealthChecks()
-    .WithSingleton<Tickets>("tickets", Props.Create<Tickets>(),
-        new ClusterSingletonOptions { LeaseImplementation = new ConsensusLeaseOption(), LogSingletonIdentificationFailure = false })
-    .WithShardRegion<Cart>("carts", _ => Props.Create<Cart>(), HashCodeMessageExtractor.Create(10, customer => customer as string),
-        new ShardOptions { LeaseImplementation = new ConsensusLeaseOption(), StateStoreMode = StateStoreMode.DData }));
-builder.Services.AddLockedWorker<SalesReport>("sales-report");
+    .WithShop());
+builder.Services.AddShop(await Stock.OpenAsync(builder.Configuration.GetConnectionString("Shop")!));
 
 WebApplication app = builder.Build();
 TimeSpan timeout = TimeSpan.FromSeconds(20);
 app.MapHealthChecks("/ready");
-app.MapPost("/articles/{article:alpha:maxlength(100)}/sales", async (string article, IReplicatedLocks locks, Stock stock,
-    CancellationToken aborted) =>
+app.MapPost("/articles/{article:alpha:maxlength(100)}/sales", async (string article, Sales sales, CancellationToken aborted) =>
 {
     try
     {
-        await using LockHandle held = await locks.Get($"articles/{article}").AcquireAsync(timeout, aborted);
-        long sold = await stock.SoldAsync(article, held.Token, held.Lost) + 1;
-        await stock.SetSoldAsync(article, sold, held.Token, held.Lost);
-        return Results.Ok(new { sold, token = held.Token.Value });
+        var (sold, token) = await sales.SellAsync(article, aborted);
+        return Results.Ok(new { sold, token = token.Value });
     }
     catch (Exception failure) when (failure is TimeoutException or StaleTokenException or OperationCanceledException)
     {

@@ -6,7 +6,7 @@ using Microsoft.Data.Sqlite;
 namespace Shop;
 
 /// <summary>The database that all replicas share. It refuses the write of a former holder of an article's lock.</summary>
-internal sealed class Stock(string connectionString)
+internal class Stock(string connectionString)
 {
     private static readonly SqlFencingGuard Guard = new();
 
@@ -22,13 +22,13 @@ internal sealed class Stock(string connectionString)
     }
 
     /// <summary>Reads under the lock. It stores the token too: otherwise a former holder could still write after this read.</summary>
-    public Task<long> SoldAsync(string article, FencingToken token, CancellationToken lost) =>
+    public virtual Task<long> SoldAsync(string article, FencingToken token, CancellationToken lost) =>
         FencedAsync(article, token, "SELECT coalesce(max(sold), 0) FROM sales WHERE article = $article", 0, lost);
 
-    public Task SetSoldAsync(string article, long sold, FencingToken token, CancellationToken lost) =>
+    public virtual Task SetSoldAsync(string article, long sold, FencingToken token, CancellationToken lost) =>
         FencedAsync(article, token, "INSERT OR REPLACE INTO sales VALUES ($article, $sold) RETURNING sold", sold, lost);
 
-    public async Task<long> TotalAsync(CancellationToken cancellationToken)
+    public virtual async Task<long> TotalAsync(CancellationToken cancellationToken)
     {
         await using SqliteConnection database = new(connectionString);
         await database.OpenAsync(cancellationToken);

@@ -1,12 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Consensus.Actors.Peering;
-using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Locks;
-using Akka.Consensus.Serialization;
 using Akka.Consensus.Tests.Journal;
-using Akka.Remote;
 using Akka.Remote.Transport;
 using Xunit;
 
@@ -33,8 +29,7 @@ public sealed class TestCluster : IAsyncLifetime
     // Members have the key and outside processes do not, as in a cluster that `up` starts.
     private const string Key = "group-key = \"what only members know\"";
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-    private readonly List<int> _ports;
+    private readonly LocalGroup _group;
     private readonly Dictionary<int, ActorSystem> _nodes = [];
     private readonly Dictionary<int, RestartWatch> _restarts = [];
     private readonly HashSet<int> _lost = [];
@@ -42,7 +37,6 @@ public sealed class TestCluster : IAsyncLifetime
     private readonly List<ActorSystem> _clients = [];
     private readonly string _settings;
     private readonly string _membership;
-    private readonly string _adapters;
     private readonly Config _further;
     private readonly int _founders;
     private bool _hasFaults;
@@ -52,13 +46,12 @@ public sealed class TestCluster : IAsyncLifetime
     {
     }
 
-    private TestCluster(string settings, string membership = "", string adapters = "", int voters = 3, Config? further = null)
+    private TestCluster(string settings, string membership = "", bool canBeCut = false, int voters = 3, Config? further = null)
     {
-        _ports = [.. Enumerable.Range(FreePorts.Take(voters), voters)];
+        _group = new LocalGroup("consensus", voters, canBeCut);
         _founders = voters;
         _settings = settings;
         _membership = membership;
-        _adapters = adapters;
         _further = further ?? Config.Empty;
         for (var i = 0; i < voters; i++)
             Start(i, settings);
@@ -68,16 +61,7 @@ public sealed class TestCluster : IAsyncLifetime
     public Task InitializeAsync() => AgreedBallotAsync();
 
     /// <summary>Waits until all nodes agree on the leader.</summary>
-    internal async Task<Ballot> AgreedBallotAsync()
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        while (true)
-        {
-            if ((await Task.WhenAll(_nodes.Values.Select(LeaderOfAsync))).Distinct().ToList() is [{ } agreed])
-                return agreed;
-            await Task.Delay(50, patience.Token);
-        }
-    }
+    internal Task<Ballot> AgreedBallotAsync() => LocalGroup.AgreedBallotAsync(_nodes.Values, _nodes.Count);
 
     /// <summary>The index of the node that leads.</summary>
     public async Task<int> LeaderAsync() => IndexOf((await AgreedBallotAsync()).Node.Value);
@@ -88,22 +72,6 @@ public sealed class TestCluster : IAsyncLifetime
     public Task UntilAppliedAsync(CausalToken seen) =>
         UntilAsync(() => _nodes.Values.All(n => n.WhenTerminated.IsCompleted || Consensus.Get(n).View.Applied >= seen.Index.Value));
 
-    private static async Task<Ballot?> LeaderOfAsync(ActorSystem node)
-    {
-        var (name, secret) = ClientName.New();
-        var query = new Packet(RoleAddress.Client(name), new StatusQuery(name, 1) { Secret = secret });
-        try
-        {
-            var gateway = node.ActorSelection(Peers.GatewayOf(Consensus.Get(node).Settings.Group));
-            var answer = await gateway.Ask<Packet>(query, TimeSpan.FromMilliseconds(500));
-            return answer.Message is StatusAnswer(_, _, var leader, true, _) ? leader : null;
-        }
-        catch (AskTimeoutException)
-        {
-            return null; // its roles have not started yet
-        }
-    }
-
     /// <summary>A cluster with additional settings under <c>akka.consensus</c>, under <c>akka.cluster</c>, and elsewhere.</summary>
     public static TestCluster With(string settings, string membership = "", int voters = 3, Config? further = null) =>
         new(settings, membership, voters: voters, further: further);
@@ -111,16 +79,13 @@ public sealed class TestCluster : IAsyncLifetime
     /// <summary>
     /// A cluster with additional settings under <c>akka.consensus</c>. Akka.Remote's throttle can cut off any of its processes.
     /// </summary>
-    public static TestCluster ThatCanBeCut(string settings = "") => new(settings, adapters: "trttl");
+    public static TestCluster ThatCanBeCut(string settings = "") => new(settings, canBeCut: true);
 
-    /// <summary>
-    /// Settings under <c>akka.cluster</c> that make members join and leave immediately. With Akka's defaults, which suit large clusters,
-    /// that takes seconds.
-    /// </summary>
-    public const string Swift = "gossip-interval = 100ms, leader-actions-interval = 100ms, periodic-tasks-initial-delay = 50ms";
+    /// <inheritdoc cref="LocalGroup.Swift"/>
+    public const string Swift = LocalGroup.Swift;
 
     /// <summary>The id of a node.</summary>
-    public static string IdOf(int index) => $"node-{index + 1}";
+    public static string IdOf(int index) => LocalGroup.IdOf(index);
 
     private static int IndexOf(string id) => id[^1] - '1';
 
@@ -143,34 +108,19 @@ public sealed class TestCluster : IAsyncLifetime
     }
 
     /// <summary>The contact point of one node.</summary>
-    public string ContactOf(int index) => $"{Scheme}://consensus@127.0.0.1:{_ports[index]}";
+    public string ContactOf(int index) => _group.ContactOf(index);
 
     /// <summary>Cuts a process off from all nodes, or heals the cut. Works only in a cluster <see cref="ThatCanBeCut"/>.</summary>
     public async Task SetThrottleAsync(ActorSystem process, ThrottleTransportAdapter.Direction direction, ThrottleMode mode)
     {
-        var transport = ProviderOf(process).Transport;
         _hasFaults = true;
         _throttled.Add(process);
-        foreach (var node in _nodes.Values)
-            Assert.True(await transport.ManagementCommand(new SetThrottle(ProviderOf(node).DefaultAddress, direction, mode)));
+        foreach (var index in _nodes.Keys)
+            await _group.SetThrottleAsync(process, index, direction, mode);
     }
 
-    private static IRemoteActorRefProvider ProviderOf(ActorSystem process) =>
-        (IRemoteActorRefProvider)((ExtendedActorSystem)process).Provider;
-
-    private string Seeds => string.Join(", ", Enumerable.Range(0, _ports.Count).Select(i => $"\"{ContactOf(i)}\""));
-
-    private string Scheme => _adapters.Length == 0 ? "akka.tcp" : $"akka.{_adapters}.tcp";
-
-    private string Remote(int port) => $$"""
-        {
-          retry-gate-closed-for = 200ms
-          dot-netty.tcp { hostname = "127.0.0.1", port = {{port}}, applied-adapters = [{{_adapters}}] }
-        }
-        """;
-
     /// <summary>The folder of a node.</summary>
-    public string DataOf(int index) => Path.Combine(_folder, IdOf(index));
+    public string DataOf(int index) => _group.DataOf(index);
 
     private void Start(int index, string settings)
     {
@@ -180,15 +130,11 @@ public sealed class TestCluster : IAsyncLifetime
               loglevel = WARNING
               {{LongTimeouts}}
               actor.provider = cluster
-              remote {{Remote(_ports[index])}}
+              remote {{_group.RemoteOf(index)}}
               cluster {
                 roles = ["consensus", "consensus-node.{{id}}"{{(joins ? ", \"consensus-group.default\"" : "")}}]
-                seed-nodes = [{{Seeds}}]
-                seed-node-timeout = 1s
-                retry-unsuccessful-join-after = 1s
-                log-info = off
-                downing-provider-class = ""
-                {{Swift}}
+                seed-nodes = [{{_group.Seeds}}]
+                {{LocalGroup.Membership}}
                 {{_membership}}
               }
               coordinated-shutdown.run-by-clr-shutdown-hook = off
@@ -206,9 +152,9 @@ public sealed class TestCluster : IAsyncLifetime
     /// <returns>Its index.</returns>
     public int StartSpare()
     {
-        _ports.Add(FreePorts.Take(1));
-        Start(_ports.Count - 1, _settings);
-        return _ports.Count - 1;
+        var index = _group.Add();
+        Start(index, _settings);
+        return index;
     }
 
     /// <summary>Stops a node and empties its folder. It is not expected to vote again.</summary>
@@ -234,7 +180,7 @@ public sealed class TestCluster : IAsyncLifetime
         // Errors that its roles log after this point are not test failures.
         _restarts[index].AssertNone();
         _hasFaults = true;
-        await AbortAsync(_nodes[index]);
+        await LocalGroup.AbortAsync(_nodes[index]);
     }
 
     /// <summary>Starts a node that was stopped, with its journal.</summary>
@@ -259,8 +205,8 @@ public sealed class TestCluster : IAsyncLifetime
               loglevel = WARNING
               {{LongTimeouts}}
               actor.provider = remote
-              remote {{Remote(port: 0)}}
-              consensus.client.contact-points = [{{Seeds}}]
+              remote {{_group.RemoteOf(null)}}
+              consensus.client.contact-points = [{{_group.Seeds}}]
             }
             {{config}}
             """).WithFallback(hasThreadsOfItsOwn ? Consensus.ThreadsConfig() : Config.Empty));
@@ -276,8 +222,8 @@ public sealed class TestCluster : IAsyncLifetime
               loglevel = WARNING
               {{LongTimeouts}}
               actor.provider = cluster
-              remote {{Remote(port: 0)}}
-              cluster { seed-nodes = [{{Seeds}}], log-info = off, downing-provider-class = "", {{Swift}} }
+              remote {{_group.RemoteOf(null)}}
+              cluster { seed-nodes = [{{_group.Seeds}}], log-info = off, downing-provider-class = "", {{Swift}} }
               coordinated-shutdown.run-by-clr-shutdown-hook = off
               consensus.{{Key}}
             }
@@ -299,9 +245,8 @@ public sealed class TestCluster : IAsyncLifetime
         }
         finally
         {
-            // Leaving the cluster in order takes seconds.
-            await Task.WhenAll(_clients.Concat(_nodes.Values).Select(AbortAsync));
-            Directory.Delete(_folder, recursive: true);
+            await Task.WhenAll(_clients.Concat(_nodes.Values).Select(LocalGroup.AbortAsync));
+            _group.Delete();
         }
     }
 
@@ -312,11 +257,5 @@ public sealed class TestCluster : IAsyncLifetime
         foreach (var index in _nodes.Keys.Except(_lost).Where(i => _nodes[i].WhenTerminated.IsCompleted).ToList())
             StartAgain(index);
         await EachVoterVotesAsync();
-    }
-
-    private static Task AbortAsync(ActorSystem system)
-    {
-        ((ExtendedActorSystem)system).Abort();
-        return system.WhenTerminated;
     }
 }

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using Akka.Consensus.Cli;
-using Akka.Consensus.Tests;
+using Akka.Consensus.TestKit.Nodes;
 
 namespace Akka.Consensus.Benchmarks.Peers;
 

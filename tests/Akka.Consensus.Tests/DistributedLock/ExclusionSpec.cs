@@ -51,7 +51,7 @@ public sealed class ExclusionSpec(TestCluster cluster) : ProviderSpec(cluster)
     {
         await using var held = await Ways.OnThread(() =>
         {
-            using var kit = new TestKit.Xunit2.TestKit();
+            using var kit = new Akka.TestKit.Xunit2.TestKit();
             Assert.NotNull(InternalCurrentActorCellKeeper.Current);
             return First.CreateLock("kit").Acquire(Patience);
         });

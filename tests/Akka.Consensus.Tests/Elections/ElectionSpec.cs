@@ -3,6 +3,7 @@ using Akka.Consensus.Actors;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Names;
+using Akka.Consensus.TestKit;
 using Akka.Consensus.Tests.Owners;
 using Xunit;
 using static Akka.Consensus.LeaderChangeKind;
@@ -92,26 +93,25 @@ public sealed class ElectionSpec(OwnersCluster owners)
     }
 
     [Fact(DisplayName = "A partitioned leader should lose leadership by its own clock before another is elected; observers see the loss")]
-    [Trait("Tier", "gate")]
-    public async Task A_leader_that_is_cut_off_should_know_first()
+    public void A_leader_that_is_cut_off_should_know_first() => ConsensusSimulation.Run(async sim =>
     {
-        var process = owners.Cluster.Outsider("akka.consensus.client.session-ttl = 10s");
-        var leadership = await ReplicatedLocks.Get(process).GetElection("cut").CampaignAsync("far", Patience);
-        await using var changes = new Changes(owners.Second.GetElection("cut").ObserveAsync());
-        await changes.ExpectAsync((Present, LeaderOf(leadership)));
-        var next = owners.First.GetElection("cut").CampaignAsync("near", Patience);
-        await owners.WaitingAsync(ElectionName.ToLock("cut"), 1);
-        var told = new TaskCompletionSource();
-        leadership.Lost.Register(told.SetResult);
+        var (far, near) = (sim.Process("far"), sim.Process("near").Locks.GetElection("cut"));
+        var leadership = await far.Locks.GetElection("cut").CampaignAsync("far");
+        await using var changes = near.ObserveAsync().GetAsyncEnumerator();
+        await ExpectAsync(Present, LeaderOf(leadership));
+        var isTold = false;
+        leadership.Lost.Register(() => isTold = true);
 
-        await owners.CutAsync(process);
+        far.Isolate();
 
-        await using var elected = await next;
-        Assert.Equal(new Loss(LossReason.SessionEnded, null), leadership.Loss);
-        await told.Task.WaitAsync(Patience);
-        Assert.Null(elected.Inherited);
-        await changes.ExpectAsync((LeaderChangeKind.Lost, null), (Elected, LeaderOf(elected)));
-    }
+        await using var elected = await near.CampaignAsync("near");
+        Assert.Equal((true, new Loss(LossReason.SessionEnded, null), null), (isTold, leadership.Loss, elected.Inherited));
+        await ExpectAsync(LeaderChangeKind.Lost, null);
+        await ExpectAsync(Elected, LeaderOf(elected));
+
+        async Task ExpectAsync(LeaderChangeKind kind, ElectedLeader? leader) =>
+            Assert.Equal((true, new LeaderChange(kind, leader)), (await changes.MoveNextAsync(), changes.Current));
+    });
 
     [Fact(DisplayName = "An election's lock name should be rejected for a lock, and so should invalid election names and values")]
     public async Task What_cannot_be_used_should_be_refused()

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Fencing;
 
-public sealed class FencedReceiverSpec() : TestKit.Xunit2.TestKit("akka.test.single-expect-default = 1m")
+public sealed class FencedReceiverSpec() : Akka.TestKit.Xunit2.TestKit("akka.test.single-expect-default = 1m")
 {
     private static readonly FencingToken Old = new(5);
     private static readonly FencingToken New = new(6);

@@ -11,7 +11,7 @@ using Proto = Akka.Consensus.Serialization.Proto;
 namespace Akka.Consensus.Tests.Fencing;
 
 /// <summary>A remote receiver: one ActorSystem guards an actor, and another sends to it.</summary>
-public sealed class FencingWireSpec : TestKit.Xunit2.TestKit
+public sealed class FencingWireSpec : Akka.TestKit.Xunit2.TestKit
 {
     private static readonly FencingToken Old = new(5);
     private static readonly FencingToken New = new(6);

@@ -68,6 +68,10 @@ public sealed class StructureSpec
             ["Campaigns"],
             ["Commands"]));
 
+    [Fact]
+    public void A_folder_of_the_test_kit_should_refer_only_to_those_below_it() =>
+        Check("Akka.Consensus.TestKit.dll", new Layers("Akka.Consensus.Simulation", [""], ["Kit"]));
+
     private static void Check(string assembly, Layers layers, params (string From, string To)[] known)
     {
         var problems = layers.Judge(AssemblyArrows.Of(Path.Combine(AppContext.BaseDirectory, assembly)), known);

@@ -1,4 +1,4 @@
-namespace Akka.Consensus.Tests;
+namespace Akka.Consensus.TestKit.Nodes;
 
 /// <summary>Waits for another actor or process.</summary>
 internal static class Wait

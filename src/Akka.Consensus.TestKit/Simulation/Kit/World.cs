@@ -87,6 +87,9 @@ internal sealed class World
     /// <summary>The rules to check.</summary>
     public Oracles Oracles { get; init; } = Oracles.All;
 
+    /// <summary>Whether messages between processes pass through the serializer. That tests the product, and takes time.</summary>
+    public bool Serializes { get; init; } = true;
+
     /// <summary>The shell that drives the roles.</summary>
     public Shell Shell { get; init; } = Shell.Correct;
 

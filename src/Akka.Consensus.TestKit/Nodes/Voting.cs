@@ -2,8 +2,9 @@ using Akka.Actor;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core.Administration;
+using static Akka.Consensus.TestKit.Nodes.Wait;
 
-namespace Akka.Consensus.Tests;
+namespace Akka.Consensus.TestKit.Nodes;
 
 /// <summary>The check with which every test ends that has injected a fault into several nodes. A majority hides a silent voter.</summary>
 internal static class Voting

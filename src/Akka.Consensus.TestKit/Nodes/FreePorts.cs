@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Akka.Consensus.Tests;
+namespace Akka.Consensus.TestKit.Nodes;
 
 /// <summary>Ports for the servers that these tests start.</summary>
 internal static class FreePorts

@@ -58,6 +58,9 @@ internal sealed class Conditions(Schedule schedule, int nodes = Conditions.First
         until = Math.Max(until, schedule.Now + duration);
     }
 
+    /// <summary>Ends the cut of this direction now.</summary>
+    public void Restore(int from, int to) => _cutUntil[from, to] = 0;
+
     public bool IsBlocked(int from, int to) =>
         (_isAnyLeftBroken && IsSevered(from, to)) || (_cutUntil[from, to] > schedule.Now && !IsSound(from, to));
 

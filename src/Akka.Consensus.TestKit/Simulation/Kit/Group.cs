@@ -109,7 +109,7 @@ internal sealed class Group(World world, string name = "")
     /// <summary>Sends a message between two processes. It is not serialized if both represent the same real process.</summary>
     public void Transmit(Process from, IRecipient to, RoleAddress sender, Origin origin, IMessage message, int hops = 0)
     {
-        if ((world.AreColocated(from, to.Process) ? message : Pass(from, sender, message)) is { } read)
+        if ((!world.Serializes || world.AreColocated(from, to.Process) ? message : Pass(from, sender, message)) is { } read)
         {
             world.Network.Transmit(new Envelope(world.Network, (from.Number, from.Name), to, sender, origin, read)
             {

@@ -25,7 +25,7 @@ internal abstract class Process(World world, int number, string name, Clock cloc
 
     public bool IsPaused { get; private set; }
 
-    protected Clock Clock => clock;
+    public Clock Clock => clock;
 
     public void Pause() => IsPaused = true;
 

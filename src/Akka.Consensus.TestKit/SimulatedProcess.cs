@@ -1,0 +1,130 @@
+using System.Runtime.CompilerServices;
+using Akka.Consensus.Locks;
+using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Replication;
+using Akka.Consensus.TestKit.Virtual;
+using Microsoft.Extensions.Hosting;
+
+namespace Akka.Consensus.TestKit;
+
+/// <summary>
+/// A process of the application in a <see cref="ConsensusSimulation"/>, with a session and a clock of its own. After a restart, its
+/// properties return new objects; the old ones never answer again.
+/// </summary>
+public sealed class SimulatedProcess
+{
+    private readonly SimulationRun _run;
+    private readonly AppProcess _process;
+    private readonly Nemesis _nemesis;
+
+    internal SimulatedProcess(SimulationRun run, AppProcess process, Nemesis nemesis) =>
+        (_run, _process, _nemesis) = (run, process, nemesis);
+
+    /// <summary>Its name.</summary>
+    public string Name => _process.Name;
+
+    /// <summary>Its locks and elections. The <see cref="IReplicatedLocks.Broker"/> needs actors, and is <c>Nobody</c> here.</summary>
+    public IReplicatedLocks Locks => Life.Clients.Locks;
+
+    /// <summary>Its registers.</summary>
+    public IConsensusRegister Registers => Life.Clients.Registers;
+
+    /// <summary>Its client of the state machines in <see cref="SimulationOptions"/>.</summary>
+    public IReplicatedStateMachines StateMachines => Life.Clients.StateMachines;
+
+    /// <summary>Its clock and timers. Pass it to every delay and timeout of the code under test.</summary>
+    public TimeProvider Time => Life.Time;
+
+    /// <summary>Cancelled by <see cref="StopAsync"/>.</summary>
+    public CancellationToken Stopping => Life.Stopping.Token;
+
+    private Life Life => _process.Life;
+
+    // Long enough for a session to end, also after a change of leader.
+    private long Patience => 10 * VirtualTime.Microseconds(_run.Settings.Consensus.Client.SessionTimeToLive + TimeSpan.FromSeconds(1));
+
+    /// <summary>A map that <see cref="SimulationOptions.Hocon"/> gives the strategy <c>paxos</c>.</summary>
+    /// <exception cref="ArgumentException">There is no such map.</exception>
+    public IReplicatedMap Map(string name) => Life.Clients.Map(name);
+
+    /// <summary>Runs code in this process, now and after each restart. If it throws, the run fails.</summary>
+    public void Run(Func<SimulatedProcess, Task> program)
+    {
+        ArgumentNullException.ThrowIfNull(program);
+        _process.Programs.Add(() => program(this));
+        Life.Start(_process.Programs[^1]);
+    }
+
+    /// <summary>As <see cref="Run"/>, for a service's <c>ExecuteAsync</c>. Its <c>StartAsync</c> would use the thread pool.</summary>
+    public void RunService(Func<SimulatedProcess, BackgroundService> create)
+    {
+        ArgumentNullException.ThrowIfNull(create);
+        Run(process => Execute(create(process), process.Stopping));
+    }
+
+    /// <summary>Cuts the process off until its session is <see cref="SessionState.Suspended"/>. It stays cut off.</summary>
+    /// <exception cref="InvalidOperationException">It has no session.</exception>
+    public Task SuspendAsync()
+    {
+        var lease = RequireSession();
+        Isolate();
+        return _run.UntilAsync($"{Name} is suspended", () => lease.State != LockState.Held, Patience);
+    }
+
+    /// <summary>Cuts the process off until the voters have ended its session, and then connects it again.</summary>
+    /// <exception cref="InvalidOperationException">It has no session.</exception>
+    public async Task ExpireSessionAsync()
+    {
+        var lease = RequireSession();
+        Isolate();
+
+        // The voters' steps are not followed by a check of conditions, so this looks at them by the clock.
+        var (end, step) = (_run.Now + Patience, Patience / 1000);
+        while (!_run.Voters.HaveEnded(lease.Session) && _run.Now < end)
+            await _run.WaitAsync(() => false, step).ConfigureAwait(false);
+        if (!_run.Voters.HaveEnded(lease.Session))
+            _run.Fail(new Failure($"the session of {Name} cannot expire without a quorum"));
+        Reconnect();
+    }
+
+    /// <summary>Cuts the process off from the voters. It still reaches resources.</summary>
+    public void Isolate() => _process.Isolate();
+
+    /// <summary>Ends <see cref="Isolate"/>.</summary>
+    public void Reconnect() => _process.Reconnect();
+
+    /// <summary>Stops all code of the process, as a long collection or a suspended machine does. Its clock goes on.</summary>
+    public void Pause() => _process.Freeze();
+
+    /// <summary>Ends <see cref="Pause"/>.</summary>
+    public void Resume() => _process.Thaw();
+
+    /// <summary>Ends the process at once. No finally block runs, and its locks stay held until its session expires.</summary>
+    public void Crash() => _process.Crash();
+
+    /// <summary>Stops the process in order: cancels <see cref="Stopping"/>, waits for its code, and closes its session.</summary>
+    public async Task StopAsync()
+    {
+        var life = Life;
+        life.Enqueue(life.Stopping.Cancel);
+        await _run.UntilAsync($"{Name} stops", () => life.IsOver || life.Running == 0, Patience).ConfigureAwait(false);
+        var closed = life.Clients.Locks.CloseAsync();
+        await _run.UntilAsync($"{Name} closes its session", () => life.IsOver || closed.IsCompleted, Patience).ConfigureAwait(false);
+        life.IsOver = true;
+    }
+
+    /// <summary>Starts a process again that has crashed or stopped, with the code that it was given to <see cref="Run"/>.</summary>
+    public void Restart() => _process.Restart();
+
+    /// <summary>
+    /// The next acquire, release, command or decision is carried out, but its answer is lost. So are all answers for a second longer than
+    /// <c>request-timeout</c>, because the client asks again. The session stays alive.
+    /// </summary>
+    public void LoseNextAnswer() => _process.LoseAnswers(_nemesis.AnswerLoss);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "ExecuteAsync")]
+    private static extern Task Execute(BackgroundService service, CancellationToken stoppingToken);
+
+    private SessionLease RequireSession() => Life.Clients.Locks.Client.Current.Lease
+        ?? throw new InvalidOperationException($"{Name} has no session yet: first wait until it holds a lock");
+}

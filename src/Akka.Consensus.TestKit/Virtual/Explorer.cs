@@ -1,0 +1,96 @@
+namespace Akka.Consensus.TestKit.Virtual;
+
+/// <summary>Runs a test under its seeds, and turns the first failure into a small one that can be replayed.</summary>
+internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulation, Task> test)
+{
+    private const int MostShrinkRuns = 60;
+
+    private readonly SimulatedSettings _settings = SimulatedSettings.Of(options);
+    private readonly SimulationThread _thread = new();
+
+    /// <summary>Runs the test once, with exact clocks.</summary>
+    public void RunOnce() => _thread.Run(() =>
+    {
+        var run = Play(Script.Parse(options.Replay ?? "1"), drifts: false).Run;
+        if (run.Failure is not null)
+            throw Report(run, "");
+        RequireGoals(run.Goals, "in this run");
+    });
+
+    public void Explore() => _thread.Run(() =>
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.Seeds, 1);
+        if (options.Replay is { } replay)
+        {
+            if (Play(Script.Parse(replay)).Run is { Failure: not null } again)
+                throw Report(again, $" in the replay of {replay}");
+            return;
+        }
+
+        var goals = new Dictionary<string, bool>();
+        for (var seed = 1; seed <= options.Seeds; seed++)
+        {
+            var (run, injected) = Play(new Script(seed));
+            if (seed == 1 || run.Failure is not null)
+                RequireReplayable(run);
+            if (run.Failure is not null)
+                throw Shrunk(run, injected);
+            foreach (var (name, isMet) in run.Goals)
+                goals[name] = goals.GetValueOrDefault(name) || isMet;
+        }
+
+        RequireGoals(goals, $"in {options.Seeds} seeds");
+    });
+
+    private static void RequireGoals(Dictionary<string, bool> goals, string where)
+    {
+        if (goals.Where(goal => !goal.Value).Select(goal => goal.Key).FirstOrDefault() is { } missed)
+            throw new SimulationFailedException($"'{missed}' has never happened {where}, so the test does not show what it should", "", "");
+    }
+
+    private static SimulationFailedException Report(SimulationRun run, string where, string advice = "")
+    {
+        var (failure, timeline) = (run.Failure!, run.Timeline.ToString());
+        var cause = failure.Cause is { } thrown ? $": {thrown.Message}" : ".";
+        return new SimulationFailedException($"{failure.Kind}{where}{cause}\n\n{timeline}{advice}", timeline, $"{run.Script}",
+            failure.Cause);
+    }
+
+    private (SimulationRun Run, List<int> Injected) Play(Script script, bool drifts = true)
+    {
+        var run = new SimulationRun(_settings, _thread, script, drifts);
+        var nemesis = new Nemesis(run, options.Faults);
+        run.Play(() => test(new ConsensusSimulation(run, nemesis)));
+        return (run, nemesis.Injected);
+    }
+
+    private void RequireReplayable(SimulationRun first)
+    {
+        var second = Play(first.Script).Run;
+        if ((second.Timeline.Print, second.Failure?.Kind, second.Now) != (first.Timeline.Print, first.Failure?.Kind, first.Now))
+        {
+            throw new NotReplayableException($"two runs of seed {first.Script} differ. Create all state within the test, and take time and "
+                + "random numbers from the simulation, not from DateTime, Guid or Random.Shared");
+        }
+    }
+
+    /// <summary>Leaves out ever smaller groups of faults, as long as the test fails in the same way.</summary>
+    private SimulationFailedException Shrunk(SimulationRun failed, List<int> faults)
+    {
+        var (drawn, runs) = (faults.Count, 0);
+        for (var size = faults.Count; size > 0; size /= 2)
+        {
+            for (var start = 0; start < faults.Count && runs++ < MostShrinkRuns;)
+            {
+                var (run, injected) = Play(failed.Script with { Kept = [.. faults.Take(start), .. faults.Skip(start + size)] });
+                if (run.Failure?.Kind == failed.Failure!.Kind)
+                    (failed, faults) = (run, injected);
+                else
+                    start += size;
+            }
+        }
+
+        return Report(failed, $" in seed {failed.Script.Seed}, with {faults.Count} of its {drawn} faults",
+            $"\nTo run it again, set {nameof(SimulationOptions)}.{nameof(SimulationOptions.Replay)} = \"{failed.Script}\".");
+    }
+}

@@ -1,0 +1,178 @@
+using Akka.Consensus.Client;
+using Akka.Consensus.Core;
+
+namespace Akka.Consensus.TestKit.Virtual;
+
+/// <summary>One life of a process, from its start to its crash. All its code runs through <see cref="Enqueue"/>.</summary>
+/// <remarks>
+/// The application's code runs with this life's SynchronizationContext, so a plain await comes back here. The library awaits without a
+/// context, and .NET continues such an await on the same thread only if that has no context either. So whatever completes a task of the
+/// library, or a timer, runs without one.
+/// </remarks>
+internal sealed class Life : ClientRuntime
+{
+    // Time must pass in a loop that only yields.
+    private const long StepTime = 10;
+
+    private readonly SimulationRun _run;
+    private readonly SynchronizationContext _context;
+    private Clients? _clients;
+
+    public Life(SimulationRun run, AppProcess process)
+    {
+        (_run, Process, _context) = (run, process, new Context(this));
+        Time = new VirtualTime(run, this);
+    }
+
+    public AppProcess Process { get; }
+
+    /// <summary>Whether it has crashed. None of its code runs any more, not even a finally block.</summary>
+    public bool IsOver { get; set; }
+
+    /// <summary>Cancelled when the process is asked to stop.</summary>
+    public CancellationTokenSource Stopping { get; } = new();
+
+    /// <summary>How many of its programs have not ended.</summary>
+    public int Running { get; private set; }
+
+    public Clients Clients => _clients ??= new Clients(_run, this);
+
+    public override TimeSpan Now => Process.Now;
+
+    public override TimeProvider Time { get; }
+
+    public override TaskCreationOptions Completion => TaskCreationOptions.None;
+
+    public override Random Random => _run.Random;
+
+    /// <summary>Runs an action in this life: after a delay in microseconds, after any pause, or never.</summary>
+    public void Enqueue(Action action, long delay = StepTime, bool isApplication = false)
+    {
+        if (_run.Thread.Admits())
+            _run.World.Schedule.After(delay, () => Process.Run(() => Step(action, isApplication)));
+    }
+
+    /// <summary>Starts a program. Its exception fails the run.</summary>
+    public void Start(Func<Task> program)
+    {
+        Running++;
+        Enqueue(() => WhenEnded(Call(program), ended =>
+        {
+            Running--;
+            try
+            {
+                ended.GetAwaiter().GetResult();
+            }
+            catch (OperationCanceledException) when (Stopping.IsCancellationRequested)
+            {
+                // It has stopped, as it was asked to.
+            }
+            catch (Exception thrown)
+            {
+                _run.Fail(new Failure($"{(this == _run.Test ? "the test" : "a process")} threw {thrown.GetType().Name}", thrown));
+                _run.Timeline.Add(Process.Name, $"throws {thrown.GetType().Name}", isNotable: true);
+            }
+        }));
+    }
+
+    /// <summary>Adds to the timeline what it still holds and waits for.</summary>
+    public void NoteWaits() => (IsOver ? null : _clients)?.Story.NoteWaits();
+
+    public override (ClientId Name, ClientSecret Secret) NewName()
+    {
+        var secret = new ClientSecret((ulong)Random.NextInt64(), (ulong)Random.NextInt64());
+        return (ClientId.Of(Process.Name, secret), secret);
+    }
+
+    public override void SetDeadline(TimeSpan delay, Action action, Func<bool> isCancelled) => Enqueue(() =>
+    {
+        if (!isCancelled())
+            action();
+    }, Process.Clock.Real(VirtualTime.Microseconds(delay)));
+
+    public override void RunCallbacks(Action action) => Enqueue(action);
+
+    public override void RunAfterCallers(Action action) => Enqueue(action);
+
+    public override void Complete(TaskCompletionSource source) => Enqueue(() => source.TrySetResult());
+
+    public override CancellationTokenRegistration OnCancel(Action action, CancellationToken token) => token.Register(() => Enqueue(action));
+
+    public override Task WaitAsync(Task task, CancellationToken token)
+    {
+        if (task.IsCompleted || !token.CanBeCanceled)
+            return task;
+        var first = new TaskCompletionSource();
+        var registration = OnCancel(() => first.TrySetCanceled(token), token);
+        WhenEnded(task, ended =>
+        {
+            registration.Dispose();
+            first.TrySetFromTask(ended);
+        });
+        return first.Task;
+    }
+
+    public override Task DelayAsync(TimeSpan delay, CancellationToken token) =>
+        WaitAsync(Task.Delay(delay, Time, CancellationToken.None), token);
+
+    public override Task CallAsync(Func<Task> work)
+    {
+        var result = new TaskCompletionSource();
+        WhenEnded(Call(work), ended => result.SetFromTask(ended));
+        return result.Task;
+    }
+
+    private static T With<T>(SynchronizationContext? context, Func<T> call)
+    {
+        var outer = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(context);
+        try
+        {
+            return call();
+        }
+        finally
+        {
+            SynchronizationContext.SetSynchronizationContext(outer);
+        }
+    }
+
+    private Task Call(Func<Task> work)
+    {
+        try
+        {
+            return With(_context, work);
+        }
+        catch (Exception thrown)
+        {
+            return Task.FromException(thrown);
+        }
+    }
+
+    /// <summary>An await with this context never goes to the thread pool, whoever completes the task.</summary>
+    private void WhenEnded(Task task, Action<Task> then) => With(_context, () =>
+    {
+        task.GetAwaiter().UnsafeOnCompleted(() => Enqueue(() => then(task)));
+        return task;
+    });
+
+    private void Step(Action action, bool isApplication)
+    {
+        if (IsOver)
+            return;
+        _run.Current = this;
+        With(isApplication ? _context : null, () =>
+        {
+            action();
+            return this;
+        });
+        _run.Check();
+        _run.Current = null;
+    }
+
+    private sealed class Context(Life life) : SynchronizationContext
+    {
+        public override void Post(SendOrPostCallback d, object? state) => life.Enqueue(() => d(state), isApplication: true);
+
+        public override SynchronizationContext CreateCopy() => this;
+    }
+}

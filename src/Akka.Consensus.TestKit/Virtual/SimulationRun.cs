@@ -1,0 +1,156 @@
+using Akka.Consensus.Simulation;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.TestKit.Virtual;
+
+/// <summary>Why a run has failed.</summary>
+/// <param name="Kind">The same whenever the same rule is broken, so that shrinking keeps to one failure.</param>
+/// <param name="Cause">The exception of the application or the test; null for a rule of the test.</param>
+internal sealed record Failure(string Kind, Exception? Cause = null);
+
+/// <summary>One run of a test: its world, its voters, and the loop that lets time pass.</summary>
+internal sealed class SimulationRun
+{
+    // Nothing of the library waits this long without a timeout.
+    private const long LongestSilence = 10 * 60 * Schedule.Second;
+    private const double Million = 1e6;
+
+    private readonly List<(string Name, Func<bool> Holds)> _rules = [];
+    private readonly List<(string Name, Func<bool> Holds)> _goals = [];
+    private readonly List<(Func<bool> Condition, long Until, Action<bool> Ended)> _waits = [];
+    private Life? _test;
+    private long _silentFrom;
+
+    /// <param name="settings">The group.</param>
+    /// <param name="thread">The caller's thread.</param>
+    /// <param name="script">The seed, and which of its faults happen.</param>
+    /// <param name="drifts">Whether clocks drift as far as the settings allow.</param>
+    public SimulationRun(SimulatedSettings settings, SimulationThread thread, Script script, bool drifts)
+    {
+        (Settings, Thread, Script) = (settings, thread, script);
+        var plan = FaultPlan.None with { Drift = drifts ? (long)(settings.Consensus.Client.ClockDrift * Million) : 0 };
+        World = new World((ulong)script.Seed, plan, new Trace(isHashed: false)) { Serializes = false };
+        Timeline = new Timeline(World.Schedule);
+        Random = new Random(script.Seed);
+        Voters = new Voters(World, settings, Timeline, Random);
+    }
+
+    public SimulatedSettings Settings { get; }
+
+    public SimulationThread Thread { get; }
+
+    public Script Script { get; }
+
+    public World World { get; }
+
+    public Timeline Timeline { get; }
+
+    /// <summary>For the library's code. The application has its own, so that it does not shift these numbers.</summary>
+    public Random Random { get; }
+
+    public Voters Voters { get; }
+
+    /// <summary>The processes of the application.</summary>
+    public List<AppProcess> Processes { get; } = [];
+
+    /// <summary>The test itself. No fault reaches it.</summary>
+    public Life Test => _test ??= new AppProcess(this, "test", new Clock(0, 0)).Life;
+
+    /// <summary>Whose code runs now; null between two steps.</summary>
+    public Life? Current { get; set; }
+
+    /// <summary>How many locks were lost.</summary>
+    public int Losses { get; set; }
+
+    /// <summary>The conditions that must hold in some run, and whether they have in this one.</summary>
+    public Dictionary<string, bool> Goals { get; } = [];
+
+    public Failure? Failure { get; private set; }
+
+    public long Now => World.Schedule.Now;
+
+    public void Fail(Failure failure) => Failure ??= failure;
+
+    public void Always(string name, Func<bool> holds) => _rules.Add((name, holds));
+
+    public void Sometimes(string name, Func<bool> holds)
+    {
+        Goals.TryAdd(name, false);
+        _goals.Add((name, holds));
+    }
+
+    /// <summary>Completes with true as soon as a condition holds, or with false after a time.</summary>
+    public Task<bool> WaitAsync(Func<bool> condition, long within)
+    {
+        var (caller, ended) = (Current ?? Test, new TaskCompletionSource<bool>());
+        _waits.Add((condition, Now + within, isMet => caller.Enqueue(() => ended.SetResult(isMet), delay: 0)));
+        World.Schedule.After(within, Check);
+        if (caller == Test)
+            _silentFrom = Math.Max(_silentFrom, Now + within);
+        return ended.Task;
+    }
+
+    /// <summary>Waits for a condition, and fails the run if it does not hold in time.</summary>
+    public async Task UntilAsync(string name, Func<bool> condition, long within)
+    {
+        if (!await WaitAsync(condition, within).ConfigureAwait(false))
+            Fail(new Failure($"'{name}' has not happened within {Timeline.Seconds(within)}"));
+    }
+
+    /// <summary>Code of the application has run, and may have changed what the test looks at.</summary>
+    public void Check()
+    {
+        if (Current == Test)
+            _silentFrom = _waits.Select(wait => wait.Until).Append(Now).Max();
+        foreach (var (name, holds) in _rules)
+        {
+            if (!holds())
+                Fail(new Failure($"'{name}' does not hold"));
+        }
+
+        foreach (var (name, holds) in _goals)
+            Goals[name] = Goals[name] || holds();
+        for (var i = 0; i < _waits.Count; i++)
+        {
+            var (condition, until, ended) = _waits[i];
+            if (condition() is var isMet && !isMet && Now < until)
+                continue;
+            _waits.RemoveAt(i--);
+            ended(isMet);
+        }
+    }
+
+    /// <summary>Runs the test until it ends or fails.</summary>
+    /// <exception cref="NotReplayableException">Code has escaped.</exception>
+    public void Play(Func<Task> test)
+    {
+        Task? running = null;
+        RunWhile(() => Voters.Leader is null);
+        Test.Start(() => running = test());
+        RunWhile(() => running is not { IsCompletedSuccessfully: true });
+        Thread.Stepped();
+        if (Failure is null)
+            return;
+        foreach (var process in Processes)
+            process.Life.NoteWaits();
+        Timeline.Add("test", $"fails: {Failure.Kind}", isNotable: true);
+    }
+
+    private void RunWhile(Func<bool> goesOn)
+    {
+        while (Failure is null && goesOn())
+        {
+            try
+            {
+                if (!World.Schedule.Step(_silentFrom + LongestSilence))
+                    Fail(new Failure($"the test awaits something that has not happened within {Timeline.Seconds(LongestSilence)}"));
+            }
+            catch (Exception thrown)
+            {
+                Fail(new Failure($"{thrown.GetType().Name} was thrown", thrown));
+            }
+
+            Thread.Stepped();
+        }
+    }
+}

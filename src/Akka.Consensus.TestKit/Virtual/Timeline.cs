@@ -1,0 +1,70 @@
+using System.Globalization;
+using System.Text;
+using Akka.Consensus.Core.Support;
+using Akka.Consensus.Simulation;
+using Akka.Event;
+
+namespace Akka.Consensus.TestKit.Virtual;
+
+/// <summary>What has happened in a run, in the terms of the application.</summary>
+internal sealed class Timeline(Schedule schedule)
+{
+    // Ordinary lines are shown only around a notable one, and at the end.
+    private const int Before = 3;
+    private const int After = 2;
+    private const int AtTheEnd = 6;
+    private const int MostShown = 50;
+
+    private readonly List<(long At, string Who, string What, bool IsNotable)> _lines = [];
+    private Fingerprint _print = Fingerprint.Empty;
+
+    /// <summary>Equal in equal runs.</summary>
+    public Fingerprint Print => _print;
+
+    public static string Seconds(long microseconds) =>
+        string.Create(CultureInfo.InvariantCulture, $"{microseconds / (double)Schedule.Second:0.0##} s");
+
+    public void Add(string who, string what, bool isNotable = false)
+    {
+        _lines.Add((schedule.Now, who, what, isNotable));
+        _print.Add(schedule.Now);
+        _print.Add(what);
+    }
+
+    /// <summary>A log whose warnings and errors are lines of this timeline.</summary>
+    public ILoggingAdapter LogOf(string who) => new Log(this, who);
+
+    public override string ToString()
+    {
+        var shown = Enumerable.Range(0, _lines.Count).Where(IsShown).TakeLast(MostShown).ToList();
+        var (text, next, width) = (new StringBuilder(), 0, _lines.Select(line => line.Who.Length).Append(0).Max());
+        foreach (var index in shown)
+        {
+            if (index > next)
+                text.Append(CultureInfo.InvariantCulture, $"{"",12}  ({index - next} more)\n");
+            var (at, who, what, isNotable) = _lines[index];
+            text.Append(CultureInfo.InvariantCulture, $"{at / (double)Schedule.Second,10:0.000} s {(isNotable ? '!' : ' ')} ")
+                .Append(who.PadRight(width + 2)).Append(what.ReplaceLineEndings(" ")).Append('\n');
+            next = index + 1;
+        }
+
+        return text.ToString();
+    }
+
+    private bool IsShown(int index) => index >= _lines.Count - AtTheEnd
+        || Enumerable.Range(index - After, After + 1 + Before).Any(near => near >= 0 && _lines[near].IsNotable);
+
+    private sealed class Log(Timeline timeline, string who) : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
+    {
+        public override bool IsDebugEnabled => false;
+
+        public override bool IsInfoEnabled => false;
+
+        public override bool IsWarningEnabled => true;
+
+        public override bool IsErrorEnabled => true;
+
+        protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) =>
+            timeline.Add(who, $"logs: {message}", isNotable: true);
+    }
+}

@@ -1,0 +1,69 @@
+using Akka.Actor;
+using Akka.Consensus.TestKit;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Akka.Consensus.Tests.Kit;
+
+/// <summary>The faults and barriers of a cluster in this process.</summary>
+[Trait("Tier", "gate")]
+public sealed class ConductorSpec(ITestOutputHelper output) : ConsensusSpec(output)
+{
+    [Fact(DisplayName = "A blackhole should drop the application's messages in its direction only, and a throttle should let them pass")]
+    public async Task Links_should_be_cut_in_one_direction()
+    {
+        var (one, other) = (CreateTestProbe(Roles[0]), CreateTestProbe(Roles[1]));
+        var (toOther, toOne) = (await ResolveAsync(Roles[0], Roles[1], other), await ResolveAsync(Roles[1], Roles[0], one));
+
+        await Conductor.BlackholeAsync(Roles[0], Roles[1], Direction.Send);
+        toOther.Tell("dropped");
+        await UntilAsync(async () => await Cluster[Roles[1]].Locks.GetStatusAsync(Patience) is { } status
+            && status.Members.Any(m => m.Id == Roles[0].Name && !m.Reachable));
+        toOne.Tell("passes");
+        await one.ExpectMsgAsync("passes", Patience);
+
+        await Conductor.ThrottleAsync(Roles[0], Roles[1], Direction.Send, rateMBit: 1);
+        toOther.Tell("slow");
+        await other.ExpectMsgAsync("slow", Patience);
+        await Conductor.PassThroughAsync(Roles[0], Roles[1]);
+        await Cluster.EachVoterVotesAsync();
+    }
+
+    [Fact(DisplayName = "A voter should come back from a failed disk and from a restart, and be refused after it has lost its disk")]
+    public async Task Disks_should_fail_and_be_lost()
+    {
+        var leader = await Cluster.LeaderAsync();
+        Conductor.FailDisk(leader);
+        await (await Cluster[leader].Locks.Get("x").AcquireAsync(Patience)).DisposeAsync();
+        await UntilAsync(async () => await Cluster.LeaderAsync() != leader);
+        Conductor.RepairDisk(leader);
+        await Conductor.RestartAsync(Roles[2]);
+        await Cluster.EachVoterVotesAsync();
+
+        await Conductor.LoseDiskAsync(Roles[1]);
+        await Conductor.RestartAsync(Roles[1]);
+
+        Assert.Contains("journal", await Consensus.Get(Cluster[Roles[1]].System).Failed.WaitAsync(Patience), StringComparison.Ordinal);
+        await Cluster.EachVoterVotesAsync();
+    }
+
+    [Fact(DisplayName = "A barrier should hold all until the last has come, and a node's failure should end the others' wait")]
+    public async Task Barriers_should_hold_and_break()
+    {
+        var arrived = 0;
+        await RunOnAsync(async node =>
+        {
+            Interlocked.Increment(ref arrived);
+            await node.EnterBarrierAsync("all");
+            Assert.Equal(3, Volatile.Read(ref arrived));
+            await node.EnterBarrierAsync("again");
+        });
+
+        await Assert.ThrowsAsync<FormatException>(
+            () => RunOnAsync(node => node.IsNode(Roles[0]) ? throw new FormatException() : node.EnterBarrierAsync("never")));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => RunOnAsync(node => node.EnterBarrierAsync(node.Role.Name)));
+    }
+
+    private Task<IActorRef> ResolveAsync(RoleName from, RoleName at, IActorRef actor) => Cluster[from].System
+        .ActorSelection(actor.Path.ToStringWithAddress(Akka.Cluster.Cluster.Get(Cluster[at].System).SelfAddress)).ResolveOne(Patience);
+}

@@ -1,0 +1,117 @@
+using Akka.Consensus.TestKit;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Kit;
+
+/// <summary>A simulation fails a test that is wrong, and gives no verdict on code that it does not control.</summary>
+public sealed class VerdictSpec
+{
+    private static readonly SimulationOptions Few = new() { Seeds = 3 };
+
+    private static readonly Dictionary<string, Func<SimulatedProcess, Task>> Escapes = new()
+    {
+        ["Task.Run"] = _ => Task.Run(() => { }),
+        ["Task.Delay"] = _ => Task.Delay(TimeSpan.FromHours(1)),
+        ["file"] = _ => File.ReadAllBytesAsync(typeof(VerdictSpec).Assembly.Location),
+        ["cancelled delay"] = async process =>
+        {
+            using var soon = new CancellationTokenSource(TimeSpan.FromSeconds(1), process.Time);
+            await Task.Delay(TimeSpan.FromSeconds(2), process.Time, soon.Token).ConfigureAwait(false);
+        },
+        ["thread"] = process =>
+        {
+            var other = new Thread(() => _ = Task.Delay(TimeSpan.FromSeconds(1), process.Time));
+            other.Start();
+            other.Join();
+            return Task.CompletedTask;
+        },
+        ["Wait"] = process =>
+        {
+            process.Locks.Get("x").AcquireAsync().Wait();
+            return Task.CompletedTask;
+        },
+    };
+
+    [Theory(DisplayName = "Code that escapes should be reported with the reason, also if the test would have failed")]
+    [InlineData("Task.Run", "thread pool(?s:.*)VerdictSpec")]
+    [InlineData("Task.Delay", "real timer(?s:.*)VerdictSpec")]
+    [InlineData("file", "thread pool")]
+    [InlineData("cancelled delay", "ConfigureAwait")]
+    [InlineData("thread", "another thread")]
+    [InlineData("Wait", "blocks")]
+    public void An_escape_should_be_reported(string how, string reason)
+    {
+        var refusal = Assert.Throws<NotReplayableException>(() => ConsensusSimulation.Explore(Few, async sim =>
+        {
+            sim.Process("a").Run(Escapes[how]);
+            await sim.UntilAsync("the impossible", () => false);
+        }));
+
+        Assert.Matches(reason, refusal.Message);
+    }
+
+    [Fact(DisplayName = "A test whose state outlives a run should be reported, instead of a failure that does not come again")]
+    public void State_between_runs_should_be_reported()
+    {
+        var runs = 0;
+
+        var refusal = Assert.Throws<NotReplayableException>(() => ConsensusSimulation.Explore(Few, sim =>
+        {
+            sim.Always("it is not the third run", () => runs != 3);
+            runs++;
+            return Task.CompletedTask;
+        }));
+
+        Assert.Contains("two runs of seed 2 differ", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_exception_of_a_process_should_fail_the_test()
+    {
+        var failure = Assert.Throws<SimulationFailedException>(() => ConsensusSimulation.Run(async sim =>
+        {
+            sim.Process("a").Run(_ => throw new FormatException("no such order"));
+            await sim.AdvanceAsync(TimeSpan.FromSeconds(1));
+        }));
+
+        Assert.IsType<FormatException>(failure.InnerException);
+        Assert.Contains("a     throws FormatException", failure.Timeline, StringComparison.Ordinal);
+    }
+
+    [Fact(DisplayName = "A test that waits for ever should fail, and the timeline should say for what")]
+    public void An_endless_wait_should_fail_the_test()
+    {
+        var failure = Assert.Throws<SimulationFailedException>(() => ConsensusSimulation.Run(async sim =>
+        {
+            await sim.Process("a").Locks.Get("x").AcquireAsync();
+            await sim.Process("b").Locks.Get("x").AcquireAsync();
+        }));
+
+        Assert.Matches("b +has waited .* for 'x'", failure.Message);
+    }
+
+    [Fact]
+    public void A_condition_that_no_seed_reaches_should_fail_the_test()
+    {
+        var failure = Assert.Throws<SimulationFailedException>(() => ConsensusSimulation.Explore(
+            Few with { Faults = SimulatedFaults.None }, async sim =>
+            {
+                await sim.Process("a").Locks.Get("x").AcquireAsync();
+                sim.Sometimes("a lock is lost", () => sim.Losses > 0);
+                await sim.RunWithFaultsAsync(TimeSpan.FromMinutes(1));
+            }));
+
+        Assert.StartsWith("'a lock is lost' has never happened in 3 seeds", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Bad_options_should_be_refused()
+    {
+        Assert.Throws<ArgumentOutOfRangeException>(() => Explore(new SimulationOptions { Voters = 0 }));
+        Assert.Throws<ArgumentOutOfRangeException>(() => Explore(new SimulationOptions { Seeds = 0 }));
+        Assert.Throws<ArgumentException>(() => Explore(new SimulationOptions { Replay = "seed 7" }));
+        Assert.Throws<ConsensusConfigurationException>(() => Explore(new SimulationOptions { Hocon = "akka.consensus.ttl = 1s" }));
+
+        static void Explore(SimulationOptions options) => ConsensusSimulation.Explore(options, _ => Task.CompletedTask);
+    }
+}
