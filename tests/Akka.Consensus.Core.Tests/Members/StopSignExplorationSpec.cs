@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.Tests.Members;
 public sealed class StopSignExplorationSpec
 {
     [Fact]
-    [Trait("Tier", "gate")]
+    [Trait("Tier", "long")]
     public void One_log_should_be_chosen_in_every_state() => Assert.Null(Explorer.Run(new StopSignSpec()).Counterexample);
 
     [Fact]

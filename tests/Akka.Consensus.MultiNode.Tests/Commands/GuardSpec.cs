@@ -36,6 +36,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     }
 
     [Fact(DisplayName = "A stopped guard that resumes after the lock has expired should kill the command without a SIGTERM first")]
+    [Trait("Tier", "long")]
     public async Task A_guard_that_comes_too_late_should_not_ask()
     {
         var asked = Path.Combine(_cluster.Folder, "asked");
@@ -98,6 +99,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     }
 
     [Fact(DisplayName = "A guard that was stopped should act on the latest message from lock, not on the age of an earlier one")]
+    [Trait("Tier", "long")]
     public async Task A_guard_that_was_stopped_should_go_by_the_last_word()
     {
         using var holder = _cluster.Start("lock", "heard", "--ttl", Tool.ShortTtl, "--", "sh", "-c", "echo runs; read line; exit 3");
@@ -170,6 +172,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     ];
 
     [Fact(DisplayName = "When lock is killed, a command with a cleared environment should end before the lock is granted again")]
+    [Trait("Tier", "long")]
     public Task When_lock_is_killed_a_command_without_environment_should_be_gone() => Task.WhenAll(Cleared.Select(BeGoneAsync));
 
     private async Task BeGoneAsync(string script)

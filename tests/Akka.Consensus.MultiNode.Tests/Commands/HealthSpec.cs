@@ -9,7 +9,7 @@ namespace Akka.Consensus.MultiNode.Tests.Commands;
 public sealed class HealthSpec(HealedCluster healed) : HealedSpec(healed)
 {
     [Fact(DisplayName = "A node should be healthy while it reaches a quorum, and unhealthy when it is alone or down")]
-    [Trait("Tier", "gate")]
+    [Trait("Tier", "long")]
     public async Task A_node_should_be_healthy_while_it_reaches_a_quorum()
     {
         var cluster = await WholeAsync();

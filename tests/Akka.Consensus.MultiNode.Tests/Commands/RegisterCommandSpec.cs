@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests.Commands;
 
 /// <summary><c>akka-consensus decide</c>, and the durability of a decision.</summary>
-[Trait("Tier", "gate")]
+[Trait("Tier", "long")]
 public sealed class RegisterCommandSpec(HealedCluster healed) : HealedSpec(healed)
 {
     [Fact(DisplayName = "decide should keep the first value across node failures, work without a leader, and fail without a majority")]

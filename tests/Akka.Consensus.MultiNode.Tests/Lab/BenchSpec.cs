@@ -24,6 +24,7 @@ public sealed class BenchSpec(SharedCluster shared) : IClassFixture<SharedCluste
     }
 
     [Fact(DisplayName = "bench locks --breakdown should show each stage of a command")]
+    [Trait("Tier", "long")]
     public async Task Bench_locks_should_show_each_stage()
     {
         // If the leader changes during the run, its samples are lost.

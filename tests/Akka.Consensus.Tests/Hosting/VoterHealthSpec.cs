@@ -42,6 +42,7 @@ public sealed class VoterHealthSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "long")]
     public async Task A_voter_with_an_emptied_folder_should_be_unhealthy_until_a_learner_replaces_it()
     {
         var members = ConsensusMembers.Get(_cluster.Node(0));
