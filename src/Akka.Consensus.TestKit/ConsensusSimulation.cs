@@ -67,7 +67,7 @@ public sealed class ConsensusSimulation
 
     /// <summary>Lets time pass until a condition holds. The run fails if it does not within the time, two minutes by default.</summary>
     /// <param name="name">What is awaited, for the message.</param>
-    /// <param name="condition">Checked whenever a process has done something.</param>
+    /// <param name="condition">Checked whenever a process has done something, and every 100 ms.</param>
     /// <param name="within">The longest wait.</param>
     public Task UntilAsync(string name, Func<bool> condition, TimeSpan? within = null) =>
         _run.UntilAsync(name, condition ?? throw new ArgumentNullException(nameof(condition)), Microseconds(within ?? Patience));
@@ -101,7 +101,9 @@ public sealed class ConsensusSimulation
     }
 
     /// <summary>Crashes the voter that leads. It stays down until <see cref="Heal"/>.</summary>
-    public void CrashLeader() => _nemesis.Crash(_run.Voters.Indispensable.Take(1));
+    /// <exception cref="InvalidOperationException">None leads now.</exception>
+    public void CrashLeader() =>
+        _nemesis.Crash([_run.Voters.Leader ?? throw new InvalidOperationException("no voter leads now: let some seconds pass first")]);
 
     /// <summary>Crashes the leader, and as many other voters as leave no majority. They stay down until <see cref="Heal"/>.</summary>
     public void LoseQuorum() => _nemesis.Crash(_run.Voters.Indispensable);

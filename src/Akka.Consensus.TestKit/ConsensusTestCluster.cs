@@ -18,8 +18,10 @@ public sealed class ConsensusTestCluster : IAsyncDisposable
     {
         var count = options.Voters + options.NonVoters;
         (_group, _voters) = (new LocalGroup(options.SystemName, count, canBeCut: true), options.Voters);
-        _nodes = [.. Enumerable.Range(0, count).Select(index => new TestNode(index, () => NodeHost.Build(_group, options, index)))];
-        (Roles, Conductor) = ([.. _nodes.Select(node => node.Role)], new TestConductor(this, _group));
+        Conductor = new TestConductor(this, _group);
+        _nodes = [.. Enumerable.Range(0, count).Select(index => new TestNode(index, () => NodeHost.Build(_group, options, index,
+            joins: _nodes!.Exists(IsMember), system => Conductor.LimitAsync(index, system))))];
+        Roles = [.. _nodes.Select(node => node.Role)];
     }
 
     /// <summary>The names of the nodes, the voters first.</summary>
@@ -108,6 +110,8 @@ public sealed class ConsensusTestCluster : IAsyncDisposable
         await Task.WhenAll(_nodes.Select(node => node.ExitAsync()));
         _group.Delete();
     }
+
+    private static bool IsMember(TestNode node) => node.IsRunning && Cluster.Cluster.Get(node.System).State.Members.Count > 0;
 
     private bool SeesAll(TestNode node) =>
         Cluster.Cluster.Get(node.System).State.Members.Count(member => member.Status == Cluster.MemberStatus.Up) == _nodes.Count;

@@ -77,13 +77,8 @@ public sealed class SimulatedProcess
     {
         var lease = RequireSession();
         Isolate();
-
-        // The voters' steps are not followed by a check of conditions, so this looks at them by the clock.
-        var (end, step) = (_run.Now + Patience, Patience / 1000);
-        while (!_run.Voters.HaveEnded(lease.Session) && _run.Now < end)
-            await _run.WaitAsync(() => false, step).ConfigureAwait(false);
-        if (!_run.Voters.HaveEnded(lease.Session))
-            _run.Fail(new Failure($"the session of {Name} cannot expire without a quorum"));
+        await _run.UntilAsync($"a quorum ends the session of {Name}", () => _run.Voters.HaveEnded(lease.Session), Patience)
+            .ConfigureAwait(false);
         Reconnect();
     }
 
@@ -113,8 +108,12 @@ public sealed class SimulatedProcess
         life.IsOver = true;
     }
 
-    /// <summary>Starts a process again that has crashed or stopped, with the code that it was given to <see cref="Run"/>.</summary>
-    public void Restart() => _process.Restart();
+    /// <summary>Starts the process again, with the code that it was given to <see cref="Run"/>. If it runs, it crashes first.</summary>
+    public void Restart()
+    {
+        _process.Crash();
+        _process.Restart();
+    }
 
     /// <summary>
     /// The next acquire, release, command or decision is carried out, but its answer is lost. So are all answers for a second longer than

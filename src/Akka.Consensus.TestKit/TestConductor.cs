@@ -26,7 +26,7 @@ public sealed class TestConductor
     private readonly ConsensusTestCluster _cluster;
     private readonly LocalGroup _group;
 
-    // Only senders are limited. Their limits are set again after a restart.
+    // Only receivers are limited: with a limit for sending alone, Akka's throttle never lets a new connection in.
     private readonly ConcurrentDictionary<(TestNode From, TestNode To), ThrottleMode> _links = new();
 
     internal TestConductor(ConsensusTestCluster cluster, LocalGroup group) => (_cluster, _group) = (cluster, group);
@@ -59,11 +59,8 @@ public sealed class TestConductor
     /// <summary>Ends a node if it runs, and starts it again with its address and its folder.</summary>
     public async Task RestartAsync(RoleName node)
     {
-        var restarted = _cluster[node];
-        await restarted.ExitAsync();
-        await restarted.StartAsync();
-        foreach (var ((from, to), mode) in _links.Where(link => link.Key.From == restarted))
-            await SetAsync(from, to, mode);
+        await ExitAsync(node);
+        await _cluster[node].StartAsync();
     }
 
     /// <summary>Makes every write of a voter's journal fail, until <see cref="RepairDisk"/> or a restart.</summary>
@@ -76,7 +73,7 @@ public sealed class TestConductor
     public async Task LoseDiskAsync(RoleName node)
     {
         var lost = _cluster[node];
-        await lost.ExitAsync();
+        await ExitAsync(node);
         lost.HasLostDisk = true;
         if (Directory.Exists(_group.DataOf(lost.Index)))
             Directory.Delete(_group.DataOf(lost.Index), recursive: true);
@@ -96,6 +93,13 @@ public sealed class TestConductor
         }
     }
 
+    /// <summary>Gives a node that starts the limits that it had before.</summary>
+    internal async Task LimitAsync(int node, Actor.ActorSystem system)
+    {
+        foreach (var ((from, _), mode) in _links.Where(link => link.Key.To.Index == node))
+            await _group.SetThrottleAsync(system, from.Index, ThrottleTransportAdapter.Direction.Receive, mode);
+    }
+
     private async Task SetAsync(RoleName node, RoleName target, Direction direction, ThrottleMode mode)
     {
         if (direction != Direction.Receive)
@@ -107,7 +111,7 @@ public sealed class TestConductor
     private async Task SetAsync(TestNode from, TestNode to, ThrottleMode mode)
     {
         _links[(from, to)] = mode;
-        if (from.IsRunning)
-            await _group.SetThrottleAsync(from.System, to.Index, ThrottleTransportAdapter.Direction.Send, mode);
+        if (to.IsRunning)
+            await _group.SetThrottleAsync(to.System, from.Index, ThrottleTransportAdapter.Direction.Receive, mode);
     }
 }

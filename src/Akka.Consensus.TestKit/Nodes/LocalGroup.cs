@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Consensus.Actors.Peering;
-using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Serialization;
 using Akka.Remote;
@@ -31,7 +30,10 @@ internal sealed class LocalGroup(string name, int nodes, bool canBeCut)
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
     /// <summary>The addresses of all nodes, for a list in HOCON.</summary>
-    public string Seeds => string.Join(", ", Enumerable.Range(0, _ports.Count).Select(i => $"\"{ContactOf(i)}\""));
+    public string Seeds => SeedsWithout(node: -1);
+
+    public string SeedsWithout(int node) =>
+        string.Join(", ", Enumerable.Range(0, _ports.Count).Where(i => i != node).Select(i => $"\"{ContactOf(i)}\""));
 
     public static string IdOf(int index) => $"node-{index + 1}";
 

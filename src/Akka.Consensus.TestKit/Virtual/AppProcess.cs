@@ -12,6 +12,7 @@ internal sealed class AppProcess : Process
     private const long Endless = 5L * 24 * 3600 * Schedule.Second;
 
     private readonly SimulationRun _run;
+    private int _pauses;
     private long _deafFor;
     private long _deafUntil;
 
@@ -60,17 +61,25 @@ internal sealed class AppProcess : Process
 
     public void Freeze()
     {
+        if (!IsUp)
+            return;
         Note("is paused");
+        _pauses++;
         Pause();
     }
 
     /// <summary>The process resumes in a step of its own: its work must not run within that of the caller.</summary>
-    public void Thaw() => World.Schedule.After(0, () =>
+    public void Thaw()
     {
-        if (IsPaused)
+        var ended = _pauses;
+        World.Schedule.After(0, () =>
+        {
+            if (!IsPaused || ended != _pauses)
+                return;
             Note("resumes");
-        Resume();
-    });
+            Resume();
+        });
+    }
 
     public void Isolate()
     {

@@ -14,6 +14,13 @@ internal sealed class EscapeListener : EventListener
     private const string Queued = "ThreadPoolEnqueueWork";
     private const int MostProbes = 100;
 
+    // Frames that say nothing about the cause.
+    private static readonly string[] Machinery =
+    [
+        "at Akka.Consensus.TestKit.", "at Akka.Consensus.Simulation.", "at System.Diagnostics.", "at System.Runtime.",
+        "at System.Threading.ExecutionContext.", "at System.Threading.ThreadPool",
+    ];
+
     // The events slow the whole process down a little, so they are on only while a simulation runs.
     private static readonly Lock Gate = new();
     private static EscapeListener? _shared;
@@ -55,8 +62,8 @@ internal sealed class EscapeListener : EventListener
         if (_report is not { } report || eventData.EventName is not (Queued or "ThreadTransferSend"))
             return;
         report(eventData.EventName == Queued
-            ? "work was queued to the thread pool. Task.Run and CancelAsync do that. So does ConfigureAwait(false) on a Task.Delay that is "
-                + $"cancelled, or on a task that code without it completes{Where()}"
+            ? "work was queued to the thread pool, by Task.Run for example, or for an await without a context. The TestKit's manual lists "
+                + $"the causes{Where()}"
             : $"a real timer was started: give Task.Delay, timers and timeouts the process's Time{Where()}");
     }
 
@@ -74,7 +81,6 @@ internal sealed class EscapeListener : EventListener
     }
 
     private static string Where() => string.Concat(new StackTrace(fNeedFileInfo: true).ToString().Split('\n')
-        .Where(line => line.Length > 0 && !line.Contains("Akka.Consensus.TestKit.", StringComparison.Ordinal)
-            && !line.Contains(" System.", StringComparison.Ordinal))
+        .Where(line => line.Length > 0 && !Array.Exists(Machinery, name => line.Contains(name, StringComparison.Ordinal)))
         .Select(line => $"\n{line.TrimEnd()}"));
 }

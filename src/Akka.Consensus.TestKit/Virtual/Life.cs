@@ -1,4 +1,3 @@
-using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 
 namespace Akka.Consensus.TestKit.Virtual;
@@ -67,6 +66,10 @@ internal sealed class Life : ClientRuntime
             {
                 // It has stopped, as it was asked to.
             }
+            catch (Exception thrown) when (!_run.Counts(thrown))
+            {
+                // It may have used what the test has disposed of at its end.
+            }
             catch (Exception thrown)
             {
                 _run.Fail(new Failure($"{(this == _run.Test ? "the test" : "a process")} threw {thrown.GetType().Name}", thrown));
@@ -84,11 +87,17 @@ internal sealed class Life : ClientRuntime
         return (ClientId.Of(Process.Name, secret), secret);
     }
 
-    public override void SetDeadline(TimeSpan delay, Action action, Func<bool> isCancelled) => Enqueue(() =>
+    public override void SetDeadline(TimeSpan delay, Action action, Func<bool> isCancelled)
     {
-        if (!isCancelled())
-            action();
-    }, Process.Clock.Real(VirtualTime.Microseconds(delay)));
+        var wait = Process.Clock.Real(VirtualTime.Microseconds(delay));
+        if (this == _run.Test)
+            _run.ExpectSilence(wait);
+        Enqueue(() =>
+        {
+            if (!isCancelled())
+                action();
+        }, wait);
+    }
 
     public override void RunCallbacks(Action action) => Enqueue(action);
 
@@ -100,8 +109,10 @@ internal sealed class Life : ClientRuntime
 
     public override Task WaitAsync(Task task, CancellationToken token)
     {
-        if (task.IsCompleted || !token.CanBeCanceled)
+        if (task.IsCompleted)
             return task;
+
+        // Also without a token: .NET continues only one await of a task on the thread that completes it.
         var first = new TaskCompletionSource();
         var registration = OnCancel(() => first.TrySetCanceled(token), token);
         WhenEnded(task, ended =>

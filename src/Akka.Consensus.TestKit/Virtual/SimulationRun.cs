@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Akka.Consensus.Simulation;
 using Akka.Consensus.Simulation.Kit;
 
@@ -13,13 +14,18 @@ internal sealed class SimulationRun
 {
     // Nothing of the library waits this long without a timeout.
     private const long LongestSilence = 10 * 60 * Schedule.Second;
+    private const long PollInterval = 100 * Schedule.Millisecond;
+    private const long TimeToUnwind = Schedule.Second;
     private const double Million = 1e6;
 
     private readonly List<(string Name, Func<bool> Holds)> _rules = [];
     private readonly List<(string Name, Func<bool> Holds)> _goals = [];
     private readonly List<(Func<bool> Condition, long Until, Action<bool> Ended)> _waits = [];
+    private readonly HashSet<Exception> _thrown = [];
     private Life? _test;
+    private bool _hasEnded;
     private long _silentFrom;
+    private long _lastTimer;
 
     /// <param name="settings">The group.</param>
     /// <param name="thread">The caller's thread.</param>
@@ -71,6 +77,12 @@ internal sealed class SimulationRun
 
     public void Fail(Failure failure) => Failure ??= failure;
 
+    /// <summary>The test has set a timer of its own.</summary>
+    public void ExpectSilence(long duration) => _lastTimer = Math.Max(_lastTimer, Now + duration);
+
+    /// <summary>Whether an exception was thrown before the test ended.</summary>
+    public bool Counts(Exception thrown) => !_hasEnded || _thrown.Contains(thrown);
+
     public void Always(string name, Func<bool> holds) => _rules.Add((name, holds));
 
     public void Sometimes(string name, Func<bool> holds)
@@ -102,6 +114,8 @@ internal sealed class SimulationRun
     {
         if (Current == Test)
             _silentFrom = _waits.Select(wait => wait.Until).Append(Now).Max();
+        if (_hasEnded)
+            return;
         foreach (var (name, holds) in _rules)
         {
             if (!holds())
@@ -127,7 +141,21 @@ internal sealed class SimulationRun
         Task? running = null;
         RunWhile(() => Voters.Leader is null);
         Test.Start(() => running = test());
-        RunWhile(() => running is not { IsCompletedSuccessfully: true });
+        Poll();
+        AppDomain.CurrentDomain.FirstChanceException += Record;
+        try
+        {
+            RunWhile(() => running is not { IsCompletedSuccessfully: true });
+        }
+        finally
+        {
+            AppDomain.CurrentDomain.FirstChanceException -= Record;
+        }
+
+        // An exception leaves its process only after the locks on its way are released.
+        var end = Now + TimeToUnwind;
+        _hasEnded = true;
+        RunWhile(() => _thrown.Count > 0 && Now < end);
         Thread.Stepped();
         if (Failure is null)
             return;
@@ -136,14 +164,27 @@ internal sealed class SimulationRun
         Timeline.Add("test", $"fails: {Failure.Kind}", isNotable: true);
     }
 
+    private void Record(object? sender, FirstChanceExceptionEventArgs thrown)
+    {
+        if (Thread.IsCurrent && Current != Test)
+            _thrown.Add(thrown.Exception);
+    }
+
+    /// <summary>A condition may become true by the clock alone, or by a step of the voters.</summary>
+    private void Poll() => World.Schedule.After(PollInterval, () =>
+    {
+        Check();
+        Poll();
+    });
+
     private void RunWhile(Func<bool> goesOn)
     {
         while (Failure is null && goesOn())
         {
             try
             {
-                if (!World.Schedule.Step(_silentFrom + LongestSilence))
-                    Fail(new Failure($"the test awaits something that has not happened within {Timeline.Seconds(LongestSilence)}"));
+                if (!World.Schedule.Step(Math.Max(_silentFrom, _lastTimer) + LongestSilence))
+                    Fail(new Failure("the test has awaited something for ten minutes, perhaps of a process that is paused or down"));
             }
             catch (Exception thrown)
             {

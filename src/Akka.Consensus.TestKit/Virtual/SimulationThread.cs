@@ -11,6 +11,7 @@ internal sealed class SimulationThread
 {
     private const int StackBytes = 16 * 1024 * 1024;
     private const int ChecksToBlocked = 20;
+    private const int ChecksToEndless = 240;
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 
@@ -18,12 +19,14 @@ internal sealed class SimulationThread
     private string? _escape;
     private long _steps;
 
+    public bool IsCurrent => Thread.CurrentThread == _thread;
+
     /// <summary>Whether the caller runs on this thread. If not, that is an escape, and the caller must touch nothing.</summary>
     public bool Admits()
     {
-        if (Thread.CurrentThread == _thread)
+        if (IsCurrent)
             return true;
-        Escape("another thread has called into the simulation, after real I/O for example");
+        Escape("code has run on another thread: one that it started, or after real I/O");
         return false;
     }
 
@@ -44,6 +47,8 @@ internal sealed class SimulationThread
         {
             try
             {
+                // The context flows to a thread that the code starts, and this is called there.
+                new AsyncLocal<bool>(change => _ = !change.CurrentValue || Admits()).Value = true;
                 EscapeListener.Watch(Escape, action);
             }
             catch (Exception thrown)
@@ -53,14 +58,15 @@ internal sealed class SimulationThread
         }, StackBytes)
         { IsBackground = true, Name = "akka.consensus.simulation" };
         _thread.Start();
-        for (var (seen, idle) = (0L, 0); !_thread.Join(CheckInterval);)
+        for (var (seen, waiting, busy) = (0L, 0, 0); !_thread.Join(CheckInterval);)
         {
             var steps = Volatile.Read(ref _steps);
-            var isWaiting = steps > 0 && steps == seen && _thread.ThreadState.HasFlag(System.Threading.ThreadState.WaitSleepJoin);
-            (seen, idle) = (steps, isWaiting && !Debugger.IsAttached ? idle + 1 : 0);
-            if (idle < ChecksToBlocked)
+            var isStuck = steps > 0 && steps == seen && !Debugger.IsAttached;
+            var waits = isStuck && _thread.ThreadState.HasFlag(System.Threading.ThreadState.WaitSleepJoin);
+            (seen, waiting, busy) = (steps, waits ? waiting + 1 : 0, isStuck ? busy + 1 : 0);
+            if (waiting < ChecksToBlocked && busy < ChecksToEndless)
                 continue;
-            Escape("code blocks the only thread, as Wait, Result and Thread.Sleep do: await instead");
+            Escape("code blocks the only thread, as Wait, Result, Thread.Sleep and a loop that awaits nothing do");
             throw new NotReplayableException(_escape!);
         }
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Akka.Consensus.Core;
 
-namespace Akka.Consensus.Client;
+namespace Akka.Consensus;
 
 /// <summary>
 /// Creates the secret and the id of a new client. The id consists of the machine's name, the process id and a digest of the secret.

@@ -1,8 +1,7 @@
-using Akka.Consensus.Actors;
 using Akka.Consensus.Core;
 using Akka.Consensus.Threads;
 
-namespace Akka.Consensus.Client;
+namespace Akka.Consensus;
 
 /// <summary>
 /// The clock, timers, threads and randomness of a client. The client takes them from nowhere else, so that the TestKit can run it in
@@ -14,7 +13,7 @@ internal class ClientRuntime
     public static ClientRuntime Real { get; } = new();
 
     /// <summary>The monotonic clock.</summary>
-    public virtual TimeSpan Now => Clock.Now;
+    public virtual TimeSpan Now => TimerThread.Now;
 
     /// <summary>For timeouts.</summary>
     public virtual TimeProvider Time => TimeProvider.System;

@@ -15,7 +15,7 @@ internal sealed class Election(string name, ReplicatedLocks locks) : IElection
 
     public string Name => name;
 
-    public Client.ClientRuntime Runtime => locks.Client.Runtime;
+    public ClientRuntime Runtime => locks.Client.Runtime;
 
     public async Task<Leadership> CampaignAsync(string value, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {

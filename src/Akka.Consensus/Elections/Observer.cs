@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Akka.Consensus.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
 

@@ -1,4 +1,3 @@
-using Akka.Consensus.Client;
 using Akka.Consensus.Elections;
 using Akka.Consensus.Fencing;
 using Akka.Consensus.Locks;

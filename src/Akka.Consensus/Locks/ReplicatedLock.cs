@@ -11,7 +11,7 @@ internal sealed class ReplicatedLock(Acquire request, LockOptions options, Sessi
 {
     public string Name => request.Name;
 
-    public Client.ClientRuntime Runtime => client.Runtime;
+    public ClientRuntime Runtime => client.Runtime;
 
     public async Task<LockHandle> AcquireAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {

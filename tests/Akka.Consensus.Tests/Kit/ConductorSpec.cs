@@ -43,8 +43,25 @@ public sealed class ConductorSpec(ITestOutputHelper output) : ConsensusSpec(outp
         await Conductor.LoseDiskAsync(Roles[1]);
         await Conductor.RestartAsync(Roles[1]);
 
-        Assert.Contains("journal", await Consensus.Get(Cluster[Roles[1]].System).Failed.WaitAsync(Patience), StringComparison.Ordinal);
         await Cluster.EachVoterVotesAsync();
+        await UntilAsync(async () => (await Cluster[Roles[0]].Locks.GetStatusAsync(Patience)).Members
+            .Any(m => m.Id == Roles[1].Name && m.Health is MemberHealth.Silent or MemberHealth.NotAdmitted));
+    }
+
+    [Theory(DisplayName = "A node that restarts while it is cut off should come back to the same cluster, even the first seed node")]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task A_restart_in_a_blackhole_should_heal(int index)
+    {
+        await Conductor.IsolateAsync(Roles[index]);
+        await Conductor.RestartAsync(Roles[index]);
+        await Assert.ThrowsAsync<ConsensusUnavailableException>(
+            () => Cluster[Roles[index]].Locks.Get("x").AcquireAsync(TimeSpan.FromSeconds(3)));
+
+        await Conductor.HealAsync();
+
+        await Cluster.EachVoterVotesAsync();
+        await UntilAsync(() => Akka.Cluster.Cluster.Get(Cluster[Roles[index]].System).State.Members.Count == 3);
     }
 
     [Fact(DisplayName = "A barrier should hold all until the last has come, and a node's failure should end the others' wait")]

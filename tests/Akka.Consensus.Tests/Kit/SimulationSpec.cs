@@ -25,6 +25,9 @@ public sealed class SimulationSpec
         a.Reconnect();
 
         Assert.True(await states.MoveNextAsync() && states.Current == LockState.Held);
+        var watchers = Task.WhenAll(LastStateAsync(held), LastStateAsync(held));
+        await held.ReleaseAsync();
+        Assert.Equal([LockState.Released, LockState.Released], await watchers);
     });
 
     [Fact(DisplayName = "No code of a paused process should run, and afterwards it should find its lock lost")]
@@ -39,6 +42,7 @@ public sealed class SimulationSpec
         });
         await sim.UntilAsync("a works", () => rounds == 1);
 
+        sim.Heal();
         a.Pause();
         await using var taken = await sim.Process("b").Locks.Get("x").AcquireAsync();
         Assert.Equal((1, false), (rounds, isLost));
@@ -125,13 +129,21 @@ public sealed class SimulationSpec
             while (await timer.WaitForNextTickAsync().ConfigureAwait(false))
                 ticks++;
         });
-        await Task.Delay(Second, sim.Time);
+        await Task.Delay(700 * Second, sim.Time);
 
         gate.Release();
         await sim.AdvanceAsync(60.5 * Second);
 
-        Assert.Equal((60, 61.5), (ticks, Math.Round((sim.Time.GetUtcNow() - begun).TotalSeconds, 3)));
+        Assert.Equal((60, 760.5), (ticks, Math.Round((sim.Time.GetUtcNow() - begun).TotalSeconds, 3)));
     });
+
+    private static async Task<LockState> LastStateAsync(LockHandle held)
+    {
+        var last = LockState.Held;
+        await foreach (var state in held.StatesAsync())
+            last = state;
+        return last;
+    }
 
     private sealed class Holder(SimulatedProcess process, Holder.Counts counts) : BackgroundService
     {

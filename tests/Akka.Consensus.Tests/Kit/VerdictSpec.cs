@@ -18,9 +18,9 @@ public sealed class VerdictSpec
             using var soon = new CancellationTokenSource(TimeSpan.FromSeconds(1), process.Time);
             await Task.Delay(TimeSpan.FromSeconds(2), process.Time, soon.Token).ConfigureAwait(false);
         },
-        ["thread"] = process =>
+        ["thread"] = _ =>
         {
-            var other = new Thread(() => _ = Task.Delay(TimeSpan.FromSeconds(1), process.Time));
+            var other = new Thread(() => { });
             other.Start();
             other.Join();
             return Task.CompletedTask;
@@ -36,7 +36,7 @@ public sealed class VerdictSpec
     [InlineData("Task.Run", "thread pool(?s:.*)VerdictSpec")]
     [InlineData("Task.Delay", "real timer(?s:.*)VerdictSpec")]
     [InlineData("file", "thread pool")]
-    [InlineData("cancelled delay", "ConfigureAwait")]
+    [InlineData("cancelled delay", "without a context(?s:.*)CancellationTokenSource")]
     [InlineData("thread", "another thread")]
     [InlineData("Wait", "blocks")]
     public void An_escape_should_be_reported(string how, string reason)
@@ -65,13 +65,19 @@ public sealed class VerdictSpec
         Assert.Contains("two runs of seed 2 differ", refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact(DisplayName = "An exception of a process should fail the test, even if the test ends while the process releases its lock")]
     public void An_exception_of_a_process_should_fail_the_test()
     {
         var failure = Assert.Throws<SimulationFailedException>(() => ConsensusSimulation.Run(async sim =>
         {
-            sim.Process("a").Run(_ => throw new FormatException("no such order"));
-            await sim.AdvanceAsync(TimeSpan.FromSeconds(1));
+            var hasBegun = false;
+            sim.Process("a").Run(async process =>
+            {
+                await using var held = await process.Locks.Get("x").AcquireAsync();
+                hasBegun = true;
+                throw new FormatException("no such order");
+            });
+            await sim.UntilAsync("it begins", () => hasBegun);
         }));
 
         Assert.IsType<FormatException>(failure.InnerException);

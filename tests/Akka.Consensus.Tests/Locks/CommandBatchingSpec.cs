@@ -1,4 +1,3 @@
-using Akka.Consensus.Client;
 using Akka.Consensus.Locks.Session;
 using Xunit;
 

@@ -1,4 +1,3 @@
-using Akka.Consensus.Client;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Replication.Paxos;

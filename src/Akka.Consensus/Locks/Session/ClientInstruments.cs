@@ -29,7 +29,7 @@ internal static class ClientInstruments
     /// <summary>A session was opened. Its locks are counted from now on, unless it is simulated: another thread counts them.</summary>
     public static void Opened(SessionLease lease, string group)
     {
-        if (lease.Runtime == Client.ClientRuntime.Real)
+        if (lease.Runtime == ClientRuntime.Real)
             Leases[lease] = group;
     }
 

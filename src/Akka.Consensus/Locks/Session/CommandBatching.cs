@@ -1,4 +1,3 @@
-using Akka.Consensus.Client;
 using Akka.Event;
 
 namespace Akka.Consensus.Locks.Session;

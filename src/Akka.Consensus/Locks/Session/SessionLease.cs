@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Akka.Consensus.Client;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Sessions;
 
