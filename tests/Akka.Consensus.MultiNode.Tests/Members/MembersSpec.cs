@@ -147,7 +147,8 @@ public sealed class MembersSpec
         var permitted = await Tool.EndAsync(Tool.Start("env", ["AKKA_CONSENSUS_OPERATOR_SECRET=sesame", "AKKA_CONSENSUS_TIMEOUT=2m",
             Tool.Executable, "backup", "file", "--json"], cluster.Folder, cluster.Contacts));
         Assert.True(permitted.ExitCode == 0, $"{permitted}");
-        Assert.Matches("""^\{"file":"file","index":\d+,"epoch":0,"stateBytes":\d+,"registers":0,"voters":\["node-1"\]\}\s*$""",
+        Assert.Matches(
+            """^\{"file":"file","index":\d+,"epoch":0,"stateBytes":\d+,"registers":0,"voters":\["node-1"\],"omittedMaps":\[\]\}\s*$""",
             permitted.Output);
     }
 }

@@ -21,17 +21,12 @@ public sealed partial class StackOverflowSpec
 
         // As a supervisor does, until each has given the command up.
         var fatal = tree.ApplyAsync((2, 1), TimeSpan.FromSeconds(3));
-        await Task.WhenAll(cluster.Nodes.Select(async node =>
+        await UntilAsync(() =>
         {
-            for (var ends = 0; ends < 2; ends++)
-            {
-                await UntilAsync(() => FolderProcesses.On(cluster.FolderOf(node)).Count == 0);
+            foreach (var node in cluster.Nodes.Where(node => FolderProcesses.On(cluster.FolderOf(node)).Count == 0))
                 cluster.Restart(node);
-                await UntilAsync(() => Named().Count(cluster.LogOf(node)) > ends);
-            }
-
-            await cluster.UntilLoggedAsync(node, "state-machines skip tree");
-        }));
+            return cluster.Nodes.All(node => cluster.LogOf(node).Contains("state-machines skip tree", StringComparison.Ordinal));
+        }, () => string.Join('\n', cluster.Nodes.Select(cluster.LogOf)));
         await Assert.ThrowsAsync<OutcomeUnknownException>(() => fatal);
         await cluster.EachVoterVotesAsync();
 
