@@ -76,10 +76,14 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
             LastCheck = step.Index;
     }
 
-    /// <summary>Adds a query, unless it would wait too long.</summary>
+    /// <summary>
+    /// Adds a query, unless it would wait too long. Queries may cause only half of the lag at which the leader refuses commands.
+    /// Otherwise many readers would keep all writers out.
+    /// </summary>
     public bool TryAdd(TimeSpan now, LaneQuery query)
     {
-        if (_queries.Count >= settings.MaxQuestions || LagAt(now) > 2 * settings.ElectionTimeout)
+        if (_queries.Count >= settings.MaxQuestions || LagAt(now) > 2 * settings.ElectionTimeout
+            || _queries.Count * Cost > settings.ElectionTimeout / 4)
             return false;
         _queries.Enqueue(query);
         return true;

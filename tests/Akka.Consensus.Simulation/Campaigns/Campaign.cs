@@ -17,7 +17,7 @@ internal sealed record CampaignOptions
     public int Parallel { get; init; } = Environment.ProcessorCount;
 
     /// <summary>The number of failures after which no new seed is started.</summary>
-    public int MaxFailures { get; init; } = 1000; // HACK
+    public int MaxFailures { get; init; } = 10;
 
     /// <inheritdoc cref="RunRequest.IsHashed"/>
     public bool IsHashed { get; init; }

@@ -27,7 +27,7 @@ internal sealed class RunReport(Subject subject, TextWriter output, Cancellation
         Print(result, options);
         if (cancelled.IsCancellationRequested)
             return result.Failures.Count > 0 ? ExitCodes.Wrong : ExitCodes.Interrupted;
-        if (result.Failures is [var first, ..] && Environment.GetEnvironmentVariable("HACK") is null)
+        if (result.Failures is [var first, ..])
             Shrink(first);
 
         // With a time limit, the speed of the machine decides how many seeds run, and so which probes are hit.

@@ -137,7 +137,7 @@ internal sealed record LogPlan
     /// <summary>In some runs, adds a few clients that have their own state machine, and room for their sessions.</summary>
     public LogPlan WithStateMachines(Prng random)
     {
-        if (!random.Percent(15) && Environment.GetEnvironmentVariable("HACK") is null)
+        if (!random.Percent(15))
             return this;
 
         // The command that fails on the only voter would be skipped, and the lock table's reference does not go back.

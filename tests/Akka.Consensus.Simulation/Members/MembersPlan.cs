@@ -61,7 +61,7 @@ internal sealed record MembersPlan(FaultPlan Faults, int Founders, bool LosesDis
     public MembersPlan WithMap(ulong seed, Trouble? calm)
     {
         const int OneIn = 4;
-        if (calm is null && seed % OneIn != 2 && Environment.GetEnvironmentVariable("HACK") is null)
+        if (calm is null && seed % OneIn != 2)
             return this;
         var (random, troubles) = (new Prng(seed, RandomStream.Machines), Enum.GetValues<Trouble>());
         var machines = MachinePlan.Draw(random, calm ?? troubles[seed / OneIn % (ulong)troubles.Length]);
