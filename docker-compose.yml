@@ -28,9 +28,10 @@ x-voter: &voter
 
 x-node: &node
   <<: *common
+  command: [node, --data, /var/lib/akka-consensus, --config, /config/cluster.conf, --http, "8080"]
   healthcheck:
-    # Asks the node of this container alone, by AKKA_CONSENSUS_CONTACT. The command gives up after 5 s.
-    test: [CMD, akka-consensus, health]
+    # The image has no curl.
+    test: [CMD, bash, -c, "exec 3<>/dev/tcp/127.0.0.1/8080 && printf 'GET /readyz HTTP/1.0\\r\\n\\r\\n' >&3 && grep -q '^HTTP/1.. 200' <&3"]
     interval: 10s
     timeout: 15s
     retries: 3
@@ -40,10 +41,10 @@ services:
   node-1:
     <<: *node
     hostname: node-1
-    command: [node, --id, node-1, --data, /var/lib/akka-consensus, --config, /config/cluster.conf, --config, /config/node-1.conf]
     environment:
       <<: *voter
-      AKKA_CONSENSUS_CONTACT: akka.ssl.tcp://consensus@node-1:4053
+      NODE_NAME: node-1
+      AKKA_CONSENSUS_CONTACT: node-1
     volumes:
       - node-1:/var/lib/akka-consensus
       - ./hocon/compose:/config:ro
@@ -52,10 +53,10 @@ services:
   node-2:
     <<: *node
     hostname: node-2
-    command: [node, --id, node-2, --data, /var/lib/akka-consensus, --config, /config/cluster.conf, --config, /config/node-2.conf]
     environment:
       <<: *voter
-      AKKA_CONSENSUS_CONTACT: akka.ssl.tcp://consensus@node-2:4053
+      NODE_NAME: node-2
+      AKKA_CONSENSUS_CONTACT: node-2
     volumes:
       - node-2:/var/lib/akka-consensus
       - ./hocon/compose:/config:ro
@@ -64,10 +65,10 @@ services:
   node-3:
     <<: *node
     hostname: node-3
-    command: [node, --id, node-3, --data, /var/lib/akka-consensus, --config, /config/cluster.conf, --config, /config/node-3.conf]
     environment:
       <<: *voter
-      AKKA_CONSENSUS_CONTACT: akka.ssl.tcp://consensus@node-3:4053
+      NODE_NAME: node-3
+      AKKA_CONSENSUS_CONTACT: node-3
     volumes:
       - node-3:/var/lib/akka-consensus
       - ./hocon/compose:/config:ro
@@ -80,7 +81,7 @@ services:
     command: [lock, worker, --wait, 24h, --, sh, -c, 'while :; do echo "working, token $$AKKA_CONSENSUS_TOKEN"; sleep 5; done']
     environment:
       <<: *tls
-      AKKA_CONSENSUS_CONTACT: akka.ssl.tcp://consensus@node-1:4053,akka.ssl.tcp://consensus@node-2:4053,akka.ssl.tcp://consensus@node-3:4053
+      AKKA_CONSENSUS_CONTACT: node-1,node-2,node-3
     # It keeps nothing, and shall get no volume for the folder that the image has for nodes.
     tmpfs: [/tmp, /var/lib/akka-consensus]
     volumes:

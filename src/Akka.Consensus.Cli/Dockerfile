@@ -10,7 +10,7 @@ COPY src src
 RUN find src -depth -type d \( -name bin -o -name obj \) -exec rm -rf {} \; \
  && dotnet publish src/Akka.Consensus.Cli --configuration Release --output /app
 
-FROM mcr.microsoft.com/dotnet/runtime:10.0
+FROM mcr.microsoft.com/dotnet/aspnet:10.0
 COPY --from=build /app /opt/akka-consensus
 # The folder belongs to the user that the node runs as, and a new volume gets that from here. `app` is in the base image.
 RUN ln -s /opt/akka-consensus/akka-consensus /usr/local/bin/akka-consensus \

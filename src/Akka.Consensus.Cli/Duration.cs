@@ -3,12 +3,12 @@ using System.Globalization;
 
 namespace Akka.Consensus.Cli;
 
-/// <summary>A duration in the form <c>500ms</c>, <c>30s</c>, <c>5m</c>, <c>1h</c>.</summary>
+/// <summary>A duration on the command line. It prints as <c>500ms</c>, <c>30s</c>, <c>5m</c> or <c>1h</c>.</summary>
 internal readonly record struct Duration(TimeSpan Length)
 {
     private static readonly (string Unit, TimeSpan Length)[] Units =
     [
-        ("ms", TimeSpan.FromMilliseconds(1)), // before s, because ms also ends with s
+        ("ms", TimeSpan.FromMilliseconds(1)),
         ("s", TimeSpan.FromSeconds(1)),
         ("m", TimeSpan.FromMinutes(1)),
         ("h", TimeSpan.FromHours(1)),
@@ -31,7 +31,7 @@ internal readonly record struct Duration(TimeSpan Length)
             {
                 var text = result.Tokens[0].Value;
                 if (!TryParse(text, out var parsed))
-                    result.AddError($"{name} {text}: not a duration; write it like 500ms, 30s, 5m or 1h.");
+                    result.AddError($"{name} {text}: not a duration; {SettingValues.DurationHint}.");
                 else if (parsed.Length < least.Length || parsed.Length > (most ?? Longest).Length)
                     result.AddError($"{name} {text}: must be from {least} to {most ?? Longest}.");
 
@@ -41,19 +41,9 @@ internal readonly record struct Duration(TimeSpan Length)
 
     public static bool TryParse(string text, out Duration duration)
     {
-        foreach (var (unit, length) in Units)
-        {
-            if (text.EndsWith(unit, StringComparison.Ordinal)
-                && decimal.TryParse(text[..^unit.Length], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count)
-                && count < TimeSpan.MaxValue.Ticks / length.Ticks)
-            {
-                duration = new Duration(new TimeSpan((long)(count * length.Ticks)));
-                return true;
-            }
-        }
-
-        duration = default;
-        return false;
+        var length = SettingValues.ParseDuration(text);
+        duration = new Duration(length ?? default);
+        return length is not null;
     }
 
     public override string ToString()

@@ -54,7 +54,7 @@ internal static class HelpTexts
         Commands that inspect the cluster wait 5 s for an answer, or as long as AKKA_CONSENSUS_TIMEOUT says, such as 30s.
 
         A cluster with TLS is reached with --certificate, --key and --authority, or AKKA_CONSENSUS_CERTIFICATE, AKKA_CONSENSUS_KEY and
-        AKKA_CONSENSUS_AUTHORITY; AKKA_CONSENSUS_CERTIFICATE_PASSWORD if the file has one. Its contacts begin with akka.ssl.tcp://.
+        AKKA_CONSENSUS_AUTHORITY; AKKA_CONSENSUS_CERTIFICATE_PASSWORD if the file has one.
         With --check-name, or AKKA_CONSENSUS_CHECK_NAME=on, a node's certificate must be for the name by which it is reached.
         """;
 
@@ -62,6 +62,8 @@ internal static class HelpTexts
         Configuration, the first that sets a value wins:
           the options above; each --config FILE, the last one first (without any: DIR/node.conf, if it exists);
           the files in hocon/ beside this program; the local cluster of node-1, node-2 and node-3 on ports 4053 to 4055.
+        A FILE may include others, and name environment variables: ${NAME}, or ${?NAME} if it may be unset.
+        Nodes with --name found their group, add new nodes and replace lost folders without a command. With --join they found none.
         A node that listens beyond this machine needs mutual TLS: --certificate, --key and --authority, or akka.consensus.tls in a FILE; and
         AKKA_CONSENSUS_GROUP_KEY in the environment, or akka.consensus.group-key in a FILE: a text that all nodes have, and clients do not.
         akka.consensus.allow-plaintext = on allows it without. With TLS the seed-nodes begin with akka.ssl.tcp://.
@@ -70,6 +72,7 @@ internal static class HelpTexts
           akka-consensus node --id node-2 --data akka-consensus-data/node-2      restart a node that `up` had started
           akka-consensus node --id node-4 --join                                 a new node beside those; then: members add node-4
           akka-consensus node --id a --config site.conf --config a.conf --data /var/lib/akka-consensus
+          akka-consensus node --name $HOSTNAME --listen $HOSTNAME --peers a,b,c --http 8080      the same line on every machine
 
         Ctrl+C or SIGTERM stops the node. Exit codes: 0 stopped by a signal, 1 could not start or go on, 64 wrong configuration.
         """;

@@ -67,6 +67,7 @@ internal static class OperatorHelpTexts
           akka-consensus backup monday.backup
           akka-consensus backup verify monday.backup
           akka-consensus backup monday.backup --json
+          akka-consensus backup - | gzip > monday.backup.gz
 
         Exit codes: 0; 1 the file is damaged, or cannot be written; 64 wrong usage; 75 cluster not reachable, or no quorum.
         """;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using System.CommandLine.Parsing;
 
 namespace Akka.Consensus.Cli;
 
@@ -11,6 +12,8 @@ internal static class Program
 
     private static int Run(string[] args)
     {
+        if (OperatingSystem.IsWindows())
+            NodeLog.Redirect();
         var parsed = CommandTree.Build(args).Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
         if (parsed.Action is ParseErrorAction)
         {
@@ -20,10 +23,23 @@ internal static class Program
             return ExitCodes.Usage;
         }
 
+        if (args is not [LockCommand.Name, ..] && FindMisspeltOption(parsed) is { } misspelt)
+        {
+            Failures.Warn($"unknown command or option '{misspelt}'. See {CommandTree.PathOf(parsed.CommandResult)} --help; a name or a "
+                + "value that begins with -- needs -- before it.");
+            return ExitCodes.Usage;
+        }
+
         // Commands that run for a long time handle signals themselves, and report the result of their end.
         var invocation = new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null };
         return parsed.InvokeAsync(invocation).GetAwaiter().GetResult();
     }
+
+    /// <summary>The parser takes an option that it does not know for an argument, such as the name of a lock.</summary>
+    private static string? FindMisspeltOption(ParseResult parsed) => parsed.CommandResult.Children.OfType<ArgumentResult>()
+        .SelectMany(argument => argument.Tokens)
+        .Intersect<Token>(parsed.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash), ReferenceEqualityComparer.Instance)
+        .FirstOrDefault(token => token.Value.StartsWith("--", StringComparison.Ordinal))?.Value;
 
     private static int Report(Func<int> run)
     {

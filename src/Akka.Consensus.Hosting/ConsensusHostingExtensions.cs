@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Consensus.Core;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -10,8 +9,6 @@ namespace Akka.Consensus.Hosting;
 /// <summary>Adds Akka.Consensus to an application that uses Akka.Hosting.</summary>
 public static class ConsensusHostingExtensions
 {
-    private const string RolesKey = "akka.cluster.roles";
-
     // On SIGTERM Akka's own hook would end the ActorSystem, and with it the locks, while requests and hosted services still run.
     private const string HostStopsAkka = "akka.coordinated-shutdown.run-by-clr-shutdown-hook = off";
 
@@ -50,7 +47,7 @@ public static class ConsensusHostingExtensions
     }
 
     /// <summary>
-    /// Starts this node's consensus with the ActorSystem: a voter if it has an id, otherwise a client of the voters. Call it after
+    /// Starts this node's consensus with the ActorSystem: a member if it has a name or an id, otherwise a client. Call it after
     /// <c>WithClustering</c>, because it adds a voter's roles to those set there. The host fails to start if a voter's configuration or
     /// journal cannot be used. Akka's transport, scheduler, dispatchers and timeouts stay as they are, unless <c>akka.consensus.tls</c>
     /// is set: see <see cref="WithConsensusThreads"/>.
@@ -65,7 +62,8 @@ public static class ConsensusHostingExtensions
         builder.AddHocon(Consensus.DefaultConfig(), HoconAddMode.Append);
         builder.AddHocon(HostStopsAkka, HoconAddMode.Append);
         TlsTransport.SelectIfNeeded(builder);
-        AddRoles(builder);
+        if (NodeRoles.Of(builder.Configuration.GetOrElse(Config.Empty)) is { IsEmpty: false } roles)
+            builder.AddHocon(roles, HoconAddMode.Prepend);
         if (options.StateMachines.Count > 0)
             builder.AddSetup(new StateMachineSetup(options.StateMachines.AsReadOnly()));
         return builder.StartActors((system, _) => Start(system));
@@ -88,19 +86,6 @@ public static class ConsensusHostingExtensions
     {
         TlsTransport.SelectIfNeeded(provider.GetService<AkkaConfigurationBuilder>());
         return provider.GetRequiredService<ActorSystem>();
-    }
-
-    private static void AddRoles(AkkaConfigurationBuilder builder)
-    {
-        var configured = builder.Configuration.GetOrElse(Config.Empty);
-        var node = configured.GetString("akka.consensus.node-id", "");
-        if (node.Length == 0)
-            return;
-        IEnumerable<string> needed = [configured.GetString("akka.consensus.role", ""), ConsensusSettings.RoleOf(new NodeId(node))];
-        if (configured.GetBoolean("akka.consensus.join"))
-            needed = needed.Append(ConsensusSettings.RoleOfGroup(configured.GetString("akka.consensus.group")));
-        var roles = configured.GetStringList(RolesKey, []).Union(needed).ToList();
-        builder.AddHocon(new Hocon("akka.cluster").Add("roles", roles).ToConfig(), HoconAddMode.Prepend);
     }
 
     /// <summary>Throws if a node with an id lacks the roles of a voter. Otherwise it would silently run as a client.</summary>

@@ -6,6 +6,18 @@ public sealed class ConsensusOptions
     /// <summary>The name of the replicated log, the same on every node.</summary>
     public string? Group { get; set; }
 
+    /// <summary>
+    /// This node's name, such as its pod's, in a group that manages its own members. Set it instead of <see cref="NodeId"/> and
+    /// <see cref="Members"/>. A node that returns under its name with an empty folder takes its predecessor's place.
+    /// </summary>
+    public string? Name { get; set; }
+
+    /// <summary>With <see cref="Name"/>: how many nodes vote. A new number takes effect when all running nodes have it.</summary>
+    public int? Voters { get; set; }
+
+    /// <summary>Hosts at which other members may run, such as <c>shop:4053</c>, besides the seed nodes and the cluster's members.</summary>
+    public IReadOnlyList<string>? Peers { get; set; }
+
     /// <summary>This node's id among the members. A node with an id votes, and gets the cluster roles that a voter needs.</summary>
     public string? NodeId { get; set; }
 
@@ -14,7 +26,7 @@ public sealed class ConsensusOptions
 
     /// <summary>
     /// Whether this node is to be added to a running group, by <see cref="IConsensusMembers"/>, instead of founding one. A learner needs
-    /// it too: the change that adds the node says whether it votes.
+    /// it too: the change that adds the node says whether it votes. With <see cref="Name"/>, it only forbids to found a group.
     /// </summary>
     public bool? Join { get; set; }
 
@@ -67,6 +79,9 @@ public sealed class ConsensusOptions
 
     internal Hocon ToHocon() => new Hocon("akka.consensus")
         .Add("group", Group)
+        .Add("name", Name)
+        .Add("voters", Voters)
+        .Add("peers", Peers)
         .Add("node-id", NodeId)
         .Add("members", Members)
         .Add("join", Join)

@@ -14,6 +14,8 @@ internal sealed class Hocon(string section)
 
     public Hocon Add(string key, bool? value) => value is { } given ? AddText(key, given ? "on" : "off") : this;
 
+    public Hocon Add(string key, int? value) => Add(key, value?.ToString(CultureInfo.InvariantCulture));
+
     public Hocon Add(string key, TimeSpan? value) =>
         value is { } given ? AddText(key, string.Create(CultureInfo.InvariantCulture, $"{given.TotalMilliseconds}ms")) : this;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Reflection;
-using System.Text.RegularExpressions;
 using Microsoft.Extensions.Configuration;
 
 namespace Akka.Consensus.Hosting;
@@ -8,12 +7,8 @@ namespace Akka.Consensus.Hosting;
 /// <summary>
 /// Binds options strictly. The standard binder ignores unknown keys, reads "a,b,c" as an empty list, and reads the duration "1" as a day.
 /// </summary>
-internal static partial class OptionsBinder
+internal static class OptionsBinder
 {
-    // TimeSpan.Parse would read "24:00:00" as 24 days.
-    private static readonly string[] ClockFormats =
-        [@"h\:mm\:ss", @"h\:mm\:ss\.FFFFFFF", @"d\.hh\:mm\:ss", @"d\.hh\:mm\:ss\.FFFFFFF"];
-
     public static ConsensusOptions Read(IConfiguration section)
     {
         if (!section.GetChildren().Any())
@@ -57,6 +52,8 @@ internal static partial class OptionsBinder
             return null;
         if (type == typeof(bool?))
             return SwitchOf(entry, text.Trim());
+        if (type == typeof(int?))
+            return NumberOf(entry, text);
         var isOff = property.Name == nameof(ConsensusOptions.AutoReplaceAfter) && text.Equals("off", StringComparison.OrdinalIgnoreCase);
         return isOff ? Timeout.InfiniteTimeSpan : DurationOf(entry, text.Trim());
     }
@@ -76,31 +73,14 @@ internal static partial class OptionsBinder
         return [.. items.Select(item => TextOf(item) is { Length: > 0 } text ? text : throw Refuse(item, "must not be empty"))];
     }
 
-    private static bool SwitchOf(IConfigurationSection entry, string text) => text.ToUpperInvariant() switch
-    {
-        "TRUE" or "ON" => true,
-        "FALSE" or "OFF" => false,
-        _ => throw Refuse(entry, $"is '{text}': write true or false"),
-    };
+    private static bool SwitchOf(IConfigurationSection entry, string text) =>
+        SettingValues.ParseSwitch(text) ?? throw Refuse(entry, $"is '{text}': write true or false");
 
-    private static TimeSpan DurationOf(IConfigurationSection entry, string text)
-    {
-        if (TimeSpan.TryParseExact(text, ClockFormats, CultureInfo.InvariantCulture, out var duration))
-            return duration;
-        if (NumberWithUnit().Match(text) is not { Success: true } match)
-            throw Refuse(entry, $"is '{text}': write a duration with a unit (ms, s, m, h), such as 1s, or as hh:mm:ss");
-        var number = double.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture);
-        return match.Groups[2].Value switch
-        {
-            "ms" => TimeSpan.FromMilliseconds(number),
-            "s" => TimeSpan.FromSeconds(number),
-            "m" => TimeSpan.FromMinutes(number),
-            _ => TimeSpan.FromHours(number),
-        };
-    }
+    private static int NumberOf(IConfigurationSection entry, string text) =>
+        int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : throw Refuse(entry, $"is '{text}': write a number");
+
+    private static TimeSpan DurationOf(IConfigurationSection entry, string text) =>
+        SettingValues.ParseDuration(text) ?? throw Refuse(entry, $"is '{text}', which is not a duration: {SettingValues.DurationHint}");
 
     private static ConsensusConfigurationException Refuse(IConfigurationSection entry, string problem) => new($"{entry.Path} {problem}");
-
-    [GeneratedRegex(@"^([0-9]{1,8}(?:\.[0-9]+)?) ?(ms|s|m|h)$")]
-    private static partial Regex NumberWithUnit();
 }

@@ -58,13 +58,13 @@ internal sealed record MapSettings(string Name, string Strategy, string ReadFrom
     {
         try
         {
-            if (own.GetTimeSpan("backup-interval", null, allowInfinite: false) is var interval && interval > TimeSpan.Zero
+            if (own.GetDuration("backup-interval") is var interval && interval > TimeSpan.Zero
                 && interval <= Durations.Day)
             {
                 return interval;
             }
         }
-        catch (Exception unreadable) when (unreadable is FormatException or OverflowException)
+        catch (ConsensusConfigurationException)
         {
             // the same as a value out of range
         }

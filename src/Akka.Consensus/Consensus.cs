@@ -25,7 +25,7 @@ public sealed class Consensus : IExtension
         TransportCheck.Require(system);
         ListenerFailures.LogTo(system);
         Peers = new Peers(system, Settings);
-        View = new NodeView(Settings);
+        View = new NodeView(Settings) { CertificateExpiry = Remoting.TcpTransport.TlsOf(system) is { } tls ? () => tls.NotAfter : null };
         StateMachines = StateMachineSetup.RegisteredAt(system, Settings.DataDirectory);
         if (!system.Settings.HasCluster)
             return;
@@ -37,6 +37,8 @@ public sealed class Consensus : IExtension
         });
         var cluster = Cluster.Cluster.Get(system);
         var isVoter = IsVoter = cluster.SelfRoles.Contains(Settings.Role);
+        if (!isVoter && Settings.Name.Length > 0)
+            Settings.CheckVoter();
         if (isVoter)
         {
             CheckVoter(cluster);
@@ -57,6 +59,8 @@ public sealed class Consensus : IExtension
             return;
         _failed.Task.ContinueWith(_ => guardian.Tell(Guardian.StopVoting.Instance), TaskScheduler.Default);
         ShutdownHandOver.BeforeShutdown(system, this, guardian);
+        if (!Settings.PeerNames.IsEmpty)
+            Client.PeerSearch.Start(system, Settings.PeerNames, Peers);
     }
 
     /// <summary>The settings below <c>akka.consensus</c>.</summary>
@@ -91,6 +95,18 @@ public sealed class Consensus : IExtension
     public static Config DefaultConfig() => ReferenceConfig.Read();
 
     /// <summary>
+    /// Adds a node's id and cluster roles to the configuration that creates its ActorSystem. A node with <c>akka.consensus.name</c> needs
+    /// this: its id is read from its folder, or drawn if the folder is empty. <c>WithConsensus</c> and <c>akka-consensus node</c> call it.
+    /// </summary>
+    /// <exception cref="ConsensusConfigurationException">The name is invalid, or the folder is another node's.</exception>
+    /// <exception cref="JournalException">The folder cannot be written to.</exception>
+    public static Config Identify(Config config)
+    {
+        ArgumentNullException.ThrowIfNull(config);
+        return NodeRoles.Of(config) is { IsEmpty: false } own ? own.WithFallback(config) : config;
+    }
+
+    /// <summary>
     /// Gives Akka's scheduler, remoting and cluster membership their own threads, so that locks do not depend on the .NET thread pool.
     /// Without this configuration, a process loses its locks if its thread pool is exhausted for longer than the session's time to live.
     /// Add it as a fallback to the configuration that creates the ActorSystem; it cannot be added later. <c>WithConsensusThreads</c> and
@@ -122,7 +138,7 @@ public sealed class Consensus : IExtension
     {
         Settings.CheckVoter();
         RequireRole(cluster, ConsensusSettings.RoleOf(Settings.NodeId));
-        if (Settings.Join)
+        if (Settings.StartsOutside)
             RequireRole(cluster, ConsensusSettings.RoleOfGroup(Settings.Group));
     }
 

@@ -19,6 +19,7 @@ public sealed class ConsensusConfigurationException(string message) : Exception(
 /// <summary>The settings below <c>akka.consensus</c>. Immutable.</summary>
 public sealed class ConsensusSettings
 {
+    private const string Section = "akka.consensus.";
     private const string RolePrefix = "consensus-node.";
 
     private const int StandardFrame = 128_000;
@@ -37,7 +38,10 @@ public sealed class ConsensusSettings
         Group = Required(config, "group");
         NodeId = new NodeId(config.GetString("node-id", ""));
         Members = [.. config.GetStringList("members", []).Select(m => new NodeId(m))];
-        Join = Read("join", () => config.GetBoolean("join"));
+        Join = config.GetSwitch("join", Section);
+        Name = config.GetString("name", "");
+        Voters = AtLeastOne(config, "voters");
+        PeerNames = Read("peers", () => HostAndPort.ListOf(config, "peers"));
         Role = Required(config, "role");
         DataDirectory = config.GetString("data-dir", "") is { Length: > 0 } folder
             ? DataDirectoryPath.Expand(folder)
@@ -49,13 +53,15 @@ public sealed class ConsensusSettings
         SkippedCommands = Read("skip-commands", () => config.GetLongList("skip-commands").Select(i => new LogIndex(i)).ToFrozenSet());
         FounderMaps = ReadFounderMaps(config, Members);
         MaxBacklog = AtLeastOne(config, "max-backlog");
-        PublishEvents = Read("publish-events", () => config.GetBoolean("publish-events"));
+        PublishEvents = config.GetSwitch("publish-events", Section);
         MinBackoff = Positive(config, "restart.min-backoff");
         MaxBackoff = Positive(config, "restart.max-backoff");
         Limits = new GroupSettings
         {
             ElectionTimeout = Positive(config, "election-timeout"),
-            AutoReplaceAfter = config.GetString("auto-replace-after") == "off" ? null : Positive(config, "auto-replace-after"),
+            AutoReplaceAfter = SettingValues.ParseSwitch(config.GetString("auto-replace-after", "")) == false
+                ? null
+                : Positive(config, "auto-replace-after"),
             MaxBatchBytes = Bytes(config, "max-batch-bytes"),
             MaxInFlightBytes = Bytes(config, "max-in-flight-bytes"),
             MaxPendingEntries = AtLeastOne(config, "max-pending"),
@@ -106,6 +112,18 @@ public sealed class ConsensusSettings
 
     /// <summary>Whether this node, if its journal is empty, waits to be added to a running group instead of founding one.</summary>
     public bool Join { get; }
+
+    /// <summary>This node's name in a group that manages its own members; empty if an operator gives out the ids.</summary>
+    public string Name { get; }
+
+    /// <summary>How many voters a group of nodes with a <see cref="Name"/> shall have.</summary>
+    public int Voters { get; }
+
+    /// <summary>Host names at which other members may run.</summary>
+    internal ImmutableArray<HostAndPort> PeerNames { get; }
+
+    /// <summary>Whether a new journal of this node belongs to no group.</summary>
+    internal bool StartsOutside => Join || Name.Length > 0;
 
     /// <summary>The cluster role of the voters.</summary>
     public string Role { get; }
@@ -233,9 +251,15 @@ public sealed class ConsensusSettings
     /// <exception cref="ConsensusConfigurationException">The node cannot vote with these settings.</exception>
     internal void CheckVoter()
     {
+        if (Name.Length > 0 && NodeName.Of(NodeId) != Name)
+        {
+            throw new ConsensusConfigurationException("akka.consensus.name is set, so this node's id is in its folder: set no node-id, and "
+                + "create the ActorSystem with Consensus.Identify(config), or call WithConsensus after the name is configured");
+        }
+
         if (NodeId.Value.Length == 0)
             throw new ConsensusConfigurationException($"a node with the cluster role '{Role}' votes: set akka.consensus.node-id");
-        if (!Members.Contains(NodeId) && !Join)
+        if (!Members.Contains(NodeId) && !StartsOutside)
         {
             throw new ConsensusConfigurationException(
                 $"'{NodeId}' is not one of akka.consensus.members ({string.Join(", ", Members)}): correct node-id or members, "
@@ -248,6 +272,8 @@ public sealed class ConsensusSettings
         if (Members.Append(NodeId).FirstOrDefault(m => m.Value.Length > 0 && !m.IsSound) is { Value: { } id })
             throw new ConsensusConfigurationException($"akka.consensus: the id of a voter must have at most {NodeId.MaxLength} "
                 + $"characters of valid UTF-16: {id}");
+        if (Name.Length > 0)
+            CheckNamed();
         if (Members.Distinct().Count() != Members.Length)
             throw new ConsensusConfigurationException("akka.consensus.members lists a node twice: every voter needs a unique id");
         if (Limits.ElectionTimeout < HeartbeatInterval * 3)
@@ -273,6 +299,19 @@ public sealed class ConsensusSettings
         }
     }
 
+    private void CheckNamed()
+    {
+        if (!Members.IsEmpty)
+            throw new ConsensusConfigurationException("akka.consensus.members must be empty if name is set: set voters to their number");
+        if (Voters > Membership.MaxMembers / 2)
+            throw new ConsensusConfigurationException($"akka.consensus.voters must be at most {Membership.MaxMembers / 2}");
+        if (FounderMaps.Names is [var map, ..])
+        {
+            throw new ConsensusConfigurationException($"akka.consensus.maps.{map} keeps its copies on fixed founders, and nodes with "
+                + "akka.consensus.name have none: use the strategy paxos, or node-id and members");
+        }
+    }
+
     private static FounderMaps ReadFounderMaps(Config config, IEnumerable<NodeId> founders)
     {
         var names = config.GetConfig("maps").AsEnumerable().Select(map => map.Key)
@@ -293,7 +332,7 @@ public sealed class ConsensusSettings
 
     private static TimeSpan Positive(Config config, string key)
     {
-        var value = Read(key, () => config.GetTimeSpan(key, null, false));
+        var value = config.GetDuration(key, "akka.consensus: the value of ");
         if (value <= TimeSpan.Zero)
             throw new ConsensusConfigurationException($"akka.consensus: {key} must be greater than zero");
         return value <= Durations.Day

@@ -9,8 +9,14 @@ namespace Akka.Consensus;
 /// </summary>
 internal sealed record LockClientSettings
 {
+    /// <summary>The default name of a group.</summary>
+    public const string UsualGroup = "default";
+
+    /// <summary>Stands for the group that the contact points belong to.</summary>
+    public const string AnyGroup = "*";
+
     /// <inheritdoc cref="ConsensusSettings.Group"/>
-    public string Group { get; init; } = "default";
+    public string Group { get; init; } = UsualGroup;
 
     /// <inheritdoc cref="ConsensusSettings.RequestTimeout"/>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);

@@ -305,7 +305,7 @@ public sealed class RealCluster : IAsyncDisposable
         {
             await UntilAsync(async () =>
             {
-                health = await NodeHealth.OfAsync(Connection.System, contact, hasTls: false, CancellationToken.None);
+                health = await NodeHealth.OfAsync(Connection.System, contact, CancellationToken.None);
                 return health.IsHealthy;
             }, () => $"{health}");
         }

@@ -10,6 +10,19 @@ namespace Akka.Consensus.Cli;
 /// <param name="Tls">The section <c>akka.consensus.tls</c>; empty for a cluster without TLS.</param>
 internal sealed record Access(IReadOnlyList<Address> Contacts, Config Tls)
 {
+    /// <summary>The name of the group.</summary>
+    public string Group { get; init; } = LockClientSettings.AnyGroup;
+
+    /// <summary>Says for each contact why it does not answer, and what to do.</summary>
+    public string Explain(Func<Address, string?> problemOf)
+    {
+        var contacts = Contacts.Select(contact => (Contact: contact, Problem: problemOf(contact))).ToList();
+        var remedy = contacts.Exists(c => c.Problem is null)
+            ? "Check that a majority of the nodes runs"
+            : "Other nodes can be named with --contact";
+        return $"asked {string.Join(", ", contacts.Select(c => $"{c.Contact} ({c.Problem ?? "it answers"})"))}. {remedy}.";
+    }
+
     /// <summary>Access to a cluster on this machine, without TLS.</summary>
     public static Access To(LocalCluster cluster) => new(cluster.Contacts, Config.Empty);
 }
@@ -27,9 +40,15 @@ internal sealed class AccessOptions
 
     private readonly Option<string[]> _contact = new("--contact")
     {
-        Description = "A node to reach the cluster through, such as akka.tcp://consensus@127.0.0.1:4053; repeatable. A node that is "
-            + $"down is skipped if another answers [default: ${Variable}, comma-separated, else the three local nodes of `up`]",
+        Description = "A node to reach the cluster through: HOST:PORT by any name, tunnel or Service, or an Akka address. Repeatable, or "
+            + $"with commas. A node that is down is skipped if another answers [default: ${Variable}, else the three local nodes of `up`]",
         HelpName = "ADDRESS",
+    };
+
+    private readonly Option<string?> _group = new("--group")
+    {
+        Description = "Talk only to a group of this name (akka.consensus.group) [default: that of the contacts]",
+        HelpName = "NAME",
     };
 
     /// <summary>Adds the options to a command.</summary>
@@ -37,6 +56,7 @@ internal sealed class AccessOptions
     {
         var options = new AccessOptions();
         command.Options.Add(options._contact);
+        command.Options.Add(options._group);
         options._tls.AddTo(command);
         return options;
     }
@@ -47,15 +67,18 @@ internal sealed class AccessOptions
     {
         var (tls, nameOf) = TlsOptions.Choose(_tls.Given(parsed), configured: Config.Empty, Environment.GetEnvironmentVariable);
         TlsSettings.RequireUsable(tls, nameOf);
-        return new Access(Contacts(parsed.GetValue(_contact), tls.IsEmpty ? PlainScheme : TlsScheme), tls);
+        return new Access(Contacts(parsed.GetValue(_contact), tls.IsEmpty ? PlainScheme : TlsScheme), tls)
+        {
+            Group = parsed.GetValue(_group) is { Length: > 0 } group ? group : LockClientSettings.AnyGroup,
+        };
     }
 
     private static IReadOnlyList<Address> Contacts(string[]? given, string scheme)
     {
-        var texts = given is { Length: > 0 }
-            ? given
-            : Environment.GetEnvironmentVariable(Variable)?.Split(',',
-                StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var texts = (given is { Length: > 0 } ? string.Join(',', given) : Environment.GetEnvironmentVariable(Variable))
+            ?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        if (given is { Length: > 0 } && texts is [])
+            throw new CliException("--contact is empty; write it like 127.0.0.1:4053.", ExitCodes.Usage);
         return texts is { Length: > 0 }
             ? [.. texts.Select(text => Parse(text, scheme))]
             : [.. LocalCluster.Default.Contacts.Select(c => c.WithProtocol(scheme))];
@@ -63,8 +86,10 @@ internal sealed class AccessOptions
 
     private static Address Parse(string text, string scheme)
     {
+        if (HostAndPort.Parse(text) is var (host, port))
+            return new Address(scheme, LocalCluster.SystemName, host, port);
         if (!ActorPath.TryParseAddress(text, out var address) || address is not { Host.Length: > 0, Port: > 0 })
-            throw new CliException($"contact {text}: not an address; write it like {scheme}://consensus@127.0.0.1:4053.", ExitCodes.Usage);
+            throw new CliException($"contact {text}: not an address; write it like 127.0.0.1:4053.", ExitCodes.Usage);
         if (address.Protocol == scheme)
             return address;
         throw new CliException(scheme == TlsScheme

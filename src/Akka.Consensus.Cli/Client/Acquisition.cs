@@ -1,7 +1,7 @@
 namespace Akka.Consensus.Cli;
 
 /// <summary>Waits for a lock. Distinguishes a lock that others hold from a cluster that does not answer.</summary>
-internal sealed class Acquisition(IReplicatedLocks locks, IReplicatedLock wanted, Duration wait)
+internal sealed class Acquisition(IReplicatedLocks locks, IReplicatedLock wanted, Duration wait, Func<string> explain)
 {
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
 
@@ -49,11 +49,9 @@ internal sealed class Acquisition(IReplicatedLocks locks, IReplicatedLock wanted
         }
         catch (ConsensusUnavailableException)
         {
-            Failures.Warn($"lock {wanted.Name}: the cluster does not answer; waiting for it, {wait} in all. Check that a majority of the "
-                + "nodes runs, and --contact.");
+            Failures.Warn($"lock {wanted.Name}: the cluster does not answer; waiting for it, {wait} in all; {explain()}");
         }
     }
 
-    private CliException NoAnswer(string what) => new(
-        $"lock {wanted.Name}: {what.TrimEnd('.')}; check that a majority of the nodes runs, and --contact.", ExitCodes.Unavailable);
+    private CliException NoAnswer(string what) => new($"lock {wanted.Name}: {what.TrimEnd('.')}; {explain()}", ExitCodes.Unavailable);
 }

@@ -2,11 +2,12 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Consensus.Client;
 
 namespace Akka.Consensus.Cli;
 
 /// <summary>This process as a client of a cluster, with an ActorSystem that is not a member.</summary>
-internal sealed class ClusterConnection : IAsyncDisposable
+internal sealed class ClusterConnection : IConnection
 {
     private static readonly Config Warnings = ConfigurationFactory.ParseString("""
         akka.loglevel = WARNING
@@ -35,11 +36,14 @@ internal sealed class ClusterConnection : IAsyncDisposable
         var config = ConfigurationFactory.ParseString($$"""
             akka.remote.dot-netty.tcp { hostname = "{{OwnAddress(access.Contacts)}}", port = 0 }
             akka.consensus.client.contact-points = [{{points}}]
+            akka.consensus.group = {{HoconFiles.Quoted(access.Group)}}
             {{times?.Configuration}}
             """);
         return new ClusterConnection(ActorSystem.Create(access.Contacts[0].System,
-            HoconFiles.Stack(config, access.Tls, access.Tls.IsEmpty ? Config.Empty : Warnings, HoconFiles.Client())));
+            HoconFiles.Stack(config, access.Tls, Warnings, HoconFiles.Client())));
     }
+
+    public string? FindProblem(Address contact) => new NodeGateway(_system, contact).Problem;
 
     /// <summary>Opens further sessions, for measurements.</summary>
     public IReadOnlyList<IReplicatedLocks> OpenSessions(int count) =>

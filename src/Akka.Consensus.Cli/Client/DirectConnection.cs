@@ -6,7 +6,7 @@ using Akka.Consensus.Tls;
 namespace Akka.Consensus.Cli;
 
 /// <summary>This process as a client of a cluster's locks. It starts much faster than a <see cref="ClusterConnection"/>.</summary>
-internal sealed class DirectConnection : IAsyncDisposable
+internal sealed class DirectConnection : IConnection
 {
     private readonly DirectClient _client;
 
@@ -14,11 +14,13 @@ internal sealed class DirectConnection : IAsyncDisposable
     public DirectConnection(Access access, ClientTimes times)
     {
         var tls = access.Tls.IsEmpty ? null : TlsHandshake.Create(access.Tls, Failures.Warn, OwnThreads.Deadlines);
-        _client = new DirectClient(access.Contacts, times.Settings, tls);
+        _client = new DirectClient(access.Contacts, times.Settings with { Group = access.Group }, tls, Failures.Warn);
         Locks = new ReplicatedLocks(_client.Session, ActorRefs.Nobody);
     }
 
     public IReplicatedLocks Locks { get; }
+
+    public string? FindProblem(Address contact) => _client.FindProblem(contact);
 
     /// <summary>Closes the session, which releases all its locks, and disconnects.</summary>
     public async ValueTask DisposeAsync()

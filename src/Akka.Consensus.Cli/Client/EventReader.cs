@@ -37,6 +37,15 @@ internal sealed class EventReader(IReplicatedLocks locks, string? name)
         return new PastEvents(since, events);
     }
 
+    /// <summary>Returns the first page with a token of an epoch, from that event on; else the last page, without its events.</summary>
+    public async Task<EventPage> EpochAsync(int epoch, CancellationToken stop)
+    {
+        var page = await NextAsync(null, stop);
+        while (!page.IsComplete && page.Events.All(e => e.Token.Epoch != epoch))
+            page = await NextAsync(page.UpTo, stop);
+        return page with { Events = [.. page.Events.SkipWhile(e => e.Token.Epoch != epoch)] };
+    }
+
     /// <summary>Returns the latest events.</summary>
     public async Task<PastEvents> LastAsync(int count, CancellationToken stop)
     {

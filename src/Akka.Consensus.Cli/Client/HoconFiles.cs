@@ -4,7 +4,7 @@ using Akka.Configuration;
 
 namespace Akka.Consensus.Cli;
 
-/// <summary>The configuration files that are shipped with this program.</summary>
+/// <summary>The configuration files: those that are shipped with this program, and the user's.</summary>
 internal static class HoconFiles
 {
     private static readonly string[] NodeConcerns = ["consensus", "cluster", "remote", "serialization", "shutdown", "logging"];
@@ -13,21 +13,9 @@ internal static class HoconFiles
 
     public static Config Client() => Shipped("client").WithFallback(Consensus.ThreadsConfig()).WithFallback(Shipped("serialization"));
 
-    public static Config Read(string path)
-    {
-        try
-        {
-            return ConfigurationFactory.ParseString(File.ReadAllText(path));
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            throw new CliException($"configuration {path}: cannot be read; {failure.Message}", ExitCodes.Usage);
-        }
-        catch (Exception failure) when (failure is ConfigurationException or FormatException)
-        {
-            throw new CliException($"configuration {path}: {failure.Message}", ExitCodes.Usage);
-        }
-    }
+    /// <summary>Reads a user's file, with its includes and the environment variables that it names.</summary>
+    /// <exception cref="CliException">It cannot be read, or is invalid.</exception>
+    public static Config Read(string path) => new HoconResolver(HoconSource.Read(path), Environment.GetEnvironmentVariable).Resolve();
 
     /// <summary>Combines several configurations. Earlier ones take precedence.</summary>
     public static Config Stack(params IEnumerable<Config> layers) =>
@@ -36,5 +24,6 @@ internal static class HoconFiles
     /// <summary>A text as a quoted HOCON value.</summary>
     public static string Quoted(string text) => $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
 
-    private static Config Shipped(string concern) => Read(Path.Combine(AppContext.BaseDirectory, "hocon", concern + ".conf"));
+    private static Config Shipped(string concern) =>
+        ConfigurationFactory.ParseString(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "hocon", concern + ".conf")));
 }

@@ -26,16 +26,19 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
     /// <summary>One line for each state machine that is near its limit.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>Whether its only problems are those of state machines, and no other voter is better off.</summary>
+    public bool IsDegraded { get; init; }
+
     public bool IsHealthy => ExitCode == ExitCodes.Success;
 
     /// <summary>
     /// Repeats the check until the node is healthy, because a change of leader may delay that, but only within the usual timeout of
     /// commands.
     /// </summary>
-    public static async Task<NodeHealth> OfAsync(ActorSystem system, NodeAddress contact, bool hasTls, CancellationToken stop)
+    public static async Task<NodeHealth> OfAsync(ActorSystem system, NodeAddress contact, CancellationToken stop)
     {
         var gateway = new NodeGateway(system, contact);
-        var found = Silent(contact, hasTls);
+        NodeHealth? found = null;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(ClusterQuery.Patience);
         try
@@ -44,18 +47,21 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
             {
                 // What the node has said explains more than one answer that is late.
                 found = await LookAsync(gateway, contact, limit.Token) ?? found;
-                if (found.IsHealthy)
+                if (found is { IsHealthy: true })
                     return found;
                 await Task.Delay(Pause, limit.Token);
             }
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            return found;
+            return found ?? new NodeHealth(contact, null, null,
+                $"{contact}: no voter answers there: {gateway.Problem ?? "it is slow"}. Other nodes can be named with --contact.",
+                ExitCodes.Unavailable);
         }
     }
 
-    private static async Task<NodeHealth?> LookAsync(NodeGateway gateway, NodeAddress contact, CancellationToken stop)
+    /// <summary>Checks once; null if the node does not answer.</summary>
+    public static async Task<NodeHealth?> LookAsync(NodeGateway gateway, NodeAddress contact, CancellationToken stop)
     {
         if (await gateway.TryGetStatusAsync(Step, stop) is not { } status)
             return null;
@@ -84,7 +90,12 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
 
         var does = status.Voters.Any(v => v.Node == status.Node) ? "votes" : "learns";
         if (status.Problems() is [_, ..] problems)
-            return Ill($"it {does} and serves locks, but {string.Join("; ", problems)}", ExitCodes.Failure);
+        {
+            return Ill($"it {does} and serves locks, but {string.Join("; ", problems)}", ExitCodes.Failure) with
+            {
+                IsDegraded = !status.IsWorseThanAVoter(),
+            };
+        }
 
         var doubt = status.Health is null ? " (unconfirmed: its release does not check whose votes arrive; ask an upgraded node)" : "";
         return Found($"{node} {does} and reaches a quorum; {(leader == node ? "it" : leader)} leads", doubt, ExitCodes.Success);
@@ -97,12 +108,5 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
                 ToleratedFailures = tolerated,
                 Warnings = status.Warnings(),
             };
-    }
-
-    private static NodeHealth Silent(NodeAddress contact, bool hasTls)
-    {
-        var refused = hasTls ? "; if it refuses this certificate, it stands in its log" : "";
-        return new NodeHealth(contact, null, null,
-            $"{contact}: no voter answers there; start the node, or name its address with --contact{refused}.", ExitCodes.Unavailable);
     }
 }

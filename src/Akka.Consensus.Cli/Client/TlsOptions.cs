@@ -78,7 +78,7 @@ internal sealed class TlsOptions
 
     private static bool NamesFile(Config config) => FileKeys.Any(key => config.GetString(SettingOf(key), "") is { Length: > 0 });
 
-    private static bool IsOn(Config config) => config.GetBoolean(SettingOf(CheckNameKey), false);
+    private static bool IsOn(Config config) => config.GetSwitch(SettingOf(CheckNameKey));
 
     private static bool IsSwitchedOn(string? value) => value?.ToUpperInvariant() switch
     {

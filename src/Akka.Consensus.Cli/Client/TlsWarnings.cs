@@ -1,12 +1,13 @@
 using Akka.Actor;
+using Akka.Consensus.Client;
 using Akka.Dispatch;
 using Akka.Event;
 
 namespace Akka.Consensus.Cli;
 
 /// <summary>
-/// Prints TLS errors on standard error. Otherwise a node that fails the TLS handshake would only seem not to answer. (Akka creates this
-/// class by name.)
+/// Prints on standard error that a node fails the TLS handshake, or is of another group. Otherwise it would only seem not to answer. (Akka
+/// creates this class by name.)
 /// </summary>
 internal sealed class TlsWarnings : ReceiveActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
 {
@@ -16,7 +17,7 @@ internal sealed class TlsWarnings : ReceiveActor, IRequiresMessageQueue<ILoggerM
         Receive<LogEvent>(happened =>
         {
             var text = $"{happened.Message}";
-            if (text.StartsWith("TLS: ", StringComparison.Ordinal))
+            if (text.StartsWith("TLS: ", StringComparison.Ordinal) || text.StartsWith(OwnGroup.Prefix, StringComparison.Ordinal))
                 Failures.Warn(text);
         });
     }

@@ -25,7 +25,7 @@ internal static class ClusterQuery
 
     private static async Task<T> AskAsync<TConnection, T>(Access access, Func<ClientTimes, TConnection> open,
         Func<TConnection, CancellationToken, Task<T>> ask)
-        where TConnection : IAsyncDisposable
+        where TConnection : IConnection
     {
         using var interruption = new Interruption();
         await using var connection = open(new ClientTimes(Request: Patience));
@@ -35,10 +35,7 @@ internal static class ClusterQuery
         }
         catch (ConsensusUnavailableException unavailable)
         {
-            throw new CliException(
-                $"{unavailable.Message.TrimEnd('.')}; asked {string.Join(", ", access.Contacts)}. Start the nodes, or name others with "
-                    + $"--contact{(access.Tls.IsEmpty ? "" : "; if they refuse this certificate, their logs say so")}.",
-                ExitCodes.Unavailable);
+            throw new CliException($"{unavailable.Message.TrimEnd('.')}; {access.Explain(connection.FindProblem)}", ExitCodes.Unavailable);
         }
         catch (UnauthorizedAccessException refused)
         {

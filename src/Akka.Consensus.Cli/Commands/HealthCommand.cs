@@ -17,7 +17,7 @@ internal static class HealthCommand
     private static async Task<int> RunAsync(Access access, bool json)
     {
         var nodes = await ClusterQuery.AskAsync(access, (connection, stop) =>
-            Task.WhenAll(access.Contacts.Select(contact => NodeHealth.OfAsync(connection.System, contact, !access.Tls.IsEmpty, stop))));
+            Task.WhenAll(access.Contacts.Select(contact => NodeHealth.OfAsync(connection.System, contact, stop))));
         if (json)
         {
             var each = nodes.Select(n => new HealthJson(

@@ -77,7 +77,7 @@ internal static class LockCommand
     {
         var (program, times) = (Executable.Find(run[0]), new ClientTimes(SessionTtl: ttl.Length, Request: ClusterQuery.Patience));
         using var relay = new SignalRelay();
-        using var guard = CommandGuard.Start();
+        using ICommandGuard guard = OperatingSystem.IsWindows() ? new JobGuard() : CommandGuard.Start();
         await using var connection = new DirectConnection(access, times);
         try
         {
@@ -85,7 +85,8 @@ internal static class LockCommand
             var wanted = mode == LockMode.Permits
                 ? connection.Locks.GetSemaphore(name, permits)
                 : connection.Locks.Get(name, new LockOptions { Mode = mode });
-            await using var held = await new Acquisition(connection.Locks, wanted, wait).RunAsync(relay.Received);
+            var acquisition = new Acquisition(connection.Locks, wanted, wait, () => access.Explain(connection.FindProblem));
+            await using var held = await acquisition.RunAsync(relay.Received);
             var end = await guard.RunAsync(new GuardOrder(program, run[1..], held.Token.ToString()), LimitsAsync(held, ttl.Length), relay);
             if (end.WasStopped || held.State == LockState.Lost)
                 throw new CliException($"lock {name}: {WhyEnded(held)} while the command ran; it was ended.", ExitCodes.Lost);

@@ -67,7 +67,8 @@ internal static class MapCommands
             }
             catch (AskTimeoutException)
             {
-                throw new CliException($"{voter.Id} did not answer; check that it has akka.consensus.maps.", ExitCodes.Unavailable);
+                throw new CliException($"{voter.Id} did not answer; check that it has akka.consensus.maps, and that this machine reaches "
+                    + $"it at {voter.Address}: this command works through no tunnel.", ExitCodes.Unavailable);
             }
         };
     }

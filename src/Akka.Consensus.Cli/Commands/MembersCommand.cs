@@ -40,7 +40,7 @@ internal static class MembersCommand
     public static Command AboutNode(string name, string description, Func<IConsensusMembers, string, CancellationToken, Task> run,
         string done)
     {
-        var node = new Argument<string>("NODE") { Description = "The node's id." };
+        var node = new Argument<string>("NODE") { Description = "The node's id, or its name." };
         var command = new Command(name, description) { node };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => AskAsync(access.From(parsed), async (members, stop) =>
@@ -66,12 +66,6 @@ internal static class MembersCommand
     private static Command Change(string name, string description, Func<string[], ParseResult, MemberChange> read, params Option[] further)
     {
         var ids = new Argument<string[]>("ID") { Description = "The ids of the nodes.", Arity = ArgumentArity.OneOrMore };
-        ids.Validators.Add(result =>
-        {
-            // Otherwise a misspelt --dry-run would be taken for an id.
-            if (result.Tokens.FirstOrDefault(t => t.Value.StartsWith("--", StringComparison.Ordinal)) is { } option)
-                result.AddError($"unknown command or option '{option.Value}'.");
-        });
         var dryRun = new Option<bool>("--dry-run") { Description = "Only say what this would do to fault tolerance." };
         var command = new Command(name, description) { ids, dryRun };
         foreach (var option in further)

@@ -84,7 +84,7 @@ internal static class NewGroupCommands
                 ? "Registers that were decided without this node are lost, too."
                 : "This node does not vote, so it lacks most registers. Recover a voter if one has survived.",
             $"All sessions end. These members are refused from now on: {string.Join(", ", others)}.",
-            $"Tokens get epoch {epoch}. If another recovery or restore has used that epoch, stop here, and give a higher --epoch.",
+            $"Tokens get epoch {epoch}. If another recovery or restore has used a later one, stop here, and give a higher --epoch.",
             $"To go on, type: {Sentence}",
         ]);
     }
@@ -92,7 +92,8 @@ internal static class NewGroupCommands
     private static int SayWhatIsNext(NodeSettings settings, int epoch, bool json)
     {
         var files = settings.Files.Where(f => f != Path.Combine(settings.Folder, NodeSettings.ConfigFileName));
-        var start = $"akka-consensus node --id {settings.Id} --join --data {settings.Folder}"
+        var name = settings.Config.GetString("akka.consensus.name", "");
+        var start = $"akka-consensus node {(name.Length > 0 ? $"--name {name}" : $"--id {settings.Id} --join")} --data {settings.Folder}"
             + string.Concat(files.Select(f => $" --config {f}"));
         if (json)
         {
@@ -104,8 +105,12 @@ internal static class NewGroupCommands
         [
             $"{settings.Id} is the only voter of a new group, in epoch {epoch}",
             "holders of the old group may still think that they hold their locks: first stop them, or wait for the longest session-ttl",
+            $"tokens are above those of any earlier restore into epoch {epoch}; if the group had reached a later epoch, repeat this with a "
+                + "higher --epoch",
             $"start it: {start}",
-            "then start other nodes with --join, new ids and empty folders, and add them: akka-consensus members add ID ID",
+            name.Length > 0
+                ? "then start the other nodes with empty folders: they are added without a command"
+                : "then start other nodes with --join, new ids and empty folders, and add them: akka-consensus members add ID ID",
         ]);
         return ExitCodes.Success;
     }

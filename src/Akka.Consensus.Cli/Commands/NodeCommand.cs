@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using Akka.Actor;
 
 namespace Akka.Consensus.Cli;
@@ -13,23 +14,34 @@ internal static class NodeCommand
         var command = new Command("node", "Run one node in the foreground.") { drain };
         var node = new NodeOptions(command);
         var join = new Option<bool>("--join") { Description = "Wait to be added to a running group, instead of founding one." };
+        var http = NodeHttp.Option();
         command.Add(join);
-        command.SetAction(parsed => RunAsync(node.Load(parsed, parsed.GetValue(join) ? NodeStart.Join : NodeStart.AsConfigured)));
+        command.Add(http);
+        command.SetAction(parsed => RunAsync(node.Load(parsed, parsed.GetValue(join) ? NodeStart.Join : NodeStart.AsConfigured),
+            http: parsed.GetValue(http)));
         return command;
     }
 
     /// <summary>Runs a node until it is stopped.</summary>
     /// <param name="settings">The node's settings.</param>
     /// <param name="started">Starts further actors in the node.</param>
-    public static async Task<int> RunAsync(NodeSettings settings, Action<ActorSystem>? started = null)
+    /// <param name="http">Where to serve health and metrics; null for nowhere.</param>
+    public static async Task<int> RunAsync(NodeSettings settings, Action<ActorSystem>? started = null, IPEndPoint? http = null)
     {
         // Before the folder and the port are taken, whose errors would hide this one.
         ConsensusSettings.Create(settings.Config.WithFallback(Consensus.DefaultConfig())).CheckVoter();
         using var interruption = new Interruption();
+        if (OperatingSystem.IsWindows() && NodeLog.Own is not null)
+            interruption.ListenToInput();
         using var pid = PidFile.Claim(settings.Id, settings.Folder);
         Permissions.Check(settings.Folder, settings.Files);
         _ = NodeLog.BoundAsync(interruption.Token);
-        var node = await RunningNode.StartAsync(settings);
+
+        // Before the node, whose start takes long with a large journal: a probe of liveness must not end it meanwhile.
+        await using var endpoints = http is null ? null : await NodeHttp.StartAsync(http);
+        if (await RunningNode.StartAsync(settings, interruption.Token) is not { } node)
+            return ExitCodes.Success;
+        endpoints?.Node = node.System;
         started?.Invoke(node.System);
         Terminal.Out.Line($"{settings.Id} runs, process {Environment.ProcessId}, data in {settings.Folder}");
         await node.RunAsync(interruption.Token);

@@ -36,12 +36,19 @@ internal static class TailCommand
         var clients = new ClientNames(locks);
         var after = await reader.EndAsync(stop);
         Failures.Warn($"following {name ?? "all locks"} after log index {after.Index}; Ctrl+C ends it.");
-        var isAway = false;
+        var (isAway, epoch) = (false, EpochOf(locks));
         while (true)
         {
             try
             {
                 var page = await reader.NextAsync(after, stop);
+                if (EpochOf(locks) != epoch)
+                {
+                    (page, clients) = (await reader.EpochAsync(EpochOf(locks), stop), new ClientNames(locks));
+                    (after, epoch) = (page.Since, EpochOf(locks));
+                    Failures.Warn($"the group was restored or recovered, in epoch {epoch}: its log begins anew, so indexes may repeat.");
+                }
+
                 await clients.LearnAsync(page.Events, stop);
                 if (page.Since > after)
                     Failures.Warn(LogCommand.Forgotten(after, page.Since));
@@ -62,6 +69,8 @@ internal static class TailCommand
             await Task.Delay(Pause, stop);
         }
     }
+
+    private static int EpochOf(IReplicatedLocks locks) => ((ReplicatedLocks)locks).Client.Epoch();
 
     private static void PrintRow(LineWriter output, LockEvent happened, ClientNames clients) =>
         output.Line(TextTable.Line([DateTime.Now.ToString("HH:mm:ss", CultureInfo.InvariantCulture), .. EventRows.Row(happened, clients)],

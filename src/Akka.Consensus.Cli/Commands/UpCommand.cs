@@ -66,7 +66,7 @@ internal static class UpCommand
                 Terminal.Out.Line($"{process.Node.Id} {WhyOf(process.Node, code)}; start it again: {process.Node.StartCommand}");
         }));
 
-    private static string WhyOf(LocalNode node, int code) => code > ExitCodes.OfSignal(0)
+    private static string WhyOf(LocalNode node, int code) => code > ExitCodes.OfSignal(0) && !OperatingSystem.IsWindows()
         ? $"was ended by signal {code - ExitCodes.OfSignal(0)}"
         : $"ended with code {code}: {node.LastLogLine().TrimEnd('.')}";
 

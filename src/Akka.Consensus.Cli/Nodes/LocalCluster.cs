@@ -142,7 +142,7 @@ internal sealed class LocalCluster
            orderby number
            let config = HoconFiles.Read(file)
            select new WrittenNode(number.Value, config.GetInt("akka.remote.dot-netty.tcp.port") - number.Value + 1,
-               config.GetStringList("akka.consensus.members", []).Count, config.GetBoolean("akka.consensus.join")),
+               config.GetStringList("akka.consensus.members", []).Count, config.GetSwitch("akka.consensus.join")),
     ];
 
     private static string IdOf(int number) => $"{IdPrefix}{number}";

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Akka.Consensus.Files;
 
 namespace Akka.Consensus.Cli;
@@ -17,10 +18,21 @@ internal static class NodeLog
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
+    /// <summary>The log of this process, if it is a node of a local cluster; otherwise null.</summary>
+    public static string? Own => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } log ? log : null;
+
+    /// <summary>Sends the output of a local cluster's node to its log.</summary>
+    [SupportedOSPlatform("windows")]
+    public static void Redirect()
+    {
+        if (Own is { } log)
+            Windows.AppendOutputTo(log);
+    }
+
     /// <summary>Checks this node's log periodically until it is stopped. Does nothing if the node does not write to such a file.</summary>
     public static async Task BoundAsync(CancellationToken stop)
     {
-        if (Environment.GetEnvironmentVariable(Variable) is not { Length: > 0 } log)
+        if (Own is not { } log)
             return;
         using var timer = new PeriodicTimer(Interval);
         do

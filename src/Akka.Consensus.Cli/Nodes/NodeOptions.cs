@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Akka.Configuration;
+using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus.Cli;
 
@@ -15,7 +17,17 @@ internal sealed class NodeOptions
 {
     private readonly TlsOptions _tls = new();
 
-    private readonly Option<string> _id = new("--id") { Description = "The node's id.", HelpName = "ID", Required = true };
+    private readonly Option<string> _id = Text("--id", "ID", "The node's id, in a group whose members an operator changes.");
+
+    private readonly Option<string> _name =
+        Text("--name", "NAME", "Instead of --id: the node's name, such as its pod's, in a group that manages its own members.");
+
+    private readonly Option<int> _voters =
+        Numbers.Option("--voters", "With --name: how many nodes vote [default: 3]", 0, 1, Membership.MaxMembers / 2);
+
+    private readonly Option<string> _peers = Text("--peers", "HOST:PORT,...", "Where other nodes may run; all addresses of a name.");
+    private readonly Option<string> _listen = Text("--listen", "HOST:PORT", "Where the node listens; 0.0.0.0 needs --advertise.");
+    private readonly Option<string> _advertise = Text("--advertise", "HOST", "The name by which other nodes reach this one.");
 
     private readonly Option<string[]> _config =
         new("--config") { Description = "A HOCON file; repeatable, a later one wins.", HelpName = "FILE" };
@@ -28,14 +40,34 @@ internal sealed class NodeOptions
 
     public NodeOptions(Command command)
     {
-        command.Add(_id);
-        command.Add(_config);
-        command.Add(_data);
+        _voters.DefaultValueFactory = null;
+        foreach (var option in new Option[] { _id, _name, _voters, _peers, _listen, _advertise, _config, _data })
+            command.Add(option);
         _tls.AddTo(command);
     }
 
-    public string IdIn(ParseResult parsed) => parsed.GetRequiredValue(_id);
+    public string? IdIn(ParseResult parsed) => parsed.GetValue(_id);
 
-    public NodeSettings Load(ParseResult parsed, NodeStart start) =>
-        NodeSettings.Load(IdIn(parsed), parsed.GetValue(_config) ?? [], parsed.GetValue(_data), _tls.Given(parsed), start);
+    public NodeSettings Load(ParseResult parsed, NodeStart start) => NodeSettings.Load(IdIn(parsed), parsed.GetValue(_config) ?? [],
+        parsed.GetValue(_data), _tls.Given(parsed), start, Flags(parsed));
+
+    private static Option<string> Text(string name, string value, string description) =>
+        new(name) { Description = description, HelpName = value };
+
+    private Config Flags(ParseResult parsed)
+    {
+        var listen = parsed.GetValue(_listen) is not { } text ? default(HostAndPort?) : HostAndPort.Parse(text)
+            ?? throw new CliException($"--listen {text}: write it like 10.0.0.1:4053.", ExitCodes.Usage);
+        var settings = new Dictionary<string, string?>
+        {
+            ["consensus.name"] = parsed.GetValue(_name),
+            ["consensus.voters"] = parsed.GetValue(_voters) is > 0 and var voters ? $"{voters}" : null,
+            ["consensus.peers"] = parsed.GetValue(_peers),
+            ["remote.dot-netty.tcp.hostname"] = listen?.Host.Trim('[', ']'),
+            ["remote.dot-netty.tcp.port"] = listen is { } given ? $"{given.Port}" : null,
+            ["remote.dot-netty.tcp.public-hostname"] = parsed.GetValue(_advertise),
+        };
+        return ConfigurationFactory.ParseString(
+            string.Concat(settings.Where(s => s.Value is not null).Select(s => $"akka.{s.Key} = {HoconFiles.Quoted(s.Value!)}\n")));
+    }
 }

@@ -26,19 +26,17 @@ internal sealed class NodeProcess : IDisposable
     /// <summary>Completes with the exit code when the process has ended.</summary>
     public Task<int> Ended { get; }
 
-    // A shell redirects its output to the log, then becomes the node. So the node writes to the log itself, including the runtime's
-    // messages in a crash, and continues to do so after this process has ended.
+    // The node writes to the log itself, including the runtime's messages in a crash, and continues to do so after this process has ended.
     public static NodeProcess Start(LocalNode node, string command)
     {
         using var log = OwnFile.OpenInheritedToAppend(node.LogFile);
-        var descriptor = log.DangerousGetHandle().ToString(CultureInfo.InvariantCulture);
-        var start = new ProcessStartInfo("/bin/sh")
-        {
-            UseShellExecute = false,
-            ArgumentList = { "-c", "log=$1; shift; exec \"$@\" </dev/null >>/dev/fd/$log 2>&1", "sh", descriptor },
-        };
-        foreach (var part in Self.Command(command, "--id", node.Id, "--data", node.Folder))
-            start.ArgumentList.Add(part);
+        var line = Self.Command(command, "--id", node.Id, "--data", node.Folder).ToList();
+
+        // A shell redirects its output to the log, then becomes the node. On Windows the node does that: see NodeLog.Redirect.
+        var start = OperatingSystem.IsWindows()
+            ? new ProcessStartInfo(line[0], line[1..]) { RedirectStandardInput = true }
+            : new ProcessStartInfo("/bin/sh", ["-c", "log=$1; shift; exec \"$@\" </dev/null >>/dev/fd/$log 2>&1", "sh",
+                log.DangerousGetHandle().ToString(CultureInfo.InvariantCulture), .. line]);
 
         // A local cluster has no TLS, whatever the environment of this shell says.
         foreach (var variable in TlsOptions.Variables)
@@ -55,7 +53,10 @@ internal sealed class NodeProcess : IDisposable
         if (Ended.IsCompleted)
             return;
 
-        Signals.Send(Pid, Signals.Terminate);
+        if (OperatingSystem.IsWindows())
+            await _process.StandardInput.WriteLineAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        else
+            Signals.Send(Pid, Signals.Terminate);
         if (await Task.WhenAny(Ended, Task.Delay(StopPatience)) != Ended)
             Kill();
 

@@ -16,72 +16,121 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
     public const string ConfigFileName = "node.conf";
 
     private const string DataKey = "akka.consensus.data-dir";
-    private const string RolesKey = "akka.cluster.roles";
+    private const string NameKey = "akka.consensus.name";
+    private const string PeersKey = "akka.consensus.peers";
     private const string SeedsKey = "akka.cluster.seed-nodes";
-    private static readonly string[] Needed =
-        ["akka.remote.dot-netty.tcp.hostname", "akka.remote.dot-netty.tcp.port", SeedsKey, "akka.consensus.members"];
+    private const string Tcp = "akka.remote.dot-netty.tcp";
 
-    public static NodeSettings Load(string id, IReadOnlyList<string> files, string? data, Config options,
-        NodeStart start = NodeStart.AsConfigured)
+    /// <param name="id">The node's id; null if the node has a name, or if a file has the id.</param>
+    /// <param name="files">The configuration files. A later one wins.</param>
+    /// <param name="data">The node's folder; null for that of the files, or the default.</param>
+    /// <param name="options">The settings of TLS from the command line.</param>
+    /// <param name="start">How a node without a journal comes to its group.</param>
+    /// <param name="flags">The other settings from the command line.</param>
+    public static NodeSettings Load(string? id, IReadOnlyList<string> files, string? data, Config options,
+        NodeStart start = NodeStart.AsConfigured, Config? flags = null)
     {
-        var join = start != NodeStart.AsConfigured;
-        var given = HoconFiles.Stack(files.Reverse().Select(HoconFiles.Read));
+        var layers = files.Reverse().Select(file => (File: file, Config: HoconFiles.Read(file))).ToList();
+        var given = HoconFiles.Stack([flags ?? Config.Empty, .. layers.Select(layer => layer.Config)]);
+        var name = given.GetString(NameKey, "") ?? "";
+        id ??= given.GetString("akka.consensus.node-id", "") is { Length: > 0 } configured ? configured : null;
+        if (id is null == (name.Length == 0))
+            throw new CliException($"a node needs either --id or --name ({NameKey}); see akka-consensus node --help.", ExitCodes.Usage);
         var folder = Path.GetFullPath(
-            DataDirectoryPath.Expand(data ?? given.GetString(DataKey) ?? Path.Combine(LocalCluster.UsualFolder, id)));
+            DataDirectoryPath.Expand(data ?? given.GetString(DataKey) ?? Path.Combine(LocalCluster.UsualFolder, id ?? name)));
         var own = Path.Combine(folder, ConfigFileName);
-        if (files.Count == 0 && join)
+        if (files.Count == 0 && id is not null && start != NodeStart.AsConfigured)
             LocalCluster.WriteJoining(id, folder, isFirst: start == NodeStart.Restore);
         if (files.Count == 0 && File.Exists(own))
+            (files, layers) = ([own], [(own, HoconFiles.Read(own))]);
+
+        var config = Blame(layers, chosen => Combine(id, folder, HoconFiles.Stack([flags ?? Config.Empty, .. chosen]), options, start));
+        config = Consensus.Identify(config);
+        return new NodeSettings(config.GetString("akka.consensus.node-id"), folder, files, config);
+    }
+
+    /// <summary>The library's errors name a key. Its file is the one without which that error goes away.</summary>
+    private static Config Blame(List<(string File, Config Config)> layers, Func<IEnumerable<Config>, Config> combine)
+    {
+        try
         {
-            files = [own];
-            given = HoconFiles.Read(own);
+            return combine(layers.Select(layer => layer.Config));
+        }
+        catch (ConsensusConfigurationException wrong) when (layers.Count > 0)
+        {
+            var culprit = layers.Find(layer => ErrorWithout(layer.File) != wrong.Message).File;
+            throw culprit is null ? wrong : HoconSource.Error(culprit, wrong.Message);
         }
 
-        var (tls, nameOf) = TlsOptions.Choose(options, given, Environment.GetEnvironmentVariable);
-        var below = HoconFiles.Stack(join ? ConfigurationFactory.ParseString(LocalCluster.JoinSetting) : Config.Empty, tls, given,
-            HoconFiles.Node(), LocalDefaults(id));
-        foreach (var key in Needed)
+        string? ErrorWithout(string file)
         {
-            if (!below.HasPath(key))
+            try
             {
-                throw new CliException(
-                    $"node {id}: {key} is not set, and only node-1 to node-3 have defaults; give --config FILE.", ExitCodes.Usage);
+                combine(layers.Where(layer => layer.File != file).Select(layer => layer.Config));
+                return null;
+            }
+            catch (Exception other) when (other is ConsensusConfigurationException or CliException)
+            {
+                return other.Message;
             }
         }
+    }
 
+    /// <summary>Combines the sources, and reports a mistake before anything starts.</summary>
+    private static Config Combine(string? id, string folder, Config given, Config options, NodeStart start)
+    {
+        var (tls, nameOf) = TlsOptions.Choose(options, given, Environment.GetEnvironmentVariable);
+        var join = start == NodeStart.AsConfigured ? Config.Empty : ConfigurationFactory.ParseString(LocalCluster.JoinSetting);
+        var below = HoconFiles.Stack(join, tls, given, HoconFiles.Node(), id is null ? NamedDefaults() : LocalDefaults(id));
+        ConsensusSettings.Create(below.WithFallback(Consensus.DefaultConfig()));
+        var hasPeers = !HostAndPort.ListOf(below, PeersKey).IsEmpty;
+        string[] needed =
+            [$"{Tcp}.hostname", $"{Tcp}.port", hasPeers ? PeersKey : SeedsKey, id is null ? NameKey : "akka.consensus.members"];
+        if (Array.Find(needed, key => !below.HasPath(key)) is { } missing)
+        {
+            throw new CliException(id is null
+                ? $"a node with a name needs --listen and --peers, or a file: {missing} is not set."
+                : $"node {id}: {missing} is not set, and only node-1 to node-3 have defaults; give --config FILE.", ExitCodes.Usage);
+        }
+
+        if (id is null && PublicHostOf(below.GetConfig(Tcp)) is "0.0.0.0" or "::")
+            throw new CliException("other nodes cannot connect to 0.0.0.0; give --advertise with this machine's name.", ExitCodes.Usage);
         TlsSettings.RequireUsable(below, nameOf);
         var config = Own(id, folder, below).WithFallback(below);
 
         // An application gets the defaults of its plugin from code, so its settings lack them.
         if (config.GetString("akka.consensus.journal.store", "") == Journal.JournalSettings.Plugin)
             config = config.WithFallback(Persistence.Sql.SqlPersistence.DefaultConfiguration);
-        ConsensusSettings.Create(config.WithFallback(Consensus.DefaultConfig())); // reports an error before anything starts
+        ConsensusSettings.Create(config.WithFallback(Consensus.DefaultConfig()));
         PlaintextListening.Refuse(config);
-        return new NodeSettings(id, folder, files, config);
+        return config;
     }
+
+    private static Config NamedDefaults() => ConfigurationFactory.ParseString($"{Tcp}.port = {HostAndPort.UsualPort}");
 
     private static Config LocalDefaults(string id) =>
         LocalCluster.Default.Nodes.FirstOrDefault(node => node.Id == id) is { } node
             ? ConfigurationFactory.ParseString(LocalCluster.Default.ConfigurationOf(node))
             : Config.Empty;
 
-    // The roles tell other nodes which id runs at this node's address. The node itself is removed from the seed nodes, because the first
-    // seed node forms its own cluster whenever it reaches no other node: see ClusterFormation.
-    private static Config Own(string id, string folder, Config below)
+    // The node itself is removed from the seed nodes, because the first seed node forms its own cluster whenever it reaches no other node:
+    // see ClusterFormation. If it was the only one, it is its own peer, so that its search has a result.
+    private static Config Own(string? id, string folder, Config below)
     {
-        var roles = below.GetStringList(RolesKey).Concat(["consensus", $"consensus-node.{id}"]).Distinct();
-        if (below.GetString("akka.consensus.join") is "on" or "true" or "yes")
-            roles = roles.Union([ConsensusSettings.RoleOfGroup(below.GetString("akka.consensus.group", "default"))]);
-        var tcp = below.GetConfig("akka.remote.dot-netty.tcp");
+        var tcp = below.GetConfig(Tcp);
         var scheme = TlsSettings.Create(below) is null ? "akka.tcp" : "akka.ssl.tcp";
-        var seeds = below.GetStringList(SeedsKey).Where(seed => !IsSelf(SeedOf(seed, scheme), tcp));
+        var seeds = below.GetStringList(SeedsKey, []).Where(seed => !IsSelf(SeedOf(seed, scheme), tcp)).ToList();
+        var isAlone = id is null && seeds.Count == 0 && HostAndPort.ListOf(below, PeersKey).IsEmpty;
         return ConfigurationFactory.ParseString($"""
-            akka.consensus.node-id = {HoconFiles.Quoted(id)}
+            akka.consensus.node-id = {HoconFiles.Quoted(id ?? "")}
             {DataKey} = {HoconFiles.Quoted(folder)}
-            {RolesKey} = [{string.Join(", ", roles.Select(HoconFiles.Quoted))}]
             {SeedsKey} = [{string.Join(", ", seeds.Select(HoconFiles.Quoted))}]
+            {(isAlone ? $"{PeersKey} = \"{TcpTransport.HostOf(PublicHostOf(tcp))}:{tcp.GetInt("port")}\"" : "")}
             """);
     }
+
+    private static string PublicHostOf(Config tcp) =>
+        tcp.GetString("public-hostname", "") is { Length: > 0 } name ? name : tcp.GetString("hostname", "");
 
     /// <exception cref="CliException">The text is not an address, or has the wrong protocol.</exception>
     private static Address SeedOf(string text, string scheme)
@@ -98,7 +147,7 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
     // Uses the node's public address, if it has one, as Akka does. Host names are case-insensitive, and IPv6 addresses may have brackets.
     private static bool IsSelf(Address seed, Config tcp)
     {
-        var host = tcp.GetString("public-hostname", "") is { Length: > 0 } name ? name : tcp.GetString("hostname", "");
+        var host = PublicHostOf(tcp);
         var port = tcp.GetInt("public-port") is > 0 and var open ? open : tcp.GetInt("port");
         return seed.Port == port
             && string.Equals(TcpTransport.HostOf(seed.Host!), TcpTransport.HostOf(host), StringComparison.OrdinalIgnoreCase);

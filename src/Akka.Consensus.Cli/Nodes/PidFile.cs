@@ -85,7 +85,8 @@ internal sealed class PidFile : IDisposable
     {
         try
         {
-            return File.ReadAllText(path).Trim();
+            using var file = new StreamReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+            return file.ReadToEnd().Trim();
         }
         catch (IOException)
         {

@@ -8,6 +8,18 @@ internal static class Ports
 {
     public static bool IsFree(int port) => WhyNot(LocalCluster.Host, port) is null;
 
+    public static bool Resolves(string host)
+    {
+        try
+        {
+            return IPAddress.TryParse(host, out _) || Dns.GetHostAddresses(host).Length > 0;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Null if the port is free, otherwise the system's error.</summary>
     public static string? WhyNot(string host, int port)
     {

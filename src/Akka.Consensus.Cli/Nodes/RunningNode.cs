@@ -8,6 +8,8 @@ internal sealed class RunningNode
     // A node that is stopped should end soon. If it cannot leave in time, the others detect that.
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(2.5);
 
+    private const int AttemptsForEachNotice = 30;
+
     private readonly string _id;
     private readonly ActorSystem _system;
     private readonly Consensus _consensus;
@@ -22,8 +24,11 @@ internal sealed class RunningNode
     /// <summary>The node's ActorSystem.</summary>
     public ActorSystem System => _system;
 
-    public static async Task<RunningNode> StartAsync(NodeSettings settings)
+    /// <returns>Null if it was stopped before its own name resolved.</returns>
+    public static async Task<RunningNode?> StartAsync(NodeSettings settings, CancellationToken stop)
     {
+        if (!await WaitForNameAsync(settings, stop))
+            return null;
         RequireFreePort(settings);
 
         // Includes the serializers, because clients may send requests before the node has loaded them.
@@ -55,6 +60,20 @@ internal sealed class RunningNode
 
         if (first == _system.WhenTerminated)
             throw new CliException("the node left the cluster and ended; its log says why. Restart it to continue.");
+    }
+
+    /// <summary>The name of a pod or a container may be published only after it has started.</summary>
+    private static async Task<bool> WaitForNameAsync(NodeSettings settings, CancellationToken stop)
+    {
+        var host = settings.Config.GetString("akka.remote.dot-netty.tcp.hostname");
+        for (var attempt = 0; !Ports.Resolves(host) && !stop.IsCancellationRequested; attempt++)
+        {
+            if (attempt % AttemptsForEachNotice == 0)
+                Failures.Warn($"{settings.Id} waits for its name '{host}' to resolve; if that is misspelt, correct the hostname.");
+            await Task.Delay(TimeSpan.FromSeconds(1), stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return !stop.IsCancellationRequested;
     }
 
     // Akka reports this too, but within twenty lines.

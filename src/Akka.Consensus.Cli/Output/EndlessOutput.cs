@@ -1,5 +1,3 @@
-using Microsoft.Win32.SafeHandles;
-
 namespace Akka.Consensus.Cli;
 
 /// <summary>The output of a command that prints until Ctrl+C, or until the reader of its pipe has ended.</summary>
@@ -8,12 +6,9 @@ internal static class EndlessOutput
     /// <returns>The exit code.</returns>
     public static async Task<int> WriteAsync(Func<LineWriter, Task> print, CancellationToken stop)
     {
-        // Writes directly to the pipe. The console ignores the error when the reader has ended, but `tail | head` should end.
-        using var pipe = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
-        await using var writer = new StreamWriter(pipe) { AutoFlush = true };
-
-        // Not so in a file: a stream keeps its own position there, and would overwrite what others append.
-        var output = pipe.CanSeek ? Terminal.Out : new LineWriter(writer);
+        // The console ignores the error when the reader has ended, but `tail | head` should end.
+        await using var writer = Terminal.IsRedirected ? new StreamWriter(Terminal.OpenOutput()) { AutoFlush = true } : null;
+        var output = writer is null ? Terminal.Out : new LineWriter(writer);
         try
         {
             await print(output);

@@ -2,16 +2,11 @@ using System.IO.Pipes;
 
 namespace Akka.Consensus.Cli;
 
-/// <summary>The result of a command.</summary>
-/// <param name="ExitCode">Its exit code.</param>
-/// <param name="WasStopped">Whether the guard ended it because its lock was lost, or about to be.</param>
-internal readonly record struct CommandEnd(int ExitCode, bool WasStopped);
-
 /// <summary>
 /// A process between this one and the command. It runs the command, and ends it with all its descendants when this process requests it,
 /// does not extend the deadline in time, or has ended. If the guard itself is killed, this process ends the command.
 /// </summary>
-internal sealed class CommandGuard : IDisposable
+internal sealed class CommandGuard : ICommandGuard
 {
     private const int NoSuchFile = 2;
 
@@ -39,11 +34,6 @@ internal sealed class CommandGuard : IDisposable
         return guard;
     }
 
-    /// <summary>Runs the command. Call it only once.</summary>
-    /// <param name="order">The command.</param>
-    /// <param name="limits">Its deadlines: each replaces the previous one.</param>
-    /// <param name="relay">Forwards signals to the command.</param>
-    /// <exception cref="CliException">The command cannot be started, or the guard was killed.</exception>
     public async Task<CommandEnd> RunAsync(GuardOrder order, IAsyncEnumerable<RunLimits> limits, SignalRelay relay)
     {
         var end = new TaskCompletionSource<CommandEnd?>(TaskCreationOptions.RunContinuationsAsynchronously);

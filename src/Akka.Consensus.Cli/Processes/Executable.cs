@@ -5,19 +5,21 @@ internal static class Executable
 {
     private const UnixFileMode AnyExecute = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
+    // What Windows can start without a shell.
+    private static readonly string[] Endings = OperatingSystem.IsWindows() ? [".com", ".exe", ".bat", ".cmd", ""] : [""];
+
     public static string Find(string command)
     {
-        var candidates = command.Contains('/', StringComparison.Ordinal)
-            ? [Path.GetFullPath(command)]
-            : (Environment.GetEnvironmentVariable("PATH") ?? "/usr/bin:/bin").Split(':')
-                .Select(folder => Path.GetFullPath(Path.Combine(folder, command)))
-                .Where(File.Exists)
-                .ToArray();
+        var places = command.AsSpan().ContainsAny(Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar)
+            ? [""]
+            : (Environment.GetEnvironmentVariable("PATH") ?? "/usr/bin:/bin").Split(Path.PathSeparator);
+        var candidates = places.SelectMany(folder => Endings.Select(ending => Path.GetFullPath(Path.Combine(folder, command + ending))))
+            .Where(path => File.Exists(path) || (places is [""] && Path.Exists(path))).ToArray();
 
         if (Array.Find(candidates, IsExecutable) is { } found)
             return found;
 
-        throw candidates.Length == 0 || !Path.Exists(candidates[0]) ? NotFound(command) : NotExecutable(command);
+        throw candidates.Length == 0 ? NotFound(command) : NotExecutable(command);
     }
 
     public static CliException NotFound(string command) =>

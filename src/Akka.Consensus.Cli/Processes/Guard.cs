@@ -79,7 +79,7 @@ internal sealed partial class Guard(FileStream orders, FileStream news)
         try
         {
             var first = ChildProcess.Start(order.Program, [order.Program, .. order.Arguments],
-                new Dictionary<string, string> { ["AKKA_CONSENSUS_TOKEN"] = order.Token }, Descriptor(orders), Descriptor(news));
+                new Dictionary<string, string> { [GuardOrder.TokenVariable] = order.Token }, Descriptor(orders), Descriptor(news));
             Tell(GuardReport.Started, first);
             return first;
         }

@@ -5,6 +5,8 @@ namespace Akka.Consensus.Cli;
 /// <summary>The command that a guard runs, and the fencing token for its environment.</summary>
 internal sealed record GuardOrder(string Program, IReadOnlyList<string> Arguments, string Token)
 {
+    public const string TokenVariable = "AKKA_CONSENSUS_TOKEN";
+
     public static GuardOrder Read(BinaryReader from) =>
         new(from.ReadString(), [.. Enumerable.Range(0, from.ReadInt32()).Select(_ => from.ReadString())], from.ReadString());
 

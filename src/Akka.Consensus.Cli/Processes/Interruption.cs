@@ -17,6 +17,14 @@ internal sealed class Interruption : IDisposable
     /// <summary>The signal that arrived; zero if none has.</summary>
     public int Signal { get; private set; }
 
+    /// <summary>Takes a line of standard input for SIGTERM, which Windows cannot send. The end of the input is not one.</summary>
+    public void ListenToInput() => new Thread(() =>
+    {
+        if (Terminal.ReadLine() is not null)
+            Receive(new PosixSignalContext(PosixSignal.SIGTERM));
+    })
+    { IsBackground = true }.Start();
+
     public void Dispose()
     {
         foreach (var registration in _registrations)
@@ -29,6 +37,13 @@ internal sealed class Interruption : IDisposable
     {
         context.Cancel = true;
         Signal = Signals.NumberOf(context.Signal);
-        _stop.Cancel();
+        try
+        {
+            _stop.Cancel();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The command has ended meanwhile.
+        }
     }
 }

@@ -3,12 +3,15 @@ using System.Runtime.InteropServices;
 namespace Akka.Consensus.Cli;
 
 /// <summary>
-/// Forwards this process's signals to the command that it runs. Before the command runs, a signal ends the wait for the lock.
+/// Forwards this process's signals to the command that it runs. Before the command runs, a signal ends the wait for the lock. On Windows
+/// the console sends Ctrl+C to the command itself, and nothing is attached.
 /// </summary>
 internal sealed class SignalRelay : IDisposable
 {
     // Signals that .NET has no names for: SIGUSR1, SIGUSR2, SIGALRM, SIGVTALRM, SIGPROF, SIGIO. Each of them would end this process.
-    private static readonly int[] ByNumber = OperatingSystem.IsMacOS() ? [30, 31, 14, 26, 27] : [10, 12, 14, 26, 27, 29];
+    private static readonly int[] ByNumber = OperatingSystem.IsWindows() ? []
+        : OperatingSystem.IsMacOS() ? [30, 31, 14, 26, 27]
+        : [10, 12, 14, 26, 27, 29];
 
     /// <summary>The forwarded signals: all that would end this process, except SIGKILL and faults.</summary>
     public static IReadOnlyList<PosixSignal> Kinds { get; } =
@@ -17,15 +20,16 @@ internal sealed class SignalRelay : IDisposable
 
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _received = new();
-    private readonly PosixSignalRegistration[] _registrations;
+    private readonly List<PosixSignalRegistration> _registrations;
     private int? _child;
 
     // When this process continues after Ctrl+Z, the runtime would reset the terminal. But the command, perhaps an editor, controls it.
-    public SignalRelay() => _registrations =
-    [
-        .. Kinds.Select(kind => PosixSignalRegistration.Create(kind, Receive)),
-        PosixSignalRegistration.Create((PosixSignal)Signals.Continue, context => context.Cancel = true),
-    ];
+    public SignalRelay()
+    {
+        _registrations = [.. Kinds.Select(kind => PosixSignalRegistration.Create(kind, Receive))];
+        if (!OperatingSystem.IsWindows())
+            _registrations.Add(PosixSignalRegistration.Create((PosixSignal)Signals.Continue, context => context.Cancel = true));
+    }
 
     /// <summary>Cancelled by the first signal.</summary>
     public CancellationToken Received => _received.Token;

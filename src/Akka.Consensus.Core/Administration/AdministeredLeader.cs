@@ -19,12 +19,16 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
 
     private readonly ReadIndexQueue _requests = new(settings with { MaxQuestions = MaxRequests });
     private readonly HealthMonitor _health = new(self, settings, leader, reconfigurer);
+    private TwinWatch? _twin;
     private Ballot _ballot = Ballot.Zero;
     private TimeSpan _drainedAt;
     private bool _mayStop;
 
     /// <summary>The role that serves all other clients.</summary>
     public LeaderRole Leader => leader;
+
+    /// <summary>The nodes that share this one's configuration.</summary>
+    public Roster Roster { get; init; } = new(self, voters: 0, settings.ElectionTimeout);
 
     /// <inheritdoc/>
     public Pace Pace => leader.IsEstablished && reconfigurer.IsBusy ? Pace.Busy : leader.Pace;
@@ -33,13 +37,18 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
     public void Recover(IEvent stored) => leader.Recover(stored);
 
     /// <inheritdoc/>
-    public void Start(TimeSpan now, Effects effects) => leader.Start(now, effects);
+    public void Start(TimeSpan now, Effects effects)
+    {
+        _twin = new TwinWatch(self, settings.ElectionTimeout, startedAt: now);
+        leader.Start(now, effects);
+    }
 
     /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
         leader.Election.Health = _health.Tick(now);
         leader.Tick(now, effects);
+        Roster.Tick(now, leader.IsServing, effects);
         if (leader.IsServing)
             reconfigurer.Tick(now, effects);
         AnswerConfirmed(now, effects);
@@ -52,6 +61,16 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
         {
             case MembershipApplied or MemberReport or Ready:
                 reconfigurer.Receive(now, from, message);
+                break;
+            case VotingStatus status:
+                Roster.Observe(status.Membership);
+                leader.Receive(now, from, message, effects);
+                break;
+            case Hello hello:
+                Roster.Receive(now, from.Node, hello, effects);
+                break;
+            case RunsElsewhere report:
+                _twin?.Receive(now, from.Node, report, leader.Membership);
                 break;
             case LearnerHalted:
                 _health.IsHalted = true;

@@ -69,6 +69,10 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
                 return MemberHealth.NotAdmitted;
             if (node == self && IsHalted)
                 return MemberHealth.NotApplying;
+
+            // It has not replaced its predecessor yet. A rollout that went on now would take a second voter away.
+            if (node == self && leader.Membership.Members.Any(m => m.Role != MemberRole.Learner && NodeName.AreNamesakes(m.Id, self)))
+                return MemberHealth.NotVoting;
             if (node == self && verdicts is null && now < FailsUntil)
                 return MemberHealth.NotVoting;
             return verdicts?.FirstOrDefault(v => v.Member == node)?.Health ?? WithoutVerdict(isHeard, hasOlderLeader: verdicts is null);

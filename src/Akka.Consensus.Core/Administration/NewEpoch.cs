@@ -16,6 +16,9 @@ namespace Akka.Consensus.Core.Administration;
 /// <param name="Group">A random number that identifies the new group.</param>
 internal sealed record NewEpoch(int Epoch, long Group)
 {
+    /// <summary>See <see cref="BeginEpoch.Floor"/>.</summary>
+    public long Floor { get; init; }
+
     // Above the configurations and revisions of all earlier epochs, including those that the survivor has not heard of. A group
     // runs out of ids after a few thousand changes.
     private long First => Epoch * 1_000_000L;
@@ -29,7 +32,7 @@ internal sealed record NewEpoch(int Epoch, long Group)
     /// transactions would take a new node for the one that has their decision.
     /// </summary>
     public AcceptorCheckpoint Restore(NodeId self, long incarnation, Snapshot snapshot, Membership old) =>
-        Continue(new Genesis(self, [], incarnation), position: 0, new ChainedLog(snapshot.Index, snapshot.Log), old.UsedIds);
+        Continue(new Genesis(self, [], incarnation), position: 0, new ChainedLog(snapshot.Index, snapshot.Log), old);
 
     /// <summary>
     /// The log that continues a survivor's. Entries that it has only accepted are kept, because clients may have seen them succeed.
@@ -42,25 +45,26 @@ internal sealed record NewEpoch(int Epoch, long Group)
             return null;
         if (snapshot is not null && (snapshot.Index > log.Last || log.FingerprintAt(snapshot.Index) != snapshot.Log))
             log = new ChainedLog(snapshot.Index, snapshot.Log);
-        return Continue(genesis, survivor.Mark.Position, log, survivor.Membership.UsedIds.Where(id => id != genesis.Node));
+        return Continue(genesis, survivor.Mark.Position, log, survivor.Membership);
     }
 
-    private AcceptorCheckpoint Continue(Genesis genesis, long position, ChainedLog log, IEnumerable<NodeId> retired)
+    private AcceptorCheckpoint Continue(Genesis genesis, long position, ChainedLog log, Membership old)
     {
         var last = log.Last + 2;
         var membership = new Membership
         {
             Group = Group,
+            Lineage = old.WithLineage().Lineage,
             Epoch = Epoch,
             Level = Versions.Current,
             Revision = First,
             Configuration = First,
             Members = [new Member(genesis.Node, MemberRole.Voter, last, genesis.Incarnation)],
             Former = [genesis.Node],
-            Retired = [.. retired],
+            Retired = [.. old.UsedIds.Where(id => id != genesis.Node)],
         };
         return new AcceptorCheckpoint(genesis, position + 1, Ballot.Zero, Ballot.Zero, log.Start, log.FingerprintAt(log.Start),
-            [.. log.After(log.Start), new BeginEpoch(Epoch), new Reconfigure(membership, IsStopSign: true)], last)
+            [.. log.After(log.Start), new BeginEpoch(Epoch) { Floor = Floor }, new Reconfigure(membership, IsStopSign: true)], last)
         {
             Membership = membership,
         };

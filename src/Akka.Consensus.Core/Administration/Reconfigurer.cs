@@ -22,6 +22,9 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     /// <summary>The maps that lose a copy with a founder.</summary>
     public FounderMaps Maps { get; init; } = FounderMaps.None;
 
+    /// <summary>Null if only operators change the members.</summary>
+    public Autopilot? Autopilot { get; init; }
+
     /// <summary>The newest membership that this node knows. While it serves as the leader, there is no newer one.</summary>
     public Membership Membership => _applied?.Revision > leader.Membership.Revision ? _applied : leader.Membership;
 
@@ -46,7 +49,7 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     public void Tick(TimeSpan now, Effects effects)
     {
         Monitor(now).Tick(now, Membership, effects);
-        if (MayPropose && NextStep(now) is { } next)
+        if (MayPropose && (NextStep(now) ?? TrySteer(now, effects)) is { } next)
             Propose(next, effects);
     }
 
@@ -124,13 +127,13 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     }
 
     /// <summary>The next configuration, if all its new voters have caught up, and a majority of all its voters.</summary>
-    private Membership? TryMakeStopSign(TimeSpan now, Membership planned)
+    private Membership? TryMakeStopSign(TimeSpan now, Membership planned, MemberRole dropped = MemberRole.Leaving)
     {
         var voters = planned.Members.Where(m => planned.Target.Contains(m.Id)).ToList();
         var ready = voters.FindAll(m => Monitor(now).IsCaughtUp(now, m));
         if (ready.Count <= voters.Count / 2 || voters.Except(ready).Any(m => m.Role != MemberRole.Voter))
             return null;
-        return planned.Seal(NextIndex, ready.MaxBy(m => (m.Id == self, m.Role == MemberRole.Voter))!.Id);
+        return planned.Seal(NextIndex, ready.MaxBy(m => (m.Id == self, m.Role == MemberRole.Voter))!.Id, dropped);
     }
 
     /// <summary>A leaving member stays while it runs and a transaction may need it.</summary>
@@ -154,6 +157,25 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         return silent is null || spare is null
             ? null
             : TryMakeStopSign(now, Membership with { Target = Membership.Voters.Replace(silent.Id, spare.Id) });
+    }
+
+    /// <summary>The next step of the <see cref="Autopilot"/>. Members of version 2 would not let a voter become a learner.</summary>
+    private Membership? TrySteer(TimeSpan now, Effects effects)
+    {
+        var (monitor, present) = (Monitor(now), Membership);
+        if (Autopilot is null || present.IsChanging || present.Level < Versions.Third)
+            return null;
+        if (Autopilot.Plan(now, present, monitor) is { } plan
+            && TryMakeStopSign(now, present with { Target = plan.Voters }, plan.Dropped) is { } next)
+            return next;
+        if (Autopilot.Departed(now, present, monitor) is [_, ..] departed)
+            return present.Retire(departed);
+        var newcomers = Autopilot.Newcomers(now, present, monitor)
+            .Where(id => monitor.Probe(now, id, effects) && monitor.ReportOf(now, id) is { IsMember: false });
+        var change = new MembershipChange([], [.. newcomers.Take(Membership.MaxMembers - present.Members.Length)], []);
+        return change.IsEmpty || FindRefusal(change) is not null
+            ? null
+            : change.Begin(present, NextIndex, id => monitor.ReportOf(now, id)!.Journal);
     }
 
     /// <summary>The newest version that every member is known to have. Learners and leaving members read the log too.</summary>
@@ -183,6 +205,8 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
             Level = Math.Max(next.Level, Versions.Second),
             Members = [.. next.Members.Select(m => m with { Journal = m.Journal ?? leader.Proposer.Journals.Find(m.Id)?.Incarnation })],
         };
+        if (next.Level >= Versions.Third)
+            next = next.WithLineage();
         if (leader.Requests.Propose(new Reconfigure(next, IsStopSign: next.Configuration != Membership.Configuration)))
             _proposed = next.Revision;
         leader.Proposer.Flush(effects);

@@ -24,13 +24,25 @@ internal sealed record BeginEpoch(int Epoch) : Command
     /// <summary>The last epoch. The tokens of a later one would exceed <see cref="Command.MaxNumber"/>.</summary>
     public const int Max = 4095;
 
+    // 2^47 of them last for 89 years, and no group grants more than one lock in each for long.
+    private static readonly TimeSpan Step = TimeSpan.FromMicroseconds(20);
+    private static readonly DateTimeOffset Origin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    /// <summary>The numbers of the epoch's tokens are above this. It tells two restores of one backup apart.</summary>
+    public long Floor { get; init; }
+
     /// <inheritdoc/>
-    public override int Size => WireSize.Of(1);
+    public override int Size => WireSize.Of(Floor == 0 ? 1 : 2);
+
+    /// <summary>The floor of an epoch that begins at a time. Half of the numbers stay free, whatever the clock says.</summary>
+    public static long FloorAt(DateTimeOffset time) => Math.Clamp((time - Origin).Ticks / Step.Ticks, 0, 1L << 47);
 
     /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)
     {
         fingerprint.Add(22);
         fingerprint.Add(Epoch);
+        if (Floor != 0)
+            fingerprint.Add(Floor);
     }
 }

@@ -24,11 +24,20 @@ internal sealed record Membership
     /// <summary>The largest <see cref="Size"/> at which members are added. It limits how many ids a group can ever use.</summary>
     public const int MaxBytes = 32 * 1024;
 
+    // Ids of incarnations are random, so none comes back. The last ones are kept for the transactions that still name them.
+    private const int KeptIncarnations = 128;
+
     /// <summary>Of a node that joins a group, and has not been added yet.</summary>
     public static Membership Unknown { get; } = new();
 
     /// <summary>Identifies the group. A restored group is another group.</summary>
     public long Group { get; init; }
+
+    /// <summary>
+    /// Identifies the group together with those that are restored from it; 0 before level 3. Unlike <see cref="Group"/>, it differs
+    /// between two groups whose founders have the same ids.
+    /// </summary>
+    public long Lineage { get; init; }
 
     /// <summary>The epoch of the group's fencing tokens.</summary>
     public int Epoch { get; init; }
@@ -70,7 +79,7 @@ internal sealed record Membership
     public bool IsChanging => !Target.IsEmpty || !Former.IsEmpty;
 
     /// <summary>Its largest size in a message, in bytes.</summary>
-    public int Size => WireSize.Of(5, FirstLeader?.Value) + Members.Sum(m => WireSize.Of(3, m.Id.Value))
+    public int Size => WireSize.Of(6, FirstLeader?.Value) + Members.Sum(m => WireSize.Of(3, m.Id.Value))
         + Target.Concat(Former).Concat(Retired).Sum(id => WireSize.Of(id.Value));
 
     /// <summary>The membership of a new group.</summary>
@@ -84,6 +93,31 @@ internal sealed record Membership
             Group = unchecked((long)group.Value),
             Members = [.. founders.Order().Select(id => new Member(id, MemberRole.Voter, LogIndex.Zero, Journal: null))],
         };
+    }
+
+    /// <summary>The first entry of a group that one node founds alone: see <see cref="Roster"/>.</summary>
+    public static Membership FoundedBy(NodeId founder, long journal) => (Founded([founder]) with
+    {
+        Level = Versions.Current,
+        Revision = 1,
+        Configuration = 1,
+        Members = [new Member(founder, MemberRole.Voter, LogIndex.Zero.Next, journal)],
+        Former = [founder],
+    }).WithLineage();
+
+    /// <summary>
+    /// This membership with a <see cref="Lineage"/>. It is derived from the members' journals, so a backup from before level 3 gives the
+    /// same one unless the members have changed since.
+    /// </summary>
+    public Membership WithLineage()
+    {
+        if (Lineage != 0)
+            return this;
+        var lineage = Fingerprint.Empty;
+        lineage.Add(Group);
+        foreach (var member in Members)
+            lineage.Add(member.Journal ?? 0);
+        return this with { Lineage = unchecked((long)lineage.Value) | 1 };
     }
 
     /// <summary>The members that have a role.</summary>
@@ -101,6 +135,10 @@ internal sealed record Membership
         return null;
     }
 
+    /// <summary>The id of the only member that has a name, unless the name is an id itself.</summary>
+    public NodeId Resolve(NodeId name) =>
+        !UsedIds.Contains(name) && Members.Where(m => NodeName.Of(m.Id) == name.Value).ToList() is [var only] ? only.Id : name;
+
     /// <summary>Whether this node is a voter.</summary>
     public bool IsVoter(NodeId id) => Find(id)?.Role == MemberRole.Voter;
 
@@ -116,20 +154,25 @@ internal sealed record Membership
     /// <summary>The next configuration, in which <see cref="Target"/> votes.</summary>
     /// <param name="stopSign">The index of the entry that ends this configuration.</param>
     /// <param name="firstLeader">See <see cref="FirstLeader"/>.</param>
-    public Membership Seal(LogIndex stopSign, NodeId firstLeader) => this with
+    /// <param name="dropped">What becomes of the voters that are not in the target.</param>
+    public Membership Seal(LogIndex stopSign, NodeId firstLeader, MemberRole dropped = MemberRole.Leaving) => this with
     {
         Configuration = Configuration + 1,
         FirstLeader = firstLeader,
         Members = [.. Members.Select(m => Target.Contains(m.Id) == (m.Role == MemberRole.Voter)
             ? m
-            : m with { Role = m.Role == MemberRole.Voter ? MemberRole.Leaving : MemberRole.Voter, Since = stopSign })],
+            : m with { Role = m.Role == MemberRole.Voter ? dropped : MemberRole.Voter, Since = stopSign })],
         Target = [],
         Former = Voters,
     };
 
     /// <summary>This membership without some members that do not vote.</summary>
-    public Membership Retire(IReadOnlyCollection<NodeId> ids) =>
-        this with { Members = Members.RemoveAll(m => ids.Contains(m.Id)), Retired = Retired.AddRange(ids) };
+    public Membership Retire(IReadOnlyCollection<NodeId> ids)
+    {
+        var retired = Retired.AddRange(ids);
+        var forgotten = retired.Where(NodeName.IsIncarnation).SkipLast(KeptIncarnations);
+        return this with { Members = Members.RemoveAll(m => ids.Contains(m.Id)), Retired = retired.RemoveRange(forgotten) };
+    }
 
     /// <inheritdoc/>
     public bool Equals(Membership? other) =>

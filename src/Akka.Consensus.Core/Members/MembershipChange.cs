@@ -50,7 +50,7 @@ internal sealed record MembershipChange(ImmutableArray<NodeId> Voters, Immutable
             return null;
         if (Ids.Select(id => FindRefusal(present, id)).FirstOrDefault(reason => reason is not null) is { } ofId)
             return ofId;
-        if (present.IsChanging && !Ids.All(id => Removed.Contains(id) && IsLearner(present, id)))
+        if (present.IsChanging && !Ids.All(id => Removed.Contains(id) && IsLearner(present, id) && !present.Former.Contains(id)))
         {
             return present.Target.Except(present.Voters).ToList() is [var awaited, ..]
                 ? $"another change is under way: wait until {awaited} has caught up and votes, or remove {awaited} to cancel that change"

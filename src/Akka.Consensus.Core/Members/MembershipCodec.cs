@@ -39,11 +39,21 @@ internal static class MembershipCodec
         WriteIds(writer, membership.Target);
         WriteIds(writer, membership.Former);
         WriteIds(writer, membership.Retired);
+        if (membership.Level >= Versions.Third)
+            writer.Write(membership.Lineage);
     }
 
     /// <summary>Reads the membership; null if the snapshot has none.</summary>
     /// <exception cref="InvariantException">The bytes are no snapshot, or one of a later version.</exception>
-    public static Membership? Read(StateReader reader) => reader.IsAtEnd || reader.PeekNumber() >= 0 ? null : new Membership
+    public static Membership? Read(StateReader reader)
+    {
+        if (reader.IsAtEnd || reader.PeekNumber() >= 0)
+            return null;
+        var membership = ReadSecondVersion(reader);
+        return membership.Level >= Versions.Third ? membership with { Lineage = reader.ReadNumber() } : membership;
+    }
+
+    private static Membership ReadSecondVersion(StateReader reader) => new()
     {
         Level = Versions.RequireReadable(-reader.ReadInt()),
         Group = reader.ReadNumber(),

@@ -67,3 +67,19 @@ internal sealed record GetReadiness(long Configuration) : IMessage;
 
 /// <summary>The role needs no voter of an earlier configuration.</summary>
 internal sealed record Ready(long Configuration) : IMessage;
+
+/// <summary>Nodes with a name find each other by this: see <see cref="Roster"/>.</summary>
+/// <param name="Voters">How many voters the sender's configuration wants; 0 if it does not say.</param>
+/// <param name="IsMember">Whether the sender is, or was, a member of a group.</param>
+/// <param name="Founder">The node that may found a group; null if the sender waits for one that exists.</param>
+/// <param name="IsReply">Whether it needs no answer.</param>
+internal sealed record Hello(int Voters, bool IsMember, NodeId? Founder, bool IsReply) : IMessage;
+
+/// <summary>To the acceptor on this node: begin a group with one voter. The acceptor sends it to itself when that is durable.</summary>
+internal sealed record FoundGroup : IMessage;
+
+/// <summary>The sender hears another process with the receiver's id, and takes no message from the receiver.</summary>
+/// <param name="Location">Where that process runs.</param>
+/// <param name="HeardFor">For how long the sender has heard it.</param>
+/// <param name="WinsTies">Whether that process stays if nothing else tells the two apart.</param>
+internal sealed record RunsElsewhere(string Location, TimeSpan HeardFor, bool WinsTies) : IMessage;

@@ -7,12 +7,18 @@ namespace Akka.Consensus.Core.Members;
 /// <param name="Version">The sender's version.</param>
 internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
 {
+    /// <summary>See <see cref="Membership.Lineage"/>.</summary>
+    public long Lineage { get; init; }
+
     /// <summary>Stands for the stamp of version 1, which sends none. Clients and participants need no stamp.</summary>
     public static Stamp Absent { get; } = new(Group: null, Epoch: 0, Versions.First, Versions.First);
 
     /// <summary>The stamp of a node of this build.</summary>
     public static Stamp Of(Membership membership) =>
-        new(membership.IsKnown ? membership.Group : null, membership.Epoch, membership.Level, Versions.Current);
+        new(membership.IsKnown ? membership.Group : null, membership.Epoch, membership.Level, Versions.Current)
+        {
+            Lineage = membership.Lineage,
+        };
 
     /// <summary>Why a node with this stamp refuses another's message, and what to do; null if it takes the message.</summary>
     public string? FindRefusal(Stamp sender, RoleAddress from)

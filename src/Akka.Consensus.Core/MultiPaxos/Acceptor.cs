@@ -129,7 +129,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
             case Fetched fetched when fetched.Ballot == Promised && _transfer.Ballot == Promised:
                 OnFetched(fetched, effects);
                 break;
-            case MembershipNotice notice:
+            case MembershipNotice notice when !IsFounding:
                 _follower.Receive(from, notice, IsFull, effects);
                 break;
             case Chosen when IsFull:
@@ -155,6 +155,14 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
                 break;
             case JournalRegistered introduced when state.Register(from.Node, introduced, effects):
                 SendVotingStatus(effects);
+                break;
+            case FoundGroup when from == RoleAddress.Proposer(self) && !Membership.IsKnown && Last == LogIndex.Zero && !_follower.IsActive:
+                var first = new Reconfigure(Membership.FoundedBy(self, state.Mark.Incarnation), IsStopSign: true);
+                state.Store(Accepted, Last, [first], committed: Last.Next, effects);
+                effects.SendWhenDurable(RoleAddress.Acceptor(self), message);
+                break;
+            case FoundGroup when from == RoleAddress.Acceptor(self) && IsFounding:
+                state.Commit(Last);
                 break;
             case GetVotingStatus:
                 effects.SendWhenDurable(from, Status(MayOthersVote));
@@ -189,6 +197,9 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     /// can be part of contains a node with a snapshot.
     /// </summary>
     protected virtual LogIndex TrimPoint(LogIndex ofQuorum, LogIndex own) => IsTooLong ? ofQuorum : LogIndex.Min(ofQuorum, own);
+
+    /// <summary>Whether it has written the first entry of a group of its own. That entry is chosen when it is durable.</summary>
+    private bool IsFounding => !Membership.IsKnown && Last > Committed;
 
     private bool IsTooLong => Membership.Members.Length > 1 && Log.BytesBetween(Log.Start, Last) > settings.MaxLogBytes;
 

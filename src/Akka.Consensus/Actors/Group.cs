@@ -26,7 +26,7 @@ internal sealed class Group : UntypedActor
         _consensus = consensus;
         _router = router;
         var settings = consensus.Settings;
-        var quorum = settings.Join ? Quorum.None : Quorum.Majority(settings.Members);
+        var quorum = settings.StartsOutside ? Quorum.None : Quorum.Majority(settings.Members);
         _cores = new VoterCores(settings.NodeId, quorum, settings, consensus.StateMachines, Random.Shared);
         Supervise(Role.Acceptor, NewAcceptor);
         Supervise(Role.Learner, NewLearner);
@@ -52,7 +52,7 @@ internal sealed class Group : UntypedActor
     private RoleIncarnation NewProposer(ILoggingAdapter log)
     {
         var proposer = _cores.NewProposer();
-        return new RoleIncarnation(proposer, new LeaderHooks(proposer.Leader, _consensus, _router, log));
+        return new RoleIncarnation(proposer, new LeaderHooks(proposer.Leader, proposer.Roster, _consensus, _router, log));
     }
 
     private RoleIncarnation NewCoordinator(ActiveTransactions active)

@@ -22,6 +22,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly DowningCheck _downing;
     private readonly Router? _router;
+    private readonly AddressBook? _book;
     private readonly IActorRef _inlets = ActorRefs.Nobody;
     private IActorRef _group = ActorRefs.Nobody;
     private bool _isStopping;
@@ -35,8 +36,12 @@ internal sealed class Guardian : UntypedActor, IWithTimers
             return;
         consensus.Peers.Add(consensus.Settings.NodeId, _cluster.SelfAddress);
         _router = new Router(consensus.Settings.NodeId, consensus.Peers, JournalExtension.Get(Context.System).Store.Hold);
+        _book = new AddressBook(consensus.Settings.DataDirectory, _log);
+        consensus.Peers.Seeds = [.. _cluster.Settings.SeedNodes, .. _book.Addresses];
         StartGroup();
         _inlets = Context.Watch(Context.ActorOf(Inlet.OfGroup(consensus, _router), consensus.Settings.Group));
+        if (consensus.Settings.Group != LockClientSettings.UsualGroup)
+            Context.Watch(Context.ActorOf(Inlet.OfGateway(consensus, _router), Peers.AnyGatewayName));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -82,6 +87,8 @@ internal sealed class Guardian : UntypedActor, IWithTimers
                 SetMembership(removed.Member);
                 Remove(removed.Member);
                 Suspect(removed.Member);
+                if (Voter(removed.Member) is { } voter && _places.Find(voter) is { } remaining)
+                    _consensus.Peers.Add(voter, remaining.Address);
                 break;
             case ClusterEvent.ReachableMember reachable:
                 Add(reachable.Member);
@@ -187,16 +194,18 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     private NodeId? Voter(Member member) => _consensus.Settings.VoterWith(member.Roles);
 
     /// <summary>
-    /// While a voter's address is unknown, announces this node to the seed nodes. Voters must find each other even if the cluster cannot
-    /// admit new members, for example because too many are unreachable. A voter that answers becomes known.
+    /// While a voter's address is unknown, announces this node wherever one may run. Voters must find each other even if the cluster
+    /// cannot admit new members, for example because too many are unreachable. A voter that answers becomes known.
     /// </summary>
     private void SeekVoters()
     {
-        var peers = _consensus.Peers;
-        if (peers.Identity.Membership is { IsKnown: true } membership && membership.Voters.All(m => peers.Find(m) is not null))
+        var (peers, self) = (_consensus.Peers, _consensus.Settings.NodeId);
+        if (peers.Identity.Membership is { IsKnown: true } membership && !_isStopping)
+            _book!.Update(membership.Members.Select(m => m.Id).Where(id => id != self), peers.Find);
+        if (!peers.IsSeeking)
             return;
-        foreach (var seed in _cluster.Settings.SeedNodes.Where(s => s != _cluster.SelfAddress))
-            _group.Tell(new NodeAnnouncement(seed));
+        foreach (var address in peers.Candidates)
+            _group.Tell(new NodeAnnouncement(address));
     }
 
     private sealed class Seek

@@ -30,14 +30,17 @@ internal sealed class Inlet : UntypedActor
     public static Props OfGroup(Consensus consensus, Router router)
     {
         var roles = Enum.GetValues<Role>().Except([Role.Client, Role.Participant]);
-        return To(() => router.Group, [(ClientGateway.Name, To(() => router.Gateway)), .. roles.Select(OfRole)]);
+        return To(consensus, () => router.Group, [(ClientGateway.Name, OfGateway(consensus, router)), .. roles.Select(OfRole)]);
 
         (string, Props) OfRole(Role role) =>
-            (Peers.NameOf(role), To(() => router.Local(role), (RoleActor.Name, To(() => router.Local(role)))));
-
-        Props To(Func<IActorRef?> target, params (string, Props)[] below) => Props.Create(() => new Inlet(consensus, target, below))
-            .WithDispatcher("akka.consensus.dispatcher").WithMailbox(InletMailbox.Id);
+            (Peers.NameOf(role), To(consensus, () => router.Local(role), (RoleActor.Name, To(consensus, () => router.Local(role)))));
     }
+
+    /// <summary>An inlet of the <see cref="ClientGateway"/>.</summary>
+    public static Props OfGateway(Consensus consensus, Router router) => To(consensus, () => router.Gateway);
+
+    private static Props To(Consensus consensus, Func<IActorRef?> target, params (string, Props)[] below) =>
+        Props.Create(() => new Inlet(consensus, target, below)).WithDispatcher("akka.consensus.dispatcher").WithMailbox(InletMailbox.Id);
 
     protected override void OnReceive(object message)
     {

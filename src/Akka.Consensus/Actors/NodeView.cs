@@ -9,6 +9,7 @@ internal sealed class NodeView(ConsensusSettings settings)
     private long _committed;
     private long _applied;
     private bool _leads;
+    private int _tolerated;
 
     /// <summary>The group's name.</summary>
     public string Group => settings.Group;
@@ -45,6 +46,19 @@ internal sealed class NodeView(ConsensusSettings settings)
 
     /// <summary>How the application's state machines are on this node.</summary>
     public IReadOnlyList<MachineReport> Machines { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = [];
+
+    /// <summary>How many more voters may fail. Valid only while this node leads.</summary>
+    public int ToleratedFailures
+    {
+        get => Volatile.Read(ref _tolerated);
+        set => Volatile.Write(ref _tolerated, value);
+    }
+
+    /// <summary>Returns when this node's certificate expires; null without <c>akka.consensus.tls</c>.</summary>
+    public Func<DateTime>? CertificateExpiry { get; init; }
+
+    /// <summary>What a node with a name last waited for, before it was in a group; null for other nodes.</summary>
+    public string? Waits { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>The number of entries that this node knows to be chosen but has not applied.</summary>
     public long Behind => Math.Max(0, Committed - Applied);

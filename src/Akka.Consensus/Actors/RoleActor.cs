@@ -74,7 +74,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         {
             if (_consensus.Peers.Identity.Refuses(packet))
                 _hooks.Refused(packet, Sender);
-            else
+            else if (!_router.RefusesCopy(packet, Sender, _log) && !IsForPredecessor(packet))
                 _refusals.Log(packet, Sender);
             return true;
         }
@@ -230,6 +230,10 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
                 break;
         }
     }
+
+    /// <summary>A node that is back with an empty folder gets its predecessor's messages until it has replaced it.</summary>
+    private bool IsForPredecessor(Packet packet) =>
+        (packet.ToNode ?? packet.To?.Node) is { } meant && NodeName.AreNamesakes(meant, _self.Node);
 
     private void Refuse(ClientMessage asked) =>
         Sender.Tell(new Packet(_self, new Overloaded(Taken: 0)) { Stamp = _consensus.Peers.Identity.Stamp }.Local()

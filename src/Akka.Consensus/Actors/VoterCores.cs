@@ -38,12 +38,15 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
                 new MachineSupervisor(self, _limits, MachineLocale.OfProcess),
             ],
             new HandOver(_limits), new ReadIndexQueue(_limits));
+        var voters = settings.Name.Length > 0 ? settings.Voters : 0;
+        var roster = new Roster(self, voters, _limits.ElectionTimeout) { MayFound = !settings.Join };
         var reconfigurer = new Reconfigurer(self, role, _limits)
         {
+            Autopilot = roster.Voters > 0 ? new Autopilot(roster, _limits.ElectionTimeout) : null,
             IsSoleFounder = quorum.Members.Length == 1,
             Maps = settings.FounderMaps,
         };
-        return new AdministeredLeader(self, _limits, role, reconfigurer);
+        return new AdministeredLeader(self, _limits, role, reconfigurer) { Roster = roster };
     }
 
     /// <param name="failed">Called with the name of a state machine and the exception that it threw.</param>

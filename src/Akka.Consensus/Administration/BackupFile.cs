@@ -15,24 +15,13 @@ internal static class BackupFile
     /// <summary>Writes the file, readable only by its owner. An earlier file stays until the new one is complete and on the disk.</summary>
     public static void Write(string path, Backup backup)
     {
-        var content = new Proto.Backup
-        {
-            // The state has the format of the group's level. So while the group may go back to a release, that release reads its backups.
-            Version = Math.Max(Versions.Second, backup.Membership.Level),
-            Membership = MembershipMapping.ToProto(backup.Membership),
-            Snapshot = EventMapping.ToProto(backup.Snapshot),
-            Registers = RegisterMapping.ToProto(ballot: null, backup.Registers),
-            OmittedMaps = { backup.OmittedMaps },
-        }.ToByteArray();
         var partial = $"{path}.{Path.GetRandomFileName()}";
         var file = PrivateAccess.Create(partial);
         try
         {
             using (file)
             {
-                file.Write(Header);
-                file.Write(content);
-                file.Write(SHA256.HashData(content));
+                Write(file, backup);
                 DiskSync.File(file);
             }
 
@@ -44,21 +33,47 @@ internal static class BackupFile
         }
     }
 
-    /// <summary>Whether a file begins as a backup does.</summary>
-    public static bool HasHeader(string path)
+    /// <summary>Writes the bytes of the file to a stream.</summary>
+    public static void Write(Stream to, Backup backup)
     {
-        using var file = File.OpenRead(path);
+        var content = new Proto.Backup
+        {
+            // The state has the format of the group's level. So while the group may go back to a release, that release reads its backups.
+            Version = Math.Max(Versions.Second, backup.Membership.Level),
+            Membership = MembershipMapping.ToProto(backup.Membership),
+            Snapshot = EventMapping.ToProto(backup.Snapshot),
+            Registers = RegisterMapping.ToProto(ballot: null, backup.Registers),
+            OmittedMaps = { backup.OmittedMaps },
+        }.ToByteArray();
+        to.Write(Header);
+        to.Write(content);
+        to.Write(SHA256.HashData(content));
+    }
+
+    /// <summary>Whether a stream begins as a backup does.</summary>
+    public static bool HasHeader(Stream from)
+    {
         Span<byte> first = stackalloc byte[Header.Length];
-        return first[..file.ReadAtLeast(first, first.Length, throwOnEndOfStream: false)].SequenceEqual(Header);
+        return first[..from.ReadAtLeast(first, first.Length, throwOnEndOfStream: false)].SequenceEqual(Header);
     }
 
     /// <summary>Reads the file, and checks it.</summary>
     /// <exception cref="InvalidDataException">It is not a backup, is damaged, or is of a later version.</exception>
     public static Backup Read(string path)
     {
-        if (!HasHeader(path))
+        using var file = File.OpenRead(path);
+        return Read(file, path);
+    }
+
+    /// <summary>Reads a stream once, to its end, so that it may be a pipe.</summary>
+    /// <exception cref="InvalidDataException">It is not a backup, is damaged, or is of a later version.</exception>
+    public static Backup Read(Stream from, string path)
+    {
+        if (!HasHeader(from))
             throw new InvalidDataException($"{path} is not a backup, or its beginning is damaged: use a file that `backup` has written");
-        var bytes = File.ReadAllBytes(path).AsSpan(Header.Length);
+        using var rest = new MemoryStream(from.CanSeek ? (int)Math.Clamp(from.Length, 0, Array.MaxLength) : 0);
+        from.CopyTo(rest);
+        var bytes = rest.GetBuffer().AsSpan(0, (int)rest.Length);
         var content = bytes[..Math.Max(0, bytes.Length - SHA256.HashSizeInBytes)];
         if (!bytes[content.Length..].SequenceEqual(SHA256.HashData(content)))
             throw new InvalidDataException($"{path} is cut off or damaged, its checksum is wrong: use another copy, or an earlier backup");

@@ -52,6 +52,7 @@ public sealed class ConsensusMembers : IConsensusMembers
         ArgumentNullException.ThrowIfNull(change);
         var wanted = change.ToCore();
         var answer = await _client.ListAsync(cancellationToken).ConfigureAwait(false);
+        wanted = wanted with { Removed = [.. wanted.Removed.Select(answer.Membership.Resolve)] };
         if ((wanted.FindRefusal(answer.Membership) ?? answer.Maps.FindRefusal(wanted, answer.Membership)) is { } refusal)
             throw new OperationRefusedException(refusal);
         var voters = wanted.VotersAfter(answer.Membership);
@@ -68,6 +69,12 @@ public sealed class ConsensusMembers : IConsensusMembers
     {
         ArgumentNullException.ThrowIfNull(change);
         var wanted = change.ToCore();
+        if (!wanted.Removed.IsEmpty)
+        {
+            var present = (await _client.ListAsync(cancellationToken).ConfigureAwait(false)).Membership;
+            wanted = wanted with { Removed = [.. wanted.Removed.Select(present.Resolve)] };
+        }
+
         TimeSpan? deadline = null;
         while (true)
         {
@@ -90,6 +97,7 @@ public sealed class ConsensusMembers : IConsensusMembers
     public async Task TransferLeadershipAsync(string node, CancellationToken cancellationToken = default)
     {
         var id = MemberChange.IdOf(node);
+        id = (await _client.ListAsync(cancellationToken).ConfigureAwait(false)).Membership.Resolve(id);
         await RepeatAsync(() => _client.AskLeaderAsync((client, number) => new TransferLeadership(client, number, id), cancellationToken),
             answer => answer.Leader == id, $"{id} does not take over: start it, or restart it if it was drained", cancellationToken)
             .ConfigureAwait(false);
@@ -99,7 +107,8 @@ public sealed class ConsensusMembers : IConsensusMembers
     public async Task DrainAsync(string node, CancellationToken cancellationToken = default)
     {
         var id = MemberChange.IdOf(node);
-        var members = (await _client.ListAsync(cancellationToken).ConfigureAwait(false)).Membership.Members.Select(m => m.Id).ToList();
+        var present = (await _client.ListAsync(cancellationToken).ConfigureAwait(false)).Membership;
+        (id, var members) = (present.Resolve(id), present.Members.Select(m => m.Id).ToList());
         if (!members.Contains(id))
             throw new OperationRefusedException($"{id} is not a member; the members are {string.Join(", ", members)}");
         await RepeatAsync(

@@ -57,7 +57,7 @@ internal sealed class OfflineNode : IAsyncDisposable
     {
         if ((await ReadAsync().ConfigureAwait(false)).Acceptor.Admission.Genesis is not null)
             throw new OperationRefusedException($"{_settings.DataDirectory} has a journal already: restore into an empty folder");
-        var next = new NewEpoch(epoch, Random.Shared.NextInt64());
+        var next = Begin(epoch);
         await AppendAsync(Role.Learner, [backup.Snapshot]).ConfigureAwait(false);
 
         // The checkpoint drops what an interrupted restore of another file has left.
@@ -71,7 +71,7 @@ internal sealed class OfflineNode : IAsyncDisposable
     /// <exception cref="OperationRefusedException">A part of the state is missing.</exception>
     public async Task RecoverAsync(Survivor survivor, int epoch)
     {
-        var next = new NewEpoch(epoch, Random.Shared.NextInt64());
+        var next = Begin(epoch);
         var log = next.Recover(survivor.Acceptor, survivor.Snapshot) ?? throw new OperationRefusedException(
             $"the snapshot of {_settings.NodeId} is missing or damaged: recover another survivor, or restore a backup");
         await AppendAsync(Role.RegisterAcceptor, next.CarryOverRegisters(survivor.Decided)).ConfigureAwait(false);
@@ -79,6 +79,8 @@ internal sealed class OfflineNode : IAsyncDisposable
     }
 
     public async ValueTask DisposeAsync() => await _system.Terminate().ConfigureAwait(false);
+
+    private static NewEpoch Begin(int epoch) => new(epoch, Random.Shared.NextInt64()) { Floor = BeginEpoch.FloorAt(DateTimeOffset.UtcNow) };
 
     private Task AppendAsync(Role role, IEnumerable<IEvent> events) => UseAsync(role, _ => { }, events);
 

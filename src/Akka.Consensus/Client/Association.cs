@@ -1,10 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Serialization;
+using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Client.Proto;
 using Akka.Consensus.Remoting;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.Threads;
 using Akka.Consensus.Tls;
 using Google.Protobuf;
 using NodeAddress = Akka.Actor.Address;
@@ -19,7 +21,9 @@ internal sealed record AssociationEnded(NodeAddress Node);
 
 /// <summary>
 /// One connection to a node, which takes this process for a remote ActorSystem. The node answers over the same connection, so this process
-/// listens on no port. Its address is that of its end of the connection. One thread connects and reads. Thread-safe.
+/// listens on no port. Akka keeps one association for each address, and drops a message unless it spells the node's address as the node
+/// does. So this end draws an address that nobody else has, and learns the node's from its handshake: any name, port or relay that leads
+/// to the node will do. One thread connects and reads. Thread-safe.
 /// </summary>
 /// <param name="node">The node.</param>
 /// <param name="tls">Null for no encryption.</param>
@@ -31,9 +35,15 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
     // While it connects, further messages are dropped. The client sends them again.
     private const int MaxWaiting = 64;
 
+    // Above the largest message that any configuration lets a node send.
+    private const int MaxFrame = 2 * 1024 * 1024;
+
     private static readonly TcpSettings Settings = TcpSettings.Create(Configuration.Config.Empty);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
+
+    // An idle node with Akka's defaults sends a heartbeat every 4 s.
+    private static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(6);
 
     // A send blocks only if the node has not read for a long time. The other connections must not wait for it.
     private static readonly TimeSpan SendTimeout = TimeSpan.FromMilliseconds(200);
@@ -42,12 +52,21 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
     private readonly OutBuffer _buffer = new();
     private readonly List<(Packet Packet, string Sender, string Recipient)> _waiting = [];
     private readonly TaskCompletionSource _read = new();
+    private readonly TaskCompletionSource<NodeAddress?> _announced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TimeSpan _endAt = Clock.Now + ConnectTimeout;
     private TimeSpan _heartbeatAt;
     private Socket? _socket;
     private Stream? _stream;
-    private NodeAddress? _self;
+    private string? _self;
+    private string? _peer;
+    private string? _failure;
+    private bool _hasAnswered;
     private TimeSpan? _endedAt;
+
+    /// <summary>Whether the nodes of an ActorSystem's cluster understand this class. With Akka's TLS or an adapter they do not.</summary>
+    public static bool Suits(ExtendedActorSystem system) =>
+        system.Provider.DefaultAddress.Protocol == (TcpTransport.TlsOf(system) is null ? "akka.tcp" : "akka.ssl.tcp")
+        && system.Settings.Config.GetString("akka.remote.dot-netty.tcp.byte-order") != "big-endian";
 
     /// <summary>When it ended, by <see cref="Clock"/>; null while it connects or is open.</summary>
     public TimeSpan? EndedAt
@@ -56,6 +75,30 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
         {
             lock (_lock)
                 return _endedAt;
+        }
+    }
+
+    /// <summary>Whether the node's certificate must be for the name by which it is reached, if the settings ask for that.</summary>
+    public bool ChecksName { get; init; } = true;
+
+    /// <summary>The address by which the node calls itself; null if the association has ended before the node has said it.</summary>
+    public Task<NodeAddress?> Announced => _announced.Task;
+
+    /// <summary>Whether the attempt to connect has a result.</summary>
+    public bool IsSettled => Announced.IsCompleted;
+
+    /// <summary>Why the node does not answer, for a person; null if it has, and is still connected.</summary>
+    public string? Problem
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _failure ?? (_hasAnswered ? null
+                    : _peer is not null ? $"it is {_peer}, and no voter answers there: it is a client, still starts, or is of another group"
+                    : _stream is not null ? "it takes the connection, and stays silent: it hangs, or is not a node"
+                    : "it does not take the connection: its machine is down, or a firewall drops the packets");
+            }
         }
     }
 
@@ -76,8 +119,8 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
     {
         lock (_lock)
         {
-            if (_stream is not null)
-                Write(Frames.Of(packet, _self + sender, node + recipient));
+            if (_peer is not null)
+                Write(Frames.Of(packet, _self + sender, _peer + recipient));
             else if (_waiting.Count < MaxWaiting)
                 _waiting.Add((packet, sender, recipient));
         }
@@ -91,9 +134,10 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
             var now = Clock.Now;
             if (now >= _endAt)
             {
+                _failure ??= _hasAnswered ? "it has fallen silent" : Problem;
                 End();
             }
-            else if (now >= _heartbeatAt)
+            else if (now >= _heartbeatAt && _peer is not null)
             {
                 _heartbeatAt = now + HeartbeatInterval;
                 Write(Frames.Heartbeat);
@@ -113,66 +157,92 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
             Write(Frames.ShuttingDown);
             var isOpen = _stream is not null && _endedAt is null;
             _endedAt ??= Clock.Now;
+            _announced.TrySetResult(null);
+
+            // Nobody ticks it any more, and a node that hangs would keep its thread.
+            if (_socket is { } socket)
+                OwnThreads.Deadlines.Set(TcpSettings.SilenceTimeout, () => TcpConnection.TryStart(ThreadName, socket.Dispose));
             return isOpen ? _read.Task : Task.CompletedTask;
         }
     }
 
     private void Run()
     {
+        string? failure = null;
         try
         {
             if (Connect() is { } stream)
                 Read(stream);
         }
-        catch (Exception)
+        catch (Exception broken)
         {
             // The node is down, or whatever listens there is no node. For the client all of that is a node that does not answer.
+            failure = Explain(broken);
         }
 
         _socket?.Dispose();
         lock (_lock)
+        {
+            _failure ??= failure ?? ExplainClosing();
             ReportEnd();
+        }
+
         _read.SetResult();
     }
 
+    private static string? Explain(Exception failure) => failure switch
+    {
+        SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData } =>
+            "its name does not resolve",
+        SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "nothing listens there: start the node, or correct the port",
+        SocketException other => $"it cannot be reached ({other.Message})",
+        InvalidDataException or InvalidProtocolBufferException => "it speaks another protocol: name the node's port of Akka.Remote",
+        _ => null,
+    };
+
+    private string ExplainClosing() => _peer is not null ? "it has closed the connection"
+        : tls is null ? "it closes the connection at once: it needs TLS (--certificate, --key, --authority), or is a relay without a node"
+        : _stream is null ? "the TLS handshake fails: it has no TLS, or its certificate is refused here"
+        : "it refuses this process's certificate: its log says why";
+
     private Stream? Connect()
     {
-        var where = Settings.Resolve(node.Host!.Trim('[', ']'), node.Port!.Value);
-        var socket = new Socket(where.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        lock (_lock)
+        var socket = Settings.Connect(node.Host!, node.Port!.Value, opening =>
         {
-            _socket = socket;
-            if (_endedAt is not null)
-                return null;
-        }
-
-        Settings.Configure(socket);
-        socket.Connect(where);
+            lock (_lock)
+            {
+                _socket = opening;
+                ObjectDisposedException.ThrowIf(_endedAt is not null, this);
+            }
+        });
+        Stream? stream = tls is null ? new NetworkStream(socket) : tls.Connect(socket, node, ChecksName);
         socket.SendTimeout = (int)SendTimeout.TotalMilliseconds;
         var own = (IPEndPoint)socket.LocalEndPoint!;
-        Stream? stream = tls is null ? new NetworkStream(socket) : tls.Connect(socket, node);
-        var self = new NodeAddress(node.Protocol, node.System, TcpTransport.HostOf(own.Address), own.Port);
-        return stream is not null && Open(stream, self) ? stream : null;
+        var self = new NodeAddress(node.Protocol, $"client-{Random.Shared.NextInt64():x}", TcpTransport.HostOf(own.Address), own.Port);
+        lock (_lock)
+        {
+            (_stream, _self) = (stream, self.ToString());
+            Write(Frames.Associate(self));
+            return _endedAt is null ? stream : null;
+        }
     }
 
-    /// <summary>A node takes messages as soon as it has the handshake, so they need not wait for its reply.</summary>
-    /// <returns>False if the association has ended meanwhile.</returns>
-    private bool Open(Stream stream, NodeAddress self)
+    private void Open(NodeAddress peer)
     {
         lock (_lock)
         {
-            (_stream, _self) = (stream, self);
-            Write(Frames.Associate(self));
+            _peer = peer.ToString();
             foreach (var (packet, sender, recipient) in _waiting)
                 Send(packet, sender, recipient);
             _waiting.Clear();
-            return _endedAt is null;
         }
+
+        _announced.TrySetResult(peer);
     }
 
     private void Read(Stream stream)
     {
-        var frames = new FrameReader(Settings.MaxFrameSize);
+        var frames = new FrameReader(MaxFrame);
         while (stream.Read(frames.Room.Span) is > 0 and var count)
         {
             frames.Came(count);
@@ -182,8 +252,11 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
                 if (Frames.IsEnd(frame))
                     return;
                 lock (_lock)
-                    _endAt = Clock.Now + TcpSettings.SilenceTimeout;
-                Deliver(frame);
+                    (_endAt, _hasAnswered) = (Clock.Now + SilenceTimeout, _hasAnswered || frame.Payload is not null);
+                if (Frames.OriginOf(frame) is { } peer)
+                    Open(peer);
+                else
+                    Deliver(frame);
             }
         }
     }
@@ -231,6 +304,7 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
         if (_endedAt is not null)
             return;
         _endedAt = Clock.Now;
+        _announced.TrySetResult(null);
         post(new AssociationEnded(node));
     }
 }

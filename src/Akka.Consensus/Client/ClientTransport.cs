@@ -34,9 +34,9 @@ internal interface IClientTransport
 }
 
 /// <summary>Used by members of the cluster: sends directly to the target node.</summary>
-internal sealed class MemberTransport(Peers peers) : IClientTransport
+internal sealed class MemberTransport(Peers peers, Action<string> complain) : IClientTransport
 {
-    private readonly NewestEpoch _epoch = new();
+    private readonly OwnGroup _group = new(complain);
 
     public void Send(RoleAddress target, Packet packet, IActorRef sender)
     {
@@ -47,13 +47,13 @@ internal sealed class MemberTransport(Peers peers) : IClientTransport
     }
 
     public bool IsAuthentic(Packet packet, IActorRef sender, RoleAddress self) =>
-        peers.OriginOf(packet, sender, self) is Origin.OwnNode or Origin.ItsVoter && _epoch.Admits(packet);
+        peers.OriginOf(packet, sender, self) is Origin.OwnNode or Origin.ItsVoter && _group.Admits(packet, sender.Path.Address);
 
     public NodeId? Disconnected(Address address) => peers.Disconnected(address);
 
     public NodeId? LocalLearner => peers.OwnLearner;
 
-    public int Epoch => _epoch.Value;
+    public int Epoch => _group.Epoch;
 }
 
 /// <summary>The transport between an ActorSystem and the voters, shared by all its clients.</summary>
@@ -80,14 +80,14 @@ internal sealed class ClientTransports : IExtension
             if (settings.ContactPoints.IsEmpty)
             {
                 return system.Settings.HasCluster
-                    ? new ClientTransports(new MemberTransport(consensus.Peers))
+                    ? new ClientTransports(new MemberTransport(consensus.Peers, text => system.Log.Error("{0}", text)))
                     : throw new ConsensusConfigurationException(
                         "this ActorSystem is not a member of a cluster: set akka.consensus.client.contact-points to some voters of one");
             }
 
             var transport = new OutsideTransport(system, settings);
-            system.SystemActorOf(Props.Create(() => new VoterFinder(transport)).WithDispatcher("akka.consensus.dispatcher"),
-                "consensus-contact");
+            transport.Finder = system.SystemActorOf(
+                Props.Create(() => new VoterFinder(transport)).WithDispatcher("akka.consensus.dispatcher"), "consensus-contact");
             return new ClientTransports(transport);
         }
     }

@@ -58,10 +58,6 @@ internal sealed class ContactPoints(IEnumerable<NodeAddress> contacts, TimeSpan 
         return due;
     }
 
-    /// <summary>The nodes that have left a message unanswered for this long.</summary>
-    public IReadOnlyList<NodeAddress> SilentFor(TimeSpan now, TimeSpan time) =>
-        [.. _states.Where(w => now - w.Value.UnansweredFrom >= time).Select(w => w.Key)];
-
     /// <summary>A node has sent something.</summary>
     public void Hear(NodeAddress node)
     {

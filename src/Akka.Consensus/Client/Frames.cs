@@ -24,6 +24,11 @@ internal static class Frames
         return new Frame { Control = new Control { Kind = Control.Types.Kind.Associate, Handshake = handshake } };
     }
 
+    /// <summary>The address in a node's first frame; null for any other frame.</summary>
+    public static NodeAddress? OriginOf(Frame frame) => frame.Control?.Handshake?.Origin is { } origin
+        ? new NodeAddress($"akka.{origin.Protocol}", origin.System, origin.Host, (int)origin.Port)
+        : null;
+
     /// <summary>A message between two actor paths.</summary>
     public static Frame Of(Packet packet, string sender, string recipient)
     {

@@ -1,4 +1,5 @@
 using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Serialization;
@@ -9,15 +10,23 @@ namespace Akka.Consensus.Client;
 /// <summary>The nodes that a process outside the cluster sends to, and whose answers it trusts. Thread-safe.</summary>
 /// <param name="contacts">The configured contact points.</param>
 /// <param name="patience">How long a node may leave a message unanswered before it counts as silent.</param>
-internal sealed class KnownNodes(IEnumerable<NodeAddress> contacts, TimeSpan patience)
+/// <param name="group">The name of the group, or <see cref="LockClientSettings.AnyGroup"/>.</param>
+/// <param name="complain">Logs an error.</param>
+internal sealed class KnownNodes(IEnumerable<NodeAddress> contacts, TimeSpan patience, string group, Action<string> complain)
 {
     private readonly Lock _lock = new();
-    private readonly NewestEpoch _epoch = new();
+    private readonly OwnGroup _group = new(complain);
     private readonly ContactPoints _contactPoints = new(contacts, patience, Random.Shared.Next());
     private bool _hasMissed;
 
     /// <inheritdoc cref="IClientTransport.Epoch"/>
-    public int Epoch => _epoch.Value;
+    public int Epoch => _group.Epoch;
+
+    /// <summary>The paths at which a node's gateway may be. There are two until a node has named its group; each node has one.</summary>
+    public string[] Gateways { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } =
+        group == LockClientSettings.AnyGroup
+            ? [Peers.GatewayOf(LockClientSettings.UsualGroup), Peers.AnyGateway]
+            : [Peers.GatewayOf(group)];
 
     /// <summary>All known nodes.</summary>
     public IReadOnlyList<NodeAddress> All
@@ -61,7 +70,7 @@ internal sealed class KnownNodes(IEnumerable<NodeAddress> contacts, TimeSpan pat
             return false;
         lock (_lock)
         {
-            if (!_contactPoints.Knows(node) || !_epoch.Admits(packet))
+            if (!_contactPoints.Knows(node) || !_group.Admits(packet, node))
                 return false;
             _contactPoints.Hear(node);
             if (packet.Message is Unavailable { Leader: null })
@@ -89,16 +98,11 @@ internal sealed class KnownNodes(IEnumerable<NodeAddress> contacts, TimeSpan pat
             return _contactPoints.Try(Clock.Now);
     }
 
-    /// <inheritdoc cref="ContactPoints.SilentFor"/>
-    public IReadOnlyList<NodeAddress> SilentFor(TimeSpan time)
-    {
-        lock (_lock)
-            return _contactPoints.SilentFor(Clock.Now, time);
-    }
-
     /// <summary>Updates the voters' locations from a voter's status.</summary>
     public void Learn(StatusAnswer status)
     {
+        if (Gateways.Length > 1)
+            Gateways = [Peers.GatewayOf(status.Group.Length > 0 ? status.Group : LockClientSettings.UsualGroup)];
         var voters = new Dictionary<NodeId, NodeAddress>();
         foreach (var voter in status.Voters)
         {

@@ -11,16 +11,23 @@ namespace Akka.Consensus.Client;
 /// </summary>
 internal sealed class NodeGateway(ActorSystem system, NodeAddress node)
 {
-    private readonly IActorRef _gateway = ((ExtendedActorSystem)system).Provider.ResolveActorRef(
-        ActorPath.Parse(node + Peers.GatewayOf(Consensus.Get(system).Settings.Group)));
+    private readonly OutsideTransport? _outside = node == ((ExtendedActorSystem)system).Provider.DefaultAddress
+        ? null
+        : ClientTransports.Get(system).Transport as OutsideTransport;
 
     private readonly (ClientId Name, ClientSecret Secret) _self = ClientName.New();
     private long _last;
 
+    /// <inheritdoc cref="Connections.FindProblem"/>
+    public string? Problem => _outside?.Connections?.FindProblem(node);
+
+    private IActorRef Gateway => _outside?.GatewayOf(node) ?? ((ExtendedActorSystem)system).Provider.ResolveActorRef(
+        ActorPath.Parse(node + Peers.GatewayOf(Consensus.Get(system).Settings.Group)));
+
     /// <summary>Asks where commands have spent their time while this node led.</summary>
     /// <exception cref="AskTimeoutException">The node did not answer in time.</exception>
     public Task<LatencyReport> GetLatencyAsync(TimeSpan patience, CancellationToken stop) =>
-        _gateway.Ask<LatencyReport>(new GetLatencyReport(), patience, stop);
+        Gateway.Ask<LatencyReport>(new GetLatencyReport(), patience, stop);
 
     /// <summary>Asks once what the node knows about the group.</summary>
     /// <returns>Null if no answer arrived in time.</returns>
@@ -32,11 +39,11 @@ internal sealed class NodeGateway(ActorSystem system, NodeAddress node)
     public async Task<T?> TryAskAsync<T>(Func<ClientId, long, ClientMessage> question, TimeSpan patience, CancellationToken stop)
         where T : class, IQueryAnswer
     {
-        var asked = question(_self.Name, ++_last) with { Secret = _self.Secret };
+        var asked = new Packet(Core.RoleAddress.Client(_self.Name), question(_self.Name, ++_last) with { Secret = _self.Secret });
         try
         {
-            var answer = await _gateway.Ask<Packet>(new Packet(Core.RoleAddress.Client(_self.Name), asked), patience, stop)
-                .ConfigureAwait(false);
+            var answer = await (_outside?.Finder.Ask<Packet>(new ToNode(node, asked), patience, stop)
+                ?? Gateway.Ask<Packet>(asked, patience, stop)).ConfigureAwait(false);
             return answer.Message as T;
         }
         catch (AskTimeoutException)

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
+using Akka.Consensus.Remoting;
 using Akka.Consensus.Serialization;
 using NodeAddress = Akka.Actor.Address;
 
@@ -11,27 +11,40 @@ namespace Akka.Consensus.Client;
 /// Used outside the cluster: sends to the <c>ClientGateway</c> of the target voter, or of another one. That actor forwards messages to
 /// the leader and returns the answers. Works even if that voter has not joined the cluster. Thread-safe.
 /// </summary>
+/// <remarks>
+/// It has connections of its own wherever it can. Akka.Remote keeps a dead connection for longer than a session lives, and two processes
+/// that call themselves by the same address take each other's. Its settings are the application's, and must not be changed for that.
+/// </remarks>
 internal sealed class OutsideTransport : IClientTransport
 {
-    private readonly ConcurrentDictionary<NodeAddress, IActorRef> _gateways = new();
+    private readonly ConcurrentDictionary<(NodeAddress Node, string Path), IActorRef> _references = new();
     private readonly ExtendedActorSystem _system;
-    private readonly string _gateway;
 
     public OutsideTransport(ExtendedActorSystem system, ConsensusSettings settings)
     {
-        (_system, _gateway) = (system, Peers.GatewayOf(settings.Group));
-        Nodes = new KnownNodes(settings.ContactPoints.Select(NodeAddress.Parse), settings.Client.RetryInterval);
-        var config = system.Settings.Config;
-        Spares = SilentConnections.AreClosedSoon(config) || config.GetString("akka.remote.dot-netty.tcp.byte-order") == "big-endian"
-            ? null
-            : new SpareConnections(_gateway, GatewayOf);
+        _system = system;
+        Nodes = new KnownNodes(settings.ContactPoints.Select(NodeAddress.Parse), settings.Client.RetryInterval, settings.Group,
+            complain: text => system.Log.Error("{0}", text));
+        var own = system.Provider.DefaultAddress;
+        if (Association.Suits(system) && Nodes.All.All(node => node.Protocol == own.Protocol))
+        {
+            Connections = new Connections(TcpTransport.TlsOf(system), Deliver);
+        }
+        else if (own.Host is "0.0.0.0" or "[::]" or "localhost" && system.Settings.Config.GetInt("akka.remote.dot-netty.tcp.port") != 0)
+        {
+            system.Log.Warning("this client calls itself {0}. A copy of it on another machine would take its connections, and it would "
+                + "lose its locks: set akka.remote.dot-netty.tcp.public-hostname to this machine's name", own);
+        }
     }
 
     /// <summary>The nodes that this process knows.</summary>
     public KnownNodes Nodes { get; }
 
-    /// <summary>Null if Akka.Remote itself replaces a dead connection in time, or uses frames that ours do not.</summary>
-    public SpareConnections? Spares { get; }
+    /// <summary>Null if the messages go through Akka.Remote.</summary>
+    public Connections? Connections { get; }
+
+    /// <summary>The <see cref="VoterFinder"/>.</summary>
+    public IActorRef Finder { get; set; } = ActorRefs.Nobody;
 
     public int Epoch => Nodes.Epoch;
 
@@ -40,25 +53,43 @@ internal sealed class OutsideTransport : IClientTransport
     /// <summary>Sends to the gateway of a node.</summary>
     public void Send(NodeAddress node, Packet packet, IActorRef sender)
     {
-        if (Spares?.Send(node, packet, sender) != true)
-            GatewayOf(node).Tell(packet, sender);
+        foreach (var gateway in Nodes.Gateways)
+            Send(node, gateway, packet, sender);
     }
+
+    /// <summary>Sends to another actor on any node.</summary>
+    public void Send(string path, Packet packet, IActorRef sender) =>
+        Send(Nodes.Choose(Core.Client.LockClient.AnyNode), path, packet, sender);
 
     public bool IsAuthentic(Packet packet, IActorRef sender, RoleAddress self) => Nodes.IsAuthentic(packet, sender.Path.Address, self);
 
     public NodeId? Disconnected(NodeAddress address) => Nodes.Disconnected(address);
 
-    /// <summary>Sends to another actor on any node.</summary>
-    public void Send(string path, object message, IActorRef sender) =>
-        _system.Provider.ResolveActorRef(ActorPath.Parse(Nodes.Choose(Core.Client.LockClient.AnyNode) + path)).Tell(message, sender);
+    /// <summary>The gateway of a node, reached through Akka.Remote.</summary>
+    public IActorRef GatewayOf(NodeAddress node) => Resolve(node, Nodes.Gateways[0]);
 
-    /// <summary>The gateway of a node.</summary>
-    public IActorRef GatewayOf(NodeAddress node)
+    private void Send(NodeAddress node, string path, Packet packet, IActorRef sender)
     {
-        if (_gateways.TryGetValue(node, out var known))
+        if (Connections is null)
+            Resolve(node, path).Tell(packet, sender);
+        else
+            Connections.Send(node, packet, sender.Path.ToStringWithoutAddress(), path);
+    }
+
+    private void Deliver(object message)
+    {
+        if (message is not Received received)
+            _system.EventStream.Publish(message);
+        else if (ActorPath.TryParse(received.Recipient, out var path))
+            _system.Provider.RootGuardian.GetChild(path.Elements).Tell(received.Packet, GatewayOf(received.From));
+    }
+
+    private IActorRef Resolve(NodeAddress node, string path)
+    {
+        if (_references.TryGetValue((node, path), out var known))
             return known;
-        foreach (var gone in _gateways.Keys.Except(Nodes.All))
-            _gateways.TryRemove(gone, out _);
-        return _gateways[node] = _system.Provider.ResolveActorRef(ActorPath.Parse(node + _gateway));
+        foreach (var gone in _references.Keys.ExceptBy(Nodes.All, key => key.Node))
+            _references.TryRemove(gone, out _);
+        return _references[(node, path)] = _system.Provider.ResolveActorRef(ActorPath.Parse(node + path));
     }
 }

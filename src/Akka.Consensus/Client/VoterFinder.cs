@@ -4,7 +4,7 @@ using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus.Client;
 
-/// <summary>The actor that runs the <see cref="VoterSearch"/> and the <see cref="SpareConnections"/> of an ActorSystem.</summary>
+/// <summary>The actor that runs the <see cref="VoterSearch"/> and the <see cref="Connections"/> of an ActorSystem.</summary>
 internal sealed class VoterFinder : UntypedActor, IWithTimers
 {
     private readonly OutsideTransport _transport;
@@ -24,7 +24,7 @@ internal sealed class VoterFinder : UntypedActor, IWithTimers
         Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, VoterSearch.TickInterval);
     }
 
-    protected override void PostStop() => _transport.Spares?.Close();
+    protected override void PostStop() => _ = _transport.Connections?.CloseAsync();
 
     protected override void OnReceive(object message)
     {
@@ -32,10 +32,17 @@ internal sealed class VoterFinder : UntypedActor, IWithTimers
         {
             _search.Receive(packet, Sender.Path.Address);
         }
+        else if (message is ToNode(var node, var question))
+        {
+            _transport.Send(node, question, Sender);
+        }
         else if (message is Tick)
         {
-            _transport.Spares?.Tick(_transport.Nodes.SilentFor(SpareConnections.Patience));
+            _transport.Connections?.Tick(_transport.Nodes.All);
             _search.Tick();
         }
     }
 }
+
+/// <summary>Asks the <see cref="VoterFinder"/> to send a message to one node. The answer goes to the sender of this message.</summary>
+internal sealed record ToNode(Address Node, Packet Packet) : INoSerializationVerificationNeeded;

@@ -1,5 +1,4 @@
 using Akka.Consensus.Actors;
-using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Locks.Session;
@@ -25,16 +24,13 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
     // Beyond this many waiting messages, answers are dropped. The calls have limits of their own.
     private const int MaxWaiting = 4096;
 
-    private static readonly TimeSpan ReconnectAfter = TimeSpan.FromMilliseconds(200);
-
     // A node that hangs uses up all of it. The process has had its answers by then.
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromMilliseconds(100);
 
     private readonly Queue<object> _mailbox = new();
-    private readonly Dictionary<NodeAddress, Association> _associations = [];
+    private readonly Connections _connections;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly LockClientSettings _settings;
-    private readonly TlsHandshake? _tls;
     private readonly KnownNodes _nodes;
     private readonly VoterSearch _search;
     private TimeSpan _tickAt;
@@ -45,9 +41,11 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
     /// <param name="contacts">The nodes through which to reach the cluster.</param>
     /// <param name="settings">The settings.</param>
     /// <param name="tls">Null for no encryption.</param>
-    public DirectClient(IEnumerable<NodeAddress> contacts, LockClientSettings settings, TlsHandshake? tls)
+    /// <param name="complain">Reports a node of another group.</param>
+    public DirectClient(IEnumerable<NodeAddress> contacts, LockClientSettings settings, TlsHandshake? tls, Action<string> complain)
     {
-        (_settings, _tls, _nodes) = (settings, tls, new KnownNodes(contacts, settings.Core.RetryInterval));
+        (_settings, _connections) = (settings, new Connections(tls, Post));
+        _nodes = new KnownNodes(contacts, settings.Core.RetryInterval, settings.Group, complain);
         _search = new VoterSearch(_nodes, (node, question) => Send(node, question, SearchPath));
         Session = new SessionClient(settings, Log, _ended.Task, shell =>
         {
@@ -68,6 +66,9 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
     public ILoggingAdapter Log => NoLogger.Instance;
 
     public NodeId? LocalLearner => null;
+
+    /// <inheritdoc cref="Connections.FindProblem"/>
+    public string? FindProblem(NodeAddress node) => _connections.FindProblem(node);
 
     public void Post(object message)
     {
@@ -109,7 +110,7 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
         }
 
         shell?.Stop(isRestarting: false);
-        Task.WaitAll([.. _associations.Values.Select(association => association.CloseAsync())], CloseTimeout);
+        _connections.CloseAsync().Wait(CloseTimeout);
         _ended.SetResult();
     }
 
@@ -161,14 +162,7 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
     private void TickConnections()
     {
         var now = Clock.Now;
-        foreach (var (node, association) in _associations)
-        {
-            if (association.EndedAt is not { } endedAt)
-                association.Tick();
-            else if (now - endedAt >= ReconnectAfter)
-                _associations.Remove(node);
-        }
-
+        _connections.Tick(_nodes.All);
         if (now < _searchAt)
             return;
         _searchAt = now + VoterSearch.TickInterval;
@@ -177,12 +171,7 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
 
     private void Send(NodeAddress node, Packet packet, string sender)
     {
-        if (!_associations.TryGetValue(node, out var association))
-        {
-            _associations.Add(node, association = new Association(node, _tls, Post));
-            association.Start();
-        }
-
-        association.Send(packet, sender, Peers.GatewayOf(_settings.Group));
+        foreach (var gateway in _nodes.Gateways)
+            _connections.Send(node, packet, sender, gateway);
     }
 }

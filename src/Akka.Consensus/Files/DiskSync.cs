@@ -9,8 +9,11 @@ internal static partial class DiskSync
 {
     private const int Interrupted = 4;
     private const int NotSupported = 22;
+    private const int NotSupportedOnMacOS = 45;
     private const int FullSync = 51; // F_FULLFSYNC
-    private const int ReadOnlyCloseOnExec = 0x8_0000;
+    private const int ReplaceAndWriteThrough = 0x1 | 0x8; // MOVEFILE_REPLACE_EXISTING, MOVEFILE_WRITE_THROUGH
+
+    private static readonly int ReadOnlyCloseOnExec = OperatingSystem.IsMacOS() ? 0x100_0000 : 0x8_0000;
 
     /// <summary>Syncs the content and the length of a file. On Linux it leaves out the file's times, which saves a write.</summary>
     /// <exception cref="IOException">The disk reported an error. It is unknown what the file contains.</exception>
@@ -19,7 +22,7 @@ internal static partial class DiskSync
         if (OperatingSystem.IsLinux())
             Repeat(SyncData, file);
         else if (OperatingSystem.IsMacOS())
-            Repeat(handle => Control(handle, FullSync), file);
+            Repeat(SyncOnMacOS, file);
         else
 #pragma warning disable RS0030 // on Windows it reports failures
             RandomAccess.FlushToDisk(file);
@@ -40,22 +43,38 @@ internal static partial class DiskSync
     /// <exception cref="IOException">The file cannot be moved, or the disk reported an error.</exception>
     public static void Move(string path, string to)
     {
+        if (OperatingSystem.IsWindows())
+        {
+            if (!MoveOnWindows(LongPath(path), LongPath(to), ReplaceAndWriteThrough))
+                throw new IOException($"cannot move {path}: {Marshal.GetLastPInvokeErrorMessage()}", Marshal.GetHRForLastWin32Error());
+            return;
+        }
+
         System.IO.File.Move(path, to, overwrite: true);
         Folder(Path.GetDirectoryName(Path.GetFullPath(to))!);
     }
 
-    /// <summary>Syncs the names in a folder. Only on Linux, and only if the file system can.</summary>
+    /// <summary>Syncs the names in a folder, if the file system can. On Windows, NTFS stores a new name when its file is synced.</summary>
     /// <exception cref="IOException">The disk reported an error.</exception>
     public static void Folder(string path)
     {
-        if (!OperatingSystem.IsLinux())
+        if (!OperatingSystem.IsLinux() && !OperatingSystem.IsMacOS())
             return;
         var descriptor = Open(path, ReadOnlyCloseOnExec);
         if (descriptor < 0)
             throw Failure();
         using var folder = new SafeFileHandle(descriptor, ownsHandle: true);
-        Repeat(handle => SyncAll(handle) == 0 || Marshal.GetLastPInvokeError() == NotSupported ? 0 : -1, folder);
+        Func<SafeFileHandle, int> sync = OperatingSystem.IsMacOS() ? SyncOnMacOS : SyncAll;
+        Repeat(handle => sync(handle) == 0 || Marshal.GetLastPInvokeError() == NotSupported ? 0 : -1, folder);
     }
+
+    /// <summary>There, fsync leaves the data in the drive's cache. It is the best that a file system without a full sync has.</summary>
+    private static int SyncOnMacOS(SafeFileHandle file) => Control(file, FullSync) == 0 ? 0
+        : Marshal.GetLastPInvokeError() is NotSupported or NotSupportedOnMacOS ? SyncAll(file)
+        : -1;
+
+    private static string LongPath(string path) =>
+        Path.GetFullPath(path) is var full && full.StartsWith(@"\\", StringComparison.Ordinal) ? full : @"\\?\" + full;
 
     private static void Repeat(Func<SafeFileHandle, int> sync, SafeFileHandle file)
     {
@@ -71,6 +90,11 @@ internal static partial class DiskSync
         var error = Marshal.GetLastPInvokeError();
         return new IOException($"cannot sync: {Marshal.GetPInvokeErrorMessage(error)}", error);
     }
+
+    [LibraryImport("kernel32", EntryPoint = "MoveFileExW", SetLastError = true, StringMarshalling = StringMarshalling.Utf16)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    [return: MarshalAs(UnmanagedType.Bool)]
+    private static partial bool MoveOnWindows(string path, string to, int flags);
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);

@@ -46,8 +46,10 @@ internal static partial class OwnFile
     /// <exception cref="UnauthorizedAccessException">Access is denied.</exception>
     public static SafeFileHandle OpenLocked(string path)
     {
+        if (!IsUnix)
+            return OpenOnWindows(path, FileShare.Read | FileShare.Delete);
         var handle = Open(path);
-        if (!IsUnix || Lock(handle, LockExclusive))
+        if (Lock(handle, LockExclusive))
             return handle;
         handle.Dispose();
         throw Failure(path, Marshal.GetLastPInvokeError());
@@ -81,7 +83,7 @@ internal static partial class OwnFile
     private static SafeFileHandle Open(string path, int flags)
     {
         if (!IsUnix)
-            return IsLink(path) ? throw Linked(path) : File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            return OpenOnWindows(path, FileShare.ReadWrite | FileShare.Delete);
         for (var attempt = 1; ; attempt++)
         {
             var descriptor = OpenExisting(path, ReadWrite | NoFollow | flags);
@@ -93,6 +95,10 @@ internal static partial class OwnFile
             TryMake(path);
         }
     }
+
+    // As on Unix, an open file may be renamed and replaced. To deny other writers is the lock.
+    private static SafeFileHandle OpenOnWindows(string path, FileShare share) =>
+        IsLink(path) ? throw Linked(path) : File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, share);
 
     // CreateNew never follows a link.
     private static void TryMake(string path)

@@ -19,7 +19,9 @@ namespace Akka.Consensus.Journal;
 /// </remarks>
 internal sealed class JournalDirectory : IDisposable
 {
-    private const string ResourceName = "lock";
+    /// <summary>The name of the file that is locked.</summary>
+    public const string LockFile = "lock";
+
     private const int MaxLength = 4096;
 
     // The lock file's content: while it is held, and while its holder waits for the former one to stop.
@@ -70,22 +72,21 @@ internal sealed class JournalDirectory : IDisposable
         try
         {
             PrivateAccess.CreateFolder(full);
-            var directory = Mark(full, OwnFile.OpenLocked(System.IO.Path.Combine(full, ResourceName)));
+            var directory = Mark(full, OwnFile.OpenLocked(System.IO.Path.Combine(full, LockFile)));
             directory.TakeOver(wait);
             return directory;
         }
-        catch (IOException e) when (OwnFile.IsLocked(e))
-        {
-            throw new JournalException($"The data directory '{full}' is in use by another process: every node needs its own directory.", e);
-        }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new JournalException(
-                $"The data directory '{full}' cannot be written to ({e.Message.TrimEnd('.')}): "
-                + "make it writable for this process, or name another one in akka.consensus.data-dir.",
-                e);
+            throw Unusable(full, e);
         }
     }
+
+    /// <summary>Tells an operator why a directory could not be locked or written to.</summary>
+    public static JournalException Unusable(string path, Exception failure) => failure is IOException io && OwnFile.IsLocked(io)
+        ? new($"The data directory '{path}' is in use by another process: every node needs its own directory.", failure)
+        : new($"The data directory '{path}' cannot be written to ({failure.Message.TrimEnd('.')}): "
+            + "make it writable for this process, or name another one in akka.consensus.data-dir.", failure);
 
     /// <summary>Opens the directory's high-water mark.</summary>
     /// <param name="journal">The journal that the mark belongs to: its file or database.</param>
@@ -168,7 +169,7 @@ internal sealed class JournalDirectory : IDisposable
     internal void Confirm()
     {
         var asked = JournalHold.Now;
-        var file = System.IO.Path.Combine(Path, ResourceName);
+        var file = System.IO.Path.Combine(Path, LockFile);
         try
         {
             var mine = File.GetLastWriteTimeUtc(_lock);

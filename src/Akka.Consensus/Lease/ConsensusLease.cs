@@ -42,7 +42,7 @@ public sealed class ConsensusLease : Coordination.Lease
         _system = system;
         _lockName = LeaseName.ToLock(settings.LeaseName);
         _lock = new LeaseLock(system, _lockName, settings.TimeoutSettings.OperationTimeout);
-        var timeToLive = system.Settings.Config.WithFallback(Consensus.DefaultConfig()).GetTimeSpan("akka.consensus.client.session-ttl");
+        var timeToLive = system.Settings.Config.WithFallback(Consensus.DefaultConfig()).GetDuration("akka.consensus.client.session-ttl");
         if (settings.TimeoutSettings.OperationTimeout <= TimeSpan.Zero || settings.TimeoutSettings.OperationTimeout > Durations.Day)
         {
             throw new ConsensusConfigurationException(

@@ -69,7 +69,7 @@ internal sealed class TcpConnection : AssociationHandle
         }
         catch (InvalidDataException nonsense)
         {
-            _transport.Log.Warning("a connection of {0} was closed: {1}", RemoteAddress, nonsense.Message);
+            _transport.Strangers.Refused(RemoteAddress.ToString(), nonsense.Message);
         }
         finally
         {

@@ -78,17 +78,48 @@ internal sealed record TcpSettings(string Hostname, int Port, string PublicHostn
         };
     }
 
-    /// <summary>Resolves a host name. Never cached, because the host may have moved.</summary>
+    /// <summary>Resolves the name to listen on.</summary>
     /// <exception cref="SocketException">The name is unknown.</exception>
-    public IPEndPoint Resolve(string host, int port)
+    public IPEndPoint Resolve(string host, int port) => new(ResolveAll(host)[0], port);
+
+    /// <summary>All addresses of a host, those of the preferred family first. Never cached, because the host may have moved.</summary>
+    /// <exception cref="SocketException">The name is unknown.</exception>
+    public IPAddress[] ResolveAll(string host) => IPAddress.TryParse(host.Trim('[', ']'), out var address) ? [address]
+        : Dns.GetHostAddresses(host) is { Length: > 0 } all ? [.. Enumerable.Reverse(all).OrderBy(IsOfOtherFamily)]
+        : throw new SocketException((int)SocketError.HostNotFound);
+
+    /// <summary>
+    /// Connects to one address of a host after the other. They are shuffled, so that one that swallows packets does not use up the time of
+    /// every attempt.
+    /// </summary>
+    /// <param name="host">The host.</param>
+    /// <param name="port">The port.</param>
+    /// <param name="opening">Gets each socket before it connects. To give up, close that socket.</param>
+    /// <exception cref="SocketException">The failure at the first address.</exception>
+    public Socket Connect(string host, int port, Action<Socket> opening)
     {
-        if (!IPAddress.TryParse(host, out var address))
+        var addresses = ResolveAll(host);
+        Random.Shared.Shuffle(addresses);
+        SocketException? first = null;
+        foreach (var address in addresses.OrderBy(IsOfOtherFamily))
         {
-            var family = UsesIpv6 ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
-            address = Dns.GetHostAddresses(host, family).LastOrDefault() ?? throw new SocketException((int)SocketError.HostNotFound);
+            Socket? socket = null;
+            try
+            {
+                socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+                opening(socket);
+                Configure(socket);
+                socket.Connect(address, port);
+                return socket;
+            }
+            catch (SocketException failure) when (failure.SocketErrorCode is not (SocketError.OperationAborted or SocketError.Interrupted))
+            {
+                socket?.Dispose();
+                first ??= failure;
+            }
         }
 
-        return new IPEndPoint(address, port);
+        throw first!;
     }
 
     /// <summary>Opens a listening socket.</summary>
@@ -130,6 +161,8 @@ internal sealed record TcpSettings(string Hostname, int Port, string PublicHostn
             socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeout,
                 BitConverter.GetBytes((int)SilenceTimeout.TotalMilliseconds));
     }
+
+    private bool IsOfOtherFamily(IPAddress address) => (address.AddressFamily == AddressFamily.InterNetworkV6) != UsesIpv6;
 
     /// <returns>Whether it is big-endian.</returns>
     private static bool ReadByteOrder(Config config)

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Threads;
@@ -29,6 +30,8 @@ internal sealed class TcpTransport : Transport
     /// <summary>The class name, as <c>transport-class</c> needs it.</summary>
     public static string ClassName { get; } = $"{typeof(TcpTransport).FullName}, {typeof(TcpTransport).Assembly.GetName().Name}";
 
+    private static readonly ConditionalWeakTable<ActorSystem, TlsHandshake> Handshakes = [];
+
     private readonly TcpSettings _settings;
     private readonly TlsHandshake? _tls;
     private readonly PendingConnections _inbound;
@@ -55,7 +58,11 @@ internal sealed class TcpTransport : Transport
         _settings = TcpSettings.Create(config);
         Alarm = new TimerThread("akka.remote.alarm", failure => Log.Error(failure, "closing a connection failed"));
         var tlsLog = Logging.GetLogger(system, "TLS");
-        _tls = TlsHandshake.Create(system.Settings.Config, text => tlsLog.Warning("{0}", text), Alarm);
+        _tls = TlsHandshake.Create(system.Settings.Config, text => tlsLog.Warning("{0}", text), Alarm,
+            inform: text => tlsLog.Info("{0}", text));
+        if (_tls is not null)
+            Handshakes.AddOrUpdate(system, _tls);
+        Strangers = new RefusalLog(text => Log.Warning("{0}", text), "a connection was closed:");
         _inbound = new PendingConnections(Alarm, _settings.ConnectTimeout, MaxPending);
         _outbound = new PendingConnections(Alarm, _settings.ConnectTimeout, MaxPending);
         SchemeIdentifier = _tls is null ? "tcp" : "ssl.tcp";
@@ -64,6 +71,9 @@ internal sealed class TcpTransport : Transport
 
     /// <summary>The log of this transport and its connections.</summary>
     public ILoggingAdapter Log { get; }
+
+    /// <summary>Logs the connections of peers that speak another protocol.</summary>
+    public RefusalLog Strangers { get; }
 
     /// <inheritdoc cref="TcpSettings.IsBigEndian"/>
     public bool IsBigEndian => _settings.IsBigEndian;
@@ -123,6 +133,9 @@ internal sealed class TcpTransport : Transport
         Alarm.Stop();
         return true;
     }
+
+    /// <summary>The TLS of an ActorSystem that uses this transport; null if it has none.</summary>
+    public static TlsHandshake? TlsOf(ActorSystem system) => Handshakes.TryGetValue(system, out var tls) ? tls : null;
 
     /// <summary>A connection has ended.</summary>
     public void Ended(TcpConnection connection)
@@ -200,7 +213,7 @@ internal sealed class TcpTransport : Transport
         _inbound.Add(socket);
         try
         {
-            if (socket.RemoteEndPoint is not IPEndPoint peer)
+            if (socket.RemoteEndPoint is not IPEndPoint peer || Probes.Answer(socket))
                 return;
             var tls = _tls?.Accept(socket, peer);
             if ((_tls is not null && tls is null) || !_inbound.Remove(socket))
@@ -230,12 +243,8 @@ internal sealed class TcpTransport : Transport
     {
         try
         {
-            var where = _settings.Resolve(remote.Host!.Trim('[', ']'),
-                remote.Port ?? throw new InvalidAssociationException($"{remote} has no port"));
-            using var socket = new Socket(where.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            _outbound.Add(socket);
-            _settings.Configure(socket);
-            socket.Connect(where);
+            var port = remote.Port ?? throw new InvalidAssociationException($"{remote} has no port");
+            using var socket = _settings.Connect(remote.Host!, port, _outbound.Add);
             var tls = _tls?.Connect(socket, remote);
             if (_tls is not null && tls is null)
                 throw new InvalidAssociationException($"no TLS with {remote}");

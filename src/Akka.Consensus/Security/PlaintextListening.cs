@@ -27,7 +27,7 @@ public static class PlaintextListening
     {
         TransportCheck.Require(system);
         var hasTls = TlsSettings.Create(system) is not null;
-        if (system.GetBoolean(AllowKey, false))
+        if (system.GetSwitch(AllowKey))
             return;
         foreach (var transport in TransportCheck.Enabled(system))
         {
@@ -54,7 +54,8 @@ public static class PlaintextListening
         }
     }
 
-    private static bool IsVoter(Config system) => system.GetString("akka.consensus.node-id", "").Length > 0;
+    private static bool IsVoter(Config system) =>
+        system.GetString("akka.consensus.node-id", "").Length > 0 || system.GetString("akka.consensus.name", "").Length > 0;
 
     private static bool IsLoopback(string host) =>
         host.Equals("localhost", StringComparison.OrdinalIgnoreCase)

@@ -63,6 +63,7 @@ internal static class AnswerMapping
                     Level = status.Level,
                     Machines = { status.Machines.Select(StateMachineMapping.ToProto) },
                     CannotSnapshot = status.CannotSnapshot,
+                    Group = status.Group,
                 };
                 to.StatusAnswer.Voters.AddRange(status.Voters.Select(ToProto));
                 if (status.Health is { } health)
@@ -110,6 +111,7 @@ internal static class AnswerMapping
             Health = from.StatusAnswer.HasHealth ? HealthMapping.FromProto(from.StatusAnswer.Health) : null,
             Machines = [.. from.StatusAnswer.Machines.Select(StateMachineMapping.FromProto)],
             CannotSnapshot = from.StatusAnswer.CannotSnapshot,
+            Group = from.StatusAnswer.Group,
         },
         Body.StateMachineQueryAnswer => new StateMachineQueryAnswer(from.StateMachineQueryAnswer.Id,
             StateMachineMapping.FromProto(from.StateMachineQueryAnswer.Answer)),

@@ -80,7 +80,7 @@ internal static class CommandMapping
         {
             Reconfigure = new Proto.Reconfigure { Next = MembershipMapping.ToProto(change.Next), IsStopSign = change.IsStopSign },
         },
-        BeginEpoch begin => new Proto.Command { BeginEpoch = begin.Epoch },
+        BeginEpoch begin => new Proto.Command { BeginEpoch = begin.Epoch, EpochFloor = begin.Floor },
         EndDelay end => new Proto.Command { EndDelay = end.Token.Value, EndDelayAt = end.At.Value },
         Format1Entry old => new Proto.Command { OfFirstRelease = Wrap(ToProto(old.Command)) },
         _ => throw new SerializationException($"{command.GetType()} is not a known command"),
@@ -110,7 +110,7 @@ internal static class CommandMapping
         Proto.Command.BodyOneofCase.Machine => StateMachineMapping.FromProto(command.Machine),
         Proto.Command.BodyOneofCase.Reconfigure =>
             new Reconfigure(MembershipMapping.FromProto(command.Reconfigure.Next), command.Reconfigure.IsStopSign),
-        Proto.Command.BodyOneofCase.BeginEpoch => new BeginEpoch(command.BeginEpoch),
+        Proto.Command.BodyOneofCase.BeginEpoch => new BeginEpoch(command.BeginEpoch) { Floor = command.EpochFloor },
         Proto.Command.BodyOneofCase.OfFirstRelease => new Format1Entry(FromProto(Unwrap(command.OfFirstRelease))),
         _ => throw Unknown("command"),
     };

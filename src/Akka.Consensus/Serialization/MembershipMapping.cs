@@ -16,6 +16,9 @@ internal static class MembershipMapping
         {
             MembershipNotice notice => new() { Notice = ToProto(notice) },
             MemberReport report => new() { Report = ToProto(report) },
+            Hello hello => new() { Hello = ToProto(hello) },
+            RunsElsewhere(var location, var heardFor, var winsTies) =>
+                new() { RunsElsewhere = new() { Location = location, HeardForTicks = heardFor.Ticks, WinsTies = winsTies } },
             GetReadiness asked => new() { GetReadiness = asked.Configuration },
             Ready ready => new() { Ready = ready.Configuration },
             FetchVotes fetch => new() { FetchVotes = ToProto(fetch) },
@@ -37,6 +40,10 @@ internal static class MembershipMapping
             Version = Math.Max(Versions.Second, from.Report.Version),
             IsFull = from.Report.IsFull,
         },
+        Body.Hello => new Hello(from.Hello.Voters, from.Hello.IsMember, from.Hello.HasFounder ? new NodeId(from.Hello.Founder) : null,
+            from.Hello.IsReply),
+        Body.RunsElsewhere =>
+            new RunsElsewhere(from.RunsElsewhere.Location, new TimeSpan(from.RunsElsewhere.HeardForTicks), from.RunsElsewhere.WinsTies),
         Body.GetReadiness => new GetReadiness(from.GetReadiness),
         Body.Ready => new Ready(from.Ready),
         Body.FetchVotes => FromProto(from.FetchVotes),
@@ -50,6 +57,7 @@ internal static class MembershipMapping
         var proto = new Proto.Membership
         {
             Group = (ulong)membership.Group,
+            Lineage = (ulong)membership.Lineage,
             Epoch = membership.Epoch,
             Level = membership.Level,
             Revision = membership.Revision,
@@ -67,6 +75,7 @@ internal static class MembershipMapping
     public static Membership FromProto(Proto.Membership? from) => new()
     {
         Group = (long)CommandMapping.Whole(from).Group,
+        Lineage = (long)from.Lineage,
         Epoch = from.Epoch,
         Level = Math.Max(Versions.First, from.Level),
         Revision = from.Revision,
@@ -81,13 +90,14 @@ internal static class MembershipMapping
 
     public static Proto.Stamp ToProto(Stamp stamp)
     {
-        var proto = new Proto.Stamp { Epoch = stamp.Epoch, Level = stamp.Level, Version = stamp.Version };
+        var proto = new Proto.Stamp { Epoch = stamp.Epoch, Level = stamp.Level, Version = stamp.Version, Lineage = (ulong)stamp.Lineage };
         if (stamp.Group is { } group)
             proto.Group = (ulong)group;
         return proto;
     }
 
-    public static Stamp FromProto(Proto.Stamp from) => new(from.HasGroup ? (long)from.Group : null, from.Epoch, from.Level, from.Version);
+    public static Stamp FromProto(Proto.Stamp from) =>
+        new(from.HasGroup ? (long)from.Group : null, from.Epoch, from.Level, from.Version) { Lineage = (long)from.Lineage };
 
     public static Proto.FetchVotes ToProto(FetchVotes fetch) => new() { Configuration = fetch.Configuration, After = fetch.After };
 
@@ -102,6 +112,14 @@ internal static class MembershipMapping
         var proto = new Proto.Member { Id = member.Id.Value, Role = (int)member.Role, Since = member.Since.Value };
         if (member.Journal is { } journal)
             proto.Journal = (ulong)journal;
+        return proto;
+    }
+
+    private static Proto.Hello ToProto(Hello hello)
+    {
+        var proto = new Proto.Hello { Voters = hello.Voters, IsMember = hello.IsMember, IsReply = hello.IsReply };
+        if (hello.Founder is { } founder)
+            proto.Founder = founder.Value;
         return proto;
     }
 

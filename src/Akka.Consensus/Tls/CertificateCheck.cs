@@ -32,7 +32,7 @@ internal sealed class CertificateCheck
     /// <summary>Checks a certificate.</summary>
     /// <param name="certificate">The peer's certificate.</param>
     /// <param name="sent">The other certificates that the peer sent.</param>
-    /// <param name="host">The host that this process connected to; null if the peer connected to this process.</param>
+    /// <param name="host">The host that this process connected to, or empty for any; null if the peer has connected.</param>
     /// <returns>Null if the certificate is accepted; otherwise the reason for the refusal.</returns>
     public string? WhyRefused(X509Certificate2 certificate, X509Certificate2Collection sent, string? host)
     {
@@ -50,7 +50,7 @@ internal sealed class CertificateCheck
 
     private string? WhyNameRefused(X509Certificate2 certificate, string? host)
     {
-        if (_settings.ChecksName && host is not null && !certificate.MatchesHostname(host))
+        if (_settings.ChecksName && host is { Length: > 0 } && !certificate.MatchesHostname(host))
             return $"{Of(certificate)} is not for the name '{host}'";
         return _settings.AllowedNames.Count == 0 || _settings.AllowedNames.Any(name => certificate.MatchesHostname(name))
             ? null

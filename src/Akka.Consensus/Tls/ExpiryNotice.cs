@@ -7,9 +7,9 @@ namespace Akka.Consensus.Tls;
 /// long-running process's old log entries may go unread.
 /// </summary>
 /// <param name="file">The certificate's file.</param>
-/// <param name="notAfter">When the certificate expires, in local time.</param>
+/// <param name="expiry">When the certificate in force expires, in local time.</param>
 /// <param name="warn">Logs the warning.</param>
-internal sealed class ExpiryNotice(string file, DateTime notAfter, Action<string> warn)
+internal sealed class ExpiryNotice(string file, Func<DateTime> expiry, Action<string> warn)
 {
     private static readonly TimeSpan Notice = TimeSpan.FromDays(14);
 
@@ -25,10 +25,11 @@ internal sealed class ExpiryNotice(string file, DateTime notAfter, Action<string
 
     private void Look()
     {
+        var notAfter = expiry();
         var left = notAfter - DateTime.Now;
         if (left >= Notice)
             return;
         var verb = left > TimeSpan.Zero ? "expires" : "expired";
-        warn($"TLS: the certificate '{file}' {verb} on {notAfter.ToUniversalTime():u}: renew it, and start this process again");
+        warn($"TLS: the certificate '{file}' {verb} on {notAfter.ToUniversalTime():u}: renew it by replacing the file");
     }
 }

@@ -4,7 +4,7 @@ namespace Akka.Consensus.Tls;
 
 /// <summary>Logs refused connections: at most once a minute for the same host and reason, because a refused peer tries again.</summary>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class RefusalLog(Action<string> warn)
+internal sealed class RefusalLog(Action<string> warn, string what = "TLS: refused")
 {
     // Bounds the memory and the log against a peer that causes a new reason each time.
     private const int MostAtATime = 256;
@@ -19,16 +19,16 @@ internal sealed class RefusalLog(Action<string> warn)
     public void Refused(string peer, string reason)
     {
         if (MayBeSaid((HostOf(peer), reason)))
-            warn($"TLS: refused {peer}: {reason}");
+            warn($"{what} {peer}: {reason}");
     }
 
     private static string HostOf(string peer) => peer.LastIndexOf(':') is > 0 and var colon ? peer[..colon] : peer;
 
-    private bool MayBeSaid((string Host, string Reason) what)
+    private bool MayBeSaid((string Host, string Reason) refusal)
     {
         lock (_lock)
         {
-            if (_said.TryGetValue(what, out var last) && Stopwatch.GetElapsedTime(last) < Quiet)
+            if (_said.TryGetValue(refusal, out var last) && Stopwatch.GetElapsedTime(last) < Quiet)
                 return false;
             if (_said.Count >= MostAtATime)
             {
@@ -38,7 +38,7 @@ internal sealed class RefusalLog(Action<string> warn)
 
             if (_said.Count >= MostAtATime)
                 return false;
-            _said[what] = Stopwatch.GetTimestamp();
+            _said[refusal] = Stopwatch.GetTimestamp();
             return true;
         }
     }

@@ -14,37 +14,42 @@ namespace Akka.Consensus.Tls;
 /// </summary>
 internal sealed class TlsHandshake
 {
-    private readonly SslStreamCertificateContext _certificate;
-    private readonly CertificateCheck _check;
+    private readonly Certificates _certificates;
     private readonly RefusalLog _refusals;
 
-    private TlsHandshake(SslStreamCertificateContext certificate, CertificateCheck check, RefusalLog refusals) =>
-        (_certificate, _check, _refusals) = (certificate, check, refusals);
+    private TlsHandshake(Certificates certificates, RefusalLog refusals) => (_certificates, _refusals) = (certificates, refusals);
+
+    /// <summary>When this process's certificate expires, in local time.</summary>
+    public DateTime NotAfter => _certificates.Current.Own.NotAfter;
 
     /// <summary>Creates an instance from the section <c>akka.consensus.tls</c>.</summary>
     /// <param name="config">The whole configuration.</param>
     /// <param name="warn">Logs a warning.</param>
-    /// <param name="alarm">Runs the repeated check for certificate expiry.</param>
+    /// <param name="alarm">Runs the repeated checks for renewed and expiring certificates.</param>
+    /// <param name="inform">Logs that certificates were renewed.</param>
     /// <returns>Null if no certificate is configured.</returns>
     /// <exception cref="ConsensusConfigurationException">The certificates cannot be used.</exception>
-    public static TlsHandshake? Create(Config config, Action<string> warn, TimerThread alarm)
+    public static TlsHandshake? Create(Config config, Action<string> warn, TimerThread alarm, Action<string>? inform = null)
     {
         if (TlsSettings.Create(config) is not { } settings)
             return null;
-        var certificate = CertificateFiles.ReadOwn(settings);
-        new ExpiryNotice(settings.Certificate, certificate.NotAfter, warn).Repeat(alarm, ExpiryNotice.Interval);
-        var own = SslStreamCertificateContext.Create(certificate, additionalCertificates: null, offline: true);
-        return new TlsHandshake(own, new CertificateCheck(settings), new RefusalLog(warn));
+        var certificates = new Certificates(settings, warn, inform ?? (_ => { }));
+        var handshake = new TlsHandshake(certificates, new RefusalLog(warn));
+        new ExpiryNotice(settings.Certificate, () => handshake.NotAfter, warn).Repeat(alarm, ExpiryNotice.Interval);
+
+        // The alarm also ends locks at their deadlines, and must not wait for a disk.
+        alarm.Set(Certificates.Interval, () => OwnThreads.Callbacks.Add(certificates.Look), Certificates.Interval);
+        return handshake;
     }
 
     /// <summary>
     /// Performs the handshake with a peer that connected to this process. Blocks until it is complete or the socket is closed.
     /// </summary>
     /// <returns>The encrypted stream; null if the handshake failed.</returns>
-    public SslStream? Accept(Socket socket, IPEndPoint peer) => Authenticate(socket, peer.ToString(), host: null, (stream, check) =>
+    public SslStream? Accept(Socket socket, IPEndPoint peer) => Authenticate(socket, peer.ToString(), host: null, (stream, own, check) =>
         stream.AuthenticateAsServer(new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = _certificate,
+            ServerCertificateContext = own,
             ClientCertificateRequired = true,
             CertificateChainPolicy = Offline(),
             RemoteCertificateValidationCallback = check,
@@ -54,14 +59,18 @@ internal sealed class TlsHandshake
     /// Performs the handshake with a peer that this process connected to. Blocks until it is complete or the socket is closed.
     /// </summary>
     /// <returns>The encrypted stream; null if the handshake failed, on either side.</returns>
-    public SslStream? Connect(Socket socket, Address peer) => Authenticate(socket, peer.ToString(), peer.Host, (stream, check) =>
-        stream.AuthenticateAsClient(new SslClientAuthenticationOptions
-        {
-            TargetHost = peer.Host,
-            ClientCertificateContext = _certificate,
-            CertificateChainPolicy = Offline(),
-            RemoteCertificateValidationCallback = check,
-        }));
+    public SslStream? Connect(Socket socket, Address peer, bool checksName = true) =>
+        Authenticate(socket, peer.ToString(), checksName ? peer.Host : "", (stream, own, check) => stream.AuthenticateAsClient(
+            new SslClientAuthenticationOptions
+            {
+                TargetHost = peer.Host,
+                ClientCertificateContext = own,
+                CertificateChainPolicy = Offline(),
+                RemoteCertificateValidationCallback = check,
+
+                // A resumed session would keep a certificate that has been replaced.
+                AllowTlsResume = false,
+            }));
 
     /// <summary>
     /// .NET builds a chain of its own before it calls the check. By default it would fetch any URL that the peer's certificate names. A
@@ -70,16 +79,16 @@ internal sealed class TlsHandshake
     private static X509ChainPolicy Offline() => new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
 
     private SslStream? Authenticate(Socket socket, string peer, string? host,
-        Action<SslStream, RemoteCertificateValidationCallback> authenticate)
+        Action<SslStream, SslStreamCertificateContext, RemoteCertificateValidationCallback> authenticate)
     {
         var stream = new SslStream(new NetworkStream(socket, ownsSocket: false), leaveInnerStreamOpen: false);
-        var refused = default(string);
+        var (credentials, refused) = (_certificates.Current, default(string));
         try
         {
-            authenticate(stream, (_, certificate, chain, _) =>
+            authenticate(stream, credentials.Context, (_, certificate, chain, _) =>
             {
                 refused = certificate is X509Certificate2 shown
-                    ? _check.WhyRefused(shown, chain?.ChainPolicy.ExtraStore ?? [], host) : "it has no certificate";
+                    ? credentials.Check.WhyRefused(shown, chain?.ChainPolicy.ExtraStore ?? [], host) : "it has no certificate";
                 return refused is null;
             });
             return stream;

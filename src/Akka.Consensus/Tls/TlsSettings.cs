@@ -40,7 +40,7 @@ internal sealed record TlsSettings(
     public static TlsSettings? Create(Config system, Func<string, string>? nameOf = null)
     {
         var settings = new TlsSettings(Text("certificate"), Text("key"), Text("password"), Text("authority"),
-            system.GetBoolean($"{Section}.check-name", false), [.. system.GetStringList($"{Section}.allowed-names", [])])
+            system.GetSwitch($"{Section}.check-name"), [.. system.GetStringList($"{Section}.allowed-names", [])])
         {
             NameOf = nameOf ?? (key => $"{Section}.{key}"),
         };

@@ -25,17 +25,14 @@ public sealed class ComposeSpec
         Assert.Equal(4, _file.Services.Count);
         foreach (var (name, service) in _file.Services)
             AssertUnderstood(name, service.Command);
-        foreach (var (name, service) in _file.Nodes)
-        {
-            Assert.Equal(["CMD", "akka-consensus", "health"], service.Healthcheck!.Test.Take(3));
-            AssertUnderstood(name, service.Healthcheck.Test[2..]);
-        }
+        Assert.All(_file.Nodes.Values, node =>
+            Assert.Contains($"/127.0.0.1/{node.ValuesOf("--http").Single()} ", node.Healthcheck!.Test[^1], StringComparison.Ordinal));
     }
 
     [Fact(DisplayName = "Every variable of the compose file should be read by the tool, and not be duplicated by an option")]
     public void Every_variable_should_be_read()
     {
-        var known = TlsOptions.Variables.Append(AccessOptions.Variable).Append(GroupKey.Variable).ToHashSet();
+        var known = TlsOptions.Variables.Append(AccessOptions.Variable).Append(GroupKey.Variable).Append("NODE_NAME").ToHashSet();
         foreach (var (name, service) in _file.Services)
         {
             Assert.All(service.Environment.Keys, v => Assert.Contains(v, known));
@@ -49,22 +46,19 @@ public sealed class ComposeSpec
         var folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
         var tls = Certificates(folder).WithFallback(ConfigurationFactory.ParseString("akka.consensus.group-key = \"from the "
             + "environment\""));
-        var addresses = new Dictionary<string, string>();
         foreach (var (name, service) in _file.Nodes)
         {
-            var files = service.ValuesOf("--config").Select(service.OnHost).ToList();
-            var settings = NodeSettings.Load(service.ValuesOf("--id").Single(), files, Path.Combine(folder, name), tls);
+            var file = HoconSource.Read(service.OnHost(service.ValuesOf("--config").Single()));
+            var given = new HoconResolver(file, service.Environment.GetValueOrDefault).Resolve().WithFallback(tls);
+            var settings = NodeSettings.Load(id: null, [], Path.Combine(folder, name), Config.Empty, flags: given).Config;
 
-            Assert.Equal((name, name), (settings.Id, service.Hostname));
-            Assert.Equal(name, settings.Config.GetString("akka.remote.dot-netty.tcp.hostname"));
-            Assert.Equal(_file.Nodes.Keys, settings.Config.GetStringList("akka.consensus.members"));
-            addresses[name] = string.Create(CultureInfo.InvariantCulture,
-                $"akka.ssl.tcp://{LocalCluster.SystemName}@{name}:{settings.Config.GetInt("akka.remote.dot-netty.tcp.port")}");
-            Assert.Equal(addresses[name], service.Environment[AccessOptions.Variable]); // the health check asks only this node
-            Assert.Equal(_file.Nodes.Count - 1, settings.Config.GetStringList("akka.cluster.seed-nodes").Count); // excluding itself
+            Assert.Equal((name, name), (settings.GetString("akka.consensus.name"), service.Hostname));
+            Assert.Equal(name, settings.GetString("akka.remote.dot-netty.tcp.public-hostname"));
+            Assert.Equal(_file.Nodes.Keys, settings.GetStringList("akka.consensus.peers"));
+            Assert.Equal(_file.Nodes.Count, settings.GetInt("akka.consensus.voters"));
         }
 
-        Assert.Equal(addresses.Values, _file.Services["worker"].Environment[AccessOptions.Variable].Split(','));
+        Assert.Equal(_file.Nodes.Keys, _file.Services["worker"].Environment[AccessOptions.Variable].Split(','));
         Directory.Delete(folder, recursive: true);
     }
 

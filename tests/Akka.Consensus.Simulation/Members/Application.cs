@@ -33,7 +33,8 @@ internal abstract class Application(MembersCluster cluster, Node node) : IRole
 
     public void Tick(TimeSpan now, Effects effects)
     {
-        Act(now, _own);
+        if (cluster.Membership.IsKnown)
+            Act(now, _own);
         Execute(now, effects);
     }
 

@@ -56,6 +56,17 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
         _configurations[Membership.Configuration] = (Last, Membership.Voters);
     }
 
+    /// <summary>A node with a name has stored the first entry of the log.</summary>
+    public void Found(Reconfigure first)
+    {
+        _chosen.Add(first);
+        Membership = first.Next;
+        _configurations[Membership.Configuration] = (Last, Membership.Voters);
+    }
+
+    /// <summary>These nodes belong to another group, and are not checked.</summary>
+    public void Ignore(IEnumerable<Node> nodes) => _ofOldGroup.UnionWith(nodes.Select(n => n.Id));
+
     public override void Reverted(RoleHost role) => _announced.Remove(role.Node.Id);
 
     public override void BecameDurable(RoleHost role, IEvent change)
@@ -158,7 +169,7 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
         if (next is { Configuration: > 0, Former.IsEmpty: true }
             && 2 * next.Voters.Count(v => _merged.Contains((next.Configuration, v))) <= next.Voters.Length)
             world.Violate("R6", $"at {Last} the former voters are let go, and no majority of the new ones has the registers");
-        _gone.UnionWith(before.Voters.Except(next.Voters).Concat(before.Members.Select(m => m.Id).Where(id => next.Find(id) is null)));
+        _gone.UnionWith(before.Members.Select(m => m.Id).Where(id => next.Find(id)?.Role is null or MemberRole.Leaving));
         _configurations.TryAdd(next.Configuration, (Last, next.Voters));
         Membership = next;
         world.Trace.Note("chosen", $"at {Last}: {next}");

@@ -13,7 +13,7 @@ namespace Akka.Consensus.Simulation.Members;
 /// </summary>
 internal sealed class Disaster(MembersCluster cluster, Observations seen)
 {
-    private readonly NewEpoch _epoch = new(Epoch: 1, Group: 1);
+    private readonly NewEpoch _epoch = new(Epoch: 1, Group: 1) { Floor = 1_000_000 };
     private readonly Node _source = cluster.NodeOf(cluster.World.Random.Pick(cluster.Membership.Voters));
 
     private World World => cluster.World;

@@ -2,6 +2,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
+using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
@@ -20,7 +21,7 @@ internal sealed class MembersCluster : Observer
     {
         (World, Plan, Cores) = (world, plan, cores);
         Group = new Group(world);
-        Nodes = [.. world.AddNodes(MembersPlan.Nodes)];
+        Nodes = [.. world.AddNodes(plan.Founders == 0 ? 0 : MembersPlan.Nodes)];
         Deployment = plan.Machines is { } machines ? new Deployment(world, machines, [MapRequests.Registered]) : null;
         var founders = Quorum.Majority([.. Nodes.Take(plan.Founders).Select(n => n.Id)]);
         Log = new ConfigurationChecker(world, Membership.Founded(founders.Members));
@@ -43,6 +44,9 @@ internal sealed class MembersCluster : Observer
     /// <summary>The nodes that are, were, or may become members of the present group.</summary>
     public List<Node> Nodes { get; }
 
+    /// <summary>The number of voters in the configuration of each node that has a name. It is read at the node's start.</summary>
+    public Dictionary<Node, int> Voters { get; } = [];
+
     /// <summary>The chosen log.</summary>
     public ConfigurationChecker Log { get; }
 
@@ -57,15 +61,42 @@ internal sealed class MembersCluster : Observer
     /// <summary>A node for a client to ask: mostly a member.</summary>
     public NodeId AnyNode() => World.Random.Percent(85) ? World.Random.Pick(Membership.Members).Id : World.Random.Pick(Nodes).Id;
 
-    /// <summary>Adds a stopped node with an empty disk, after the faults have ended.</summary>
-    public Node AddNode()
+    /// <summary>Adds a stopped node with an empty disk, whose links are whole.</summary>
+    public Node AddNode(NodeId? id = null)
     {
-        var node = World.AddNode($"n{World.Nodes.Count + 1}");
+        var node = World.AddNode(id?.Value ?? $"n{World.Nodes.Count + 1}");
         World.Conditions.Heal([node.Number]);
         AddRoles(node, Quorum.None);
         Nodes.Add(node);
         return node;
     }
+
+    /// <summary>Adds a stopped client.</summary>
+    public void AddClient(Func<Node, IRole> create)
+    {
+        var node = World.AddClient($"c{World.Clients.Count}");
+        node.NewKnownGroup = Cores.NewKnownGroup;
+        Group.Add(node, new RoleAddress(Role.Client, node.Name), () => create(node), hasJournal: false);
+    }
+
+    /// <summary>Adds a participant of transactions that always votes yes.</summary>
+    public string AddParticipant(Observations seen)
+    {
+        var node = World.AddNode($"p{World.Nodes.Count + 1}");
+        var address = new RoleAddress(Role.Participant, node.Name);
+        Group.Add(node, address, () => new ParticipantRole(node.Name, new CommitSettings(), isOneJournal: true), outcome =>
+        {
+            if (outcome is FinishBranch finish)
+                seen.Decide(World, finish.Transaction.Id, finish.Decision);
+            else if (outcome is PrepareBranch { Transaction.Id: var id })
+                Group.Role(address).Call<ParticipantRole>((core, now, effects) => core.Answer(now, id, Vote.Yes, null, effects));
+        });
+        return node.Name;
+    }
+
+    /// <summary>Whether every member but the leaving ones has applied the log up to an index.</summary>
+    public bool HaveAllApplied(long index) => Membership.Members.Where(m => m.Role != MemberRole.Leaving)
+        .All(m => ((ReplicaRole?)Group.Role(RoleAddress.Learner(m.Id)).Core)?.Applied.Value >= index);
 
     public override void Recovered(RoleHost role) => Stepped(role);
 
@@ -83,7 +114,12 @@ internal sealed class MembersCluster : Observer
         {
             var leader = Cores.NewLeaderRole(id, quorum, settings, Cores.NewProposer(id, quorum, settings),
                 [new StateMachineInstaller(Deployment?.RegisteredOn(node) ?? []), Cores.NewSupervisor(id, settings)]);
-            return new AdministeredLeader(id, settings, leader, Cores.NewReconfigurer(id, leader, settings));
+            if (!Voters.TryGetValue(node, out var voters))
+                return new AdministeredLeader(id, settings, leader, Cores.NewReconfigurer(id, leader, settings));
+            var roster = Cores.NewRoster(id, voters, settings.ElectionTimeout);
+            roster.Search = Search.Complete;
+            var reconfigurer = new Reconfigurer(id, leader, settings) { Autopilot = Cores.NewAutopilot(roster, settings.ElectionTimeout) };
+            return new AdministeredLeader(id, settings, leader, reconfigurer) { Roster = roster };
         });
         Add(Role.Learner, () =>
         {

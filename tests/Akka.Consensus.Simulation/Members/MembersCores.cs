@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.SinglePaxos;
@@ -13,6 +14,12 @@ namespace Akka.Consensus.Simulation.Members;
 internal class MembersCores : LogCores
 {
     public virtual Reconfigurer NewReconfigurer(NodeId self, LeaderRole leader, GroupSettings settings) => new(self, leader, settings);
+
+    public virtual Roster NewRoster(NodeId self, int voters, TimeSpan timeout) => new(self, voters, timeout);
+
+    public virtual Autopilot NewAutopilot(Roster roster, TimeSpan timeout) => new(roster, timeout);
+
+    public virtual KnownGroup NewKnownGroup() => new();
 
     public virtual MachineSupervisor NewSupervisor(NodeId self, GroupSettings settings) => new(self, settings, locale: "");
 

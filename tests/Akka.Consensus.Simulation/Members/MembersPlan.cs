@@ -19,7 +19,7 @@ internal enum Ending
 
 /// <summary>The randomly drawn parameters of a run with membership changes.</summary>
 /// <param name="Faults">The faults of the network, the disks and the processes.</param>
-/// <param name="Founders">The number of initial voters.</param>
+/// <param name="Founders">The number of initial voters; 0 if the nodes have names.</param>
 /// <param name="LosesDisks">Whether disks are wiped, one at a time. Then the group keeps three voters or more.</param>
 /// <param name="Group">The settings.</param>
 /// <param name="PageSize">The votes in one page of a merge.</param>

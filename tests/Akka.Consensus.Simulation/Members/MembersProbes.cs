@@ -21,6 +21,10 @@ internal enum MembersProbe
     VotesWereCopied,
     BackupWasRestored,
     SurvivorWasRecovered,
+    LostVolumeWasHealed,
+    VoterBecameALearner,
+    FormerVoterVotedAgain,
+    ClientsMetAnotherGroup,
 }
 
 /// <summary>Counts the probes that the nodes and the log show.</summary>

@@ -1,8 +1,6 @@
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Members;
-using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Simulation.Faults;
 using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Machines;
@@ -13,7 +11,7 @@ namespace Akka.Consensus.Simulation.Members;
 internal sealed class MembersRun
 {
     public const string Changes = "every change completes";
-    private const string Serves = "the group serves, and its members catch up";
+    public const string Serves = "the group serves, and its members catch up";
 
     private const long Limit = 30 * Schedule.Second;
 
@@ -33,7 +31,7 @@ internal sealed class MembersRun
         _cluster = new MembersCluster(_world, plan, cores);
         _faults = new MemberFaults(_cluster);
         _machines = _cluster.Deployment is { } deployment ? new MembersMachines(_cluster, deployment) : null;
-        _participants = [AddParticipant(), AddParticipant()];
+        _participants = [_cluster.AddParticipant(_seen), _cluster.AddParticipant(_seen)];
         var probes = new MembersProbes(_cluster);
         _cluster.Group.Observers.Add(probes);
         _cluster.Log.Changed += probes.Changed;
@@ -83,7 +81,7 @@ internal sealed class MembersRun
         Change(new MembershipChange([spare.Id], [], [old]));
         var (token, registers, commits, last) = (_seen.Token, _seen.Registers.Count, _seen.Commits, _cluster.Log.Last);
         Demand(Serves, () => _seen.Token > token && _seen.Registers.Count > registers && _seen.Commits > commits && !Membership.IsChanging
-            && Membership.Members.Where(m => m.Role != MemberRole.Leaving).All(m => AppliedBy(m.Id) >= last));
+            && _cluster.HaveAllApplied(last));
     }
 
     private void Change(MembershipChange change)
@@ -100,47 +98,25 @@ internal sealed class MembersRun
         _world.RunUntilLive();
     }
 
-    private long? AppliedBy(NodeId id) => ((ReplicaRole?)_cluster.Group.Role(RoleAddress.Learner(id)).Core)?.Applied.Value;
-
     private List<Node> AddClients()
     {
         var first = _world.Clients.Count;
         if (_machines is { } machines)
         {
-            AddClient(node => new MapUser(_cluster, node, machines, isFickle: false));
-            AddClient(node => new MapUser(_cluster, node, machines, isFickle: true));
-            AddClient(node => new MachineOperator(_cluster, node, machines));
+            _cluster.AddClient(node => new MapUser(_cluster, node, machines, isFickle: false));
+            _cluster.AddClient(node => new MapUser(_cluster, node, machines, isFickle: true));
+            _cluster.AddClient(node => new MachineOperator(_cluster, node, machines));
         }
 
         if (!IsCalm)
-            AddClient(node => new TransactionUser(_cluster, node, _seen, _participants));
+            _cluster.AddClient(node => new TransactionUser(_cluster, node, _seen, _participants));
         for (var i = 0; i < 2 && !IsCalm; i++)
         {
-            AddClient(node => new LockUser(_cluster, node, _seen));
-            AddClient(node => new RegisterUser(_cluster, node, _seen));
-            AddClient(node => new Operator(_cluster, node, () => _wanted));
+            _cluster.AddClient(node => new LockUser(_cluster, node, _seen));
+            _cluster.AddClient(node => new RegisterUser(_cluster, node, _seen));
+            _cluster.AddClient(node => new Operator(_cluster, node, () => _wanted));
         }
 
         return [.. _world.Clients.Skip(first).Cast<Node>()];
-    }
-
-    private void AddClient(Func<Node, IRole> create)
-    {
-        var node = _world.AddClient($"c{_world.Clients.Count}");
-        _cluster.Group.Add(node, new RoleAddress(Role.Client, node.Name), () => create(node), hasJournal: false);
-    }
-
-    private string AddParticipant()
-    {
-        var node = _world.AddNode($"p{_world.Nodes.Count + 1}");
-        var address = new RoleAddress(Role.Participant, node.Name);
-        _cluster.Group.Add(node, address, () => new ParticipantRole(node.Name, new CommitSettings(), isOneJournal: true), outcome =>
-        {
-            if (outcome is FinishBranch finish)
-                _seen.Decide(_world, finish.Transaction.Id, finish.Decision);
-            else if (outcome is PrepareBranch { Transaction.Id: var id })
-                _cluster.Group.Role(address).Call<ParticipantRole>((core, now, effects) => core.Answer(now, id, Vote.Yes, null, effects));
-        });
-        return node.Name;
     }
 }

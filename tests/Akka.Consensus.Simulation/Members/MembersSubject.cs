@@ -15,7 +15,8 @@ internal sealed class MembersSubject : Subject
     // L1, L2 and AC1 are checked here too. Their mutants are in the log and transaction subjects.
     public override IReadOnlyList<string> Oracles { get; } =
     [
-        "R1", "R2", "R3", "R4", "R5", "R6", "R7", "R8", "M5", "amnesia", Liveness.Rule(MembersRun.Changes),
+        "R1", "R2", "R3", "R4", "R5", "R6", "R7", "R8", "R9", "R10", "R11", "M5", "amnesia",
+        Liveness.Rule(MembersRun.Changes), Liveness.Rule(TemplateRun.Settles),
         "A1", "A2", "A3", "A4", "A5", "A6", "A7", Liveness.Rule(MembersMachines.Flagged), Liveness.Rule(MembersMachines.Equal),
     ];
 
@@ -40,6 +41,12 @@ internal sealed class MembersSubject : Subject
         New("change done before the new voter has voted", new DoneWithoutAVote(), 200, "R8"),
         New("restored group keeps the old epoch", new OldEpochKept(), 50, "R7"),
         new("old voter taken back after a recovery", r => Run(r with { Shell = new OldVoterTakenBack() }, new MembersCores()), 50, "R7"),
+        Named("client changes to a foreign group", new OnlyEpochsCompared(), "R9"),
+        Named("group founded beside a member", new FoundsBesideAMember(), "R10"),
+        Named("group founded by one node of three", new FoundsAlone(), "R10"),
+        Named("any learner takes a silent voter's place", new NamesIgnored(succeeds: true), "R11"),
+        Named("successor never takes its place", new NamesIgnored(succeeds: false), Liveness.Rule(TemplateRun.Settles)),
+        Named("number of the leader counts", new LeadersNumberCounts(), "R11"),
         New("slow state machine in the learner", new MachinesInTheLearner(), Trouble.Slow, "A1"),
         New("large state saved in the learner", new MachinesInTheLearner(), Trouble.Large, "A1"),
         New("missing state machine halts the learner", new MachinesInTheLearner(), Trouble.Missing, "A1"),
@@ -58,7 +65,12 @@ internal sealed class MembersSubject : Subject
         New("retirement ignored", new OperatorIgnored(), Trouble.Abandoned, Liveness.Rule(MembersMachines.Equal)),
     ];
 
-    public override RunResult Run(RunRequest request) => Run(request, new MembersCores());
+    /// <summary>In every eighth run the nodes have names, and no operator.</summary>
+    public override RunResult Run(RunRequest request) =>
+        request.Seed % 8 == 7 ? new TemplateRun(request, new MembersCores()).Run(request.Seed) : Run(request, new MembersCores());
+
+    private static Mutant Named(string name, MembersCores cores, string oracle) =>
+        new(name, r => new TemplateRun(r, cores).Run(r.Seed), Seeds: 200, oracle);
 
     private static Mutant New(string name, MembersCores cores, int seeds, string oracle) => new(name, r => Run(r, cores), seeds, oracle);
 

@@ -129,7 +129,7 @@ public sealed class DirectClientSpec : IAsyncLifetime
 
     private static ReplicatedLocks LocksOf(DirectClient client) => new(client.Session, ActorRefs.Nobody);
 
-    private DirectClient Connect(params Address[] others) => new([Contact, .. others], Patient, tls: null);
+    private DirectClient Connect(params Address[] others) => new([Contact, .. others], Patient, tls: null, complain: _ => { });
 
     private void StartVoter(bool hasOurTransport = true)
     {

@@ -13,13 +13,17 @@ internal sealed partial class AppendOnlyFile : IDisposable
     private static readonly int Append = OperatingSystem.IsMacOS() ? 0x8 : 0x400;
 
     private readonly int _descriptor;
+    private readonly FileStream? _onWindows;
 
     /// <param name="path">The path; the file is created if it does not exist.</param>
     /// <param name="isNew">Whether to delete existing content.</param>
     public AppendOnlyFile(string path, bool isNew)
     {
         new FileStream(path, isNew ? FileMode.Create : FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite).Dispose();
-        _descriptor = Open(path, WriteOnly | Append);
+        if (OperatingSystem.IsWindows())
+            _onWindows = Windows.OpenToAppend(path);
+        else
+            _descriptor = Open(path, WriteOnly | Append);
         if (_descriptor < 0)
             throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
     }
@@ -27,11 +31,19 @@ internal sealed partial class AppendOnlyFile : IDisposable
     public void WriteLine(string line)
     {
         var bytes = Encoding.UTF8.GetBytes(line + "\n");
-        if (Write(_descriptor, bytes, bytes.Length) != bytes.Length)
+        if (_onWindows is not null)
+            RandomAccess.Write(_onWindows.SafeFileHandle, bytes, fileOffset: 0);
+        else if (Write(_descriptor, bytes, bytes.Length) != bytes.Length)
             throw new IOException($"a shared file could not be written: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
-    public void Dispose() => _ = Close(_descriptor);
+    public void Dispose()
+    {
+        if (_onWindows is null)
+            _ = Close(_descriptor);
+        else
+            _onWindows.Dispose();
+    }
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags);

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Authorization;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 
 namespace Akka.Consensus.Simulation.Kit;
@@ -79,6 +80,13 @@ internal sealed class Group(World world, string name = "")
     /// <summary>Sends a role's message. A message for a client is dropped if the shell has no route to that client.</summary>
     public void Send(RoleHost from, RoleAddress to, IMessage message)
     {
+        if (message is Hello && to.Node == Roster.Everyone)
+        {
+            foreach (var other in _recipients.Keys.Where(address => address.Role == to.Role && address != from.Address))
+                Send(from, other, message);
+            return;
+        }
+
         world.Trace.Sent(from.Address, to, message, name);
         if (Find(to) is not { } target)
         {

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus.Simulation.Kit;
@@ -24,6 +25,12 @@ internal sealed class Node : Process
 
     /// <summary>The stamp of its messages; null where a run has only one group and one version.</summary>
     public Stamp? Stamp { get; set; }
+
+    /// <summary>Gives a client's process its memory of groups at each start; null if it takes every answer.</summary>
+    public Func<KnownGroup>? NewKnownGroup { get; set; }
+
+    /// <summary>The group whose answers a client's process takes.</summary>
+    public KnownGroup? KnownGroup { get; private set; }
 
     public IReadOnlyList<RoleHost> Roles => _roles;
 
@@ -74,6 +81,7 @@ internal sealed class Node : Process
         }
 
         _isUp = true;
+        KnownGroup = NewKnownGroup?.Invoke();
         foreach (var role in _roles)
             role.Start();
         var incarnation = Incarnation;

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Authorization;
+using Akka.Consensus.Core.Client;
 
 namespace Akka.Consensus.Simulation.Kit;
 
@@ -117,6 +118,8 @@ internal sealed class RoleHost : IRecipient
 
         if (envelope is { Stamp: { } stamp, Message: not ClientMessage } && Node.World.Shell.ChecksStamps
             && Node.Stamp?.FindRefusal(stamp, envelope.Sender) is not null)
+            return;
+        if (Node.KnownGroup?.Meet(envelope.Stamp, envelope.Message) is Kinship.Outdated or Kinship.Foreign)
             return;
         if (envelope.Message is ClientMessage { IsProven: true } known)
             Node.KnownClients.Add(known.Client.Value);

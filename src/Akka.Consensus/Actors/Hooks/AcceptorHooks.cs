@@ -1,4 +1,6 @@
+using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Journal;
 using Akka.Event;
 
 namespace Akka.Consensus.Actors.Hooks;
@@ -17,7 +19,11 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, ILog
             Publish();
     }
 
-    public override void Ticked(TimeSpan now) => _admission.Watch(acceptor.Admission, now);
+    public override void Ticked(TimeSpan now)
+    {
+        if (consensus.Settings.Name.Length == 0)
+            _admission.Watch(acceptor.Admission, now);
+    }
 
     private void Publish()
     {
@@ -28,7 +34,20 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, ILog
         var maps = consensus.Settings.FounderMaps;
         if (maps.HoldersAmong(before.Voters.Except(after.Voters), before) is [_, ..] holders)
             log.Warning("a founder is removed: {0}", maps.DescribeLoss(holders));
-        if (after.Retired.Contains(self))
+        if (consensus.Settings.Name.Length > 0 && after.IsKnown && after.Find(self) is null)
+            GiveUpId();
+        else if (after.Retired.Contains(self))
             log.Warning("{0} was removed from the group, and may be stopped. Its id cannot be used again", self);
+        else if (after.Find(self)?.Role == MemberRole.Learner && before.Find(self)?.Role != MemberRole.Learner)
+            log.Info("this node is a learner: it keeps a copy of the log, and does not vote");
+    }
+
+    /// <summary>The id is a part of the cluster's roles, so a new one needs a new ActorSystem.</summary>
+    private void GiveUpId()
+    {
+        NodeIdentity.MarkRemoved(consensus.Settings.DataDirectory, consensus.Settings.NodeId);
+        var reason = $"{consensus.Settings.NodeId} was removed from the group. Restart this process, and it joins again under a new id";
+        log.Warning("{0}", reason);
+        consensus.Fail(reason);
     }
 }

@@ -2,8 +2,10 @@ using Akka.Actor;
 using Akka.Consensus.Actors.Metrics;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Leader;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Serialization;
 using Akka.Event;
 
@@ -13,9 +15,11 @@ namespace Akka.Consensus.Actors.Hooks;
 /// The hooks of a proposer: passes on the suspicions of the cluster's failure detector, hands over leadership before the node stops, and
 /// logs leader changes.
 /// </summary>
-internal sealed class LeaderHooks(LeaderRole proposer, Consensus consensus, Router router, ILoggingAdapter log) : RoleHooks
+internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus consensus, Router router, ILoggingAdapter log)
+    : RoleHooks
 {
     private readonly RoleMeter _meter = new(consensus.Settings, Peers.NameOf(Role.Proposer));
+    private readonly WaitLog _wait = new(log);
     private Ballot _leader = Ballot.Zero;
     private (Ballot Leader, bool IsServing) _reported;
     private IActorRef? _leaving;
@@ -80,6 +84,18 @@ internal sealed class LeaderHooks(LeaderRole proposer, Consensus consensus, Rout
     public override void Ticked(TimeSpan now)
     {
         router.ForgetSilentClients();
+        if (proposer.Election.Health is { Verdicts: [_, ..] verdicts })
+        {
+            consensus.View.ToleratedFailures =
+                HealthMonitor.ToleratedFailures([.. verdicts.Where(v => proposer.Membership.IsVoter(v.Member)).Select(v => v.Health)]);
+        }
+
+        if (roster.Voters > 0 && !proposer.Membership.IsKnown)
+        {
+            roster.Search = consensus.Peers.Search;
+            _wait.Watch(now, consensus.View.Waits = roster.DescribeWait(now));
+        }
+
         if (proposer.Leader == _leader || proposer.Leader == Ballot.Zero)
             return;
         _leader = proposer.Leader;

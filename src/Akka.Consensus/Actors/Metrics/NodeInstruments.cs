@@ -15,6 +15,10 @@ internal static class NodeInstruments
         CreateGauge("akka.consensus.leader", n => n.Leads ? 1 : 0, null, "1 on the node that leads and answers, 0 on the others.");
         CreateGauge("akka.consensus.log.applied", n => n.Applied, "{entry}", "The last entry of the log that the node has applied.");
         CreateGauge("akka.consensus.log.lag", n => n.Behind, "{entry}", "Entries that the node knows to be chosen and has not applied.");
+        CreateGauge("akka.consensus.failures.tolerated", n => n.Leads ? n.ToleratedFailures : null, "{voter}",
+            "How many more voters may fail. Only the leader reports it.");
+        CreateGauge("akka.consensus.certificate.remaining", n => (long?)(n.CertificateExpiry?.Invoke() - DateTime.Now)?.TotalSeconds, "s",
+            "The time until the node's certificate expires.");
         CreateMachineGauge("size", r => r.Bytes, "By", "The size of the state machine's last saved state.");
         CreateMachineGauge("limit", r => r.Limit, "By", "How large the state machine's saved state may be.");
         CreateMachineGauge("backlog", r => r.Backlog, "By", "The commands that the node keeps because no saved state includes them.");
@@ -50,11 +54,14 @@ internal static class NodeInstruments
     /// <summary>A voter has stopped: no longer reports its gauges.</summary>
     public static void Stopped(NodeView node) => Nodes.TryRemove(node, out _);
 
-    private static void CreateGauge(string name, Func<NodeView, long> value, string? unit, string description) =>
+    private static void CreateGauge(string name, Func<NodeView, long?> value, string? unit, string description) =>
         ListenerFailures.Catch(() => ConsensusTelemetry.Meter.CreateObservableGauge(name, () => Observe(value), unit, description));
 
-    private static IEnumerable<Measurement<long>> Observe(Func<NodeView, long> value) =>
-        Nodes.Keys.Select(n => new Measurement<long>(value(n), ConsensusTelemetry.Group(n.Group), new("node", n.Node)));
+    private static IEnumerable<Measurement<long>> Observe(Func<NodeView, long?> value) =>
+        from node in Nodes.Keys
+        let measured = value(node)
+        where measured is not null
+        select new Measurement<long>(measured.Value, ConsensusTelemetry.Group(node.Group), new("node", node.Node));
 
     private static void CreateMachineGauge<T>(string name, Func<MachineReport, T> value, string? unit, string description)
         where T : struct => ListenerFailures.Catch(() => ConsensusTelemetry.Meter.CreateObservableGauge(

@@ -14,7 +14,8 @@ namespace Akka.Consensus.Actors.Peering;
 /// <summary>
 /// The addresses of the voters. Cluster membership has priority. Where it does not know a voter, the voter's first message determines the
 /// address, and a message from elsewhere changes it only after the voter has been silent. So the log works while gossip has not converged,
-/// and voters find each other before a cluster exists. A voter that leaves the cluster is not forgotten. Thread-safe.
+/// and voters find each other before a cluster exists. A voter that leaves the cluster is not forgotten, and one that is heard is not
+/// moved: see <see cref="Presence"/>. Thread-safe.
 /// </summary>
 internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settings)
 {
@@ -36,6 +37,10 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     private readonly ConcurrentDictionary<(NodeAddress, Role), IActorRef> _references = new();
     private readonly ConcurrentDictionary<NodeId, TimeSpan> _avoidedUntil = new();
     private readonly ConcurrentDictionary<NodeId, bool> _joined = new();
+
+    // Where cluster membership has placed a voter while that voter was still heard elsewhere.
+    private readonly ConcurrentDictionary<NodeId, NodeAddress> _claimed = new();
+    private readonly Presence _presence = new(settings.Limits.ElectionTimeout);
     private int _next;
     private volatile bool _isSilent;
 
@@ -47,8 +52,30 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     /// </param>
     private readonly record struct Place(NodeAddress Address, bool IsMembers, TimeSpan HeardAt);
 
+    /// <summary>The name of the group.</summary>
+    public string Group => settings.Group;
+
     /// <summary>The group of this node.</summary>
     public GroupIdentity Identity { get; } = new(() => system.Log);
+
+    /// <summary>The addresses of the seed nodes, and those that this node remembers.</summary>
+    public ImmutableArray<NodeAddress> Seeds { get; set; } = [];
+
+    /// <summary>The nodes that have answered under <c>akka.consensus.peers</c>, and how far that search has got.</summary>
+    public FoundPeers Found { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = new([], Search.NotBegun);
+
+    /// <summary>The addresses at which other members may run.</summary>
+    public IEnumerable<NodeAddress> Candidates => Seeds.Concat(Found.Addresses).Concat(Places).Distinct()
+        .Where(address => address != system.Provider.DefaultAddress && address.Protocol == system.Provider.DefaultAddress.Protocol);
+
+    /// <summary>Whether a member may run at an address that this node has not reached. Members without the role do not count.</summary>
+    public Search Search => Found.Search == Search.NotBegun && Seeds.IsEmpty && !Members.Any() ? Search.NotBegun
+        : !settings.PeerNames.IsEmpty && Found.Search != Search.Complete ? Search.Incomplete
+        : Candidates.Except(Members.Except(Places)).All(_presence.IsHeardAt) ? Search.Complete
+        : Search.Incomplete;
+
+    /// <summary>Whether this node is in no group, or does not know where one of its voters is.</summary>
+    public bool IsSeeking => Identity.Membership is var membership && (!membership.IsKnown || membership.Voters.Any(m => Find(m) is null));
 
     /// <summary>The voters' addresses that cannot be connected to.</summary>
     public Gates Gates { get; } = new(system.Settings.Config.GetTimeSpan("akka.remote.retry-gate-closed-for", TimeSpan.Zero));
@@ -79,7 +106,11 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     /// <summary>Records a voter's address according to cluster membership.</summary>
     public void Add(NodeId node, NodeAddress address)
     {
-        if (address.HasGlobalScope)
+        if (!address.HasGlobalScope)
+            return;
+        if (_presence.IsElsewhere(node, address))
+            _claimed[node] = address;
+        else
             _places[node] = new Place(address, IsMembers: true, HeardAt: default);
     }
 
@@ -127,6 +158,18 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
             (_, Role.Client) => Origin.AMember,
             _ => Origin.ItsVoter,
         };
+    }
+
+    /// <summary>Whether a refused message is that of a second process with a node's id.</summary>
+    /// <param name="packet">The message.</param>
+    /// <param name="place">Where it came from.</param>
+    /// <param name="notice">What to tell that process; null if nothing is due.</param>
+    public bool IsOfCopy(Packet packet, NodeAddress place, out RunsElsewhere? notice)
+    {
+        var isCopy = packet is { Stamp: not null, Message: not ClientMessage } && _presence.IsElsewhere(packet.From.Node, place)
+            && (!settings.HasGroupKey || (packet.IsSealed && packet.SealedAt == Packet.FingerprintOf(place)));
+        notice = isCopy ? _presence.Refused(packet.From.Node, place) : null;
+        return isCopy;
     }
 
     /// <summary>Records whether a voter is a member of the cluster.</summary>
@@ -186,6 +229,8 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     /// <returns>The voter at that address; null if none is known.</returns>
     public NodeId? Disconnected(NodeAddress address)
     {
+        _presence.Disconnected(address);
+
         // A replaced voter keeps its last address, which its successor may have now.
         List<NodeId> there = [.. _places.Where(p => p.Value.Address == address).Select(p => p.Key)];
         foreach (var node in there)
@@ -216,6 +261,12 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
 
     /// <summary>The path of the inlet of the <see cref="ClientGateway"/>, without the node's address.</summary>
     public static string GatewayOf(string group) => $"/system/consensus/{group}/{ClientGateway.Name}";
+
+    /// <summary>The path of a second inlet of the gateway, for clients that do not know the name of the group.</summary>
+    public const string AnyGateway = "/system/consensus/" + AnyGatewayName;
+
+    /// <summary>The name of that inlet. Only a group with another name than the default has it.</summary>
+    public const string AnyGatewayName = "any-group-gateway";
 
     /// <summary>The name of the supervisor of a role's actor.</summary>
     public static string NameOf(Role role) => role switch
@@ -266,7 +317,7 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
         : packet.SealedAt != Packet.FingerprintOf(place));
 
     /// <summary>
-    /// Whether a voter runs at this address. A sealed message proves it, and moves the voter here if it was elsewhere. Without a group key,
+    /// Whether a voter runs at this address. A sealed message proves it, unless the voter is heard elsewhere. Without a group key,
     /// a message is accepted from a voter whose address is unknown, because there may be no cluster yet, and from one that has been silent
     /// at its known address for a few election timeouts.
     /// </summary>
@@ -274,19 +325,20 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     {
         if (!address.HasGlobalScope || !(isSealed || _places.ContainsKey(node) || settings.MayVote(node) || Identity.Knows(node)))
             return false;
+        var now = Clock.Now;
+        var isHere = _places.TryGetValue(node, out var place) && place.Address == address;
+        var isClaimed = !isHere && _claimed.GetValueOrDefault(node) == address;
+        if (place.Address is not null && !isHere && !isSealed && !isClaimed
+            && (place.IsMembers || now - place.HeardAt < SilenceBeforeMoving * settings.Limits.ElectionTimeout))
+            return false;
+        if (!_presence.TryHear(node, address))
+            return false;
         if (isSealed && _proven.GetValueOrDefault(node) != address)
             _proven[node] = address;
-        var now = Clock.Now;
-        if (_places.TryGetValue(node, out var place))
-        {
-            var isHere = place.Address == address;
-            if (place.IsMembers && (isHere || !isSealed))
-                return isHere;
-            if (!isHere && !isSealed && now - place.HeardAt < SilenceBeforeMoving * settings.Limits.ElectionTimeout)
-                return false;
-        }
-
-        _places[node] = new Place(address, IsMembers: false, now);
+        if (isClaimed && _claimed.TryRemove(node, out _))
+            Add(node, address);
+        else if (!(isHere && place.IsMembers))
+            _places[node] = new Place(address, IsMembers: false, now);
         return true;
     }
 
@@ -306,3 +358,8 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
 
     private string PathOf(NodeAddress address, Role role) => address + PathOf(settings.Group, role);
 }
+
+/// <summary>The result of asking the hosts of <c>akka.consensus.peers</c>.</summary>
+/// <param name="Addresses">The addresses by which the nodes there call themselves.</param>
+/// <param name="Search">Whether a name has resolved, and whether a node has answered at every address of every name.</param>
+internal sealed record FoundPeers(ImmutableArray<NodeAddress> Addresses, Search Search);

@@ -3,9 +3,11 @@ using Akka.Actor;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Authorization;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
+using Akka.Event;
 using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
 namespace Akka.Consensus.Actors.Peering;
@@ -87,8 +89,26 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
         var packet = new Packet(from, message is StatusAnswer status ? Locate(status) : message) { Stamp = stamp }.Local().For(to);
         if (to.Role == Role.Participant)
             peers.Participants.Send(to.Name, packet, sender);
+        else if (message is Hello && to.Node == Roster.Everyone)
+            Broadcast(packet.For(to with { Name = "" }), sender);
         else
             Find(to)?.Tell(packet, sender);
+    }
+
+    /// <summary>Tells the sender of a refused message if it is a second process with the id of a node that runs.</summary>
+    /// <returns>Whether it is.</returns>
+    public bool RefusesCopy(Packet packet, IActorRef sender, ILoggingAdapter log)
+    {
+        var (node, place) = (packet.From.Node, sender.Path.Address);
+        if (!peers.IsOfCopy(packet, place, out var notice))
+            return false;
+        if (notice is null || Local(Role.Proposer) is not { } proposer)
+            return true;
+        log.Warning("{0} is refused at {1}: it runs at {2}, so one of the two was started on a copy of its folder", node, place,
+            notice.Location);
+        var told = new Packet(RoleAddress.Proposer(self), notice) { Stamp = peers.Identity.Stamp };
+        peers.At(place, Role.Proposer).Tell(told.Local().For(RoleAddress.Proposer(node)), proposer);
+        return true;
     }
 
     /// <summary>Forgets the clients that have been silent for so long that their sessions must have expired.</summary>
@@ -107,6 +127,12 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     {
         foreach (var client in _clients.ToArray().OrderBy(c => c.Value.At).Take(MaxClients / 2))
             _clients.TryRemove(client);
+    }
+
+    private void Broadcast(Packet packet, IActorRef sender)
+    {
+        foreach (var address in peers.Candidates)
+            peers.At(address, packet.To!.Value.Role).Tell(packet, sender);
     }
 
     private IActorRef? Find(RoleAddress to)
@@ -128,5 +154,6 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
 
     private bool IsOwn(RoleAddress to) => to.Role is not (Role.Client or Role.Participant) && to.Node == self;
 
-    private StatusAnswer Locate(StatusAnswer status) => status with { Voters = [.. status.Voters.Select(peers.Describe)] };
+    private StatusAnswer Locate(StatusAnswer status) =>
+        status with { Voters = [.. status.Voters.Select(peers.Describe)], Group = peers.Group };
 }

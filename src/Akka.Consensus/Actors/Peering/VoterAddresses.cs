@@ -22,6 +22,9 @@ internal sealed class VoterAddresses(Func<Member, NodeId?> voter)
     /// <summary>The voter that runs, or ran, at an address; null if none is known.</summary>
     public NodeId? VoterAt(UniqueAddress place) => _voters.TryGetValue(place, out var node) ? node : null;
 
+    /// <summary>A reachable member that runs a voter; null if there is none.</summary>
+    public UniqueAddress? Find(NodeId node) => _voters.FirstOrDefault(v => v.Value == node && !_unreachable.Contains(v.Key)).Key;
+
     /// <summary>Handles a cluster event.</summary>
     public void Observe(ClusterEvent.IClusterDomainEvent happened)
     {

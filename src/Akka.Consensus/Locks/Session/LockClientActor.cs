@@ -33,7 +33,8 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers, ILockClientHo
 
     public void Send(RoleAddress target, Packet packet) => _transport.Send(target, packet, _self);
 
-    protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(Remote.DisassociatedEvent));
+    protected override void PreStart() => Context.System.EventStream.Subscribe(Self,
+        _transport is OutsideTransport { Connections: not null } ? typeof(AssociationEnded) : typeof(Remote.DisassociatedEvent));
 
     protected override void PreRestart(Exception reason, object message)
     {
@@ -57,8 +58,10 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers, ILockClientHo
             case Packet packet when !_transport.IsAuthentic(packet, Sender, _shell.Address):
                 break; // the sender only claims to be a voter
             case Remote.DisassociatedEvent closed:
-                if (_transport.Disconnected(closed.RemoteAddress) is { } voter)
-                    _shell.Receive(new VoterDisconnected(voter));
+                Disconnected(closed.RemoteAddress);
+                break;
+            case AssociationEnded ended:
+                Disconnected(ended.Node);
                 break;
             default:
                 if (!_shell.Receive(message))
@@ -71,5 +74,11 @@ internal sealed class LockClientActor : UntypedActor, IWithTimers, ILockClientHo
             Timers.Cancel(Tick.Instance);
         else if (!Timers.IsTimerActive(Tick.Instance))
             Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, _tickInterval);
+    }
+
+    private void Disconnected(Address address)
+    {
+        if (_transport.Disconnected(address) is { } voter)
+            _shell.Receive(new VoterDisconnected(voter));
     }
 }

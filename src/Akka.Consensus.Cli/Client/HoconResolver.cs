@@ -1,0 +1,111 @@
+using System.Globalization;
+using System.Text;
+using Akka.Configuration;
+
+namespace Akka.Consensus.Cli;
+
+/// <summary>
+/// Makes a configuration of a file's assignments. A substitution stands for a key of the file, or else for an environment variable. Akka's
+/// own keys get the grammar of durations and switches that ours have.
+/// </summary>
+internal sealed class HoconResolver(IReadOnlyList<HoconEntry> entries, Func<string, string?> variables)
+{
+    private const int MaxLength = 1024 * 1024;
+    private const int MaxReferences = 64;
+
+    private static readonly Lazy<Config> AkkasDefaults = new(() => ConfigurationFactory.Default()
+        .WithFallback(ConfigurationFactory.FromResource<Remote.RemoteSettings>("Akka.Remote.Configuration.Remote.conf"))
+        .WithFallback(ConfigurationFactory.FromResource<Cluster.ClusterSettings>("Akka.Cluster.Configuration.Cluster.conf")));
+
+    private readonly HashSet<int> _resolving = [];
+    private readonly Dictionary<int, string?> _resolved = [];
+
+    /// <exception cref="CliException">A value is invalid. The message names its file and its key.</exception>
+    public Config Resolve()
+    {
+        var lines = new StringBuilder();
+        for (var i = 0; i < entries.Count; i++)
+        {
+            if (ValueOf(i) is { } value)
+                lines.Append(entries[i].Key).Append(" = ").Append(Normalize(entries[i], value)).Append('\n');
+        }
+
+        return ConfigurationFactory.ParseString(lines.ToString());
+    }
+
+    private static string Normalize(HoconEntry entry, string value)
+    {
+        // Without quotes, a colon would end the value.
+        if (value.Contains(':', StringComparison.Ordinal) && value.AsSpan().IndexOfAny("\"[{") < 0)
+            value = HoconFiles.Quoted(value);
+        if (Parse(entry, value) is not { } text || entry.Key.StartsWith("akka.consensus.", StringComparison.Ordinal)
+            || AkkasDefaults.Value.GetString(entry.Key) is not { } usual)
+            return value;
+        if (SettingValues.ParseSwitch(text) is { } isOn)
+            return SettingValues.ParseSwitch(usual) is null ? value : isOn ? "on" : "off";
+        var isNumber = double.TryParse(text, CultureInfo.InvariantCulture, out _);
+        if (isNumber || text is "infinite" or "")
+            return value;
+        if (int.TryParse(usual, CultureInfo.InvariantCulture, out var number)
+            && (number != 0 || entry.Key.EndsWith("port", StringComparison.Ordinal)))
+            throw Error(entry, $"'{text}' is not a number");
+        if (SettingValues.ParseDuration(usual) is not { Ticks: > 0 })
+            return value;
+        return SettingValues.ParseDuration(text) is { } duration
+            ? string.Create(CultureInfo.InvariantCulture, $"{duration.TotalMilliseconds}ms")
+            : throw Error(entry, $"'{text}' is not a duration; {SettingValues.DurationHint}");
+    }
+
+    /// <returns>The text of a single value; null for a list or an object.</returns>
+    private static string? Parse(HoconEntry entry, string value)
+    {
+        try
+        {
+            var alone = ConfigurationFactory.ParseString($"{entry.Key} = 0\nvalue = {value}\n");
+            return alone.Root.GetObject().Items.Count <= 2 ? alone.GetString("value") : throw new FormatException();
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            // Akka's parser reports a mistake by whatever exception it runs into. The value may be a secret, so it is not shown.
+            throw Error(entry, "its value is not HOCON; put a text with special characters, such as an address, in quotation marks");
+        }
+    }
+
+    private static CliException Error(HoconEntry entry, string problem) => HoconSource.Error(entry.File, $"{entry.Key}: {problem}.");
+
+    /// <returns>Null if the value is only an optional substitution that stands for nothing. Then an earlier value stays.</returns>
+    private string? ValueOf(int index)
+    {
+        if (_resolved.TryGetValue(index, out var known))
+            return known;
+        if (!_resolving.Add(index) || _resolving.Count > MaxReferences)
+            throw Error(entries[index], "its substitutions refer to each other in a circle");
+        var value = string.Concat(entries[index].Value.Select(part => part.IsSubstitution ? Substitute(index, part) : part.Text)).Trim();
+        _resolving.Remove(index);
+        return value.Length > MaxLength
+            ? throw Error(entries[index], $"its value has more than {MaxLength} characters")
+            : _resolved[index] = value.Length > 0 ? value : null;
+    }
+
+    private string? Substitute(int index, HoconPart part)
+    {
+        var (entry, name) = (entries[index], part.Text);
+
+        // A key that refers to itself means its earlier value.
+        var before = name == entry.Key ? index : entries.Count;
+        var values = Enumerable.Range(0, before).Reverse().Where(i => entries[i].Key == name).Select(ValueOf);
+        var value = values.FirstOrDefault(v => v is not null)
+            ?? ObjectAt(name + ".")
+            ?? (variables(name) is { } variable ? HoconFiles.Quoted(variable) : null);
+        return value is not null || part.IsOptional
+            ? value
+            : throw Error(entry, $"{name} is neither a key of this file nor an environment variable; ${{?{name}}} allows that");
+    }
+
+    private string? ObjectAt(string prefix)
+    {
+        var fields = Enumerable.Range(0, entries.Count).Where(i => entries[i].Key.StartsWith(prefix, StringComparison.Ordinal))
+            .Where(i => ValueOf(i) is not null).Select(i => $"{entries[i].Key[prefix.Length..]} = {ValueOf(i)}\n").ToList();
+        return fields.Count == 0 ? null : $"{{\n{string.Concat(fields)}}}";
+    }
+}

@@ -1,0 +1,192 @@
+using System.Text;
+
+namespace Akka.Consensus.Cli;
+
+/// <summary>A piece of a value: HOCON as it was written, or the name in <c>${name}</c> or <c>${?name}</c>.</summary>
+internal readonly record struct HoconPart(string Text, bool IsSubstitution = false, bool IsOptional = false);
+
+/// <summary>One <c>key = value</c> of a file, with the whole path of its key.</summary>
+internal sealed record HoconEntry(string File, string Key, IReadOnlyList<HoconPart> Value);
+
+/// <summary>
+/// Lists the assignments of a HOCON file and of those that it includes. Akka's parser follows no include and reads no environment variable,
+/// and its errors name neither file nor key. So this finds only where each value begins and ends, and leaves the values to Akka.
+/// </summary>
+internal sealed class HoconSource
+{
+    private const int MaxDepth = 64;
+
+    private readonly string _file;
+    private readonly string _text;
+    private readonly List<HoconEntry> _entries;
+    private readonly IReadOnlyList<string> _includers;
+    private int _at;
+
+    private HoconSource(string file, List<HoconEntry> entries, IReadOnlyList<string> includers)
+    {
+        (_file, _entries, _includers) = (file, entries, includers);
+        try
+        {
+            _text = File.ReadAllText(file);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw Error(file, $"cannot be read; {failure.Message}");
+        }
+    }
+
+    private char Next => _at < _text.Length ? _text[_at] : '\0';
+
+    /// <exception cref="CliException">A file cannot be read, or is not HOCON.</exception>
+    public static IReadOnlyList<HoconEntry> Read(string file)
+    {
+        var entries = new List<HoconEntry>();
+        new HoconSource(file, entries, []).ReadRoot(prefix: "", depth: 0);
+        return entries;
+    }
+
+    /// <summary>The error for a file.</summary>
+    public static CliException Error(string file, string problem) => new($"configuration {file}: {problem}", ExitCodes.Usage);
+
+    private void ReadRoot(string prefix, int depth)
+    {
+        SkipBlank(andCommas: false);
+        ReadFields(prefix, depth, isBraced: TryTake("{"));
+        SkipBlank(andCommas: false);
+        if (_at < _text.Length)
+            throw Error($"'{Next}' is not expected here");
+    }
+
+    private void ReadFields(string prefix, int depth, bool isBraced)
+    {
+        if (depth > MaxDepth)
+            throw Error($"objects and includes are nested more than {MaxDepth} deep");
+        for (SkipBlank(andCommas: true); _at < _text.Length && Next != '}'; SkipBlank(andCommas: true))
+            ReadField(prefix, depth);
+        if (isBraced && !TryTake("}"))
+            throw Error($"the {{ of {(prefix.Length > 0 ? prefix[..^1] : "the file")} is not closed");
+    }
+
+    private void ReadField(string prefix, int depth)
+    {
+        var begin = _at;
+        while (_at < _text.Length && !char.IsWhiteSpace(Next) && Next is not ('=' or ':' or '{' or '}' or '#') && !Sees("+="))
+            TakeToken();
+        var name = _text[begin.._at];
+        SkipBlank(andCommas: false);
+        var (key, appends) = (prefix + name, TryTake("+="));
+        var isAssigned = appends || TryTake("=") || TryTake(":");
+        SkipBlank(andCommas: false);
+        if (name == "include" && !isAssigned && Next != '{')
+        {
+            Include(prefix, depth);
+        }
+        else if (name.Length == 0 || !(isAssigned || Next == '{'))
+        {
+            _at = begin;
+            throw Error(name.Length == 0 ? "a key is missing" : $"{key} has no value; write {name} = VALUE");
+        }
+        else if (!appends && TryTake("{"))
+        {
+            ReadFields(key + ".", depth + 1, isBraced: true);
+        }
+        else
+        {
+            var value = ReadValue(key);
+            _entries.Add(new HoconEntry(_file, key, appends ? [new(key, true, true), new(" ["), .. value, new("]")] : value));
+        }
+    }
+
+    private void Include(string prefix, int depth)
+    {
+        var isRequired = TryTake("required(");
+        _ = TryTake("file(");
+        var begin = _at;
+        if (Next != '"')
+            throw Error("only files can be included; write include \"other.conf\"");
+        TakeToken();
+        var name = _text[(begin + 1)..(_at - 1)].Replace(@"\\", @"\", StringComparison.Ordinal);
+        while (Next == ')')
+            _at++;
+        var path = Path.GetFullPath(name, Path.GetDirectoryName(Path.GetFullPath(_file))!);
+        path = File.Exists(path) || !File.Exists(path + ".conf") ? path : path + ".conf";
+        List<string> includers = [.. _includers, Path.GetFullPath(_file)];
+        if (includers.Contains(path))
+            throw Error($"it includes {path}, and so itself");
+        if (isRequired || File.Exists(path))
+            new HoconSource(path, _entries, includers).ReadRoot(prefix, depth + 1);
+        else
+            Failures.Warn($"configuration {_file}: the included file {path} does not exist, and is left out.");
+    }
+
+    private List<HoconPart> ReadValue(string key)
+    {
+        var (parts, plain, open, first) = (new List<HoconPart>(), new StringBuilder(), 0, _at);
+        while (_at < _text.Length && (open > 0 || Next is not ('\n' or ',' or '}')))
+        {
+            var begin = _at;
+            if (SkipComment())
+                continue;
+            if (TryTake("${"))
+            {
+                var isOptional = TryTake("?");
+                var end = _text.IndexOfAny(['}', '\n'], _at);
+                if (end < 0 || _text[end] != '}')
+                    throw Error($"a ${{ in the value of {key} is not closed");
+                parts.AddRange([new(plain.ToString()), new(_text[_at..end].Trim(), IsSubstitution: true, isOptional)]);
+                (_at, plain) = (end + 1, plain.Clear());
+                continue;
+            }
+
+            open += Next is '[' or '{' ? 1 : Next is ']' or '}' ? -1 : 0;
+            if (open is < 0 or > MaxDepth)
+                break;
+            TakeToken();
+            plain.Append(_text, begin, _at - begin);
+        }
+
+        if (open == 0 && _at > first)
+            return [.. parts, new(plain.ToString())];
+        _at = first;
+        throw Error(open == 0 ? $"{key} has no value" : $"the brackets in the value of {key} do not match");
+    }
+
+    /// <summary>Takes a quoted string, or else one character.</summary>
+    private void TakeToken()
+    {
+        var quote = TryTake("\"\"\"") ? "\"\"\"" : _text[_at++] == '"' ? "\"" : null;
+        while (quote is not null && !TryTake(quote))
+        {
+            if (_at >= _text.Length || (quote.Length == 1 && Next == '\n'))
+                throw Error("a quotation mark is not closed");
+            _at += quote.Length == 1 && Next == '\\' ? 2 : 1;
+        }
+    }
+
+    private void SkipBlank(bool andCommas)
+    {
+        while (SkipComment() || char.IsWhiteSpace(Next) || (andCommas && Next == ','))
+            _at = Math.Min(_at + 1, _text.Length);
+    }
+
+    /// <summary>Stops at the end of the comment's line.</summary>
+    private bool SkipComment()
+    {
+        if (Next != '#' && !Sees("//"))
+            return false;
+        _at = _text.IndexOf('\n', _at) is >= 0 and var end ? end : _text.Length;
+        return true;
+    }
+
+    private bool Sees(string text) => _text.AsSpan(Math.Min(_at, _text.Length)).StartsWith(text, StringComparison.Ordinal);
+
+    private bool TryTake(string text)
+    {
+        var sees = Sees(text);
+        _at += sees ? text.Length : 0;
+        return sees;
+    }
+
+    private CliException Error(string problem) =>
+        Error(_file, $"line {_text.AsSpan(0, Math.Min(_at, _text.Length)).Count('\n') + 1}: {problem}.");
+}

@@ -1,0 +1,50 @@
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Sessions;
+
+namespace Akka.Consensus.Core.Client;
+
+/// <summary>Where an answer comes from, as a client sees it.</summary>
+internal enum Kinship
+{
+    /// <summary>The client's group, or its restored successor.</summary>
+    Own,
+
+    /// <summary>A group that was replaced, or a node that has not caught up with the client's.</summary>
+    Outdated,
+
+    /// <summary>A group that has nothing to do with the client's. Its locks exclude nobody, and its tokens may be lower.</summary>
+    Foreign,
+}
+
+/// <summary>Keeps a client with the group that it has met first, or that group's restored successor (R9). Not thread-safe.</summary>
+internal class KnownGroup
+{
+    private Stamp? _own;
+
+    /// <summary>The epoch of the client's group.</summary>
+    public int Epoch => _own?.Epoch ?? 0;
+
+    /// <summary>Judges the stamp of an answer, and remembers the group.</summary>
+    public Kinship Meet(Stamp? stamp, IMessage answer)
+    {
+        // Version 1 has no stamp. A node that joins may apply a log before it knows whose that is.
+        if (stamp?.Group is null)
+            return stamp is not null && answer is SessionAnswers ? Kinship.Outdated : Kinship.Own;
+        var kinship = _own is null ? Kinship.Own : Judge(_own, stamp);
+        if (kinship == Kinship.Own)
+            _own = stamp;
+        return kinship;
+    }
+
+    /// <summary>Before level 3 there is no lineage. Then any later epoch counts as the successor.</summary>
+    protected virtual Kinship Judge(Stamp own, Stamp other)
+    {
+        if (own.Lineage != 0 && other.Lineage != 0 && own.Lineage != other.Lineage)
+            return Kinship.Foreign;
+        if (other.Epoch < own.Epoch)
+            return Kinship.Outdated;
+        if (other.Epoch == own.Epoch && other.Group != own.Group)
+            return Kinship.Foreign;
+        return own.Lineage == 0 || other.Lineage != 0 ? Kinship.Own : other.Epoch == own.Epoch ? Kinship.Outdated : Kinship.Foreign;
+    }
+}

@@ -1,0 +1,56 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Files;
+using Akka.Event;
+using NodeAddress = Akka.Actor.Address;
+
+namespace Akka.Consensus.Actors.Peering;
+
+/// <summary>
+/// The file <c>peers</c>: where the members last ran. After a restart they are looked for there, because the seed nodes may have been
+/// replaced long ago. It is only a hint, so a file that cannot be read or written does no harm. Not thread-safe.
+/// </summary>
+internal sealed class AddressBook
+{
+    private readonly string _path;
+    private readonly ILoggingAdapter _log;
+    private Dictionary<NodeId, NodeAddress> _known = [];
+
+    public AddressBook(string folder, ILoggingAdapter log)
+    {
+        (_path, _log) = (Path.Combine(folder, "peers"), log);
+        Try(() =>
+        {
+            foreach (var line in File.Exists(_path) ? File.ReadAllLines(_path) : [])
+            {
+                if (line.Split(' ', 2) is [var place, var node] && NodeAddress.TryParse(place, out var address) && address.HasGlobalScope)
+                    _known[new NodeId(node)] = address;
+            }
+        });
+    }
+
+    /// <summary>The remembered addresses.</summary>
+    public IEnumerable<NodeAddress> Addresses => _known.Values;
+
+    /// <summary>Stores the addresses of the members, if they have changed. One that is unknown now stays as it was.</summary>
+    public void Update(IEnumerable<NodeId> members, Func<NodeId, NodeAddress?> find)
+    {
+        var present = members.Select(id => (Id: id, Address: find(id) ?? _known.GetValueOrDefault(id))).Where(m => m.Address is not null)
+            .ToDictionary(m => m.Id, m => m.Address!);
+        if (present.Count == _known.Count && !present.Except(_known).Any())
+            return;
+        _known = present;
+        Try(() => PrivateAccess.Write(_path, string.Concat(present.Select(m => $"{m.Value} {m.Key}\n"))));
+    }
+
+    private void Try(Action use)
+    {
+        try
+        {
+            use();
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            _log.Warning("{0} cannot be used, so after a restart this node knows only its configured peers: {1}", _path, failure.Message);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+using Akka.Consensus.Actors;
+using Akka.Consensus.Core.Client;
+using Akka.Consensus.Serialization;
+using NodeAddress = Akka.Actor.Address;
+
+namespace Akka.Consensus.Client;
+
+/// <summary>Applies <see cref="KnownGroup"/> to the answers that a process gets, and reports another group. Thread-safe.</summary>
+/// <param name="complain">Logs an error.</param>
+internal sealed class OwnGroup(Action<string> complain)
+{
+    /// <summary>How the report begins.</summary>
+    public const string Prefix = "ANOTHER GROUP: ";
+
+    private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _lock = new();
+    private readonly KnownGroup _known = new();
+    private TimeSpan? _complainedAt;
+
+    /// <summary>The newest epoch of which this process has heard.</summary>
+    public int Epoch
+    {
+        get
+        {
+            lock (_lock)
+                return _known.Epoch;
+        }
+    }
+
+    /// <summary>Whether to take a voter's answer.</summary>
+    public bool Admits(Packet packet, NodeAddress from)
+    {
+        lock (_lock)
+        {
+            var kinship = _known.Meet(packet.Stamp, packet.Message);
+            if (kinship != Kinship.Foreign || Clock.Now - _complainedAt < Quiet)
+                return kinship == Kinship.Own;
+            _complainedAt = Clock.Now;
+        }
+
+        complain($"{Prefix}{packet.From.Name} at {from} is not of the group that this process has used so far, and its answers "
+            + "are ignored: its locks would exclude none of the former holders, and its tokens may be lower. Start the former nodes; or, "
+            + "if that group replaces them, reset the fencing guards and restart this process");
+        return false;
+    }
+}

@@ -1,0 +1,88 @@
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Remoting;
+using NodeAddress = Akka.Actor.Address;
+
+namespace Akka.Consensus.Client;
+
+/// <summary>
+/// Finds the nodes behind <c>akka.consensus.peers</c>. Akka needs the exact address by which a node calls itself, so this asks each IP
+/// address of each name for it. It runs on a thread of its own, because resolving blocks, and only while the node seeks others.
+/// </summary>
+internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostAndPort> names, Peers peers)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+
+    // Another node may get the IP address.
+    private static readonly TimeSpan Memory = TimeSpan.FromSeconds(30);
+
+    private readonly TcpSettings _tcp = TcpSettings.Create(system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
+    private Dictionary<NodeAddress, (NodeAddress Announced, TimeSpan At)> _known = [];
+
+    /// <exception cref="ConsensusConfigurationException">The ActorSystem's transport cannot be asked in this way.</exception>
+    public static void Start(ExtendedActorSystem system, IReadOnlyList<HostAndPort> names, Peers peers)
+    {
+        if (!Association.Suits(system))
+        {
+            throw new ConsensusConfigurationException("akka.consensus.peers works with plain TCP and with akka.consensus.tls, but not with "
+                + "Akka's own TLS or a transport adapter: use akka.cluster.seed-nodes, or Cluster Bootstrap");
+        }
+
+        TcpConnection.Start("akka.consensus.peers", new PeerSearch(system, names, peers).Run);
+    }
+
+    private void Run()
+    {
+        do
+        {
+            if (peers.IsSeeking && !peers.IsSilent)
+                peers.Found = Look();
+        }
+        while (Task.WaitAny([system.WhenTerminated], Pause) < 0);
+    }
+
+    private FoundPeers Look()
+    {
+        var resolved = names.Select(Resolve).ToList();
+        var places = resolved.SelectMany(addresses => addresses).Distinct().ToList();
+        _known = _known.Where(k => places.Contains(k.Key) && Clock.Now - k.Value.At < Memory).ToDictionary();
+        var asked = places.Except(_known.Keys).ToDictionary(place => place, Ask);
+        Task.WaitAll([.. asked.Values.Select(association => association.Announced)], Patience);
+        foreach (var (place, association) in asked)
+        {
+            _ = association.CloseAsync();
+            if (association.Announced.Result is { } announced)
+                _known[place] = (announced, Clock.Now);
+        }
+
+        // A name with an address of each family is complete with one of them: a node listens on one only.
+        var isComplete = resolved.TrueForAll(all => all.GroupBy(a => a.Host![0] == '[').Any(family => family.All(_known.ContainsKey)));
+        return new FoundPeers([.. _known.Values.Select(k => k.Announced).Distinct()],
+            places.Count == 0 ? Search.NotBegun : isComplete ? Search.Complete : Search.Incomplete);
+    }
+
+    /// <summary>Only an address is learned here. The connection to that address checks the certificate's name.</summary>
+    private Association Ask(NodeAddress place)
+    {
+        var association = new Association(place, TcpTransport.TlsOf(system), post: _ => { }) { ChecksName = false };
+        association.Start();
+        return association;
+    }
+
+    private List<NodeAddress> Resolve(HostAndPort name)
+    {
+        try
+        {
+            var own = system.Provider.DefaultAddress;
+            return [.. _tcp.ResolveAll(name.Host).Select(ip => own.WithHost(TcpTransport.HostOf(ip)).WithPort(name.Port))];
+        }
+        catch (SocketException)
+        {
+            return []; // its pod may not exist yet
+        }
+    }
+}

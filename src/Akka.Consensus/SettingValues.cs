@@ -1,0 +1,81 @@
+using System.Globalization;
+using Akka.Configuration;
+
+namespace Akka.Consensus;
+
+/// <summary>The one grammar of durations and switches, for HOCON, options, flags and environment variables.</summary>
+internal static class SettingValues
+{
+    /// <summary>Tells a user how to write a duration.</summary>
+    public const string DurationHint = "write it like 500ms, 30s, 2min, 1m30s or 00:00:10";
+
+    // TimeSpan.Parse would read "24:00:00" as 24 days.
+    private static readonly string[] ClockFormats =
+        [@"h\:mm\:ss", @"h\:mm\:ss\.FFFFFFF", @"d\.hh\:mm\:ss", @"d\.hh\:mm\:ss\.FFFFFFF"];
+
+    /// <summary>Reads a duration; null if the text is none. Only zero needs no unit.</summary>
+    public static TimeSpan? ParseDuration(string text)
+    {
+        var rest = text.AsSpan().Trim();
+        if (rest is "0")
+            return TimeSpan.Zero;
+        if (rest.Contains(':'))
+            return TimeSpan.TryParseExact(rest, ClockFormats, CultureInfo.InvariantCulture, out var clock) ? clock : null;
+        var ticks = 0m;
+        do
+        {
+            var number = Take(ref rest, c => char.IsAsciiDigit(c) || c == '.');
+            if (TicksOf(Take(ref rest, char.IsAsciiLetter)) is not { } unit
+                || !decimal.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var count)
+                || count > (long.MaxValue - ticks) / unit)
+                return null;
+            ticks += count * unit;
+        }
+        while (!rest.IsEmpty);
+        return new TimeSpan((long)ticks);
+    }
+
+    /// <summary>Reads a switch, in any case; null if the text is none.</summary>
+    public static bool? ParseSwitch(string text) => text.Trim().ToUpperInvariant() switch
+    {
+        "ON" or "TRUE" or "YES" => true,
+        "OFF" or "FALSE" or "NO" => false,
+        _ => null,
+    };
+
+    /// <summary>Reads a duration from HOCON. There, as everywhere in Akka, a number without a unit is in milliseconds.</summary>
+    /// <exception cref="ConsensusConfigurationException">The value is not a duration.</exception>
+    public static TimeSpan GetDuration(this Config config, string key, string section = "") =>
+        (config.GetString(key, "") ?? "") is var text && (ParseDuration(text) ?? ParseDuration(text + "ms")) is { } duration
+            ? duration
+            : throw new ConsensusConfigurationException($"{section}{key} cannot be read: '{text}' is not a duration; {DurationHint}");
+
+    /// <summary>Reads a switch from HOCON; off if it is not set.</summary>
+    /// <exception cref="ConsensusConfigurationException">The value is not a switch.</exception>
+    public static bool GetSwitch(this Config config, string key, string section = "") =>
+        config.GetString(key, "off") is var text && ParseSwitch(text ?? "") is { } isOn
+            ? isOn
+            : throw new ConsensusConfigurationException($"{section}{key} cannot be read: it is '{text}'; write on or off");
+
+    private static ReadOnlySpan<char> Take(scoped ref ReadOnlySpan<char> rest, Func<char, bool> belongs)
+    {
+        var length = 0;
+        while (length < rest.Length && belongs(rest[length]))
+            length++;
+        var taken = rest[..length];
+        rest = rest[length..].TrimStart();
+        return taken;
+    }
+
+    private static decimal? TicksOf(ReadOnlySpan<char> unit) => unit switch
+    {
+        "ns" or "nano" or "nanos" or "nanosecond" or "nanoseconds" => 0.01m,
+        "us" or "micro" or "micros" or "microsecond" or "microseconds" => TimeSpan.TicksPerMicrosecond,
+        "ms" or "milli" or "millis" or "millisecond" or "milliseconds" => TimeSpan.TicksPerMillisecond,
+        "s" or "sec" or "secs" or "second" or "seconds" => TimeSpan.TicksPerSecond,
+        "m" or "min" or "mins" or "minute" or "minutes" => TimeSpan.TicksPerMinute,
+        "h" or "hour" or "hours" => TimeSpan.TicksPerHour,
+        "d" or "day" or "days" => TimeSpan.TicksPerDay,
+        _ => null,
+    };
+}

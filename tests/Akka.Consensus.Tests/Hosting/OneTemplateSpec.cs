@@ -1,0 +1,93 @@
+using Akka.Cluster.Hosting;
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Hosting;
+using Akka.Consensus.Locks;
+using Akka.Discovery.Config.Hosting;
+using Akka.Hosting;
+using Akka.Management;
+using Akka.Management.Cluster.Bootstrap;
+using Akka.Remote.Hosting;
+using Microsoft.Extensions.Hosting;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Hosting;
+
+/// <summary>Applications with Akka's defaults and one configuration, whose cluster is formed by Akka.Management.</summary>
+public sealed class OneTemplateSpec : IAsyncLifetime
+{
+    private const int Pods = 4;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
+    private readonly int _firstPort = FreePorts.Take(2 * Pods);
+    private readonly IHost[] _hosts = new IHost[Pods];
+
+    public Task InitializeAsync() => Task.WhenAll(Enumerable.Range(0, Pods).Select(StartAsync));
+
+    public async Task DisposeAsync()
+    {
+        await Task.WhenAll(_hosts.Select(StopAsync));
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task They_should_found_one_group_and_replace_a_lost_volume_without_an_operator()
+    {
+        await UntilFirstThreeVoteAsync();
+        var held = await ReplicatedLocks.Get(_hosts[0].System()).Get("held").AcquireAsync(Patience);
+        var lost = IdOf(1);
+
+        await StopAsync(_hosts[1]);
+        Directory.Delete(Path.Combine(_folder, "pod-1"), recursive: true);
+        await StartAsync(1);
+
+        await UntilFirstThreeVoteAsync();
+        Assert.NotEqual(lost, IdOf(1));
+        Assert.NotEqual(LockState.Lost, held.State);
+        Assert.True((await ReplicatedLocks.Get(_hosts[1].System()).Get("later").AcquireAsync(Patience)).Token > held.Token);
+    }
+
+    private static async Task StopAsync(IHost host)
+    {
+        await host.StopAsync();
+        host.Dispose();
+    }
+
+    private string IdOf(int pod) => Consensus.Get(_hosts[pod].System()).Settings.NodeId.Value;
+
+    private async Task UntilFirstThreeVoteAsync()
+    {
+        using var patience = new CancellationTokenSource(Patience);
+        var wanted = Enumerable.Range(0, Pods).Select(pod => (IdOf(pod), pod < 3 ? MemberRole.Voter : MemberRole.Learner));
+        await foreach (var group in ConsensusMembers.Get(_hosts[0].System()).WatchAsync(patience.Token))
+        {
+            if (group.Members.Select(m => (m.Id, m.Role)).SequenceEqual(wanted))
+                break;
+        }
+
+        await Voting.EachVoterVotesAsync(_hosts[0].System());
+    }
+
+    private Task StartAsync(int pod) => (_hosts[pod] = TestHost.Create(akka => akka
+        .WithRemoting("127.0.0.1", _firstPort + pod)
+        .WithClustering()
+        .WithAkkaManagement("127.0.0.1", _firstPort + Pods + pod, "127.0.0.1", _firstPort + Pods + pod)
+        .WithClusterBootstrap(bootstrap =>
+        {
+            bootstrap.ContactPointDiscovery.ServiceName = "shop";
+            bootstrap.ContactPointDiscovery.RequiredContactPointsNr = 3;
+            bootstrap.ContactPointDiscovery.StableMargin = TimeSpan.FromSeconds(1);
+            bootstrap.ContactPoint.FilterOnFallbackPort = false;
+        })
+        .WithConfigDiscovery(discovery => discovery.Services.Add(new Service
+        {
+            Name = "shop",
+            Endpoints = [.. Enumerable.Range(_firstPort + Pods, Pods).Select(port => $"127.0.0.1:{port}")],
+        }))
+        .WithConsensus(options =>
+        {
+            options.Name = $"pod-{pod}";
+            options.DataDirectory = Path.Combine(_folder, options.Name);
+            options.SessionTimeToLive = TimeSpan.FromMinutes(5);
+        }))).StartAsync();
+}
