@@ -1,0 +1,16 @@
+# For `promtool test rules`: the alerts that must wake somebody do so, and a healthy group raises none.
+rule_files: [../src/Akka.Consensus.Cli/chart/alerts.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - { series: 'akka_consensus_leader{job="j", group="default", node="a"}', values: 1x20 0x5 }
+      - { series: 'akka_consensus_leader{job="j", group="default", node="b"}', values: 0x26 }
+      - { series: 'akka_consensus_failures_tolerated{job="j", group="default", node="a"}', values: 1x5 0x14 }
+    promql_expr_test:
+      - { expr: count(ALERTS), eval_time: 5m, exp_samples: [] }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples: [{ labels: '{alertname="ConsensusBearsNoFailure"}', value: 1 }]
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity="critical"})
+        eval_time: 23m
+        exp_samples: [{ labels: '{alertname="ConsensusHasNoLeader"}', value: 1 }]

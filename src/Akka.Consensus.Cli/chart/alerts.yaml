@@ -1,0 +1,63 @@
+# Prometheus rules for the metrics of `node --http`, and of an application that exports the meter Akka.Consensus through OpenTelemetry.
+groups:
+  - name: akka-consensus
+    rules:
+      - alert: ConsensusHasNoLeader
+        expr: max by (job, group) (akka_consensus_leader) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The group {{ $labels.group }} has no leader, and grants no lock.
+          description: Start a majority of its voters. If their volumes are lost, see `akka-consensus recover --help`.
+      - alert: ConsensusBearsNoFailure
+        expr: min by (job, group) (akka_consensus_failures_tolerated) == 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The group {{ $labels.group }} loses its quorum if one more voter fails.
+          description: "`akka-consensus members` shows which voter does not do its part."
+      - alert: ConsensusChangesLeaderOften
+        expr: max by (job, group) (increase(akka_consensus_leader_changes_total[15m])) > 10
+        labels: { severity: warning }
+        annotations:
+          summary: The group {{ $labels.group }} has had more than ten leaders in 15 minutes.
+          description: Look for slow disks, pauses and lost packets, or raise akka.consensus.election-timeout.
+      - alert: ConsensusJournalFails
+        expr: increase(akka_consensus_journal_write_failures_total[5m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.node }} cannot write its journal, and does not vote."
+          description: Its log names the cause. Usually the disk is full.
+      - alert: ConsensusJournalIsSlow
+        expr: >-
+          histogram_quantile(0.99, sum by (job, group, node, le) (rate(akka_consensus_journal_write_duration_seconds_bucket[5m]))) > 0.25
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The disk of {{ $labels.node }} takes more than 250 ms for one write in a hundred.
+          description: A leader whose disk hangs for akka.consensus.election-timeout is replaced. Give the node a faster disk.
+      - alert: ConsensusIsOverloaded
+        expr: rate(akka_consensus_requests_refused_total[5m]) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} refuses requests, because clients ask for more than the group can do."
+      - alert: ConsensusStateMachineHasProblem
+        expr: akka_consensus_state_machine_problem == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The state machine {{ $labels.state_machine }} has a problem on {{ $labels.node }}.
+          description: "`akka-consensus state-machines` says what to do."
+      - alert: ConsensusStateMachineIsNearlyFull
+        expr: akka_consensus_state_machine_size_bytes / (akka_consensus_state_machine_limit_bytes > 0) > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The state machine {{ $labels.state_machine }} takes more than 80 % of its limit.
+      - alert: ConsensusCertificateExpires
+        expr: akka_consensus_certificate_remaining_seconds < 14 * 24 * 3600
+        labels: { severity: warning }
+        annotations:
+          summary: The certificate of {{ $labels.node }} expires within 14 days.
+          description: Replace its files. The node takes them without a restart.

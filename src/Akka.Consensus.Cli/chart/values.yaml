@@ -1,0 +1,52 @@
+# See docs/operations/kubernetes.md.
+
+# Build it from the Dockerfile beside this chart, and push it to a registry of yours.
+image:
+  repository: akka-consensus
+  tag: latest
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# How many pods vote. Three bear one failure, five bear two.
+voters: 3
+
+# How many pods run; as many as voters if it is not set. The others are learners. To shrink, lower voters first, and this afterwards.
+replicas: null
+
+# Whether empty pods may found a group. Turn it off after the first installation: then a group that has lost all its volumes waits for a
+# restore, instead of starting again with low tokens.
+mayFound: true
+
+# A Secret with group-key and operator-secret. Without one, the chart draws both, and keeps them across upgrades.
+keysSecret: ""
+
+# A Secret with tls.crt, tls.key and ca.crt, such as one of cert-manager. The certificate must allow server and client authentication.
+# Without one, the chart makes an authority and a certificate for ten years, and keeps them across upgrades.
+tlsSecret: ""
+
+persistence:
+  size: 2Gi
+  # Empty for the cluster's default. The journal syncs each vote, so the disk's latency is the locks' latency.
+  storageClassName: ""
+
+# Further HOCON for every node.
+config: ""
+
+resources:
+  requests:
+    cpu: 250m
+    memory: 512Mi
+
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+
+# Replaces the default, which prefers a different machine for each pod.
+affinity: {}
+
+clusterDomain: cluster.local
+
+# A PodMonitor and a PrometheusRule with alerts.yaml. They need the Prometheus Operator.
+monitoring:
+  enabled: false
+  labels: {}
