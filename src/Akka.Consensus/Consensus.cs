@@ -60,7 +60,7 @@ public sealed class Consensus : IExtension
         _failed.Task.ContinueWith(_ => guardian.Tell(Guardian.StopVoting.Instance), TaskScheduler.Default);
         ShutdownHandOver.BeforeShutdown(system, this, guardian);
         if (!Settings.PeerNames.IsEmpty)
-            Client.PeerSearch.Start(system, Settings.PeerNames, Peers);
+            PeerSearch.Start(system, Settings.PeerNames, Peers);
     }
 
     /// <summary>The settings below <c>akka.consensus</c>.</summary>

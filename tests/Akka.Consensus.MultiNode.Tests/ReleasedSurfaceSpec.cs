@@ -32,7 +32,8 @@ public sealed partial class ReleasedSurfaceSpec
         if (Environment.GetEnvironmentVariable("AKKA_CONSENSUS_RELEASE") == "1")
             File.AppendAllLines(file, [.. present.Concat(TypesInHocon()).Except(File.ReadAllLines(file))]);
 
-        var gone = File.ReadAllLines(file).Except(present)
+        // What was required may become optional.
+        var gone = File.ReadAllLines(file).Except(present).Where(line => !present.Contains(Line(line, isRequired: false)))
             .Where(line => !line.StartsWith(TypePrefix, StringComparison.Ordinal) || Type.GetType(line[TypePrefix.Length..]) is null);
 
         Assert.Empty(gone);

@@ -84,7 +84,7 @@ public sealed partial class ConsensusSettingsSpec
     [MemberData(nameof(Keys))]
     public void Every_key_should_be_read(string key)
     {
-        var another = key == "auto-replace-after" ? "10m" : Another(Reference(key));
+        var another = key switch { "auto-replace-after" => "10m", "voters" => "5", _ => Another(Reference(key)) };
         var (usual, changed) = (Everything(Create("")), Everything(Create($"{key} = {another}")));
 
         Assert.NotEqual(usual, changed);

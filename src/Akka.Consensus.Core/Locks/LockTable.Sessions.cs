@@ -65,7 +65,7 @@ internal partial class LockTable : IRequestStateMachine
         if (command is EndDelay end)
             EndDelay(index, end);
         else if (command is BeginEpoch begin)
-            _lastNumber = Math.Max(_lastNumber, FencingToken.Of(begin.Epoch, Math.Max(index.Value, begin.Floor)).Value);
+            _lastNumber = Math.Max(_lastNumber, FencingToken.Of(begin.Epoch, begin.NumberAt(index)).Value);
         else
             throw new InvariantException($"a command of an unknown kind is in the log: {command.GetType().Name}");
     }

@@ -24,9 +24,12 @@ internal sealed record BeginEpoch(int Epoch) : Command
     /// <summary>The last epoch. The tokens of a later one would exceed <see cref="Command.MaxNumber"/>.</summary>
     public const int Max = 4095;
 
+    /// <summary>The highest <see cref="Floor"/>. Half of the numbers stay free, whatever the clock says.</summary>
+    public const long MaxFloor = 1L << 47;
+
     // 2^47 of them last for 89 years, and no group grants more than one lock in each for long.
     private static readonly TimeSpan Step = TimeSpan.FromMicroseconds(20);
-    private static readonly DateTimeOffset Origin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private static readonly TimeSpan StartOf2026 = TimeSpan.FromSeconds(1_767_225_600);
 
     /// <summary>The numbers of the epoch's tokens are above this. It tells two restores of one backup apart.</summary>
     public long Floor { get; init; }
@@ -34,8 +37,11 @@ internal sealed record BeginEpoch(int Epoch) : Command
     /// <inheritdoc/>
     public override int Size => WireSize.Of(Floor == 0 ? 1 : 2);
 
-    /// <summary>The floor of an epoch that begins at a time. Half of the numbers stay free, whatever the clock says.</summary>
-    public static long FloorAt(DateTimeOffset time) => Math.Clamp((time - Origin).Ticks / Step.Ticks, 0, 1L << 47);
+    /// <summary>The floor of an epoch that begins at a time.</summary>
+    public static long FloorAt(TimeSpan unixTime) => Math.Clamp((unixTime - StartOf2026).Ticks / Step.Ticks, 0, MaxFloor);
+
+    /// <summary>The number above which the tokens begin, if this entry is at an index.</summary>
+    public long NumberAt(LogIndex index) => Math.Max(index.Value, Math.Min(Floor, MaxFloor));
 
     /// <inheritdoc/>
     public override void AddTo(ref Fingerprint fingerprint)

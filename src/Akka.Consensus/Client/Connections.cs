@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tls;
 using NodeAddress = Akka.Actor.Address;

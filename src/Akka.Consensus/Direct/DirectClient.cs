@@ -1,4 +1,5 @@
 using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Locks.Session;

@@ -75,7 +75,7 @@ internal static class MembershipMapping
     public static Membership FromProto(Proto.Membership? from) => new()
     {
         Group = (long)CommandMapping.Whole(from).Group,
-        Lineage = (long)from.Lineage,
+        Lineage = from.Level >= Versions.Third ? (long)from.Lineage : 0,
         Epoch = from.Epoch,
         Level = Math.Max(Versions.First, from.Level),
         Revision = from.Revision,

@@ -106,7 +106,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Origin.ItsVoter, OriginOf(peers, Elsewhere.WithPort(3)));
     }
 
-    [Fact(DisplayName = "A voter's address should be taken from its first message, until the cluster membership overrides it")]
+    [Fact(DisplayName = "A voter's address should be taken from its first message, until it is gone there and the membership moves it")]
     public void While_no_cluster_tells_where_a_voter_is_its_first_word_should()
     {
         var peers = Peers();
@@ -115,6 +115,10 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Origin.Elsewhere, OriginOf(peers, Elsewhere.WithPort(3)));
 
         peers.Add(Other, Elsewhere.WithPort(2));
+        Assert.Equal(Origin.ItsVoter, OriginOf(peers, Elsewhere));
+
+        peers.Disconnected(Elsewhere);
+        Assert.Equal(Origin.ItsVoter, OriginOf(peers, Elsewhere.WithPort(2)));
         Assert.Equal(Origin.Elsewhere, OriginOf(peers, Elsewhere));
     }
 
@@ -158,6 +162,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Origin.Elsewhere, OriginOf(peers, Elsewhere, to: Core.RoleAddress.Acceptor(Other)));
         Assert.Equal(Origin.ItsVoter, OriginOf(peers, Elsewhere, to: Receiver));
         Assert.Equal(Origin.ItsParticipant, OriginOf(peers, Elsewhere, participant, to: Receiver));
+        peers.Disconnected(Elsewhere);
         Assert.Equal(Origin.ItsVoter, OriginOf(peers, Elsewhere.WithPort(2), to: Receiver));
         Assert.Equal(Elsewhere.WithPort(2), peers.Find(Other));
     }

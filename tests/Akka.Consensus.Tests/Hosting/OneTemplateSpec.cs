@@ -3,7 +3,6 @@ using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Locks;
 using Akka.Discovery.Config.Hosting;
-using Akka.Hosting;
 using Akka.Management;
 using Akka.Management.Cluster.Bootstrap;
 using Akka.Remote.Hosting;

@@ -74,11 +74,22 @@ public sealed class TcpTransportSpec : IAsyncLifetime
         here.EventStream.Subscribe(log, typeof(Warning));
         using var stranger = new TcpClient("127.0.0.1", AddressOf(here).Port!.Value);
 
-        await stranger.GetStream().WriteAsync("GET / HTTP/1.1\r\n\r\n"u8.ToArray());
+        await stranger.GetStream().WriteAsync("SSH-2.0-OpenSSH_9.2\r\n"u8.ToArray());
 
         Assert.Equal(0, await stranger.GetStream().ReadAsync(new byte[1]).AsTask().WaitAsync(Patience));
         Assert.Contains("was closed: a frame of", await warned.Task.WaitAsync(Patience), StringComparison.Ordinal);
         await there.ActorSelection($"{AddressOf(here)}/system").ResolveOne(Patience);
+    }
+
+    [Fact]
+    public async Task An_HTTP_probe_should_be_told_where_to_ask()
+    {
+        using var probe = new TcpClient("127.0.0.1", AddressOf(Start(Ours)).Port!.Value);
+        using var answer = new StreamReader(probe.GetStream());
+
+        await probe.GetStream().WriteAsync("GET / HTTP/1.1\r\n\r\n"u8.ToArray());
+
+        Assert.Matches("(?s)^HTTP/1.1 421 .* --http", await answer.ReadToEndAsync().WaitAsync(Patience));
     }
 
     [Fact(DisplayName = "A port that is in use should be named in the error")]

@@ -116,7 +116,13 @@ public sealed class StateMachineAdminSpec(StateMachineAdminSpec.Voters voters) :
 
         public ActorSystem Operator { get; }
 
-        public Task InitializeAsync() => Cluster.InitializeAsync();
+        public async Task InitializeAsync()
+        {
+            await Cluster.InitializeAsync();
+
+            // A state that differs is logged as an error of its role.
+            Cluster.ExpectFailingRoles();
+        }
 
         public Task DisposeAsync() => Cluster.DisposeAsync();
     }

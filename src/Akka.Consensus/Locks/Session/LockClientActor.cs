@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Serialization;

@@ -1,12 +1,10 @@
 using System.Net.Sockets;
 using Akka.Actor;
-using Akka.Consensus.Actors;
-using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Remoting;
 using NodeAddress = Akka.Actor.Address;
 
-namespace Akka.Consensus.Client;
+namespace Akka.Consensus.Actors.Peering;
 
 /// <summary>
 /// Finds the nodes behind <c>akka.consensus.peers</c>. Akka needs the exact address by which a node calls itself, so this asks each IP

@@ -1,9 +1,9 @@
-using Akka.Consensus.Client.Proto;
+using Akka.Consensus.Actors.Peering.Proto;
 using Akka.Consensus.Serialization;
 using Google.Protobuf;
 using NodeAddress = Akka.Actor.Address;
 
-namespace Akka.Consensus.Client;
+namespace Akka.Consensus.Actors.Peering;
 
 /// <summary>Creates and reads the frames of Akka.Remote: see <c>association.proto</c>.</summary>
 internal static class Frames

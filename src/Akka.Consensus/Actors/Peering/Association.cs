@@ -2,8 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Serialization;
 using Akka.Actor;
-using Akka.Consensus.Actors;
-using Akka.Consensus.Client.Proto;
+using Akka.Consensus.Actors.Peering.Proto;
 using Akka.Consensus.Remoting;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Threads;
@@ -11,7 +10,7 @@ using Akka.Consensus.Tls;
 using Google.Protobuf;
 using NodeAddress = Akka.Actor.Address;
 
-namespace Akka.Consensus.Client;
+namespace Akka.Consensus.Actors.Peering;
 
 /// <summary>A node has sent a message to an actor path of this process.</summary>
 internal sealed record Received(NodeAddress From, string Recipient, Packet Packet);
