@@ -17,6 +17,7 @@ internal sealed class KnownNodes(IEnumerable<NodeAddress> contacts, TimeSpan pat
     private readonly Lock _lock = new();
     private readonly OwnGroup _group = new(complain);
     private readonly ContactPoints _contactPoints = new(contacts, patience, Random.Shared.Next());
+    private readonly HashSet<NodeAddress> _foreign = [];
     private bool _hasMissed;
 
     /// <inheritdoc cref="IClientTransport.Epoch"/>
@@ -59,6 +60,13 @@ internal sealed class KnownNodes(IEnumerable<NodeAddress> contacts, TimeSpan pat
         }
     }
 
+    /// <summary>A node of another group gets no commands, which it would carry out. Questions find out when it is ours again.</summary>
+    public bool MaySend(Packet packet, NodeAddress node)
+    {
+        lock (_lock)
+            return packet.Message is not ClientCommands || _foreign.Count == 0 || !_foreign.Contains(node);
+    }
+
     /// <summary>Whether to take an answer that has come from a node.</summary>
     /// <remarks>
     /// An answer comes through the node that was asked, which does not say who wrote it. So this trusts the configured contact points and
@@ -70,8 +78,15 @@ internal sealed class KnownNodes(IEnumerable<NodeAddress> contacts, TimeSpan pat
             return false;
         lock (_lock)
         {
-            if (!_contactPoints.Knows(node) || !_group.Admits(packet, node))
+            if (!_contactPoints.Knows(node))
                 return false;
+            if (!_group.Admits(packet, node))
+            {
+                _foreign.Add(node);
+                return false;
+            }
+
+            _foreign.Remove(node);
             _contactPoints.Hear(node);
             if (packet.Message is Unavailable { Leader: null })
                 _contactPoints.MarkLeaderless(Clock.Now, node);

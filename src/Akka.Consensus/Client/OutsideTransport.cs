@@ -54,7 +54,7 @@ internal sealed class OutsideTransport : IClientTransport
     /// <summary>Sends to the gateway of a node.</summary>
     public void Send(NodeAddress node, Packet packet, IActorRef sender)
     {
-        foreach (var gateway in Nodes.Gateways)
+        foreach (var gateway in Nodes.MaySend(packet, node) ? Nodes.Gateways : [])
             Send(node, gateway, packet, sender);
     }
 

@@ -172,7 +172,7 @@ internal sealed class DirectClient : ILockClientHost, IDisposable
 
     private void Send(NodeAddress node, Packet packet, string sender)
     {
-        foreach (var gateway in _nodes.Gateways)
+        foreach (var gateway in _nodes.MaySend(packet, node) ? _nodes.Gateways : [])
             _connections.Send(node, packet, sender, gateway);
     }
 }

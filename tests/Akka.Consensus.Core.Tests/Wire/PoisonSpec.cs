@@ -94,7 +94,8 @@ public sealed class PoisonSpec
                     Give(group, new RoleAddress((Role)((Proto.Packet)message).FromRole, "n2"), told, what);
                 }
                 catch (InvalidOperationException stopped)
-                    when (stopped.InnerException is InvariantException or Core.Members.AmnesiaException)
+                    when (stopped.InnerException is InvariantException or Core.Members.AmnesiaException
+                        or Core.Members.ForeignJournalException)
                 {
                     group = new WireGroup();
                 }

@@ -72,7 +72,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         var refused = await cluster.RunAsync("stranger", "leader");
 
         Assert.True(refused.ExitCode == 75, refused.ToString());
-        Assert.Contains("refuse this certificate", refused.Error, StringComparison.Ordinal);
+        Assert.True(refused.Error.Contains("refuses this process's certificate", StringComparison.Ordinal), refused.Error);
     }
 
     [Fact(DisplayName = "A command without TLS should report that the contact needs it, and plaintext should not disturb a node")]
