@@ -6,10 +6,11 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 command -v dotnet > /dev/null || { echo "the .NET 10 SDK is missing: https://dotnet.microsoft.com/download"; exit 1; }
 
-# The tests start a PostgreSQL server for themselves, and set the wall clock of processes.
+# The tests start a PostgreSQL server for themselves, set the wall clock of processes, and open the console in a browser.
 packages=()
 command -v kill > /dev/null && command -v runuser > /dev/null || packages+=(procps util-linux)
 compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || packages+=(postgresql)
+command -v chromium > /dev/null || packages+=(chromium)
 compgen -G '/usr/lib*/*/faketime/libfaketimeMT.so.1' > /dev/null || compgen -G '/usr/lib*/faketime/libfaketimeMT.so.1' > /dev/null \
   || packages+=(faketime)
 if [ "${#packages[@]}" -gt 0 ]; then
@@ -17,7 +18,7 @@ if [ "${#packages[@]}" -gt 0 ]; then
     echo "the tests need more: sudo apt-get install ${packages[*]}"
     exit 1
   fi
-  apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq "${packages[@]}"
+  apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${packages[@]}"
 fi
 
 folder=$(mktemp -d)

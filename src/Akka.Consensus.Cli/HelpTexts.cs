@@ -21,6 +21,8 @@ internal static class HelpTexts
         "recover" => OperatorHelpTexts.Recover,
         "state-machines" or "state-machines skip" or "state-machines retire" or "state-machines repair" => OperatorHelpTexts.StateMachines,
         "health" => Health,
+        "status" or "blockers" or "top" => OperatorHelpTexts.Contention,
+        "console" => OperatorHelpTexts.WebConsole,
         "locks" => Locks,
         "sessions" => Sessions,
         "sessions end" => SessionsEnd,
@@ -45,6 +47,7 @@ internal static class HelpTexts
           akka-consensus up                                            run a local cluster of three nodes
           akka-consensus lock nightly-report -- ./make-report.sh       one of them at a time, on any machine
           akka-consensus locks nightly-report                          who has it, since when, and who waits
+          akka-consensus status                                        how the group is, and whom the others wait for
 
         Exit codes:
           0 done   1 failed   64 wrong usage or configuration   73 lock not acquired in time
@@ -93,6 +96,7 @@ internal static class HelpTexts
     private const string Demo = """
         Examples:
           akka-consensus demo
+          akka-consensus demo --console                 contention, a deadlock and a killed leader, in a browser
           akka-consensus demo transfer                  a demo of transactions
 
         The workers take turns on a few locks. The holder of a lock appends to a file; after the run a judge that is independent of the
@@ -206,7 +210,7 @@ internal static class HelpTexts
     private const string Log = """
         Events: opened, closed, expired, ended (a session; by an operator); queued, granted, released, cancelled, lost (the session
         expired), revoked (taken away), deadlocked (refused), delay-ended. Every node remembers the last 65,536 since it was started, or
-        fewer with long texts; events tell their order, not their time.
+        fewer with long texts; TIME is when the answering node applied the event; - for what came before its start.
 
         Examples:
           akka-consensus log --last 20
@@ -218,8 +222,7 @@ internal static class HelpTexts
 
     private const string Tail = """
         Prints new events; `log` shows earlier ones. It continues through leader changes and periods without a leader. If the answering
-        node no longer has some events, standard error shows the missing range. Each line starts with the time at which this process
-        received the event.
+        node no longer has some events, standard error shows the missing range. Each line starts with the time of the event.
 
         Examples:
           akka-consensus tail

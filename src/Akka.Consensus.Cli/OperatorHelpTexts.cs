@@ -96,4 +96,27 @@ internal static class OperatorHelpTexts
 
         Exit codes: 0; 1 not confirmed, the node runs, or its journal cannot be used; 64 wrong usage or configuration.
         """;
+
+    public const string Contention = """
+        A root blocker holds a lock that others wait for, and waits for none itself. WAITING and WAITED include those who wait for it
+        through other holders. `top` covers the last five minutes, by the part of a name up to its first slash, colon or digit.
+
+        Examples:
+          akka-consensus status
+          akka-consensus blockers --json
+          akka-consensus top
+
+        Exit codes: 0; 1 `status` has found a problem; 75 no quorum: what is printed is what one node knew last.
+        """;
+
+    public const string WebConsole = """
+        It listens on loopback only, and prints its address with a token. Whoever has the token may look, and act as this process may.
+        For JSON: curl -H "Authorization: Bearer TOKEN" "http://127.0.0.1:PORT/?format=json"
+
+        Examples:
+          akka-consensus console
+          akka-consensus console --port 8080 --contact 10.0.0.7:4053
+
+        Exit codes: 0 ended by a signal; 1 the port is in use; 75 no node answered at the start.
+        """;
 }

@@ -9,7 +9,8 @@ namespace Akka.Consensus.Core;
 internal interface IStateMachine
 {
     /// <summary>Carries out a chosen command. The answers to clients may wait for <see cref="FlushAnswers"/>.</summary>
-    /// <param name="now">The time on the node's monotonic clock. Only for display: nothing else may depend on it.</param>
+    /// <param name="now">The time on the node's monotonic clock. Only for display: nothing else may depend on it.
+    /// <see cref="TimeSpan.MinValue"/> while the node catches up.</param>
     /// <param name="index">The log index of the command.</param>
     /// <param name="command">The command.</param>
     /// <param name="effects">Takes the messages.</param>

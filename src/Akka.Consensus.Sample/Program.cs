@@ -12,6 +12,7 @@ WebApplicationBuilder builder = WebApplication.CreateBuilder(new WebApplicationO
     ContentRootPath = AppContext.BaseDirectory,
 });
 builder.Services.AddHealthChecks();
+builder.Services.AddStaff();
 builder.Services.AddReplicatedLocks();
 builder.Services.AddAkka("shop", akka => akka
     .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
@@ -24,6 +25,7 @@ builder.Services.AddShop(await Stock.OpenAsync(builder.Configuration.GetConnecti
 WebApplication app = builder.Build();
 TimeSpan timeout = TimeSpan.FromSeconds(20);
 app.MapHealthChecks("/ready");
+app.MapConsensusConsole(actionPolicy: Staff.Operators).RequireAuthorization();
 app.MapPost("/articles/{article:alpha:maxlength(100)}/sales", async (string article, Sales sales, CancellationToken aborted) =>
 {
     try

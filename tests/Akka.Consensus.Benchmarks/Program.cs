@@ -25,6 +25,9 @@ var mebibytes = Numbers.Option("--mebibytes", "The size of the large states.", 1
 var machines = new Command("state-machines", "Measure how long a lock waits beside a busy or a large state machine.") { mebibytes };
 machines.SetAction((parsed, stop) => Bystanders.RunAsync(parsed.GetValue(mebibytes), stop));
 
+var console = new Command("console", "Measure what an open console costs, and its first page with a million locks.") { seconds, rounds };
+console.SetAction((parsed, stop) => ConsoleCost.RunAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
+
 var micro = new Command("micro", "Measure the lock table, the codec and the journal with BenchmarkDotNet.");
 micro.SetAction(_ =>
 {
@@ -34,5 +37,5 @@ micro.SetAction(_ =>
     return summaries.All(s => !s.HasCriticalValidationErrors && s.Reports.All(r => r.Success)) ? ExitCodes.Success : ExitCodes.Failure;
 });
 
-return await new RootCommand("The benchmarks of Akka.Consensus, for Linux.") { peers, scaling, machines, micro }
+return await new RootCommand("The benchmarks of Akka.Consensus, for Linux.") { peers, scaling, machines, console, micro }
     .Parse(args).InvokeAsync();

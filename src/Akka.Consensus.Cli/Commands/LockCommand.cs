@@ -82,9 +82,11 @@ internal static class LockCommand
         try
         {
             LockNames.Check(connection.Locks, name);
+            // Only the program's name: its arguments may hold secrets.
+            var options = new LockOptions { Label = Path.GetFileName(program) };
             var wanted = mode == LockMode.Permits
-                ? connection.Locks.GetSemaphore(name, permits)
-                : connection.Locks.Get(name, new LockOptions { Mode = mode });
+                ? connection.Locks.GetSemaphore(name, permits, options: options)
+                : connection.Locks.Get(name, options with { Mode = mode });
             var acquisition = new Acquisition(connection.Locks, wanted, wait, () => access.Explain(connection.FindProblem));
             await using var held = await acquisition.RunAsync(relay.Received);
             var end = await guard.RunAsync(new GuardOrder(program, run[1..], held.Token.ToString()), LimitsAsync(held, ttl.Length), relay);

@@ -33,7 +33,7 @@ internal static class LocksCommand
         if (json)
             Terminal.Out.Line(Json.Text(new LocksJson(held.Count, [.. held.Select(ToJson)])));
         else
-            Print(held);
+            Terminal.Out.Lines(LockLines.Of(held));
 
         return ExitCodes.Success;
     }
@@ -45,47 +45,10 @@ internal static class LocksCommand
         if (json)
             Terminal.Out.Line(Json.Text(ToJson(details)));
         else
-            Print(details);
+            Terminal.Out.Lines(LockLines.Of(details));
 
         return ExitCodes.Success;
     }
-
-    private static void Print(IReadOnlyList<LockStatus> held)
-    {
-        TextTable.Write(Terminal.Out,
-        [
-            ["NAME", "HOLDER", "TOKEN", "WAITING", "MODE", "HOLDERS"],
-            .. held.Select(l => new[]
-            {
-                l.Name, l.Holder, l.Token.ToString(), $"{l.Waiting}", Words.Of(l.Mode, l.Permits), $"{l.Holders}",
-            }),
-        ]);
-        Terminal.Out.Line($"Count: {held.Count} locks");
-    }
-
-    private static void Print(LockDetails details)
-    {
-        TextTable.Write(Terminal.Out,
-        [
-            ["STATE", "CLIENT", "SESSION", "OWNER", "MODE", "TOKEN", "FOR", "VALUE"],
-            .. details.Holders.Select(c => Row("holds", c, details.Permits)),
-            .. details.KeptBack.Select(Row),
-            .. details.Waiters.Select((c, i) => Row($"waits-{i + 1}", c, details.Permits)),
-        ]);
-        Terminal.Out.Line($"Count: {details.Holding} holders, {details.Waiting} waiting");
-    }
-
-    private static string[] Row(string state, ClaimStatus claim, int permits) =>
-    [
-        state, claim.Client, $"{claim.Request.Session}", $"{claim.Owner}", ModeOf(claim, permits),
-        claim.Token?.ToString() ?? Words.None, Words.Of(claim.Age), claim.Value ?? "",
-    ];
-
-    private static string[] Row(KeptBackStatus kept) =>
-        ["kept-back", kept.Client, Words.None, Words.None, Words.None, $"{kept.Token}", Words.Of(kept.Delay), ""];
-
-    private static string ModeOf(ClaimStatus claim, int permits) =>
-        claim.Count > 0 ? $"{claim.Count}/{permits}" : Words.Of(claim.Mode, permits);
 
     private static LockJson ToJson(LockStatus l) =>
         new(l.Name, l.Holder, l.Token.ToString(), l.Session, l.Waiting, Words.Of(l.Mode, l.Permits), l.Holders, l.Permits, l.Value);
@@ -110,5 +73,5 @@ internal static class LocksCommand
 
     private static ClaimJson ToJson(ClaimStatus claim, int permits) => new(
         claim.Client, claim.Request.Session.Value, claim.Request.Sequence, claim.Owner, Words.Of(claim.Mode, permits), claim.Count,
-        claim.Token?.ToString(), claim.Age?.TotalSeconds, claim.Value);
+        claim.Token?.ToString(), claim.Age?.TotalSeconds, claim.Value, claim.Label, claim.TraceId, claim.Node);
 }

@@ -62,9 +62,9 @@ internal static class LogCommand
             await clients.LearnAsync(events, stop);
             if (json)
                 Terminal.Out.Line(Json.Text(new EventsJson(events.Count, found.Since.Index.Value,
-                    [.. events.Select(e => EventRows.ToJson(e, clients))])));
+                    [.. events.Select(e => EventRows.ToJson(e, clients, found.TimeOf(e)))])));
             else
-                Print(events, clients, found.Since);
+                Terminal.Out.Lines(LockLines.Of(found with { Events = events }, clients));
 
             return ExitCodes.Success;
         });
@@ -74,12 +74,4 @@ internal static class LogCommand
     public static string Forgotten(EventPosition after, EventPosition since) =>
         $"what happened between log index {after.Index} and {since.Index} is not known: the node that answered remembers only what came "
             + "after.";
-
-    private static void Print(List<LockEvent> events, ClientNames clients, EventPosition since)
-    {
-        TextTable.Write(Terminal.Out, [EventRows.Head, .. events.Select(e => EventRows.Row(e, clients))]);
-        Terminal.Out.Line(since.Index == LogIndex.Zero
-            ? $"Count: {events.Count} events"
-            : $"Count: {events.Count} events; what came after log index {since.Index} is remembered");
-    }
 }

@@ -178,8 +178,8 @@ internal static class MapKeyCommands
             }
             else if (kind == MapChangeKind.Changed)
             {
-                output.Lines(written.Select(e => TextTable.Line([$"{version}", "put", e.Key, TextOf(JsonOf(e))], WatchWidths)));
-                output.Lines(removed.Select(key => TextTable.Line([$"{version}", "removed", key], WatchWidths)));
+                output.Lines(written.Select(e => Columns.Line([$"{version}", "put", e.Key, TextOf(JsonOf(e))], WatchWidths)));
+                output.Lines(removed.Select(key => Columns.Line([$"{version}", "removed", key], WatchWidths)));
             }
             else
             {

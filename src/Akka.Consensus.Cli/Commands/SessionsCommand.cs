@@ -22,21 +22,11 @@ internal static class SessionsCommand
         if (json)
             Terminal.Out.Line(Json.Text(ToJson(open)));
         else
-            Print(open);
+            Terminal.Out.Lines(LockLines.Of(open));
 
         return ExitCodes.Success;
     }
 
-    private static void Print(IReadOnlyList<SessionStatus> open)
-    {
-        TextTable.Write(Terminal.Out,
-        [
-            ["SESSION", "CLIENT", "TTL", "REQUESTS"],
-            .. open.Select(s => new[] { $"{s.Session}", s.Client, Words.Of(s.TimeToLive), $"{s.Requests}" }),
-        ]);
-        Terminal.Out.Line($"Count: {open.Count} sessions");
-    }
-
     private static SessionsJson ToJson(IReadOnlyList<SessionStatus> open) => new(
-        open.Count, [.. open.Select(s => new SessionJson(s.Session, s.Client, s.TimeToLive.TotalSeconds, s.Requests))]);
+        open.Count, [.. open.Select(s => new SessionJson(s.Session, s.Client, s.TimeToLive.TotalSeconds, s.Requests, s.Node))]);
 }

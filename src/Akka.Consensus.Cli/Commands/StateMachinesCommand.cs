@@ -21,7 +21,7 @@ internal static class StateMachinesCommand
             if (parsed.GetValue(json))
                 Terminal.Out.Line(Json.Text(StateMachineRows.ToJson(status)));
             else
-                StateMachineRows.Print(status, Terminal.Out);
+                Terminal.Out.Lines(GroupLines.OfStateMachines(status));
             return ExitCodes.Success;
         });
         return command;

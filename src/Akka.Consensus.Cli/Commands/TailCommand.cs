@@ -30,7 +30,8 @@ internal static class TailCommand
     }
 
     private static async Task FollowAsync(
-        IReplicatedLocks locks, string? name, Action<LineWriter, LockEvent, ClientNames> print, LineWriter output, CancellationToken stop)
+        IReplicatedLocks locks, string? name, Action<LineWriter, LockEvent, ClientNames, DateTimeOffset?> print, LineWriter output,
+        CancellationToken stop)
     {
         var reader = new EventReader(locks, name);
         var clients = new ClientNames(locks);
@@ -53,7 +54,7 @@ internal static class TailCommand
                 if (page.Since > after)
                     Failures.Warn(LogCommand.Forgotten(after, page.Since));
                 foreach (var happened in page.Events)
-                    print(output, happened, clients);
+                    print(output, happened, clients, page.Times.TryGetValue(happened.Position, out var time) ? time : null);
                 after = page.UpTo > after ? page.UpTo : after;
                 isAway = false;
                 if (!page.IsComplete)
@@ -72,10 +73,11 @@ internal static class TailCommand
 
     private static int EpochOf(IReplicatedLocks locks) => ((ReplicatedLocks)locks).Client.Epoch();
 
-    private static void PrintRow(LineWriter output, LockEvent happened, ClientNames clients) =>
-        output.Line(TextTable.Line([DateTime.Now.ToString("HH:mm:ss", CultureInfo.InvariantCulture), .. EventRows.Row(happened, clients)],
+    private static void PrintRow(LineWriter output, LockEvent happened, ClientNames clients, DateTimeOffset? time) =>
+        output.Line(Columns.Line(
+            [(time?.LocalDateTime ?? DateTime.Now).ToString("HH:mm:ss", CultureInfo.InvariantCulture), .. LockLines.Row(happened, clients)],
             Widths));
 
-    private static void PrintJson(LineWriter output, LockEvent happened, ClientNames clients) =>
-        output.Line(Json.Text(EventRows.ToJson(happened, clients, DateTimeOffset.Now)));
+    private static void PrintJson(LineWriter output, LockEvent happened, ClientNames clients, DateTimeOffset? time) =>
+        output.Line(Json.Text(EventRows.ToJson(happened, clients, time, DateTimeOffset.Now)));
 }

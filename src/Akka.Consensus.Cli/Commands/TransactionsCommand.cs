@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Akka.Actor;
-using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Transactions;
 
@@ -22,14 +21,6 @@ internal static class TransactionsCommand
         return command;
     }
 
-    /// <summary>The names of the protocols on the command line.</summary>
-    public static string WordOf(CommitProtocol protocol) => protocol switch
-    {
-        CommitProtocol.TwoPhase => "2pc",
-        CommitProtocol.ThreePhase => "3pc",
-        _ => "paxos-commit",
-    };
-
     private static async Task<int> RunAsync(Access access, bool json)
     {
         var lists = await ClusterQuery.AskAsync(access, (connection, _) => AskAsync(connection.System));
@@ -39,7 +30,7 @@ internal static class TransactionsCommand
         {
             Terminal.Out.Line(Json.Text(new TransactionsJson(items.Count, [.. lists.Select(l => l.Process)],
                 [.. items.Select(i => new TransactionJson(
-                i.Transaction.Id.Value, WordOf(i.Transaction.Protocol), i.Process, i.Transaction.Place, i.Transaction.State,
+                i.Transaction.Id.Value, Words.Of(i.Transaction.Protocol), i.Process, i.Transaction.Place, i.Transaction.State,
                 i.Transaction.Age.TotalSeconds, i.Transaction.Awaited))])));
             return ExitCodes.Success;
         }
@@ -49,7 +40,7 @@ internal static class TransactionsCommand
             ["TRANSACTION", "PROTOCOL", "STATE", "FOR", "AT", "WAITS FOR"],
             .. items.Select(i => new[]
             {
-                i.Transaction.Id.Value, WordOf(i.Transaction.Protocol), i.Transaction.State, Words.Of(i.Transaction.Age),
+                i.Transaction.Id.Value, Words.Of(i.Transaction.Protocol), i.Transaction.State, Words.Of(i.Transaction.Age),
                     i.Transaction.Place,
                 i.Transaction.Awaited,
             }),

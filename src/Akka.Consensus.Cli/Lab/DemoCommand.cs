@@ -19,21 +19,39 @@ internal static class DemoCommand
             HelpName = "DIR",
         };
         var basePort = new Option<int?>("--base-port") { Description = "The first node's port [default: free ports]", HelpName = "N" };
+        var console = new Option<bool>("--console") { Description = "Instead, show contention in the web console, until Ctrl+C." };
         var json = ClusterQuery.JsonOption();
         var command = new Command("demo", "See it work: real nodes, workers that take turns, the leader killed under them, and a verdict.")
         {
-            nodes, workers, seconds, data, basePort, json, DemoTransferCommand.Create(),
+            nodes, workers, seconds, data, basePort, console, json, DemoTransferCommand.Create(),
         };
         command.SetAction(async parsed =>
         {
             var folder = new RunFolder(parsed.GetValue(data), "demo");
             var cluster = Cluster(folder.Path, parsed.GetValue(nodes), parsed.GetValue(basePort));
             var run = new DemoRun(cluster, parsed.GetValue(workers), TimeSpan.FromSeconds(parsed.GetValue(seconds)));
-            var code = await RunAsync(run, TimeSpan.FromSeconds(parsed.GetValue(seconds)), parsed.GetValue(json));
+            var code = parsed.GetValue(console)
+                ? await ShowConsoleAsync(cluster)
+                : await RunAsync(run, TimeSpan.FromSeconds(parsed.GetValue(seconds)), parsed.GetValue(json));
             folder.RemoveTemporary(); // not reached after a failed run
             return code;
         });
         return command;
+    }
+
+    private static async Task<int> ShowConsoleAsync(LocalCluster cluster)
+    {
+        using var interruption = new Interruption();
+        try
+        {
+            await new ConsoleDemo(cluster).RunAsync(interruption.Token);
+        }
+        catch (OperationCanceledException) when (interruption.Signal != 0)
+        {
+            Terminal.Out.Line("the nodes are stopped");
+        }
+
+        return ExitCodes.Success;
     }
 
     private static async Task<int> RunAsync(DemoRun run, TimeSpan duration, bool json)

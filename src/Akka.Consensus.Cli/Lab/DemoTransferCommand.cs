@@ -21,7 +21,7 @@ internal static class DemoTransferCommand
             DefaultValueFactory = _ =>
             "paxos-commit"
         };
-        protocol.AcceptOnlyFromAmong([.. Enum.GetValues<CommitProtocol>().Select(TransactionsCommand.WordOf)]);
+        protocol.AcceptOnlyFromAmong([.. Enum.GetValues<CommitProtocol>().Select(Words.Of)]);
         var postgres = new Option<string>("--postgres")
         {
             Description = "A PostgreSQL database that has a bank, too: its max_prepared_transactions must be set. It gets a schema of its "
@@ -43,7 +43,7 @@ internal static class DemoTransferCommand
         command.SetAction(async parsed =>
         {
             var folder = new RunFolder(parsed.GetValue(data), "transfer");
-            var chosen = Enum.GetValues<CommitProtocol>().Single(p => TransactionsCommand.WordOf(p) == parsed.GetValue(protocol));
+            var chosen = Enum.GetValues<CommitProtocol>().Single(p => Words.Of(p) == parsed.GetValue(protocol));
             var plan = new TransferPlan(chosen, parsed.GetValue(transfers), parsed.GetValue(kills), parsed.GetValue(clerks),
                 parsed.GetValue(postgres));
             var cluster = DemoCommand.Cluster(folder.Path, LocalCluster.UsualNodes, parsed.GetValue(basePort));

@@ -69,20 +69,21 @@ internal sealed record LockJson(
 
 /// <summary>A holder or a waiter. Seconds is how long it has held or waited; null if longer than the answering node has run.</summary>
 internal sealed record ClaimJson(
-    string Client, long Session, long Request, long Owner, string Mode, int Permits, string? Token, double? Seconds, string? Value);
+    string Client, long Session, long Request, long Owner, string Mode, int Permits, string? Token, double? Seconds, string? Value,
+    string? Label, string? TraceId, string? Node);
 
 internal sealed record LocksJson(int Count, IReadOnlyList<LockJson> Locks);
 
-internal sealed record SessionJson(long Session, string Client, double TtlSeconds, int Requests);
+internal sealed record SessionJson(long Session, string Client, double TtlSeconds, int Requests, string? Node = null);
 
 internal sealed record SessionsJson(int Count, IReadOnlyList<SessionJson> Sessions);
 
 internal sealed record EndedSessionsJson(string By, int Count, IReadOnlyList<SessionJson> Ended);
 
-/// <summary>An event. Seen is when this process received it, because events do not contain their time.</summary>
+/// <summary>An event. Time is when the node applied it; null if it was catching up. Seen is when this process received it.</summary>
 internal sealed record EventJson(
     long Index, int Part, string Event, string? Name, long Session, long Request, string? Client, string? Token, string? Text,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DateTimeOffset? Seen);
+    DateTimeOffset? Time, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DateTimeOffset? Seen);
 
 internal sealed record EventsJson(int Count, long Since, IReadOnlyList<EventJson> Events);
 

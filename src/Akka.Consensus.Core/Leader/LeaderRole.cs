@@ -16,6 +16,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     // Clients that were told that there is no leader while a change of leader was expected. They are redirected when one is known.
     private readonly WaitingClients _waiting = new();
+    private readonly LeaderChanges _changes = new();
 
     // Never decreases, and is never above what the local learner has reported. Zero until _hasFullState.
     private LogIndex _applied;
@@ -157,7 +158,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
                 effects.Send(RoleAddress.Client(query.Client), Status(now, query.Id));
                 break;
             case Query { IsLinearizable: false } query when _applied >= FloorOf(query) && !quorum.Members.IsEmpty:
-                Ask(FloorOf(query), query, questions.HasRoomAtLearner(isForLeader: false), effects);
+                Ask(FloorOf(query), _changes.AddTo(now, query), questions.HasRoomAtLearner(isForLeader: false), effects);
                 break;
             case ClientMessage ask when proposer.Phase is not Phase.Leading || IsSealed:
                 ForwardOrRedirect(now, ask, effects);
@@ -191,6 +192,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     {
         if (!_isAdmitted)
             effects.Send(RoleAddress.Acceptor(self), new GetVotingStatus());
+        if (election.IsContent && election.Leader.Node != self)
+            _changes.Observe(now, election.Leader);
         handOver.Tick(now, election.IsContent);
         var defers = now < _deferUntil && Membership.FirstLeader != self && proposer.Phase is Phase.Idle;
         var isStalled = !Votes || defers || proposer.IsStalled(now) || IsUnresponsive(now) || handOver.IsOver;
@@ -307,6 +310,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         if (!_wasEstablished)
         {
             _wasEstablished = true;
+            _changes.Observe(now, proposer.Ballot);
             foreach (var watch in watches)
                 watch.Elected(now);
             election.Announce(now, effects);
@@ -314,7 +318,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         }
 
         if (CanAnswer())
-            questions.AnswerConfirmed(proposer, _applied, (at, message) => AnswerQuestion(at, message, effects), effects);
+            questions.AnswerConfirmed(proposer, _applied, (at, message) => AnswerQuestion(now, at, message, effects), effects);
     }
 
     /// <summary>The learner has applied entries. Changes are of no use before the full state to which they apply.</summary>
@@ -334,11 +338,11 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         questions.Clear();
     }
 
-    private void AnswerQuestion(LogIndex at, ClientMessage message, Effects effects)
+    private void AnswerQuestion(TimeSpan now, LogIndex at, ClientMessage message, Effects effects)
     {
         var hasRoom = questions.HasRoomAtLearner(isForLeader: true);
         if (message is Query query)
-            Ask(at, query, hasRoom, effects);
+            Ask(at, _changes.AddTo(now, query), hasRoom, effects);
         else if (watches.Any(w => w.Answer(message, requests.Propose, effects)) && hasRoom)
             effects.Send(RoleAddress.Learner(self), new AnswerClient(at, message, questions.Learner.Begin()));
         proposer.Flush(effects);

@@ -13,7 +13,7 @@ internal sealed class History(int capacity, long mostBytes = History.StandardByt
     private const int FirstSize = 256;
 
     // A ring buffer, in log order. The oldest event is at _first.
-    private LockEvent[] _events = [];
+    private (LockEvent Event, TimeSpan Time)[] _events = [];
 
     // For each request that was granted or withdrawn, the number of the first event that says so. The oldest event has _forgotten.
     private readonly Dictionary<RequestId, long> _decisions = [];
@@ -26,6 +26,9 @@ internal sealed class History(int capacity, long mostBytes = History.StandardByt
     /// </summary>
     public const long StandardBytes = 32 * 1024 * 1024;
 
+    /// <summary>Stands for the time of an entry that was chosen before this node applied it, as after a start.</summary>
+    public static TimeSpan NoTime => TimeSpan.MinValue;
+
     /// <summary>How many bytes of memory the events take, approximately.</summary>
     public long Bytes { get; private set; }
 
@@ -36,7 +39,7 @@ internal sealed class History(int capacity, long mostBytes = History.StandardByt
     public EventPosition Newest => _count == 0 ? Since : At(_count - 1).Position;
 
     /// <summary>Adds an event, and drops the oldest ones if there are too many.</summary>
-    public void Add(in LockEvent happened)
+    public void Add(in LockEvent happened, TimeSpan time = default)
     {
         Bytes += LockFootprint.Of(happened);
         while (_count == capacity || (_count > 0 && Bytes > mostBytes))
@@ -45,7 +48,7 @@ internal sealed class History(int capacity, long mostBytes = History.StandardByt
             Grow();
         if (IsDecision(happened))
             _decisions.TryAdd(happened.Owner, _forgotten + _count);
-        At(_count++) = happened;
+        SlotAt(_count++) = (happened, time);
     }
 
     /// <summary>Removes all events, because the state machine restarts from a snapshot.</summary>
@@ -68,6 +71,10 @@ internal sealed class History(int capacity, long mostBytes = History.StandardByt
         for (var i = CountUpTo(after); i < _count; i++)
             yield return At(i);
     }
+
+    /// <summary>When an event in the history was applied, on this node's clock; null if that was long after it happened.</summary>
+    public TimeSpan? TimeOf(in LockEvent happened) =>
+        SlotAt(CountUpTo(happened.Position) - 1).Time is var time && time != NoTime ? time : null;
 
     private static bool IsDecision(in LockEvent happened) => happened.Kind is LockEventKind.Granted or LockEventKind.Cancelled;
 
@@ -99,13 +106,15 @@ internal sealed class History(int capacity, long mostBytes = History.StandardByt
         return low;
     }
 
-    private ref LockEvent At(int place) => ref _events[(_first + place) % _events.Length];
+    private ref LockEvent At(int place) => ref SlotAt(place).Event;
+
+    private ref (LockEvent Event, TimeSpan Time) SlotAt(int place) => ref _events[(_first + place) % _events.Length];
 
     private void Grow()
     {
-        var larger = new LockEvent[Math.Min(capacity, Math.Max(FirstSize, _events.Length * 2))];
+        var larger = new (LockEvent, TimeSpan)[Math.Min(capacity, Math.Max(FirstSize, _events.Length * 2))];
         for (var i = 0; i < _count; i++)
-            larger[i] = At(i);
+            larger[i] = SlotAt(i);
         (_events, _first) = (larger, 0);
     }
 }

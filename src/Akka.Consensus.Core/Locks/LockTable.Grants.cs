@@ -34,16 +34,20 @@ internal partial class LockTable
             return new Denied(BlockerOf(claim) is { } blocker ? describe(blocker) : "");
         if (_quota.Exceeded(claim) is { } limit)
             return new TooManyRequests(limit);
-        Register(claim);
+        Register(claim, request.Caller);
         if (isFree)
         {
-            Grant(index, claim);
+            Grant(index, claim, hasWaited: false);
             return claim.Answer();
         }
 
         var position = 0;
         foreach (var place in claim.Places)
+        {
             position = Math.Max(position, place.Lock.Enqueue(claim, Limits.Upgrades));
+            _contended.Add(place.Lock);
+        }
+
         if (_store.IsAlone(claim) || new WaitForGraph(_store.ClaimsOf, Limits.DeadlockSteps).FindCycle(claim.OwnerId) is not { } cycle
             || !RefusesOnDeadlock(claim.Owner))
         {
@@ -55,6 +59,8 @@ internal partial class LockTable
         GrantToWaiters(index, claim);
         var text = DeadlockText.Of(cycle, describe);
         Record(new LockEvent(index, LockEventKind.Deadlocked, request.Name, claim.Owner, default, text));
+        if (Now != History.NoTime)
+            _deadlocks.Add(Now, request.Name, describe(claim.Owner.Session) ?? "", text);
         return new Deadlock(text);
     }
 
@@ -111,14 +117,14 @@ internal partial class LockTable
         return first?.Owner.Session;
     }
 
-    private void Grant(LogIndex index, Claim claim)
+    private void Grant(LogIndex index, Claim claim, bool hasWaited)
     {
         var hasNotedLock = false;
         foreach (ref var place in claim.Places)
         {
             var own = place.Lock.HoldsOf(claim.OwnerId);
             place.Token = own.StrongestMode is { } best && NamedLock.Covers(best, place.Mode) ? own.Token : NextToken(index);
-            place.Lock.LeaveQueue(claim);
+            LeaveQueue(place.Lock, claim);
             place.Lock.AddHolder(claim);
             hasNotedLock |= _note?.Locks.Contains(place.Lock) == true;
         }
@@ -126,8 +132,8 @@ internal partial class LockTable
         claim.IsHeld = true;
         if (_note is { } note && ReceivesNote(hasNotedLock) && _quota.HasRoomFor(claim, note.Text))
             Record(claim, note.Text);
+        Record(index, LockEventKind.Granted, claim, hasWaited: hasWaited);
         claim.Since = Now;
-        Record(index, LockEventKind.Granted, claim);
     }
 
     /// <summary>Grants the locks of claims that were removed to their waiters, as far as the locks are free now.</summary>
@@ -148,7 +154,7 @@ internal partial class LockTable
         {
             while (named.First is { } first && MayGrantToWaiter(first))
             {
-                Grant(index, first);
+                Grant(index, first, hasWaited: true);
                 _notices.Add(new Notice(first.Owner, first.Answer()));
                 foreach (ref readonly var other in first.Places)
                 {

@@ -83,6 +83,7 @@ internal partial class LockTable : IRequestStateMachine
             _ => LockEventKind.Ended,
         }, session, by);
         _revoked.End(session.Session);
+        _callers.End(session.Session);
         EndSession(index, session.Session, isLost: how != SessionEnd.Closed);
     }
 
@@ -110,8 +111,12 @@ internal partial class LockTable : IRequestStateMachine
     }
 
     /// <inheritdoc/>
-    public ReplicaAnswer Answer(TimeSpan now, LogIndex applied, Query query) =>
-        new QueryAnswers(this, History, Queries).Answer(now, applied, query);
+    public ReplicaAnswer Answer(TimeSpan now, LogIndex applied, Query query) => query switch
+    {
+        ContentionQuery contention => Answer(now, contention),
+        ActivityQuery activity => Answer(now, activity),
+        _ => new QueryAnswers(this, History, Queries).Answer(now, applied, query),
+    };
 
     /// <inheritdoc/>
     public IEnumerable<IWatched> Watched() => Delays.Select(IWatched (d) => new DelayChange(d, IsOver: false));
@@ -120,7 +125,7 @@ internal partial class LockTable : IRequestStateMachine
     public IEnumerable<IWatched> TakeChanges()
     {
         foreach (var happened in _events)
-            History.Add(happened);
+            History.Add(happened, Now);
         _events.Clear();
         IReadOnlyList<IWatched> changes = [.. _delays.Changes];
         _delays.ClearChanges();

@@ -19,6 +19,7 @@ internal partial class LockTable
         var (locks, claims, delays) = LockTableCodec.Read(reader, AddPlain);
         foreach (var named in locks)
             _store.Add(named);
+        _contended.UnionWith(locks.Where(named => named.First is not null));
         foreach (var claim in claims.OrderBy(c => c.Owner.Sequence))
             Add(claim);
         foreach (var delay in delays)
@@ -40,6 +41,8 @@ internal partial class LockTable
         _delays.Clear();
         _store.Clear();
         _revoked.Clear();
+        _contended.Clear();
+        _callers = new Callers();
         _freed.Clear();
         _notices.Clear();
         _events.Clear();

@@ -52,6 +52,7 @@ internal partial class LockTable
     public IReadOnlyCollection<LockDelay> Delays => _delays.All;
 
     /// <summary>The time on this replica's clock when the next entries are applied. Only for display: nothing else depends on it.</summary>
+    /// <remarks><see cref="History.NoTime"/> for entries of the past.</remarks>
     public TimeSpan Now { get; set; }
 
     /// <summary>The messages to owners since the last <see cref="TakeNotices"/>.</summary>
@@ -211,7 +212,7 @@ internal partial class LockTable
     private void RemoveWaiter(Claim claim)
     {
         foreach (var place in claim.Places)
-            place.Lock.LeaveQueue(claim);
+            LeaveQueue(place.Lock, claim);
         Remove(claim);
     }
 
@@ -247,8 +248,10 @@ internal partial class LockTable
         GrantFreed(index);
     }
 
-    private void Register(Claim claim)
+    private void Register(Claim claim, Caller? caller)
     {
+        if (caller is not null)
+            _callers.Add(claim.Owner, caller);
         foreach (var place in claim.Places)
             _store.Add(place.Lock);
         Add(claim);
@@ -268,13 +271,17 @@ internal partial class LockTable
 
     private void Remove(Claim claim)
     {
+        _callers.Remove(claim.Owner);
         if (_store.Remove(claim))
             Usage.AddLocks(claim.Owner.Session, -claim.Bytes, -claim.DelayBytes);
     }
 
-    private void Record(LogIndex index, LockEventKind kind, Claim claim, string? text = null)
+    private void Record(LogIndex index, LockEventKind kind, Claim claim, string? text = null, bool hasWaited = false)
     {
         foreach (var place in claim.Places)
+        {
             Record(new LockEvent(index, kind, place.Lock.Name, claim.Owner, place.Token, text ?? claim.Value));
+            Tally(kind, claim, place.Lock.Name, text, hasWaited || kind == LockEventKind.Cancelled);
+        }
     }
 }

@@ -79,7 +79,14 @@ internal sealed record LockQueryAnswer(long Id, IReadOnlyList<HeldLock> Locks, b
 /// <param name="Claim">The claim. Its time is meaningful only on the answering node: use <paramref name="Age"/>.</param>
 /// <param name="Client">The client of its session.</param>
 /// <param name="Age">How long it has held or waited; null if the answering node does not know.</param>
-internal sealed record Claimant(ClaimView Claim, string Client, TimeSpan? Age);
+internal sealed record Claimant(ClaimView Claim, string Client, TimeSpan? Age)
+{
+    /// <summary>Who asked; null if the answering node does not know.</summary>
+    public Caller? Caller { get; init; }
+
+    /// <summary>Its largest size in a message, in bytes.</summary>
+    public int Size => WireSize.Of(7, Client, Claim.Value) + (Caller?.Size ?? 0);
+}
 
 /// <summary>The answer to <see cref="QueueQuery"/>.</summary>
 /// <param name="Id">The number of the query.</param>
@@ -112,7 +119,11 @@ internal sealed record KeptBack(FencingToken Token, string Client, TimeSpan Dura
 /// <param name="Events">The events, in log order.</param>
 /// <param name="IsComplete">False if there may be more.</param>
 internal sealed record EventQueryAnswer(long Id, EventPosition Since, EventPosition UpTo, IReadOnlyList<LockEvent> Events, bool IsComplete)
-    : ReplicaAnswer, IQueryAnswer;
+    : ReplicaAnswer, IQueryAnswer
+{
+    /// <summary>For each event, how long ago the node applied it; null if it was catching up. Empty from an earlier release.</summary>
+    public IReadOnlyList<TimeSpan?> Ages { get; init; } = [];
+}
 
 /// <summary>The answer to <see cref="RequestQuery"/>.</summary>
 /// <param name="Id">The number of the query.</param>

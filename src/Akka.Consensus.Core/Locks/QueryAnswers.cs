@@ -15,7 +15,7 @@ internal sealed class QueryAnswers(LockTable locks, History history, QueryLimits
     {
         LockQuery q => Answer(q),
         QueueQuery q => Answer(now, q),
-        EventQuery q => Answer(applied, q),
+        EventQuery q => WithAges(now, Answer(applied, q)),
         RequestQuery q => Answer(q),
         _ => throw new InvariantException($"a query of an unknown kind was let in: {query.GetType().Name}"),
     };
@@ -40,8 +40,8 @@ internal sealed class QueryAnswers(LockTable locks, History history, QueryLimits
     private QueueQueryAnswer Answer(TimeSpan now, QueueQuery query)
     {
         var held = locks.View(query.Name, "").FirstOrDefault();
-        var holders = limits.Page(locks.HoldersOf(query.Name).Select(c => Describe(now, c)), SizeOf, _pageBytes / 3, out _);
-        var waiters = limits.Page(locks.WaitingFor(query.Name).Select(c => Describe(now, c)), SizeOf, _pageBytes / 3, out _);
+        var holders = limits.Page(locks.HoldersOf(query.Name).Select(c => locks.Describe(now, c)), c => c.Size, _pageBytes / 3, out _);
+        var waiters = limits.Page(locks.WaitingFor(query.Name).Select(c => locks.Describe(now, c)), c => c.Size, _pageBytes / 3, out _);
         var delays = locks.DelaysOf(query.Name).Select(d => new KeptBack(d.Token, d.Client.Value ?? "", d.Duration));
         return new QueueQueryAnswer(query.Id, query.Name, held.Permits, holders, waiters, locks.CountWaiting(query.Name))
         {
@@ -92,14 +92,12 @@ internal sealed class QueryAnswers(LockTable locks, History history, QueryLimits
         };
     }
 
-    private Claimant Describe(TimeSpan now, ClaimView claim) =>
-        new(claim, ClientOf(claim.Owner.Session), claim.Since is { } since ? now - since : null);
+    private EventQueryAnswer WithAges(TimeSpan now, EventQueryAnswer page) =>
+        page with { Ages = [.. page.Events.Select(e => now - history.TimeOf(e))] };
 
     private string ClientOf(SessionId session) => locks.Usage.ClientOf(session).Value ?? "";
 
     private bool IsFull(int count, int bytes) => count == limits.MaxPageItems || (count > 0 && bytes > _pageBytes);
 
     private static int SizeOf(HeldLock held) => WireSize.Of(6, held.Name, held.Holder, held.Value);
-
-    private static int SizeOf(Claimant claimant) => WireSize.Of(7, claimant.Client, claimant.Claim.Value);
 }

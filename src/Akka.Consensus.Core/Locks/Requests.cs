@@ -65,6 +65,9 @@ internal sealed record Acquire(string Name, bool Waits) : LockRequest
     /// </summary>
     public string? Value { get; init; }
 
+    /// <summary>Who asks, for people. Requests that differ only in this are equal.</summary>
+    public Caller? Caller { get; init; }
+
     /// <summary>Whether this is the usual case: one exclusive lock without options.</summary>
     public bool IsPlain => Mode == LockMode.Exclusive && (Count, Permits) == (0, 0) && Others.Count == 0 && OwnerId == 0
         && Delay == TimeSpan.Zero && Value is null;
@@ -80,12 +83,11 @@ internal sealed record Acquire(string Name, bool Waits) : LockRequest
         index == 0 ? new LockDemand(Name, Mode) { Count = Count, Permits = Permits } : Others[index - 1];
 
     /// <inheritdoc/>
-    public override int Size => IsPlain
-        ? base.Size
-        : base.Size + WireSize.Of(2, Value) + WireSize.Of(3) + Others.Sum(o => WireSize.Of(3, o.Name));
+    public override int Size => base.Size + (Caller?.Size ?? 0)
+        + (IsPlain ? 0 : WireSize.Of(2, Value) + WireSize.Of(3) + Others.Sum(o => WireSize.Of(3, o.Name)));
 
     /// <inheritdoc/>
-    public override bool IsBounded => DemandAt(0).IsBounded && IsShort(Value)
+    public override bool IsBounded => DemandAt(0).IsBounded && IsShort(Value) && Caller?.IsBounded != false
         && (Others.Count == 0 || (Others.Count < MaxDemands && Others.All(d => d.IsBounded)))
         && Command.IsInRange(OwnerId) && Delay >= TimeSpan.Zero && Delay <= MaxDelay;
 

@@ -75,6 +75,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
         state.Begin(effects);
         if (Migration is not null)
             state.Migrate(Migration, effects);
+        _feed.Recovered = state.Log.Last;
         Admission.Ask(effects);
         SendVotingStatus(effects);
         if (Membership.Revision > 0)

@@ -11,6 +11,9 @@ internal sealed class ChosenFeed(NodeId self, GroupSettings settings)
     // How many entries may still be sent to the learner on this node before it asks again; 0 while it is certain to ask.
     private long _credit;
 
+    /// <summary>Where the log ended at the start. Those entries are old, even if they are chosen only now. Never on the wire.</summary>
+    public LogIndex Recovered { get; set; }
+
     /// <summary>Answers a learner or another acceptor that asks for entries. The entries must not be dropped yet.</summary>
     public void Serve(RoleAddress from, Fetch fetch, AcceptorState state, Effects effects)
     {
@@ -43,7 +46,7 @@ internal sealed class ChosenFeed(NodeId self, GroupSettings settings)
             return;
         }
 
-        var chosen = ChosenAfter(_sent, state);
+        var chosen = ChosenAfter(_sent, state, Recovered);
         effects.Send(RoleAddress.Learner(self), chosen);
         _sent += chosen.Entries.Count;
         _credit = chosen.HasMore ? 0 : _credit - chosen.Entries.Count;
@@ -52,9 +55,13 @@ internal sealed class ChosenFeed(NodeId self, GroupSettings settings)
     /// <summary>The learner on this node has the chosen entries from another source.</summary>
     public void Skip(AcceptorState state) => _sent = LogIndex.Max(_sent, state.Committed);
 
-    private Chosen ChosenAfter(LogIndex previous, AcceptorState state)
+    private Chosen ChosenAfter(LogIndex previous, AcceptorState state, LogIndex recovered = default)
     {
         var entries = state.Log.Slice(previous, state.Committed, settings);
-        return new Chosen(previous, state.Log.FingerprintAt(previous), entries) { HasMore = previous + entries.Count < state.Committed };
+        return new Chosen(previous, state.Log.FingerprintAt(previous), entries)
+        {
+            HasMore = previous + entries.Count < state.Committed,
+            Recovered = recovered,
+        };
     }
 }

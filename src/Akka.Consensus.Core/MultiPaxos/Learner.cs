@@ -39,6 +39,9 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     private bool _isTransferIdle;
     private bool _isAssembling;
 
+    // Whether it has caught up since its start, or since another node's snapshot. Until then, the present is not the time of an entry.
+    private bool _isLive;
+
     // A large snapshot that is captured, and waits for this node's turn.
     private (LogIndex Index, Fingerprint Log, StateWriter State)? _captured;
 
@@ -184,7 +187,12 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
             if (IsContiguous(chosen.Previous))
             {
                 for (var i = (int)Math.Clamp(Applied - chosen.Previous, 0, chosen.Entries.Count); i < chosen.Entries.Count; i++)
-                    Apply(now, chosen.Previous + (i + 1), chosen.Entries[i], effects);
+                {
+                    var index = chosen.Previous + (i + 1);
+                    Apply(_isLive && index > chosen.Recovered ? now : TimeSpan.MinValue, index, chosen.Entries[i], effects);
+                }
+
+                _isLive |= !chosen.HasMore;
             }
         }
         catch (CannotApplyException lacking)
@@ -288,7 +296,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     private bool Install(Snapshot snapshot, Effects effects)
     {
         RestoreFrom(snapshot);
-        _hasProgressed = true;
+        (_hasProgressed, _isLive) = (true, false);
         Store(snapshot, effects);
         if (HaltReason is not null)
             return false;

@@ -86,6 +86,9 @@ internal sealed record Chosen(LogIndex Previous, Fingerprint Log, IReadOnlyList<
 {
     /// <summary>Whether more entries are known to be chosen than fit into the message. The learner must ask for them.</summary>
     public bool HasMore { get; init; }
+
+    /// <inheritdoc cref="ChosenFeed.Recovered"/>
+    internal LogIndex Recovered { get; init; }
 }
 
 /// <summary>The requested entries are dropped up to an index. Only a snapshot contains them.</summary>

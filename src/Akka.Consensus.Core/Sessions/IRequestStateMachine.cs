@@ -83,6 +83,9 @@ internal interface IRequestStateMachine
     /// <summary>How many requests of a session are still active.</summary>
     int CountOf(SessionId session);
 
+    /// <summary>The node on which a session's client runs; null if it is not known. Only for display.</summary>
+    string? NodeOf(SessionId session) => null;
+
     /// <summary>Answers a query; null if the state machine sends the answer itself, later.</summary>
     ReplicaAnswer? Answer(TimeSpan now, LogIndex applied, Query query);
 

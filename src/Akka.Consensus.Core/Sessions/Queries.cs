@@ -14,6 +14,8 @@ internal sealed record SessionQuery(ClientId Client, long Id, SessionId After, b
 /// <summary>An open session.</summary>
 /// <param name="View">The session.</param>
 /// <param name="Requests">How many of its requests are active.</param>
-internal sealed record ListedSession(SessionView View, int Requests);
+/// <param name="Node">The node of its client; null if it is not known.</param>
+internal sealed record ListedSession(SessionView View, int Requests, string? Node = null);
+
 internal sealed record SessionQueryAnswer(long Id, IReadOnlyList<ListedSession> Sessions, bool IsComplete)
     : ReplicaAnswer, IQueryAnswer;

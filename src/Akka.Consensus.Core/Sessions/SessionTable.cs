@@ -138,7 +138,8 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
                 FlushAnswers(effects);
                 break;
             case SessionQuery query:
-                var opened = SessionsAfter(query.After).Select(s => new ListedSession(s, inner.CountOf(s.Session)));
+                var opened = SessionsAfter(query.After)
+                    .Select(s => new ListedSession(s, inner.CountOf(s.Session), inner.NodeOf(s.Session)));
                 var page = inner.Queries.Page(opened, SizeOf, inner.Queries.MaxPageBytes, out var isComplete);
                 effects.Send(RoleAddress.Client(query.Client), new SessionQueryAnswer(query.Id, page, isComplete) { Applied = applied });
                 break;
@@ -371,5 +372,5 @@ internal class SessionTable(IRequestStateMachine inner) : IStateMachine
     private Answer ReadAnswer(StateReader reader) =>
         reader.ReadNumber() is not 0 and var ofSession ? new EndSessionAnswer(ofSession == 2) : inner.ReadAnswer(reader);
 
-    private static int SizeOf(ListedSession opened) => WireSize.Of(3, opened.View.Client.Value);
+    private static int SizeOf(ListedSession opened) => WireSize.Of(3, opened.View.Client.Value, opened.Node);
 }

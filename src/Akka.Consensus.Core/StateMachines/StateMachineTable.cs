@@ -141,6 +141,9 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
     public int CountOf(SessionId session) => inner.CountOf(session);
 
     /// <inheritdoc/>
+    public string? NodeOf(SessionId session) => inner.NodeOf(session);
+
+    /// <inheritdoc/>
     public ReplicaAnswer? Answer(TimeSpan now, LogIndex applied, Query query)
     {
         if (query is not StateMachineQuery asked)

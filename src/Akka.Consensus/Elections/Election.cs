@@ -21,7 +21,7 @@ internal sealed class Election(string name, ReplicatedLocks locks) : IElection
     {
         ArgumentNullException.ThrowIfNull(value);
         var all = new ReplicatedLock(new Acquire(_lock, Waits: true), new LockOptions { Value = value }.Checked(), locks.Client);
-        return new Leadership(name, value, await all.AcquireAsync(timeout, cancellationToken).ConfigureAwait(false));
+        return new Leadership(name, value, await all.AsStandby().AcquireAsync(timeout, cancellationToken).ConfigureAwait(false));
     }
 
     public async IAsyncEnumerable<LeaderChange> ObserveAsync(Consistency consistency = default,

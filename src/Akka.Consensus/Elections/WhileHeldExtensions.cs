@@ -29,7 +29,8 @@ public static class WhileHeldExtensions
     {
         ArgumentNullException.ThrowIfNull(replicatedLock);
         ArgumentNullException.ThrowIfNull(work);
-        return RunAsync(stop => replicatedLock.AcquireAsync(timeout: null, stop), held => held, work,
+        var standby = (replicatedLock as ReplicatedLock)?.AsStandby() ?? replicatedLock;
+        return RunAsync(stop => standby.AcquireAsync(timeout: null, stop), held => held, work,
             (replicatedLock as ReplicatedLock)?.Runtime ?? ClientRuntime.Real, cancellationToken);
     }
 

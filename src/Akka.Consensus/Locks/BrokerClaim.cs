@@ -42,9 +42,10 @@ internal sealed class BrokerClaim(IActorRef owner, LockBroker.Acquire request)
     {
         try
         {
+            var options = request.Options with { Label = request.Options.Label ?? owner.Path.ToStringWithoutAddress() };
             var asked = (ReplicatedLock)(request.Demands is [{ Permits: 0 }]
-                ? locks.Get(Name, request.Options with { Mode = request.Demands[0].Mode })
-                : locks.GetAll(request.Demands, request.Options));
+                ? locks.Get(Name, options with { Mode = request.Demands[0].Mode })
+                : locks.GetAll(request.Demands, options));
             var result = await asked.AskAsync(request.Timeout, queued, _cancel.Token).ConfigureAwait(false);
             return result switch
             {

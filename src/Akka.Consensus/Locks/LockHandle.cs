@@ -40,6 +40,7 @@ public sealed class LockHandle : IAsyncDisposable
         HoldUntil = call.Terms.EndOfHold(Runtime.Now);
         Delay = request.Delay;
         Value = request.Value;
+        Label = request.Caller?.Label;
     }
 
     /// <summary>The lock's name; of several locks, the first name.</summary>
@@ -118,6 +119,9 @@ public sealed class LockHandle : IAsyncDisposable
 
     /// <summary>See <see cref="LockOptions.Value"/>.</summary>
     internal string? Value { get; }
+
+    /// <summary>See <see cref="LockOptions.Label"/>.</summary>
+    internal string? Label { get; }
 
     /// <summary>How long the lock is certain to be held if the cluster does not answer again.</summary>
     internal TimeSpan Left => Deadline - Runtime.Now;

@@ -29,6 +29,15 @@ public sealed record LockOptions
     /// <summary>A text that is shown with the holder: at most 1024 characters of valid UTF-16.</summary>
     public string? Value { get; init; }
 
+    /// <summary>
+    /// Tells operators who holds or waits, such as "nightly export". It is cut to 200 characters. Unlike <see cref="Value"/> it is no part
+    /// of the replicated state, so a node that has restarted may not know it. An actor that uses the broker has its path by default.
+    /// </summary>
+    public string? Label { get; init; }
+
+    /// <inheritdoc cref="Caller.IsStandby"/>
+    internal bool IsStandby { get; init; }
+
     /// <summary>When an upgraded hold ends at the latest, because the hold that it extends ends then; null for no limit.</summary>
     internal TimeSpan? HoldUntil { get; init; }
 
@@ -43,7 +52,8 @@ public sealed record LockOptions
         if (!Enum.IsDefined(Mode) || Mode == LockMode.Permits)
             throw new ArgumentOutOfRangeException(nameof(Mode), Mode, "permits apply only to a semaphore: use GetSemaphore");
         CheckText(Value, nameof(Value));
-        return this with { MaxHold = Durations.Wait(MaxHold, nameof(MaxHold)) };
+        var label = string.IsNullOrEmpty(Label) ? null : PlainText.Shorten(Label, Caller.MaxLabelLength);
+        return this with { MaxHold = Durations.Wait(MaxHold, nameof(MaxHold)), Label = label };
     }
 
     internal static void CheckText(string? text, string parameter) => PlainText.Require(text, LockRequest.MaxTextLength, parameter);

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
@@ -59,21 +60,42 @@ public sealed record KeptBackStatus(FencingToken Token, string Client, TimeSpan 
 /// <param name="Age">How long it has held the lock or waited; null if longer than the answering node has run.</param>
 /// <param name="Value">Its <see cref="LockOptions.Value"/>.</param>
 public sealed record ClaimStatus(RequestId Request, string Client, long Owner, LockMode Mode, int Count, FencingToken? Token, TimeSpan? Age,
-    string? Value);
+    string? Value)
+{
+    /// <summary>Its <see cref="LockOptions.Label"/>; null if it has none, or the answering node does not know it.</summary>
+    public string? Label { get; init; }
+
+    /// <summary>The id of the trace in which it was requested; null if there was none, or the answering node does not know it.</summary>
+    public string? TraceId { get; init; }
+
+    /// <inheritdoc cref="SessionStatus.Node"/>
+    public string? Node { get; init; }
+}
 
 /// <summary>An open session.</summary>
 /// <param name="Session">Its id: the index of the log entry that opened it.</param>
 /// <param name="Client">Its client: host, process and a random part.</param>
 /// <param name="TimeToLive">How long it stays open after its last keep-alive.</param>
 /// <param name="Requests">The number of its requests that hold a lock or wait for one.</param>
-public sealed record SessionStatus(long Session, string Client, TimeSpan TimeToLive, int Requests);
+public sealed record SessionStatus(long Session, string Client, TimeSpan TimeToLive, int Requests)
+{
+    /// <summary>The client's node: its name, id or address. Null outside the cluster, or if the answering node does not know it.</summary>
+    public string? Node { get; init; }
+}
 
 /// <summary>A page of events.</summary>
 /// <param name="Since">The answering node remembers all events after this position, and none before.</param>
 /// <param name="UpTo">The page is complete up to this position. Continue from here.</param>
 /// <param name="Events">The events in log order.</param>
 /// <param name="IsComplete">False if there are more events.</param>
-public sealed record EventPage(EventPosition Since, EventPosition UpTo, IReadOnlyList<LockEvent> Events, bool IsComplete);
+public sealed record EventPage(EventPosition Since, EventPosition UpTo, IReadOnlyList<LockEvent> Events, bool IsComplete)
+{
+    /// <summary>
+    /// When the answering node applied the events, on this process's clock. An event that it applied while catching up has no time.
+    /// </summary>
+    public IReadOnlyDictionary<EventPosition, DateTimeOffset> Times { get; init; } =
+        ReadOnlyDictionary<EventPosition, DateTimeOffset>.Empty;
+}
 
 /// <summary>What one node knows of the group.</summary>
 /// <param name="Group">The group's name.</param>

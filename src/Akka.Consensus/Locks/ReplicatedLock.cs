@@ -27,6 +27,9 @@ internal sealed class ReplicatedLock(Acquire request, LockOptions options, Sessi
         return result.Handle;
     }
 
+    /// <summary>The same lock, for a caller that waits by design.</summary>
+    public ReplicatedLock AsStandby() => new(request, options with { IsStandby = true }, client);
+
     /// <summary>Acquires the lock and returns the result.</summary>
     internal Task<AcquireResult> AskAsync(TimeSpan? timeout, Action<int>? queued, CancellationToken cancellationToken) =>
         client.AcquireAsync(request with { Waits = timeout != TimeSpan.Zero }, options, Durations.Wait(timeout, nameof(timeout)), queued,

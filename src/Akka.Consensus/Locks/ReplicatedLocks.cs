@@ -139,8 +139,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
         {
             var page = await Client.AskAsync<SessionQueryAnswer>(id => new SessionQuery(default, id, after, IsLinearizable: true),
                 timeout, cancellationToken).ConfigureAwait(false);
-            found.AddRange(page.Sessions.Select(s => new SessionStatus(s.View.Session.Value, s.View.Client.Value, s.View.TimeToLive,
-                s.Requests)));
+            found.AddRange(page.Sessions.Select(StatusMapping.Of));
             if (page.IsComplete || page.Sessions.Count == 0)
                 return found;
         }
@@ -185,7 +184,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     {
         var page = await Client.AskAsync<EventQueryAnswer>(id => new EventQuery(default, id, after, name, IsLinearizable: true),
             consistency, timeout, cancellationToken, only).ConfigureAwait(false);
-        return new EventPage(page.Since, page.UpTo, page.Events, page.IsComplete);
+        return StatusMapping.Of(page, Client.Runtime.Time.GetUtcNow());
     }
 
     /// <summary>Opens a further session of this process on the same connection, for benchmarks with many sessions.</summary>

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Locks;
 
@@ -30,11 +31,28 @@ internal static class StatusMapping
         VersionInEffect = report.VersionInEffect,
     };
 
-    private static ClaimStatus Of(Claimant claimant)
+    public static SessionStatus Of(ListedSession listed) =>
+        new(listed.View.Session.Value, listed.View.Client.Value, listed.View.TimeToLive, listed.Requests) { Node = listed.Node };
+
+    public static EventPage Of(EventQueryAnswer page, DateTimeOffset now) => new(page.Since, page.UpTo, page.Events, page.IsComplete)
+    {
+        Times = page.Events.Zip(page.Ages).Where(e => e.Second is not null).DistinctBy(e => e.First.Position)
+            .ToDictionary(e => e.First.Position, e => Before(now, e.Second!.Value)),
+    };
+
+    /// <summary>An age comes from another process, and may be any.</summary>
+    public static DateTimeOffset Before(DateTimeOffset now, TimeSpan age) => now - TimeSpan.FromTicks(Math.Min(age.Ticks, now.UtcTicks));
+
+    public static ClaimStatus Of(Claimant claimant)
     {
         var claim = claimant.Claim;
         return new ClaimStatus(claim.Owner, claimant.Client, claim.OwnerId, claim.Mode,
             claim.Count,
-            claim.Token.Value == 0 ? null : claim.Token, claimant.Age, claim.Value);
+            claim.Token.Value == 0 ? null : claim.Token, claimant.Age, claim.Value)
+        {
+            Label = claimant.Caller?.Label,
+            TraceId = claimant.Caller?.Trace,
+            Node = claimant.Caller?.Node,
+        };
     }
 }

@@ -47,6 +47,7 @@ internal static class AnswerMapping
                     Since = QueryMapping.ToProto(answer.Since),
                     UpTo = QueryMapping.ToProto(answer.UpTo),
                     IsComplete = answer.IsComplete,
+                    Ages = { answer.Ages.Select(age => age?.Ticks + 1 ?? 0) },
                 };
                 to.EventQueryAnswer.Events.AddRange(answer.Events.Select(ToProto));
                 return true;
@@ -101,7 +102,10 @@ internal static class AnswerMapping
             from.SessionQueryAnswer.IsComplete),
         Body.EventQueryAnswer => new EventQueryAnswer(from.EventQueryAnswer.Id, QueryMapping.FromProto(from.EventQueryAnswer.Since),
             QueryMapping.FromProto(from.EventQueryAnswer.UpTo), [.. from.EventQueryAnswer.Events.Select(FromProto)],
-                from.EventQueryAnswer.IsComplete),
+                from.EventQueryAnswer.IsComplete)
+        {
+            Ages = [.. from.EventQueryAnswer.Ages.Select(age => age == 0 ? default(TimeSpan?) : new TimeSpan(age - 1))],
+        },
         Body.RequestQueryAnswer => FromProto(from.RequestQueryAnswer),
         Body.StatusAnswer => new StatusAnswer(from.StatusAnswer.Id, new NodeId(from.StatusAnswer.Node),
             CommandMapping.FromProto(from.StatusAnswer.Leader), from.StatusAnswer.IsLeaderHeard,
@@ -115,7 +119,7 @@ internal static class AnswerMapping
         },
         Body.StateMachineQueryAnswer => new StateMachineQueryAnswer(from.StateMachineQueryAnswer.Id,
             StateMachineMapping.FromProto(from.StateMachineQueryAnswer.Answer)),
-        _ => throw CommandMapping.Unknown("message"),
+        _ => ContentionMapping.Read(from),
     };
 
     private static Proto.HeldLock ToProto(HeldLock held)
@@ -145,7 +149,7 @@ internal static class AnswerMapping
             Value = held.HasValue ? held.Value : null,
         };
 
-    private static Proto.Claimant ToProto(Claimant claimant)
+    public static Proto.Claimant ToProto(Claimant claimant)
     {
         var claim = claimant.Claim;
         var proto = new Proto.Claimant
@@ -157,6 +161,7 @@ internal static class AnswerMapping
             Count = claim.Count,
             Token = claim.Token.Value,
             Client = claimant.Client,
+            Caller = ContentionMapping.ToProto(claimant.Caller),
         };
         if (claim.Value is { } value)
             proto.Value = value;
@@ -165,23 +170,32 @@ internal static class AnswerMapping
         return proto;
     }
 
-    private static Claimant FromProto(Proto.Claimant claimant) =>
+    public static Claimant FromProto(Proto.Claimant claimant) =>
         new(new ClaimView(new RequestId(new SessionId(claimant.Session), claimant.Sequence), claimant.OwnerId, (LockMode)claimant.Mode,
             claimant.Count,
             new FencingToken(claimant.Token), Since: null, claimant.HasValue ? claimant.Value : null), claimant.Client,
-            claimant.HasAgeTicks ? TimeSpan.FromTicks(claimant.AgeTicks) : null);
+            claimant.HasAgeTicks ? TimeSpan.FromTicks(claimant.AgeTicks) : null)
+        {
+            Caller = ContentionMapping.FromProto(claimant.Caller),
+        };
 
-    private static Proto.ListedSession ToProto(ListedSession opened) => new()
+    private static Proto.ListedSession ToProto(ListedSession opened)
     {
-        Session = opened.View.Session.Value,
-        Client = opened.View.Client.Value,
-        TimeToLiveTicks = opened.View.TimeToLive.Ticks,
-        Requests = opened.Requests,
-    };
+        var proto = new Proto.ListedSession
+        {
+            Session = opened.View.Session.Value,
+            Client = opened.View.Client.Value,
+            TimeToLiveTicks = opened.View.TimeToLive.Ticks,
+            Requests = opened.Requests,
+        };
+        if (opened.Node is { } node)
+            proto.Node = node;
+        return proto;
+    }
 
     private static ListedSession FromProto(Proto.ListedSession opened) =>
         new(new SessionView(new SessionId(opened.Session), new ClientId(opened.Client), TimeSpan.FromTicks(opened.TimeToLiveTicks)),
-            opened.Requests);
+            opened.Requests, opened.HasNode ? opened.Node : null);
 
     public static Proto.LockEvent ToProto(LockEvent happened)
     {

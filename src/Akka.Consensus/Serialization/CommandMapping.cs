@@ -147,6 +147,7 @@ internal static class CommandMapping
         {
             case Acquire acquire:
                 proto.AcquireWaits = acquire.Waits;
+                proto.Caller = ContentionMapping.ToProto(acquire.Caller);
                 if (!acquire.IsPlain)
                     proto.Details = DemandMapping.ToProto(acquire);
                 break;
@@ -183,8 +184,8 @@ internal static class CommandMapping
     {
         Request body = request.BodyCase switch
         {
-            Proto.SessionRequest.BodyOneofCase.AcquireWaits =>
-                DemandMapping.FromProto(new Acquire(request.Name, request.AcquireWaits), request.Details),
+            Proto.SessionRequest.BodyOneofCase.AcquireWaits => DemandMapping.FromProto(
+                new Acquire(request.Name, request.AcquireWaits) { Caller = ContentionMapping.FromProto(request.Caller) }, request.Details),
             Proto.SessionRequest.BodyOneofCase.ReleaseToken =>
                 new Release(request.Name, request.ReleasedSequence, new FencingToken(request.ReleaseToken))
                 {

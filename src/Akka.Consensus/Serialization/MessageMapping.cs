@@ -24,7 +24,7 @@ internal static class MessageMapping
         if (!LogMapping.TryWrite(packet.Message, proto) && !ClientMapping.TryWrite(packet.Message, proto)
             && !RegisterMapping.TryWrite(packet.Message, proto) && !TransactionMapping.TryWrite(packet.Message, proto)
             && !MembershipMapping.TryWrite(packet.Message, proto) && !OperatorMapping.TryWrite(packet.Message, proto)
-            && !StateMachineMapping.TryWrite(packet.Message, proto))
+            && !StateMachineMapping.TryWrite(packet.Message, proto) && !ContentionMapping.TryWrite(packet.Message, proto))
             throw new SerializationException($"{packet.Message.GetType()} never leaves its node");
         return proto;
     }

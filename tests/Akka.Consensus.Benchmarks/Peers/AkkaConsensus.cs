@@ -6,7 +6,7 @@ namespace Akka.Consensus.Benchmarks.Peers;
 internal sealed class AkkaConsensus : LockService
 {
     // Use the original, not the copy next to this program: only the original is compiled ahead of time.
-    private static readonly string Tool =
+    public static readonly string Tool =
         Path.GetFullPath("../../../../../src/Akka.Consensus.Cli/bin/Release/net10.0/akka-consensus", AppContext.BaseDirectory);
 
     private readonly LocalCluster _cluster;
@@ -15,7 +15,9 @@ internal sealed class AkkaConsensus : LockService
 
     public override string[] LockCommand => [Tool, "lock", "x", .. Contacts, "--", "true"];
 
-    private IEnumerable<string> Contacts => _cluster.Contacts.Select(c => $"--contact={c}");
+    public Access Access => Access.To(_cluster);
+
+    public IEnumerable<string> Contacts => _cluster.Contacts.Select(c => $"--contact={c}");
 
     /// <summary>Holds a million locks on nodes of its own.</summary>
     public static Task<CapacityJson> MeasureCapacityAsync(CancellationToken stop) =>

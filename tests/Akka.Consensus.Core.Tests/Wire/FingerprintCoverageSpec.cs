@@ -1,4 +1,7 @@
 using System.Runtime.Serialization;
+using Akka.Consensus.Core.Format1;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Simulation.Checks;
@@ -22,7 +25,7 @@ public sealed class FingerprintCoverageSpec
         {
             if (Read(message) is not { } command)
                 continue;
-            var (fingerprint, content) = (Fingerprint.Empty, ContentHash.Of(command));
+            var (fingerprint, content) = (Fingerprint.Empty, ContentHash.Of(WithoutCaller(command)));
             command.AddTo(ref fingerprint);
 
             if (!known.TryAdd(fingerprint, (content, what)))
@@ -31,6 +34,14 @@ public sealed class FingerprintCoverageSpec
 
         Assert.True(known.Count > 200, $"{known.Count} commands were compared");
     }
+
+    /// <summary>An earlier release drops the caller from an entry, and must still get the same fingerprint.</summary>
+    private static Command WithoutCaller(Command command) => command switch
+    {
+        SessionRequest { Body: Acquire acquire } request => request with { Body = acquire with { Caller = null } },
+        Format1Entry old => new Format1Entry(WithoutCaller(old.Command)),
+        _ => command,
+    };
 
     private static Command? Read(Google.Protobuf.IMessage message)
     {

@@ -95,7 +95,7 @@ public sealed partial class StateMachinesCommandSpec : IAsyncLifetime
         var failed = new StateMachineStatus("x\u001b", "a", StateMachineCondition.NotSaved) { Problem = "a\nb", Bytes = 8, Version = 2 };
         using var text = new StringWriter();
 
-        StateMachineRows.Print(Status(failed, failed with { Node = "b" }), new LineWriter(text));
+        new LineWriter(text).Lines(Inspection.GroupLines.OfStateMachines(Status(failed, failed with { Node = "b" })));
 
         Assert.Equal("""
             NAME  NODE  CONDITION  BYTES  LIMIT  VERSION  IN-EFFECT

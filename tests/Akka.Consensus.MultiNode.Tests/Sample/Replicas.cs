@@ -29,6 +29,9 @@ internal sealed class Replicas : IAsyncDisposable
         _ports = [.. ports.Select(port => (FreePorts.Take(1), port, _network.Behind(port)))];
     }
 
+    /// <summary>Further environment variables of the processes, as NAME=VALUE.</summary>
+    public IReadOnlyList<string> Variables { get; init; } = [];
+
     public HttpClient Http { get; } = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Patience };
 
     /// <summary>The present process of a replica.</summary>
@@ -92,11 +95,11 @@ internal sealed class Replicas : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private string AddressOf(int replica) => $"akka.tcp://shop@127.0.0.1:{_ports[replica].Public}";
+    public string AddressOf(int replica) => $"akka.tcp://shop@127.0.0.1:{_ports[replica].Public}";
 
     private void Start(int replica, IEnumerable<int> seeds) => _started.Add(_processes[replica] = LoggedProcess.Start("env",
     [
-        "--ignore-signal=XFSZ", Executable,
+        "--ignore-signal=XFSZ", .. Variables, Executable,
         $"--Urls={UriOf(replica, "")}", $"--ConnectionStrings:Shop=Data Source={Path.Combine(_folder, "shop.db")}",
         "--Logging:Console:FormatterName=simple", "--Logging:Console:FormatterOptions:SingleLine=true",
         $"--Remote:Port={_ports[replica].Own}", "--Remote:PublicHostName=127.0.0.1", $"--Remote:PublicPort={_ports[replica].Public}",

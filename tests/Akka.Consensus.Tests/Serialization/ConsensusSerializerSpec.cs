@@ -75,8 +75,21 @@ public sealed class ConsensusSerializerSpec : IDisposable
         StuckAt = new LogIndex(10),
     };
 
+    private static readonly Caller Caller = new("export", "0af7651916cd43dd8448eb211c80319c", "node-1") { IsStandby = true };
+
+    private static readonly Claimant Labelled =
+        new(new ClaimView(new RequestId(Session, 1), 0, LockMode.Exclusive, 0, default, null, null), "c", null) { Caller = Caller };
+
     public static TheoryData<object> Messages =>
     [
+        new ClientCommands(Client, [new SessionRequest(Session, 1, 0, new Acquire("a", Waits: true) { Caller = Caller })]),
+        new ContentionQuery(Client, 1, IsLinearizable: true),
+        new ActivityQuery(Client, 1, IsLinearizable: false) { IsForwarded = true },
+        new ContentionAnswer(1, [new Contended("a", 1, 2, TimeSpan.FromSeconds(3), Labelled, [new Obstacle(Labelled, "b")])], 4),
+        new ActivityAnswer(1, TimeSpan.FromSeconds(2), [new PrefixCount("a/", 3, 4, TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(6), 7)],
+            [new SeenIncident(IncidentKind.Loss, TimeSpan.FromSeconds(8), "a", "c", "an operator", 9)]),
+        new EventQueryAnswer(1, default, default, [], IsComplete: true) { Ages = [null, TimeSpan.Zero] },
+        new SessionQueryAnswer(1, [new ListedSession(new SessionView(Session, Client, TimeSpan.FromSeconds(2)), 3, "node-1")], true),
         new Prepare(Ballot),
         new Promise(Ballot, Ballot.Zero, new LogIndex(4), LogIndex.Zero, new Fingerprint(5), Mark),
         new Accept(Ballot, new LogIndex(1), new Fingerprint(6), Commands, new LogIndex(1), new LogIndex(2), new LogIndex(3), 9),
@@ -200,7 +213,7 @@ public sealed class ConsensusSerializerSpec : IDisposable
         var back = Assert.IsType<Packet>(RoundTrip(packet));
 
         Assert.Equal(packet.From, back.From);
-        AssertSame(message, back.Message);
+        Wires.DeepEquality.AssertSame(message, back.Message);
     }
 
     [Theory(DisplayName = "A stored event should round-trip unchanged")]

@@ -63,7 +63,7 @@ internal sealed class TransactionBench(LocalCluster cluster, int seconds, int cl
     }
 
     private static string NameOf(CommitProtocol protocol, int? failures) => string.Create(CultureInfo.InvariantCulture,
-        $"{TransactionsCommand.WordOf(protocol)}{(failures is { } f ? $" F={f}" : "")}");
+        $"{Words.Of(protocol)}{(failures is { } f ? $" F={f}" : "")}");
 
     private async Task<TransactionBenchJson> MeasureAsync(BankClient banks, CommitProtocol protocol, int? failures, int participants,
         CancellationToken stop)

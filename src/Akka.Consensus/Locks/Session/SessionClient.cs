@@ -53,6 +53,7 @@ internal sealed class SessionClient
         })
         {
             Epoch = () => transport.Epoch,
+            Callers = CallerSource.Of(system),
         };
     }
 
@@ -62,6 +63,8 @@ internal sealed class SessionClient
 
     /// <inheritdoc cref="IClientTransport.Epoch"/>
     public required Func<int> Epoch { get; init; }
+
+    public CallerSource Callers { get; init; } = new(node: null);
 
     public CurrentSession Current { get; } = new();
 
@@ -200,7 +203,13 @@ internal sealed class SessionClient
 
         // Only a shared hold can be upgraded, and for that the cluster must be able to identify its owner.
         var isAlone = options.Owner is null && (request.Others.Count > 0 || request.Mode is LockMode.Exclusive or LockMode.Permits);
-        var asked = request with { OwnerId = isAlone ? 0 : owner.Id, Delay = options.Delay, Value = options.Value };
+        var asked = request with
+        {
+            OwnerId = isAlone ? 0 : owner.Id,
+            Delay = options.Delay,
+            Value = options.Value,
+            Caller = Callers.Current(options, Runtime.Now),
+        };
         var terms = new AcquireTerms
         {
             Timeout = request.Waits ? timeout : TimeSpan.Zero,
@@ -245,7 +254,8 @@ internal sealed class SessionClient
             ? new Acquire(handle.Name, Waits: true)
             : throw new InvalidOperationException($"'{handle.Name}' is not held in a mode that can be upgraded: Shared or Upgradeable");
         var options = new LockOptions { Owner = handle.Owner, Delay = handle.Delay, Value = handle.Value, HoldUntil = handle.HoldUntil };
-        return new ReplicatedLock(request, options, this).TryAcquireAsync(timeout ?? Timeout.InfiniteTimeSpan, cancellationToken);
+        return new ReplicatedLock(request, options with { Label = handle.Label }, this)
+            .TryAcquireAsync(timeout ?? Timeout.InfiniteTimeSpan, cancellationToken);
     }
 
     private async Task<IQueryAnswer?> Ask(Func<long, TaskCompletionSource<IQueryAnswer?>, Call> call, TimeSpan limit,

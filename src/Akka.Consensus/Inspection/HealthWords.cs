@@ -1,6 +1,7 @@
 using Akka.Consensus.Client;
+using Akka.Consensus.Locks;
 
-namespace Akka.Consensus.Cli;
+namespace Akka.Consensus.Inspection;
 
 /// <summary>How tables and JSON show health.</summary>
 internal static class HealthWords
@@ -14,6 +15,16 @@ internal static class HealthWords
         MemberHealth.NotVoting => "not-voting",
         MemberHealth.NotApplying => "not-applying",
         _ => "unknown",
+    };
+
+    /// <summary>One word for a voter.</summary>
+    public static string Of(MemberStatus member) => member switch
+    {
+        { Health: MemberHealth.NotAdmitted } => Of(member.Health),
+        { Reachable: false } => "unreachable",
+        { Health: not (MemberHealth.Healthy or MemberHealth.Unknown) } => Of(member.Health),
+        { IsMember: false } => "joining",
+        _ => "up",
     };
 
     /// <summary>The line below a table of members.</summary>

@@ -2,7 +2,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 
-namespace Akka.Consensus.Cli;
+namespace Akka.Consensus.Inspection;
 
 /// <summary>Finds the clients of the sessions in events.</summary>
 internal sealed class ClientNames(IReplicatedLocks locks)
@@ -25,10 +25,10 @@ internal sealed class ClientNames(IReplicatedLocks locks)
             _names.Clear();
         Update(events);
         if (Missing(events) is { Count: > 0 } missing)
-            await LearnFromHistoryAsync(missing, stop);
+            await LearnFromHistoryAsync(missing, stop).ConfigureAwait(false);
         if (Missing(events) is not { Count: > 0 } still)
             return;
-        foreach (var open in await locks.ListSessionsAsync(ClusterQuery.Patience, stop))
+        foreach (var open in await locks.ListSessionsAsync(timeout: null, stop).ConfigureAwait(false))
             _names[new SessionId(open.Session)] = open.Client;
         foreach (var unknown in still)
             _names.TryAdd(unknown, null);
@@ -41,7 +41,7 @@ internal sealed class ClientNames(IReplicatedLocks locks)
         while (missing.Count > 0)
         {
             var first = missing.MinBy(s => s.Value);
-            Update((await reader.NextAsync(EventPosition.After(new LogIndex(first.Value - 1)), stop)).Events);
+            Update((await reader.NextAsync(EventPosition.After(new LogIndex(first.Value - 1)), stop).ConfigureAwait(false)).Events);
             missing.ExceptWith(_names.Keys);
             missing.Remove(first);
         }

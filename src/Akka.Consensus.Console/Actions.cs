@@ -1,0 +1,124 @@
+using System.Globalization;
+using Akka.Actor;
+using Akka.Consensus.Client;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Support;
+using Akka.Consensus.Inspection;
+using Microsoft.AspNetCore.Http;
+
+namespace Akka.Consensus.WebConsole;
+
+/// <summary>An action that still fits what the operator has seen.</summary>
+/// <param name="Title">Its name, as on its button.</param>
+/// <param name="Effects">What will happen.</param>
+/// <param name="RunAsync">Carries it out in an operator's name, and says what has happened.</param>
+internal sealed record Plan(string Title, IReadOnlyList<string> Effects, Func<string, Task<string>> RunAsync);
+
+/// <summary>What operators can do. The address of an action names what was shown: a token, a client, or the leader's ballot.</summary>
+internal static class Actions
+{
+    private const string Fencing = "Its process goes on until it hears of that. Meanwhile only fencing tokens protect what it works on.";
+
+    /// <summary>Each throws <see cref="OperationRefusedException"/> if what was shown no longer holds.</summary>
+    public static IReadOnlyList<(string Route, Func<ActorSystem, IQueryCollection, Task<Plan>> Plan)> All { get; } =
+        [("take-away", TakeAwayAsync), ("end-session", EndSessionAsync), ("transfer", TransferAsync), ("drain", DrainAsync)];
+
+    public static long Number(IQueryCollection query, string key, long? absent = null) =>
+        long.TryParse(query[key], NumberStyles.None, CultureInfo.InvariantCulture, out var number) && Command.IsInRange(number) ? number
+            : absent is { } usual && !query.ContainsKey(key) ? usual
+            : throw new BadHttpRequestException($"'{key}' must be the number of a session");
+
+    private static string Text(IQueryCollection query, string key) =>
+        query[key].ToString() is [_, ..] text ? text : throw new BadHttpRequestException($"the address lacks its '{key}'");
+
+    private static async Task<Plan> TakeAwayAsync(ActorSystem system, IQueryCollection query)
+    {
+        var (locks, name, shown) = (ReplicatedLocks.Get(system), Text(query, "name"), Text(query, "token"));
+        if (!ResourceName.IsValid(name))
+            throw new BadHttpRequestException("a lock's name has 1 to 512 bytes");
+        var details = await locks.DescribeAsync(name).ConfigureAwait(false);
+        var changed =
+            new OperationRefusedException($"the holder has changed: '{name}' is no longer held with token {shown}. Nothing was done");
+        var holder = details.Holders.FirstOrDefault(h => $"{h.Token}" == shown) ?? throw changed;
+        return new Plan("Take away",
+        [
+            $"{Words.Who(holder)} loses '{name}', which it has held for {Words.Of(holder.Age)} with token {shown}. It also loses the locks "
+                + "that it got together with this one, and its owner's places in queues.",
+            Fencing,
+            details.Waiters is [var next, ..]
+                ? $"Next, of {Words.Count(details.Waiting, "waiter")}, is {Words.Who(next)}. A lock delay, if set, comes first."
+                : "Nobody waits for it.",
+        ], async by => await locks.ForceReleaseAsync(name, holder.Token!.Value, by).ConfigureAwait(false)
+            ? $"'{name}' was taken away from {Words.Who(holder)}."
+            : throw changed);
+    }
+
+    private static async Task<Plan> EndSessionAsync(ActorSystem system, IQueryCollection query)
+    {
+        var (locks, number) = (ReplicatedLocks.Get(system), Number(query, "session"));
+        var ended = new OperationRefusedException($"session {number} of that client has ended already. Nothing was done");
+
+        // After a restore, another client's session may have the same number.
+        var session = (await locks.ListSessionsAsync().ConfigureAwait(false))
+            .FirstOrDefault(s => s.Session == number && s.Client == query["client"]) ?? throw ended;
+        return new Plan("End session",
+        [
+            $"{session.Node ?? Words.Process(session.Client)} loses session {number}, and with it all its locks, leases and "
+                + $"places in queues: {session.Requests} at present.",
+            Fencing,
+            "Its next request opens a new session.",
+        ], async by => await EndAsync(by).ConfigureAwait(false) ? $"Session {number} has ended." : throw ended);
+
+        async Task<bool> EndAsync(string by)
+        {
+            try
+            {
+                return await locks.EndSessionAsync(number, by).ConfigureAwait(false);
+            }
+            catch (ConsensusUnavailableException)
+            {
+                // The console's own session gets no answer when it has ended itself.
+                if ((await locks.ListSessionsAsync().ConfigureAwait(false)).Any(s => s.Session == number))
+                    throw;
+                return true;
+            }
+        }
+    }
+
+    private static async Task<Plan> TransferAsync(ActorSystem system, IQueryCollection query)
+    {
+        var (node, status) = await NodeAsync(system, query).ConfigureAwait(false);
+        return new Plan("Make leader",
+            [$"{status.Leader} hands the leadership over to {node}.", "Requests pause briefly. No lock is lost."],
+            async _ =>
+            {
+                await ConsensusMembers.Get(system).TransferLeadershipAsync(node).ConfigureAwait(false);
+                return $"{node} leads.";
+            });
+    }
+
+    private static async Task<Plan> DrainAsync(ActorSystem system, IQueryCollection query)
+    {
+        var (node, status) = await NodeAsync(system, query).ConfigureAwait(false);
+        return new Plan("Drain",
+        [
+            $"{node} {(node == status.Leader ? "hands over its leadership, and " : "")}avoids leading until it restarts.",
+            "It still votes, and no lock is lost.",
+            $"Afterwards you may stop it. At present {HealthReading.Tolerance(status.ToleratedFailures)}.",
+        ], async _ =>
+        {
+            await ConsensusMembers.Get(system).DrainAsync(node).ConfigureAwait(false);
+            return $"{node} is drained, and may be stopped.";
+        });
+    }
+
+    private static async Task<(string Node, Locks.GroupStatus Status)> NodeAsync(ActorSystem system, IQueryCollection query)
+    {
+        var status = await ReplicatedLocks.Get(system).GetStatusAsync().ConfigureAwait(false);
+        if (status.Ballot != Text(query, "ballot"))
+            throw new OperationRefusedException("the leader has changed since that page was shown. Nothing was done");
+        var members = (await ConsensusMembers.Get(system).ListAsync().ConfigureAwait(false)).Members;
+        return (members.FirstOrDefault(m => m.Id == query["node"])?.Id ?? throw new OperationRefusedException("that node is not a member"),
+            status);
+    }
+}

@@ -1,0 +1,68 @@
+using Akka.Consensus.Inspection;
+using Akka.Consensus.Locks;
+using Akka.Consensus.Names;
+using static Akka.Consensus.WebConsole.Html;
+using static Akka.Consensus.WebConsole.Parts;
+
+namespace Akka.Consensus.WebConsole;
+
+/// <summary>A transaction in progress, as one coordinator or participant sees it.</summary>
+internal sealed record TransactionView(string Id, string Protocol, string State, TimeSpan Age, string Place, string Awaited);
+
+/// <summary>The pages that are one list.</summary>
+internal static class ListPages
+{
+    public const string InDoubt = "in doubt";
+
+    public static Html Search(string prefix) => $"""
+        <form class="search" method="get"><label for="prefix">Names that begin with</label>
+        <input id="prefix" name="prefix" type="search" value="{prefix}" maxlength="512"><button>Search</button></form>
+        """;
+
+    public static Html Locks(Page<LockStatus> page, string prefix) => $"""
+        {Table("Locks", "Lock|Holder|Mode|Holders#|Waiting#|Token", page.Items,
+            l => [LockLink(l.Name), Words.Process(l.Holder), Words.Of(l.Mode, l.Permits), l.Holders, l.Waiting, l.Token],
+            prefix.Length > 0 ? "No such lock is held." : "No lock is held.")}
+        {(prefix.Length > 0 && page.Items.Count == 0 ? Of($"<p>See the past of {LockLink(prefix)}.</p>") : None)}
+        {More(page.Next, "locks", ("prefix", prefix))}
+        """;
+
+    public static Html Sessions(Page<SessionStatus> page) => $"""
+        {Table("Sessions", "Session#|Node|Client|Time to live#|Holds and waits#|Action", page.Items, s =>
+        [
+            s.Session, s.Node ?? Words.None, Of($"<code>{s.Client}</code>"), Words.Of(s.TimeToLive), s.Requests,
+            Button("End", Url("end-session", ("session", s.Session), ("client", s.Client))),
+        ], "No session is open.")}
+        {More(page.Next, "sessions")}
+        """;
+
+    public static Html Elections(Page<LockStatus> page) => $"""
+        {Table("Elections", "Election|Leader|Value|Term|Other candidates#", page.Items, l =>
+        [
+            LockLink(l.Name, l.Name[ElectionName.Prefix.Length..]), Words.Process(l.Holder), Prose(l.Value),
+            l.Token, l.Waiting,
+        ], "No election has a leader.")}
+        {More(page.Next, "elections")}
+        <p class="quiet">Singletons and shards hold <a href="{Url("locks", ("prefix", LeaseName.Prefix))}">leases</a>.</p>
+        """;
+
+    public static Html Transactions(IReadOnlyList<TransactionView> all) =>
+        Table("Transactions", "Transaction|Protocol|State|For#|At|Waits for", all, t =>
+        [
+            Of($"<code>{t.Id}</code>"), t.Protocol, Badge(t.State == InDoubt ? "warn" : "plain", t.State), Words.Of(t.Age),
+            Prose(t.Place), Prose(t.Awaited),
+        ], "No transaction is in progress or in doubt.");
+
+    public static Html StateMachines(IReadOnlyList<StateMachineStatus> all) =>
+        Table("State machines", "State machine or map|Node|Condition|Size#|Limit#|Used|Version#|Problem", all, m =>
+        [
+            Of($"""<span class="name">{m.Name}</span>"""), m.Node,
+            Badge(m.Problem is not null ? "bad" : m.Condition == StateMachineCondition.Running ? "good" : "plain", Words.Of(m.Condition)),
+            Size(m.Bytes), m.Limit > 0 ? Size(m.Limit) : Words.None,
+            m.Limit > 0 ? Bar(m.Bytes, m.Limit, m.Bytes >= 0.8 * m.Limit ? "loss" : "hold") : None, m.Version,
+            Prose(m.Problem ?? Words.None),
+        ], "The group has no state machine or Paxos map.");
+
+    private static Html Size(long bytes) =>
+        bytes < 1024 ? Of($"{bytes} B") : bytes < 1 << 20 ? Of($"{bytes / 1024.0:0.#} KiB") : Of($"{bytes / 1048576.0:0.#} MiB");
+}

@@ -1,0 +1,81 @@
+using Akka.Consensus.Inspection;
+using Akka.Consensus.Locks;
+using static Akka.Consensus.WebConsole.Html;
+
+namespace Akka.Consensus.WebConsole;
+
+/// <summary>The parts that several pages have. All pages are in one folder, so relative links work behind any proxy.</summary>
+internal static class Parts
+{
+    private static readonly (string Route, string Title)[] Menu =
+    [
+        ("./", "Overview"), ("locks", "Locks"), ("graph", "Wait-for graph"), ("prefixes", "Prefixes"), ("sessions", "Sessions"),
+        ("elections", "Elections"), ("transactions", "Transactions"), ("state-machines", "State machines"),
+    ];
+
+    /// <summary>A whole page. The form is outside the part that is replaced, so that typing is not disturbed.</summary>
+    public static Html Document(string title, Html content, bool isLive, Html? form = null) => $"""
+        <!DOCTYPE html>
+        <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+        <title>{title} · Akka.Consensus</title><link rel="icon" href="data:,"><link rel="stylesheet" href="console.css">
+        <script src="console.js" defer></script></head>
+        <body><header><b>Akka.Consensus</b><nav aria-label="Pages">{Join(Menu, item =>
+            $"""<a href="{item.Route}" aria-current="{(item.Title == title ? "page" : "false")}">{item.Title}</a>""")}</nav></header>
+        <main><div class="title"><h1>{title}</h1><span id="age" class="quiet"></span></div>
+        <p id="stale" class="notice bad" role="alert" hidden></p>{form}<div id="{(isLive ? "live" : "still")}">{content}</div></main>
+        </body></html>
+        """;
+
+    public static Html Notice(string kind, string text) => $"""<p class="notice {kind}">{text}</p>""";
+
+    /// <param name="name">For screen readers.</param>
+    /// <param name="head">The columns, with bars between them. A column that ends with # holds numbers.</param>
+    /// <param name="rows">The rows.</param>
+    /// <param name="cells">The cells of a row.</param>
+    /// <param name="empty">The text in place of a table without rows.</param>
+    public static Html Table<T>(string name, string head, IReadOnlyCollection<T> rows, Func<T, object?[]> cells, string empty)
+    {
+        if (rows.Count == 0)
+            return $"""<p class="empty">{empty}</p>""";
+        var columns = head.Split('|').Select(column => (Text: column.TrimEnd('#'), Kind: column.EndsWith('#') ? "number" : "text"))
+            .ToList();
+        return $"""
+            <div class="scroll" role="region" aria-label="{name}" tabindex="0"><table>
+            <thead><tr>{Join(columns, c => $"""<th scope="col" class="{c.Kind}">{c.Text}</th>""")}</tr></thead>
+            <tbody>{Join(rows, row => $"<tr>{Join(cells(row).Zip(columns), c => $"""<td class="{c.Second.Kind}">{c.First}</td>""")}</tr>")}
+            </tbody></table></div>
+            """;
+    }
+
+    public static string Url(string route, params (string Key, object? Value)[] query) =>
+        $"{route}?{string.Join('&', query.Select(pair => $"{pair.Key}={Uri.EscapeDataString($"{pair.Value}")}"))}";
+
+    public static Html LockLink(string name, string? text = null) =>
+        $"""<a class="name" href="{Url("lock", ("name", name))}">{text ?? name}</a>""";
+
+    public static Html Button(string text, string url) => $"""<a class="button" href="{url}">{text}</a>""";
+
+    public static Html Badge(string kind, string text) => $"""<span class="badge {kind}">{text}</span>""";
+
+    public static Html Bar(double part, double whole, string kind = "wait") => $"""
+        <svg class="bar" aria-hidden="true">
+        <rect class="{kind}" height="100%" width="{Math.Min(1, part / Math.Max(whole, 1)) * 100:0.#}%"/></svg>
+        """;
+
+    /// <summary>A text that may be long, and so may be wrapped.</summary>
+    public static Html Prose(string? text) => $"""<span class="prose">{text ?? Words.None}</span>""";
+
+    public static Html Caller(ClaimStatus claim) => $"""
+        <span class="who">{Words.Who(claim)}</span><small>{Words.Process(claim.Client)} · session {claim.Request.Session.Value}{(
+            claim.TraceId is { } trace ? Of($" · trace <code>{trace}</code>") : None)}</small>
+        """;
+
+    public static Html TakeAway(string name, ClaimStatus? holder) =>
+        holder?.Token is { } token ? Button("Take away", Url("take-away", ("name", name), ("token", token))) : None;
+
+    public static Html More(string? next, string route, params (string, object?)[] query) =>
+        next is null ? None : $"<p>{Button("Next page", Url(route, [.. query, ("after", next)]))}</p>";
+
+    public static Html Incidents(IReadOnlyCollection<Incident> incidents, DateTimeOffset now) => Table("Incidents", "Ago#|Event", incidents,
+        i => [Words.Of(now - i.Time), Prose(Words.Of(i))], "No deadlock, loss or change of leader was seen.");
+}

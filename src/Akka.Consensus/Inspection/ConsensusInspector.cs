@@ -1,0 +1,150 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Locks;
+using Akka.Consensus.Names;
+
+namespace Akka.Consensus.Inspection;
+
+/// <summary>
+/// Tells operators how a group is, and who blocks whom. Without a quorum it tells what one node knows, marked so. It changes nothing, and
+/// opens no session. Thread-safe.
+/// </summary>
+/// <remarks>Every method throws <see cref="ConsensusUnavailableException"/> if no node answers within <c>request-timeout</c>.</remarks>
+public sealed class ConsensusInspector
+{
+    private readonly ReplicatedLocks _locks;
+
+    /// <summary>Inspects the group of these locks.</summary>
+    /// <param name="locks">The locks of an ActorSystem, or of the TestKit.</param>
+    public ConsensusInspector(IReplicatedLocks locks) => _locks = locks as ReplicatedLocks
+        ?? throw new ArgumentException("these are not the library's own locks: pass ReplicatedLocks.Get(system)", nameof(locks));
+
+    /// <summary>The health of the group in a few sentences, and its contention.</summary>
+    public Task<Reading<GroupSummary>> GetSummaryAsync(CancellationToken cancellationToken = default) =>
+        ReadAsync(SummarizeAsync, cancellationToken);
+
+    /// <summary>The locks with waiters, and the root blockers. The cost follows their number, and not that of all locks.</summary>
+    /// <exception cref="OperationRefusedException">A voter has an earlier release.</exception>
+    public Task<Reading<Contention>> GetContentionAsync(CancellationToken cancellationToken = default) =>
+        ReadAsync(async source => await FindContentionAsync(source).ConfigureAwait(false) ?? throw TooOld(), cancellationToken);
+
+    /// <summary>The counts by prefix of the last minutes, and the latest deadlocks, losses and changes of leader.</summary>
+    /// <exception cref="OperationRefusedException">A voter has an earlier release.</exception>
+    public Task<Reading<LockActivity>> GetActivityAsync(CancellationToken cancellationToken = default) =>
+        ReadAsync(async source => await FindActivityAsync(source).ConfigureAwait(false) ?? throw TooOld(), cancellationToken);
+
+    internal static async Task<GroupSummary> SummarizeAsync(Source source)
+    {
+        // Only an answer to a query shows that there is a quorum.
+        var contention = await FindContentionAsync(source).ConfigureAwait(false);
+        if (contention is null)
+            await source.DescribeAsync("").ConfigureAwait(false);
+        return Diagnosis.Of(source.Status, hasQuorum: source.Only is null, contention);
+    }
+
+    internal static async Task<LockActivity?> FindActivityAsync(Source source)
+    {
+        if (source.Status.Level < Versions.Third)
+            return null;
+        var answer = await source.AskAsync<ActivityAnswer>(id => new ActivityQuery(default, id, IsLinearizable: true))
+            .ConfigureAwait(false);
+        var now = source.Now;
+        return new LockActivity(answer.Window,
+            [.. answer.Prefixes.Select(p => new PrefixActivity(p.Prefix, p.Acquires, p.Waits, p.Waited, p.Held, p.Losses))],
+            [.. answer.Incidents.Select(i => new Incident(i.Kind, StatusMapping.Before(now, i.Age), i.Name, i.Who, i.Text, i.Count))]);
+    }
+
+    /// <summary>Reads from the leader or, if no quorum answers soon, from the node that has told the status.</summary>
+    internal async Task<Reading<T>> ReadAsync<T>(Func<Source, Task<T>> read, CancellationToken cancellation)
+    {
+        var source = new Source(_locks, await _locks.GetStatusAsync(timeout: null, cancellation).ConfigureAwait(false), cancellation);
+        if (source.Status.Leader is { } leader)
+        {
+            try
+            {
+                return new Reading<T>(await read(source).ConfigureAwait(false), source.Now, IsConfirmed: true, leader);
+            }
+            catch (ConsensusUnavailableException)
+            {
+                source = source with { Status = await _locks.GetStatusAsync(timeout: null, cancellation).ConfigureAwait(false) };
+            }
+        }
+
+        if (source.Status.Members.Count == 0)
+        {
+            throw new ConsensusUnavailableException($"the node that answered, {source.Status.AnsweredBy}, is in no group: ask one that "
+                + "has its folder. If a majority has lost theirs, see akka-consensus recover --help");
+        }
+
+        source = source with { Only = new NodeId(source.Status.AnsweredBy) };
+        return new Reading<T>(await read(source).ConfigureAwait(false), source.Now, IsConfirmed: false, source.Status.AnsweredBy);
+    }
+
+    private static async Task<Contention?> FindContentionAsync(Source source)
+    {
+        if (source.Status.Level < Versions.Third)
+            return null;
+        var answer = await source.AskAsync<ContentionAnswer>(id => new ContentionQuery(default, id, IsLinearizable: true))
+            .ConfigureAwait(false);
+        List<ContendedLock> locks =
+        [
+            .. answer.Locks.Select(l => new ContendedLock(l.Name, l.Holding, l.Waiting, l.Waited, StatusMapping.Of(l.First),
+                [.. l.Obstacles.Select(o => new BlockingClaim(StatusMapping.Of(o.Claimant), o.WaitsFor))])),
+        ];
+
+        // A node that has started from a snapshot does not know which waiters are standbys. All candidates are.
+        var elections = locks.RemoveAll(l => ElectionName.IsReserved(l.Name));
+        return new Contention(RootBlockers.Of(locks), locks, answer.Count - elections);
+    }
+
+    private static OperationRefusedException TooOld() =>
+        new("the group has not reached format 3: upgrade all members, or wait a moment if they have just started");
+
+    /// <summary>Where the queries of one reading go.</summary>
+    internal sealed record Source(ReplicatedLocks Locks, GroupStatus Status, CancellationToken Cancellation)
+    {
+        /// <summary>The one node that answers; null for the leader with a quorum.</summary>
+        public NodeId? Only { get; init; }
+
+        public DateTimeOffset Now => Locks.Client.Runtime.Time.GetUtcNow();
+
+        /// <summary>The leader gets half of the usual time, so that a view is not much later without a quorum.</summary>
+        public Task<TAnswer> AskAsync<TAnswer>(Func<long, Query> query)
+            where TAnswer : class, IQueryAnswer => Only is null
+                ? Locks.Client.AskAsync<TAnswer>(query, Consistency.Linearizable, Locks.Client.Settings.RequestTimeout / 2, Cancellation)
+                : Locks.Client.AskAsync<TAnswer>(query, Consistency.Eventual, timeout: null, Cancellation, Only);
+
+        public async Task<LockDetails> DescribeAsync(string name) => StatusMapping.Of(
+            await AskAsync<QueueQueryAnswer>(id => new QueueQuery(default, id, name, IsLinearizable: true)).ConfigureAwait(false));
+
+        /// <summary>One page of the held locks with a prefix, after a name.</summary>
+        public async Task<Page<LockStatus>> SearchAsync(string prefix, string after)
+        {
+            var (from, isFirst) = string.CompareOrdinal(after, prefix) < 0 ? (prefix, true) : (after, false);
+            var exact = isFirst ? (await ListAsync(prefix, "").ConfigureAwait(false)).Locks : [];
+            var page = await ListAsync(name: null, from).ConfigureAwait(false);
+            return new Page<LockStatus>([.. exact.Concat(page.Locks).Where(l => Matches(l.Name)).Select(StatusMapping.Of)],
+                !page.IsComplete && Matches(page.UpTo) ? page.UpTo : null);
+
+            bool Matches(string name) => name.StartsWith(prefix, StringComparison.Ordinal);
+        }
+
+        public async Task<Page<SessionStatus>> ListSessionsAsync(long after)
+        {
+            var page = await AskAsync<SessionQueryAnswer>(id => new SessionQuery(default, id, new SessionId(after), IsLinearizable: true))
+                .ConfigureAwait(false);
+            return new Page<SessionStatus>([.. page.Sessions.Select(StatusMapping.Of)],
+                page is { IsComplete: false, Sessions: [.., var last] } ? $"{last.View.Session.Value}" : null);
+        }
+
+        private Task<LockQueryAnswer> ListAsync(string? name, string after) =>
+            AskAsync<LockQueryAnswer>(id => new LockQuery(default, id, name, after, IsLinearizable: true));
+    }
+}
+
+/// <summary>A part of a long list.</summary>
+/// <param name="Items">The items.</param>
+/// <param name="Next">The next page begins after this; null on the last.</param>
+internal sealed record Page<T>(IReadOnlyList<T> Items, string? Next);

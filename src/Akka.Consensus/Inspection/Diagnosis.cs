@@ -1,0 +1,53 @@
+using Akka.Consensus.Client;
+using Akka.Consensus.Locks;
+
+namespace Akka.Consensus.Inspection;
+
+/// <summary>Puts the state of a group into sentences.</summary>
+internal static class Diagnosis
+{
+    public static GroupSummary Of(GroupStatus status, bool hasQuorum, Contention? contention)
+    {
+        var voters = status.Members.Count;
+        if (!hasQuorum)
+        {
+            var silent = status.Members.Where(m => !m.Reachable).Select(m => m.Id).ToList();
+            var remedy = silent.Count > 0
+                ? $"{status.AnsweredBy} does not hear {string.Join(", ", silent)}: start what is down, or mend the network. "
+                    + "If a majority has lost its data, see akka-consensus recover --help."
+                : "If this lasts for more than a few seconds, the nodes' logs say why.";
+            return new GroupSummary(IsHealthy: false,
+                $"No quorum answers: no lock is granted until {voters / 2 + 1} of the {voters} voters vote.", [remedy], status, contention);
+        }
+
+        var sick = status.Members.Where(m => m.Health is not (MemberHealth.Healthy or MemberHealth.Unknown) || !m.Reachable).ToList();
+        List<string> problems =
+        [
+            .. sick.Select(m => m.Reachable
+                ? $"{m.Id} is not healthy; {HealthReading.Fault(m.Health)}."
+                : $"{m.Id} does not answer: start it, or replace it if its disk is lost."),
+            .. status.StateMachines.Where(m => m.Problem is not null).GroupBy(m => m.Problem!, m => m.Node)
+                .Select(nodes => $"On {string.Join(", ", nodes)}: {nodes.Key.TrimEnd('.')}."),
+        ];
+        return new GroupSummary(problems.Count == 0,
+            $"Locks are served by {voters - sick.Count} of {Words.Count(voters, "voter")}; "
+                + $"{HealthReading.Tolerance(status.ToleratedFailures)}.",
+            problems, status, contention);
+    }
+
+    public static string Of(Contention? contention) => contention switch
+    {
+        null => "Who waits for whom is known once all voters have this release.",
+        { Blockers: [var worst, ..] } => $"Requests wait for {Words.Count(contention.Count, "lock")}. The most waiting is behind "
+            + $"{Who(worst)} at '{worst.Name}': {Words.Count(worst.Waiting, "request")}, {Words.Of(worst.Waited)} in all.",
+        _ => "Nobody waits for a lock.",
+    };
+
+    public static string Who(RootBlocker blocker) => blocker.Holder is { } holder
+        ? Words.Who(holder) + (blocker.IsInCycle ? " (in a deadlock)" : "")
+        : "a lock delay";
+
+    /// <summary>A warning if no quorum has confirmed a reading; else null.</summary>
+    public static string? Caveat<T>(Reading<T> reading) =>
+        reading.IsConfirmed ? null : $"No quorum has confirmed this. It is what {reading.AnsweredBy} knew last, and may be out of date.";
+}
