@@ -11,6 +11,9 @@ internal partial class LockTable : IRequestStateMachine
     private readonly Func<SessionId, string> _describe;
     private History? _history;
 
+    // One batch can have entries of the past, and then new ones.
+    private LogIndex _timelessUpTo;
+
     /// <summary>The limits on the answers to queries, and on the history. Must be set before the first event.</summary>
     public QueryLimits Queries { get; set; } = new();
 
@@ -125,7 +128,7 @@ internal partial class LockTable : IRequestStateMachine
     public IEnumerable<IWatched> TakeChanges()
     {
         foreach (var happened in _events)
-            History.Add(happened, Now);
+            History.Add(happened, happened.Index > _timelessUpTo ? Now : History.NoTime);
         _events.Clear();
         IReadOnlyList<IWatched> changes = [.. _delays.Changes];
         _delays.ClearChanges();
@@ -179,6 +182,8 @@ internal partial class LockTable : IRequestStateMachine
 
     private void Record(LockEvent happened)
     {
+        if (Now == History.NoTime)
+            _timelessUpTo = happened.Index;
         if (IsRecorded(happened.Kind))
             _events.Add(happened with { Part = _events is [.., var last] && last.Index == happened.Index ? last.Part + 1 : 1 });
     }

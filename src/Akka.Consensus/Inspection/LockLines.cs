@@ -17,12 +17,12 @@ internal static class LockLines
 
     public static IEnumerable<string> Of(LockDetails details) => Columns.Lines(
     [
-        ["STATE", "CLIENT", "SESSION", "OWNER", "MODE", "TOKEN", "FOR", "VALUE"],
+        ["STATE", "CLIENT", "SESSION", "OWNER", "MODE", "TOKEN", "FOR", "VALUE", "CALLER"],
         .. details.Holders.Select(c => Row("holds", c, details.Permits)),
         .. details.KeptBack.Select(k =>
-        new[] { "kept-back", k.Client, Words.None, Words.None, Words.None, $"{k.Token}", Words.Of(k.Delay), "" }),
+        new[] { "kept-back", k.Client, Words.None, Words.None, Words.None, $"{k.Token}", Words.Of(k.Delay), "", "" }),
         .. details.Waiters.Select((c, i) => Row($"waits-{i + 1}", c, details.Permits)),
-    ]).Append($"Count: {details.Holding} holders, {details.Waiting} waiting");
+    ], MaxPadding).Append($"Count: {details.Holding} holders, {details.Waiting} waiting");
 
     public static IEnumerable<string> Of(IReadOnlyList<SessionStatus> open) => Columns.Lines(
     [
@@ -84,5 +84,6 @@ internal static class LockLines
     [
         state, claim.Client, $"{claim.Request.Session}", $"{claim.Owner}", Words.ModeOf(claim, permits),
         claim.Token?.ToString() ?? Words.None, Words.Of(claim.Age), claim.Value ?? "",
+        ((claim.Label ?? claim.Node) is null ? "" : Words.Who(claim)) + (claim.TraceId is { } trace ? $" trace {trace}" : ""),
     ];
 }

@@ -20,6 +20,7 @@ public sealed class ContentionCommandsSpec(SharedCluster shared) : IClassFixture
         await using var console = LoggedProcess.Start("env", Tool.LongTimeout, Tool.Executable, "console", "--contact", _cluster.Contacts);
 
         Assert.Matches($"blocking/1 +{held.Token} .* the export on ", (await _cluster.RunAsync("blockers")).Output);
+        Assert.Matches("holds .* the export on ", (await _cluster.RunAsync("locks", "blocking/1")).Output);
         Assert.Matches("blocking/ +1 ", (await _cluster.RunAsync("top")).Output);
         using var status = JsonDocument.Parse((await _cluster.RunAsync("status", "--json")).Output);
         Assert.StartsWith("Locks are served by", status.RootElement.GetProperty("value").GetProperty("health").GetString(),

@@ -74,7 +74,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
         here.EventStream.Subscribe(log, typeof(Warning));
         using var stranger = new TcpClient("127.0.0.1", AddressOf(here).Port!.Value);
 
-        await stranger.GetStream().WriteAsync("SSH-2.0-OpenSSH_9.2\r\n"u8.ToArray());
+        await stranger.GetStream().WriteAsync("hello, who is there?\r\n"u8.ToArray());
 
         Assert.Equal(0, await stranger.GetStream().ReadAsync(new byte[1]).AsTask().WaitAsync(Patience));
         Assert.Contains("was closed: a frame of", await warned.Task.WaitAsync(Patience), StringComparison.Ordinal);

@@ -106,6 +106,7 @@ internal static class Structure
             fields.AddRange(
                 level.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly)
                 .Where(f => f.FieldType != typeof(Quorum) && f.FieldType != typeof(GroupSettings))
+                .Where(f => f.Name != $"<{nameof(ChosenFeed.Recovered)}>k__BackingField") // only for the times that people see
                 .Select(ReaderOf));
         }
 
