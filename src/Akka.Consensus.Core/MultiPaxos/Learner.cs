@@ -42,6 +42,9 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     // Whether it has caught up since its start, or since another node's snapshot. Until then, the present is not the time of an entry.
     private bool _isLive;
 
+    // See ChosenFeed.Recovered. It is kept, because the leader's feed does not say it.
+    private LogIndex _recovered;
+
     // A large snapshot that is captured, and waits for this node's turn.
     private (LogIndex Index, Fingerprint Log, StateWriter State)? _captured;
 
@@ -181,6 +184,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
             return;
         }
 
+        _recovered = LogIndex.Max(_recovered, chosen.Recovered);
         var before = Applied;
         try
         {
@@ -189,7 +193,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
                 for (var i = (int)Math.Clamp(Applied - chosen.Previous, 0, chosen.Entries.Count); i < chosen.Entries.Count; i++)
                 {
                     var index = chosen.Previous + (i + 1);
-                    Apply(_isLive && index > chosen.Recovered ? now : TimeSpan.MinValue, index, chosen.Entries[i], effects);
+                    Apply(_isLive && index > _recovered ? now : TimeSpan.MinValue, index, chosen.Entries[i], effects);
                 }
 
                 _isLive |= !chosen.HasMore;

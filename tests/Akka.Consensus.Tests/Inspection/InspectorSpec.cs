@@ -110,10 +110,11 @@ public sealed class InspectorSpec
         Assert.False(waiter.IsCompleted);
     });
 
-    [Fact(DisplayName = "After a restart of the majority, no earlier event should have the time of the restart")]
+    [Fact(DisplayName = "After a restart of all voters, no earlier event should have the time of the restart")]
     public void A_restart_should_not_make_events_young() => Run(async (sim, locks, _) =>
     {
         await locks.Get("old").AcquireAsync();
+        await sim.AdvanceAsync(Second / 10);
         sim.CrashLeader();
         sim.LoseQuorum();
         var crashed = sim.Time.GetUtcNow();

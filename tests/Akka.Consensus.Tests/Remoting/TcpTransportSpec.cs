@@ -77,7 +77,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
         await stranger.GetStream().WriteAsync("hello, who is there?\r\n"u8.ToArray());
 
         Assert.Equal(0, await stranger.GetStream().ReadAsync(new byte[1]).AsTask().WaitAsync(Patience));
-        Assert.Contains("was closed: a frame of", await warned.Task.WaitAsync(Patience), StringComparison.Ordinal);
+        Assert.Matches("was closed: .*a frame of", await warned.Task.WaitAsync(Patience));
         await there.ActorSelection($"{AddressOf(here)}/system").ResolveOne(Patience);
     }
 
