@@ -16,7 +16,7 @@ internal static partial class Windows
 
     /// <summary>Opens a file with the right to append only. Each write then goes to the present end, whatever position it names.</summary>
     public static FileStream OpenToAppend(string path) => new FileInfo(path).Create(FileMode.Append,
-        FileSystemRights.AppendData | FileSystemRights.ReadAttributes | FileSystemRights.Synchronize,
+        FileSystemRights.AppendData | FileSystemRights.Synchronize,
         FileShare.ReadWrite | FileShare.Delete, bufferSize: 1, FileOptions.None, fileSecurity: null);
 
     /// <summary>Sends all output of this process to a file, also the runtime's in a crash. Call it before the console is used.</summary>
