@@ -29,7 +29,7 @@ internal class KnownGroup
     {
         // Version 1 has no stamp. A node that joins may apply a log before it knows whose that is.
         if (stamp?.Group is null)
-            return stamp is not null && answer is SessionAnswers ? Kinship.Outdated : Kinship.Own;
+            return stamp is not null && answer is SessionOpened or ReplicaAnswer ? Kinship.Outdated : Kinship.Own;
         var kinship = _own is null ? Kinship.Own : Judge(_own, stamp);
         if (kinship == Kinship.Own)
             _own = stamp;

@@ -80,12 +80,11 @@ internal sealed class KnownNodes(IEnumerable<NodeAddress> contacts, TimeSpan pat
         {
             if (!_contactPoints.Knows(node))
                 return false;
-            if (!_group.Admits(packet, node))
-            {
+            var kinship = _group.Meet(packet, node);
+            if (kinship == Kinship.Foreign)
                 _foreign.Add(node);
+            if (kinship != Kinship.Own)
                 return false;
-            }
-
             _foreign.Remove(node);
             _contactPoints.Hear(node);
             if (packet.Message is Unavailable { Leader: null })

@@ -29,19 +29,22 @@ internal sealed class OwnGroup(Action<string> complain)
     }
 
     /// <summary>Whether to take a voter's answer.</summary>
-    public bool Admits(Packet packet, NodeAddress from)
+    public bool Admits(Packet packet, NodeAddress from) => Meet(packet, from) == Kinship.Own;
+
+    /// <summary>Where a voter's answer comes from.</summary>
+    public Kinship Meet(Packet packet, NodeAddress from)
     {
         lock (_lock)
         {
             var kinship = _known.Meet(packet.Stamp, packet.Message);
             if (kinship != Kinship.Foreign || Clock.Now - _complainedAt < Quiet)
-                return kinship == Kinship.Own;
+                return kinship;
             _complainedAt = Clock.Now;
         }
 
         complain($"{Prefix}{packet.From.Name} at {from} is not of the group that this process has used so far, and its answers "
             + "are ignored: its locks would exclude none of the former holders, and its tokens may be lower. Start the former nodes; or, "
             + "if that group replaces them, reset the fencing guards and restart this process");
-        return false;
+        return Kinship.Foreign;
     }
 }

@@ -39,7 +39,7 @@ internal static class LockLines
             $"{b.Locks.Count}",
             b.Holder?.Request.Session.ToString() ?? Words.None, b.Holder?.TraceId ?? Words.None, Diagnosis.Who(b),
         }),
-    ]).Append($"Count: {contention.Blockers.Count} root blockers; {contention.Count} locks have waiters"
+    ], MaxPadding).Append($"Count: {contention.Blockers.Count} root blockers; {contention.Count} locks have waiters"
         + (contention.Count > contention.Locks.Count ? $", of which {contention.Locks.Count} were followed" : ""));
 
     public static IEnumerable<string> Of(LockActivity activity) =>

@@ -26,6 +26,15 @@ public sealed class KnownGroupSpec
     }
 
     [Fact]
+    public void A_node_that_applies_a_log_before_it_knows_its_group_should_neither_end_nor_open_a_session()
+    {
+        var joining = Stamp.Of(Membership.Unknown);
+
+        Assert.Equal(Kinship.Outdated, _client.Meet(joining, new SessionEnded(new SessionId(2))));
+        Assert.Equal(Kinship.Outdated, _client.Meet(joining, new SessionOpened(new SessionId(2), Nonce: 1)));
+    }
+
+    [Fact]
     public void Only_the_restored_successor_of_its_own_group_should_take_its_place()
     {
         var own = Founded(journal: 1).WithLineage();

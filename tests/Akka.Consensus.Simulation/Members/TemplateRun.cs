@@ -131,6 +131,9 @@ internal sealed class TemplateRun
         _world.Pass(5 * Second);
         _checker.MayFoundAgain = true;
         Wipe(survivor);
+
+        // A node that gets its last greeting after the restart has met a member, and rightly founds nothing.
+        _world.Pass(Second);
         foreach (var pod in _pods)
             Restart(pod, _voters);
         Demand("nodes that have met no member found a group", () => _checker.Foundings == 2);
