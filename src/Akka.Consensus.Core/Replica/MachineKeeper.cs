@@ -120,7 +120,10 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
     private void Tell(TimeSpan now, MachineReport report, Effects effects)
     {
         var (before, at) = _told.GetValueOrDefault(report.Name);
-        var isNews = before is null || report with { Load = before.Load, Backlog = before.Backlog } != before;
+
+        // The leader refuses commands while any voter keeps too many, so it must hear of that at once.
+        var isNews = before is null || report with { Load = before.Load, Backlog = before.Backlog } != before
+            || (report.Backlog > settings.MachineBytes) != (before.Backlog > settings.MachineBytes);
         if (!isNews && (report == before || (now - at < LoadInterval && report.Load.Handled == before!.Load.Handled)))
             return;
         _told[report.Name] = (report, now);
