@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Consensus.Client;
+using Akka.Consensus.Core;
 using Akka.Consensus.TestKit;
 using Xunit;
 using Xunit.Abstractions;
@@ -17,8 +19,13 @@ public sealed class ConductorSpec(ITestOutputHelper output) : ConsensusSpec(outp
 
         await Conductor.BlackholeAsync(Roles[0], Roles[1], Direction.Send);
         toOther.Tell("dropped");
-        await UntilAsync(async () => await Cluster[Roles[1]].Locks.GetStatusAsync(Patience) is { } status
-            && status.Members.Any(m => m.Id == Roles[0].Name && !m.Reachable));
+
+        // GetStatusAsync may be answered by the third node, which still hears the first.
+        var system = (ExtendedActorSystem)Cluster[Roles[1]].System;
+        var own = new NodeGateway(system, system.Provider.DefaultAddress);
+        await UntilAsync(async () =>
+            await own.TryAskAsync<StatusAnswer>((client, id) => new StatusQuery(client, id), TimeSpan.FromSeconds(1), default) is { } status
+            && status.Voters.Any(v => v.Node.Value == Roles[0].Name && !v.IsHeard));
         toOne.Tell("passes");
         await one.ExpectMsgAsync("passes", Patience);
 
