@@ -23,6 +23,7 @@ public sealed class ReadLevelsSpec : IAsyncLifetime
     private readonly TestCluster _cluster = TestCluster.ThatCanBeCut(
         $"{TestCluster.QuickFailover}, state-machines.{Name} = \"{typeof(Counter).FullName}, Akka.Consensus.Tests\"");
 
+    private readonly List<ActorSystem> _processes = [];
     private long _time;
 
     public Task InitializeAsync() => _cluster.InitializeAsync();
@@ -94,13 +95,19 @@ public sealed class ReadLevelsSpec : IAsyncLifetime
 
     private static async Task AssertRefusedAsync(Func<Task> read) => await Assert.ThrowsAsync<ConsensusUnavailableException>(read);
 
-    private Recorder Process(int number) =>
-        new(number, _cluster.Member(), () => Interlocked.Increment(ref _time));
+    private Recorder Process(int number)
+    {
+        _processes.Add(_cluster.Member());
+        return new Recorder(number, _processes[^1], () => Interlocked.Increment(ref _time));
+    }
 
-    private static async Task<NodeId> FollowerAsync(ReplicatedLocks locks)
+    /// <summary>A follower whose address every process knows. A member that has just joined would ask another voter in its place.</summary>
+    private async Task<NodeId> FollowerAsync(ReplicatedLocks locks)
     {
         var status = await locks.GetStatusAsync(Patience);
-        return new NodeId(status.Members.First(m => m.Id != status.Leader).Id);
+        var follower = new NodeId(status.Members.First(m => m.Id != status.Leader).Id);
+        await UntilAsync(() => _processes.All(process => Consensus.Get(process).Peers.Find(follower) is not null));
+        return follower;
     }
 
     private Task CutOffAsync(NodeId node) => SetAsync(node, Blackhole.Instance);
