@@ -341,6 +341,7 @@ internal static class HelpTexts
         Examples:
           akka-consensus compare                                          all five, in less than five minutes
           akka-consensus compare --strategies backups,paxos --lose-disk   two of them; the killed node loses its folder, too
+          akka-consensus compare --delay 30ms                             as if the copies were in different datacenters
           akka-consensus compare --report table.html                      also one page with charts
 
         Ctrl+C ends it, and prints what is measured by then. Exit codes: 0 every cell was measured, 1 one was not, 64 wrong usage.

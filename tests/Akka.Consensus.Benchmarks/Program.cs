@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using Akka.Consensus.Benchmarks.Peers;
 using Akka.Consensus.Benchmarks.StateMachines;
 using Akka.Consensus.Cli;
@@ -11,11 +12,19 @@ using BenchmarkDotNet.Toolchains.InProcess.Emit;
 if (args is ["node", ..])
     return Akka.Consensus.Cli.Program.Main(args);
 
+// So are the applications of `peers`.
+if (args is [Embedded.WithDefaults or Embedded.WithThreads or DotNextRaft.Kind, var index, var port, var folder])
+{
+    var place = new Applications.Place(int.Parse(index, CultureInfo.InvariantCulture), int.Parse(port, CultureInfo.InvariantCulture), folder);
+    await (args[0] == DotNextRaft.Kind ? DotNextRaft.RunAsync(place) : Embedded.RunAsync(args[0], place));
+    return ExitCodes.Success;
+}
+
 var seconds = Numbers.Option("--seconds", "How long each load is measured.", 5, 1, 600);
 var rounds = Numbers.Option("--rounds", "How often each system is started and measured.", 3, 1, 100);
 var picture = new Argument<FileInfo>("FILE") { Description = "The PNG file to write." };
 
-var peers = new Command("peers", "Measure Akka.Consensus, etcd and ZooKeeper in turn, with three members each.") { seconds, rounds };
+var peers = new Command("peers", "Measure Akka.Consensus, etcd, ZooKeeper and dotNext in turn, with three members each.") { seconds, rounds };
 peers.SetAction((parsed, stop) => PeerComparison.RunAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
 
 var scaling = new Command("scaling", "Draw throughput by clients, and latency by voters.") { picture, seconds };

@@ -18,16 +18,22 @@ internal static class CompareCommand
         {
             Description = "The killed node loses its folder, too, and comes back without it.",
         };
+
+        // With more, a round trip would come too near to the election timeout.
+        var delay = Duration.Option("--delay", "How long a message takes from one copy to another, as between datacenters.",
+            usual: default, least: default, most: new Duration(TimeSpan.FromMilliseconds(100)));
         var report = new Option<string>("--report") { Description = "Write a page with the table and charts.", HelpName = "FILE" };
         var json = ClusterQuery.JsonOption();
         var command = new Command("compare", "Measure replication strategies, and compare the results with published claims.")
         {
-            seconds, copies, strategies, losesDisk, report, json,
+            seconds, copies, strategies, losesDisk, delay, report, json,
         };
-        command.SetAction(parsed => RunAsync(
-            new ComparePlan(parsed.GetRequiredValue(strategies), parsed.GetValue(copies), TimeSpan.FromSeconds(parsed.GetValue(seconds)),
-                parsed.GetValue(losesDisk)),
-            parsed.GetValue(report), parsed.GetValue(json)));
+        command.SetAction(parsed =>
+        {
+            var time = TimeSpan.FromSeconds(parsed.GetValue(seconds));
+            var plan = new ComparePlan(parsed.GetRequiredValue(strategies), parsed.GetValue(copies), time, parsed.GetValue(losesDisk));
+            return RunAsync(plan with { Delay = parsed.GetValue(delay).Length }, parsed.GetValue(report), parsed.GetValue(json));
+        });
         return command;
     }
 
@@ -74,12 +80,12 @@ internal static class CompareCommand
     /// <returns>Whether every cell was measured.</returns>
     private static bool Show(CompareRun run, ComparePlan plan, string? report, bool json)
     {
-        var cells = CellVerdicts.Of(run.Found, plan.Copies);
+        var cells = CellVerdicts.Of(run.Found, plan.Copies, isDelayed: plan.Delay > TimeSpan.Zero);
         var bands = Bands.Of(run.Found, plan.Copies);
         if (json)
             Terminal.Out.Line(Json.Text(ComparisonText.ToJson(plan, run.Elapsed, cells, bands)));
         else
-            ComparisonText.Print(Terminal.Out, cells, bands);
+            ComparisonText.Print(Terminal.Out, plan, cells, bands);
         if (report is not null)
             File.WriteAllText(report, ComparisonPage.Of(run.Found, cells, bands, plan));
         return cells.All(c => c.Measured is not null);

@@ -159,7 +159,7 @@ internal sealed record CellJson(
     string Property, string Strategy, string? Measured, string Figures, string? Slide, bool? Agrees, string? Reason);
 
 internal sealed record CompareJson(
-    bool Complete, double Seconds, int Copies, bool LosesDisk, IReadOnlyList<string> Bands, IReadOnlyList<CellJson> Cells);
+    bool Complete, double Seconds, int Copies, bool LosesDisk, IReadOnlyList<string> Bands, IReadOnlyList<CellJson> Cells, double DelayMs);
 
 [JsonSerializable(typeof(LeaderJson))]
 [JsonSerializable(typeof(HealthsJson))]

@@ -1,4 +1,5 @@
 using Akka.Consensus.Cli;
+using Akka.Consensus.Cli.Lab.Bench;
 
 namespace Akka.Consensus.Benchmarks.Peers;
 
@@ -19,11 +20,23 @@ internal sealed class AkkaConsensus : LockService
 
     public IEnumerable<string> Contacts => _cluster.Contacts.Select(c => $"--contact={c}");
 
-    /// <summary>Holds a million locks on nodes of its own.</summary>
-    public static Task<CapacityJson> MeasureCapacityAsync(CancellationToken stop) =>
-        ReadAsync<CapacityJson>([Tool, "bench", "capacity", "--json"], stop);
+    /// <summary>Measures clients in this process that have a session and a connection each, as so many <c>lock</c> commands have.</summary>
+    public static async Task<BenchJson> MeasureApartAsync(Access access, Load load, CancellationToken stop)
+    {
+        var clients = Enumerable.Range(0, load.Clients).Select(_ => new DirectConnection(access, new ClientTimes())).ToList();
+        try
+        {
+            var pairs = clients.Select((client, i) => PairBench.PairOf(client.Locks.Get($"apart/{(load.Hot ? 0 : i)}"), stop));
+            return await PairBench.MeasureAsync([.. pairs], load.ToExtent(), load.Hot, stop);
+        }
+        finally
+        {
+            await Task.WhenAll(clients.Select(client => client.DisposeAsync().AsTask()));
+        }
+    }
 
-    public override Task<BenchJson> MeasureAsync(Load load, CancellationToken stop) => ReadAsync<BenchJson>(Bench(load), stop);
+    public override Task<BenchJson> MeasureAsync(Load load, CancellationToken stop) =>
+        load.Apart ? MeasureApartAsync(Access, load, stop) : ReadAsync<BenchJson>(Bench(load), stop);
 
     public override async Task<IReadOnlyList<StageJson>> BreakDownAsync(Load load, CancellationToken stop) =>
         (await ReadAsync<BenchJson>([.. Bench(load), "--breakdown"], stop)).Breakdown!;

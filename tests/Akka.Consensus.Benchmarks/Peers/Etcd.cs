@@ -20,18 +20,33 @@ internal sealed class Etcd : LockService
 
     public override string[] LockCommand => ["etcdctl", "--endpoints", Endpoints, "lock", "x", "true"];
 
+    public override int WarmUp => 2;
+
     private string Endpoints => $"{Url(0)},{Url(1)},{Url(2)}";
 
     public override async Task<BenchJson> MeasureAsync(Load load, CancellationToken stop)
     {
-        var (clients, seconds, hot, warmUp) = load;
-        using var etcd = new EtcdClient(Endpoints);
+        var connections = Enumerable.Range(0, load.Apart ? load.Clients : 1).Select(_ => new EtcdClient(Endpoints)).ToList();
+        try
+        {
+            return await MeasureAsync(connections, load, stop);
+        }
+        finally
+        {
+            connections.ForEach(connection => connection.Dispose());
+        }
+    }
+
+    private static async Task<BenchJson> MeasureAsync(List<EtcdClient> connections, Load load, CancellationToken stop)
+    {
+        var (clients, _, hot, _) = load;
         var run = Guid.NewGuid();
 
         // A single client measures failover, so it retries as soon as our client does. Many clients have to wait for each other.
         var timeout = TimeSpan.FromSeconds(clients == 1 ? 0.4 : 30);
         var pairs = await Task.WhenAll(Enumerable.Range(0, clients).Select(async Task<Func<Task>> (client) =>
         {
+            var etcd = connections[client % connections.Count];
             var lease = await Retry(by => etcd.LeaseGrantAsync(new LeaseGrantRequest { TTL = 3600 }, null, by, stop));
             var request = new LockRequest { Name = ByteString.CopyFromUtf8($"{run}-{(hot ? 0 : client)}"), Lease = lease.ID };
             return async () =>
@@ -40,7 +55,7 @@ internal sealed class Etcd : LockService
                 await Retry(by => etcd.UnlockAsync(new UnlockRequest { Key = held.Key }, null, by, stop));
             };
         }));
-        return await PairBench.MeasureAsync(pairs, BenchExtent.Of(TimeSpan.FromSeconds(seconds), warmUp), hot, stop);
+        return await PairBench.MeasureAsync(pairs, load.ToExtent(), hot, stop);
 
         async Task<T> Retry<T>(Func<DateTime, Task<T>> call)
         {

@@ -16,11 +16,13 @@ internal abstract class LockService : IDisposable
 
     protected string Folder { get; } = Directory.CreateTempSubdirectory("akka-consensus-peers-").FullName;
 
+    /// <summary>The seconds for which clients run before they are measured. Those in a process that is already warm need fewer.</summary>
+    public virtual int WarmUp => 6;
+
     /// <summary>Starts the members, and puts them under load until their code is compiled.</summary>
     public async Task StartAsync(CancellationToken stop)
     {
-        foreach (var command in Configure())
-            _members.Add(Process.Start("/bin/sh", ["-c", "exec \"$@\" >/dev/null 2>&1", "sh", .. command]));
+        Start();
         await LeaderAsync(stop);
         await MeasureAsync(new Load(Clients: 16, Seconds: 3 * _members.Count), stop);
     }
@@ -36,16 +38,7 @@ internal abstract class LockService : IDisposable
     public virtual string[]? LockCommand => null;
 
     /// <summary>Waits until a leader is elected.</summary>
-    public async Task<Process> LeaderAsync(CancellationToken stop)
-    {
-        for (var clock = Stopwatch.StartNew(); clock.Elapsed < Patience; await Task.Delay(200, stop))
-        {
-            if (await FindLeaderAsync(stop) is { } leader)
-                return _members[leader];
-        }
-
-        throw new TimeoutException($"{GetType().Name} has elected no leader");
-    }
+    public async Task<Process> LeaderAsync(CancellationToken stop) => _members[await LeaderIndexAsync(stop)];
 
     /// <summary>Measures the CPU time and context switches of all members while a task runs.</summary>
     public async Task<(double CpuMs, double Switches)> CostOfAsync(Task work)
@@ -57,13 +50,7 @@ internal abstract class LockService : IDisposable
 
     public void Dispose()
     {
-        foreach (var member in _members)
-        {
-            member.Kill();
-            member.WaitForExit();
-            member.Dispose();
-        }
-
+        Kill();
         Directory.Delete(Folder, recursive: true);
     }
 
@@ -82,6 +69,32 @@ internal abstract class LockService : IDisposable
 
     protected static async Task<T> ReadAsync<T>(string[] command, CancellationToken stop) =>
         JsonSerializer.Deserialize<T>(await RunAsync(command, stop), JsonSerializerOptions.Web)!;
+
+    protected void Start() =>
+        _members.AddRange(Configure().Select(command => Process.Start("/bin/sh", ["-c", "exec \"$@\" >/dev/null 2>&1", "sh", .. command])));
+
+    protected void Kill()
+    {
+        foreach (var member in _members)
+        {
+            member.Kill();
+            member.WaitForExit();
+            member.Dispose();
+        }
+
+        _members.Clear();
+    }
+
+    protected async Task<int> LeaderIndexAsync(CancellationToken stop)
+    {
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < Patience; await Task.Delay(200, stop))
+        {
+            if (await FindLeaderAsync(stop) is { } leader)
+                return leader;
+        }
+
+        throw new TimeoutException($"{GetType().Name} has elected no leader");
+    }
 
     /// <summary>Writes the configuration.</summary>
     /// <returns>The command of each member.</returns>

@@ -7,43 +7,54 @@ namespace Akka.Consensus.Benchmarks.Peers;
 /// <summary>Measures the systems in turn, for several rounds. Machine speed varies, so ratios are computed per round.</summary>
 internal static class PeerComparison
 {
-    private const string Ours = "Akka.Consensus";
+    private const string Default = "embedded";
+    private const string Threads = "embedded, our transport";
+    private const string Node = "node";
     private const int Members = 3;
     private const int IdleSeconds = 10;
     private const int ShellRuns = 5;
     private const int StopSignal = 19;
 
+    private static readonly string[] Ours = [Default, Threads, Node];
+
+    private delegate Task Measure(LockService service, int seconds, Action<string, double> report, CancellationToken stop);
+
     private sealed record Figure(int Round, string System, string Name, double Value);
 
     public static async Task RunAsync(int rounds, int seconds, CancellationToken stop)
     {
-        List<(string Name, Func<LockService> Create)> systems = [(Ours, () => new AkkaConsensus(Members))];
+        List<(string Name, Func<LockService> Create, Measure[] Parts)> systems =
+        [
+            (Default, () => new Embedded(Embedded.WithDefaults), [PairsAsync, CommandsAsync, IdleAsync, FailoversAsync]),
+            (Threads, () => new Embedded(Embedded.WithThreads), [PairsAsync, CommandsAsync]),
+            (Node, () => new AkkaConsensus(Members), [PairsAsync, IdleAsync, FailoversAsync]),
+        ];
         AddPeer("etcd", Etcd.IsInstalled, Etcd.Packages, () => new Etcd());
         AddPeer("ZooKeeper", ZooKeeper.IsInstalled, ZooKeeper.Packages, () => new ZooKeeper());
+        systems.Add(("dotNext", () => new DotNextRaft(), [CommandsAsync]));
         var (figures, floors) = (new List<Figure>(), new List<(double Sync, double RoundTrip)>());
         for (var round = 1; round <= rounds; round++)
         {
             floors.Add((Floor.SyncMs(), Floor.RoundTripMs()));
-            foreach (var (system, create) in systems)
+            foreach (var (system, create, parts) in systems)
             {
                 using var service = create();
                 await service.StartAsync(stop);
                 try
                 {
-                    await MeasureAsync(service, seconds, (name, value) => Report(new Figure(round, system, name, value)), stop);
+                    foreach (var part in parts)
+                        await part(service, seconds, (name, value) => Report(new Figure(round, system, name, value)), stop);
                 }
-                catch (TimeoutException stuck) when (system != Ours)
+                catch (TimeoutException stuck) when (!Ours.Contains(system))
                 {
                     // ZooKeeper does not always recover from a frozen leader.
                     Terminal.Out.Line($"round {round}: {stuck.Message}; its other figures of this round are left out");
                 }
             }
 
-            var capacity = await AkkaConsensus.MeasureCapacityAsync(stop);
-            Report(new Figure(round, Ours, "a million locks, bytes of a member for each", capacity.MemoryPerLock));
-            Report(new Figure(round, Ours, "a million locks, of which the table", capacity.Table.BytesPerLock));
-            Report(new Figure(round, Ours, "a million locks, to acquire them, s", capacity.FillSeconds));
-            Report(new Figure(round, Ours, "a million locks, all killed until a read, s", capacity.RestartSeconds));
+            using var large = new Embedded(Embedded.WithDefaults);
+            await large.StartAsync(stop);
+            Report(new Figure(round, Default, "a million locks, all killed until a read, s", await large.MeasureRestartAsync(stop)));
         }
 
         Print(figures);
@@ -59,54 +70,67 @@ internal static class PeerComparison
         void AddPeer(string name, bool isInstalled, string packages, Func<LockService> create)
         {
             if (isInstalled)
-                systems.Add((name, create));
+                systems.Add((name, create, [PairsAsync, IdleAsync, FailoversAsync]));
             else
                 Terminal.Error.Line($"{name} is not installed, and is left out: apt-get install {packages}");
         }
     }
 
-    private static async Task MeasureAsync(LockService service, int seconds, Action<string, double> report, CancellationToken stop)
+    private static async Task PairsAsync(LockService service, int seconds, Action<string, double> report, CancellationToken stop)
     {
-        report("64 clients, pairs/s", (await LoadAsync(new Load(64, seconds))).Figures.PairsPerSecond);
-        var many = await LoadAsync(new Load(256, seconds));
+        var load = new Load(64, seconds, WarmUp: service.WarmUp);
+        report("64 clients, pairs/s", (await LoadAsync(load)).Figures.PairsPerSecond);
+        var many = await LoadAsync(load with { Clients = 256 });
         report("256 clients, pairs/s", many.Figures.PairsPerSecond);
         report("256 clients, CPU ms a pair", many.CpuMs);
-        report("one hot lock, 64 clients, pairs/s", (await LoadAsync(new Load(64, seconds, Hot: true))).Figures.PairsPerSecond);
-        var one = await LoadAsync(new Load(1, seconds));
+        report("64 clients with a session each, pairs/s", (await LoadAsync(load with { Apart = true, WarmUp = 6 })).Figures.PairsPerSecond);
+        report("one hot lock, 64 clients, pairs/s", (await LoadAsync(load with { Hot = true })).Figures.PairsPerSecond);
+        var one = await LoadAsync(load with { Clients = 1 });
         report("one client, p50 ms", one.Figures.P50Ms);
         report("one client, p99 ms", one.Figures.P99Ms);
         report("one client, CPU ms a pair", one.CpuMs);
         report("one client, context switches a pair", one.Switches);
+        foreach (var (name, brief) in new[] { ("one client", new Load(1, 1)), ("256 clients", new Load(256, 1)) })
+        {
+            foreach (var stage in await service.BreakDownAsync(brief, stop))
+                report($"{name}, a command's p50 ms: {stage.Stage}", stage.P50Ms);
+        }
 
+        async Task<(BenchJson Figures, double CpuMs, double Switches)> LoadAsync(Load measured)
+        {
+            var running = service.MeasureAsync(measured, stop);
+            var (cpu, switches) = await service.CostOfAsync(running);
+            var figures = await running;
+            var pairs = figures.PairsPerSecond * (measured.Seconds + measured.WarmUp);
+            return (figures, cpu / pairs, switches / pairs);
+        }
+    }
+
+    private static async Task CommandsAsync(LockService service, int seconds, Action<string, double> report, CancellationToken stop)
+    {
+        var load = new Load(64, seconds) { Commands = true };
+        report("64 callers, commands/s", (await service.MeasureAsync(load, stop)).PairsPerSecond);
+        report("one command, p50 ms", (await service.MeasureAsync(load with { Clients = 1, WarmUp = service.WarmUp }, stop)).P50Ms);
+    }
+
+    private static async Task IdleAsync(LockService service, int seconds, Action<string, double> report, CancellationToken stop)
+    {
         await Task.Delay(TimeSpan.FromSeconds(IdleSeconds / 2), stop);
         var idle = await service.CostOfAsync(Task.Delay(TimeSpan.FromSeconds(IdleSeconds), stop));
         report("idle member, % of a core", idle.CpuMs / 10 / IdleSeconds / Members);
         report("idle member, context switches/s", idle.Switches / IdleSeconds / Members);
-        if (service.LockCommand is { } command)
-        {
-            var clock = Stopwatch.StartNew();
-            for (var i = 0; i < ShellRuns; i++)
-                await LockService.RunAsync(command, stop);
-            report("lock from a shell, s", clock.Elapsed.TotalSeconds / ShellRuns);
-        }
+        if (service.LockCommand is not { } command)
+            return;
+        var clock = Stopwatch.StartNew();
+        for (var i = 0; i < ShellRuns; i++)
+            await LockService.RunAsync(command, stop);
+        report("lock from a shell, s", clock.Elapsed.TotalSeconds / ShellRuns);
+    }
 
-        foreach (var (name, load) in new[] { ("one client", new Load(1, 1)), ("256 clients", new Load(256, 1)) })
-        {
-            foreach (var stage in await service.BreakDownAsync(load, stop))
-                report($"{name}, a command's p50 ms: {stage.Stage}", stage.P50Ms);
-        }
-
+    private static async Task FailoversAsync(LockService service, int seconds, Action<string, double> report, CancellationToken stop)
+    {
         report("leader frozen, slowest pair, s", await FailoverAsync(service, StopSignal, stop));
         report("leader killed, slowest pair, s", await FailoverAsync(service, Signals.Kill, stop));
-
-        async Task<(BenchJson Figures, double CpuMs, double Switches)> LoadAsync(Load load)
-        {
-            var running = service.MeasureAsync(load, stop);
-            var (cpu, switches) = await service.CostOfAsync(running);
-            var figures = await running;
-            var pairs = figures.PairsPerSecond * (load.Seconds + load.WarmUp);
-            return (figures, cpu / pairs, switches / pairs);
-        }
     }
 
     private static async Task<double> FailoverAsync(LockService service, int signal, CancellationToken stop)
@@ -129,24 +153,29 @@ internal static class PeerComparison
     private static void Print(List<Figure> figures)
     {
         var systems = figures.Select(f => f.System).Distinct().ToList();
+        var rows = figures.GroupBy(f => f.Name).ToList();
         TextTable.Write(Terminal.Out,
         [
-            ["median (lowest to highest)", .. systems, "ours / the better peer"],
-            .. figures.GroupBy(f => f.Name).Select(string[] (row) =>
-            [
-                row.Key,
-                .. systems.Select(system => Spread(row.Where(f => f.System == system).Select(f => f.Value))),
-                Spread(row.GroupBy(f => f.Round).Where(round => round.Count() > 1).Select(Ratio)),
-            ]),
+            ["median (lowest to highest)", .. systems],
+            .. rows.Select(string[] (row) => [row.Key, .. systems.Select(s => Spread(row.Where(f => f.System == s).Select(f => f.Value)))]),
+        ]);
+        Terminal.Out.Line("");
+        TextTable.Write(Terminal.Out,
+        [
+            ["ours / the better peer", .. Ours],
+            .. rows.Where(row => row.Any(f => !Ours.Contains(f.System)))
+                .Select(string[] (row) => [row.Key, .. Ours.Select(system => Spread(Ratios(row, system)))]),
         ]);
     }
 
-    private static double Ratio(IEnumerable<Figure> round)
-    {
-        var ours = round.Single(f => f.System == Ours);
-        var peers = round.Where(f => f != ours).Select(f => f.Value);
-        return ours.Value / (ours.Name.EndsWith("pairs/s", StringComparison.Ordinal) ? peers.Max() : peers.Min());
-    }
+    private static IEnumerable<double> Ratios(IEnumerable<Figure> row, string system) =>
+        from ours in row
+        where ours.System == system
+        let peers = row.Where(f => f.Round == ours.Round && !Ours.Contains(f.System)).Select(f => f.Value).ToList()
+        where peers.Count > 0
+        select ours.Value / (ours.Name.EndsWith("s/s", StringComparison.Ordinal) && !ours.Name.StartsWith("idle", StringComparison.Ordinal)
+            ? peers.Max()
+            : peers.Min());
 
     private static string Spread(IEnumerable<double> values) => values.Order().ToArray() is [_, ..] sorted
         ? $"{Text(PairBench.At(sorted, 0.5))} ({Text(sorted[0])} to {Text(sorted[^1])})"

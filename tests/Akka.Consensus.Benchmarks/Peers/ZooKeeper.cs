@@ -27,8 +27,8 @@ internal sealed class ZooKeeper : LockService
         if (!File.Exists($"{Folder}/CuratorPairs.class"))
             await RunAsync(["javac", "-cp", ClassPath, "-d", Folder, $"{AppContext.BaseDirectory}/Peers/CuratorPairs.java"], stop);
         var servers = string.Join(',', Servers.Select(i => $"{Host}:{_port + i}"));
-        return await ReadAsync<BenchJson>(
-            ["java", "-cp", $"{ClassPath}:{Folder}", "CuratorPairs", servers, $"{clients}", $"{hot}", $"{seconds}", $"{warmUp}"], stop);
+        string[] arguments = [servers, $"{clients}", $"{hot}", $"{seconds}", $"{warmUp}", $"{load.Apart}"];
+        return await ReadAsync<BenchJson>(["java", "-cp", $"{ClassPath}:{Folder}", "CuratorPairs", .. arguments], stop);
     }
 
     protected override IEnumerable<string[]> Configure()

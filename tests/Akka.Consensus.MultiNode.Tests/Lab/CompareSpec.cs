@@ -27,7 +27,7 @@ public sealed class CompareSpec
             var cells = result.GetProperty("cells").EnumerateArray().ToList();
             Assert.Equal(30, cells.Count);
             Assert.All(cells, c => Assert.NotNull(c.GetProperty("measured").GetString()));
-            Assert.Equal(Verdicts.None, LossOfPaxos(ended));
+            Assert.Equal(Verdicts.None, OfPaxos(ended, "data loss"));
             Assert.Contains("<svg", await File.ReadAllTextAsync(page), StringComparison.Ordinal);
         }
         finally
@@ -36,7 +36,18 @@ public sealed class CompareSpec
         }
     }
 
-    private static string? LossOfPaxos(Ended ended) =>
+    [Fact(DisplayName = "With a delay between the copies, Paxos should have high latency, and still lose nothing")]
+    public async Task With_a_delay_Paxos_should_have_high_latency()
+    {
+        var ended = await Tool.RunLongAsync(
+            ["compare", "--seconds", Seconds, "--json", "--delay", "100ms", "--strategies", "master-slave,paxos"]);
+
+        Assert.True(ended.ExitCode == 0, ended.ToString());
+        Assert.Equal(100, JsonDocument.Parse(ended.Output).RootElement.GetProperty("delayMs").GetDouble());
+        Assert.Equal((Verdicts.High, Verdicts.None), (OfPaxos(ended, "latency"), OfPaxos(ended, "data loss")));
+    }
+
+    private static string? OfPaxos(Ended ended, string property) =>
         JsonDocument.Parse(ended.Output).RootElement.GetProperty("cells").Deserialize<CellJson[]>(JsonSerializerOptions.Web)!
-            .Single(c => c.Strategy == "paxos" && c.Property.EndsWith("loss", StringComparison.OrdinalIgnoreCase)).Measured;
+            .Single(c => c.Strategy == "paxos" && c.Property == property).Measured;
 }

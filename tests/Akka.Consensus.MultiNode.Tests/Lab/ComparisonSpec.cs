@@ -108,6 +108,18 @@ public sealed class ComparisonSpec
         Assert.All(cells, c => Assert.True(c.Agrees));
     }
 
+    [Fact(DisplayName = "With a delay, the reason for a low throughput should be the wait for other copies, and the page should name it")]
+    public void A_delay_should_be_named()
+    {
+        Measurement[] all = [Speed(Backups, 1.0, 10_000), Speed(Paxos, 62, 700)];
+        var plan = new ComparePlan(Strategy.OfSlide, Copies, Observed, false) { Delay = TimeSpan.FromMilliseconds(30) };
+
+        var cells = CellVerdicts.Of(all, Copies, isDelayed: true);
+
+        Assert.StartsWith("a write waits for another copy", Assert.Single(cells, c => c.Reason is not null).Reason, StringComparison.Ordinal);
+        Assert.Contains("a message takes 30ms", ComparisonPage.Of(all, cells, Bands.Of(all, Copies), plan), StringComparison.Ordinal);
+    }
+
     [Fact(DisplayName = "A single strategy should be rated neither high nor low")]
     public void A_single_strategy_should_be_neither_high_nor_low()
     {

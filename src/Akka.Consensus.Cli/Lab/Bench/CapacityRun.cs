@@ -11,8 +11,8 @@ internal sealed class CapacityRun(LocalCluster cluster, int count, int sessions,
     private static readonly TimeSpan Measured = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RestartPatience = TimeSpan.FromMinutes(5);
 
-    // The many sessions must survive the restart, and cost this process little.
-    private static readonly ClientTimes Times = new(SessionTtl: TimeSpan.FromMinutes(10), KeepAlive: TimeSpan.FromSeconds(20),
+    /// <summary>The many sessions must survive the restart, and cost this process little.</summary>
+    public static readonly ClientTimes Times = new(SessionTtl: TimeSpan.FromMinutes(10), KeepAlive: TimeSpan.FromSeconds(20),
         Tick: TimeSpan.FromSeconds(1));
 
     public async Task<CapacityJson> RunAsync(CancellationToken stop)

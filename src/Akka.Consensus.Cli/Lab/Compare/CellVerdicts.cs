@@ -11,13 +11,14 @@ internal static class CellVerdicts
     /// <summary>Returns all cells, row by row.</summary>
     /// <param name="all">The measurements, one for each column.</param>
     /// <param name="copies">The number of copies that the table is about.</param>
-    public static IReadOnlyList<Cell> Of(IReadOnlyList<Measurement> all, int copies)
+    /// <param name="isDelayed">Whether the links between the copies had a delay.</param>
+    public static IReadOnlyList<Cell> Of(IReadOnlyList<Measurement> all, int copies, bool isDelayed = false)
     {
         var bands = Bands.Of(all, copies);
-        return [.. Enum.GetValues<Property>().SelectMany(property => all.Select(m => Of(property, m, bands, copies)))];
+        return [.. Enum.GetValues<Property>().SelectMany(property => all.Select(m => Of(property, m, bands, copies, isDelayed)))];
     }
 
-    private static Cell Of(Property property, Measurement measurement, Bands bands, int copies)
+    private static Cell Of(Property property, Measurement measurement, Bands bands, int copies, bool isDelayed)
     {
         var found = property switch
         {
@@ -32,7 +33,7 @@ internal static class CellVerdicts
         };
         var (verdict, figures) = found;
         var cell = new Cell(property, measurement.Strategy, verdict, figures ?? "not measured", Reason: null);
-        return cell.Agrees == false ? cell with { Reason = Reasons.For(measurement.Strategy, property, verdict!) } : cell;
+        return cell.Agrees == false ? cell with { Reason = Reasons.For(measurement.Strategy, property, verdict!, isDelayed) } : cell;
     }
 
     private static (string? Verdict, string? Figures) Of(ConsistencyFigures found)

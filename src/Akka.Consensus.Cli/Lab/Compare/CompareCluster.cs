@@ -10,13 +10,14 @@ internal sealed class CompareCluster : IAsyncDisposable
     private readonly NetworkSplit? _network;
     private readonly NodeProcesses _processes;
 
-    private CompareCluster(IReadOnlyList<Strategy> strategies, string folder, int count, bool canSplit)
+    private CompareCluster(IReadOnlyList<Strategy> strategies, string folder, int count, bool canSplit, TimeSpan delay)
     {
         _strategies = strategies;
 
-        // The first half of the ports is where the nodes are reached. If the network can be split, they listen at the second half.
+        // The first half of the ports is where the nodes are reached. With a relay, they listen at the second half.
         _cluster = new LocalCluster(folder, count, LocalCluster.OnFreePorts(folder, 2 * count).Nodes[0].Port);
-        _network = canSplit ? new NetworkSplit([.. _cluster.Nodes.Select(node => (node.Port, OwnPortOf(node)))]) : null;
+        if (canSplit || delay > TimeSpan.Zero)
+            _network = new NetworkSplit([.. _cluster.Nodes.Select(node => (node.Port, OwnPortOf(node)))], delay);
         _processes = new NodeProcesses(_cluster, CompareNodeCommand.Name);
         Connection = ClusterConnection.Open(Access.To(_cluster));
     }
@@ -35,9 +36,10 @@ internal sealed class CompareCluster : IAsyncDisposable
     /// <param name="folder">A new folder for the nodes.</param>
     /// <param name="count">The number of nodes.</param>
     /// <param name="canSplit">Whether the network between them can be split. All messages then pass through this process.</param>
-    public static CompareCluster Start(IReadOnlyList<Strategy> strategies, string folder, int count, bool canSplit)
+    /// <param name="delay">How long a message takes between two nodes. With a delay, too, all messages pass through this process.</param>
+    public static CompareCluster Start(IReadOnlyList<Strategy> strategies, string folder, int count, bool canSplit, TimeSpan delay)
     {
-        var cluster = new CompareCluster(strategies, folder, count, canSplit);
+        var cluster = new CompareCluster(strategies, folder, count, canSplit, delay);
         cluster.Configure();
         foreach (var node in cluster.Nodes)
             cluster._processes.Start(node);

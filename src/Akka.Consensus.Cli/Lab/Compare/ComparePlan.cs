@@ -10,6 +10,9 @@ internal sealed record ComparePlan(IReadOnlyList<Strategy> Strategies, int Copie
     /// <summary>The numbers of copies with which the throughput is measured.</summary>
     public static IReadOnlyList<int> Sizes { get; } = [1, 3, 5];
 
+    /// <summary>How long a message takes from one copy to another.</summary>
+    public TimeSpan Delay { get; init; }
+
     /// <summary>How long the latency is measured, and the throughput with each number of copies.</summary>
     public TimeSpan SpeedTime => Time / 6;
 

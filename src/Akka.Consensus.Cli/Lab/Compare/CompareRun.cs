@@ -34,7 +34,8 @@ internal sealed class CompareRun(ComparePlan plan, string folder, LineWriter pro
     private async Task MeasureSpeedAsync(int size, CancellationToken stop)
     {
         Say(string.Create(CultureInfo.InvariantCulture, $"starting {size} node{(size == 1 ? "" : "s")} to see how fast all are"));
-        await using var cluster = CompareCluster.Start(plan.Strategies, Path.Combine(folder, $"speed-{size}"), size, canSplit: false);
+        await using var cluster = CompareCluster.Start(plan.Strategies, Path.Combine(folder, $"speed-{size}"), size, canSplit: false,
+            plan.Delay);
         var maps = plan.Strategies.Select(strategy => new CopySet(cluster, strategy)).ToList();
         await Task.WhenAll(maps.Select(copies => copies.WaitUntilReadyAsync(stop)));
         var phase = new SpeedPhase(maps, plan.SpeedTime);
@@ -53,7 +54,8 @@ internal sealed class CompareRun(ComparePlan plan, string folder, LineWriter pro
     private async Task MeasureFaultsAsync(Strategy strategy, CancellationToken stop)
     {
         Say(string.Create(CultureInfo.InvariantCulture, $"starting {plan.Copies} nodes for {strategy.Title}"));
-        await using var cluster = CompareCluster.Start([strategy], Path.Combine(folder, strategy.Word), plan.Copies, canSplit: true);
+        await using var cluster = CompareCluster.Start([strategy], Path.Combine(folder, strategy.Word), plan.Copies, canSplit: true,
+            plan.Delay);
         var copies = new CopySet(cluster, strategy);
         await copies.WaitUntilReadyAsync(stop);
         var transactions = await TransferPhase.MeasureAsync(copies, plan.TransferTime, stop);

@@ -29,7 +29,7 @@ internal static class ComparisonPage
         <tr><th></th>{string.Concat(found.Select(m => $"<th>{Text(m.Strategy.Title)}</th>"))}</tr>
         {string.Join('\n', cells.GroupBy(c => c.Property).Select(RowOf))}
         </table>
-        <p>{Text(string.Join(' ', bands.Describe().Select(limit => $"Here {limit}.")))}</p>
+        <p>{Text(string.Join(' ', ComparisonText.Conditions(plan, bands)))}</p>
         <h2>Latency of a write, one client</h2>
         {Charts.Latency(found)}
         <h2>Throughput by copies, {SpeedPhase.Clients} clients</h2>

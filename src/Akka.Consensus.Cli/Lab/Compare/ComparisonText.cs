@@ -3,7 +3,7 @@ namespace Akka.Consensus.Cli.Lab.Compare;
 /// <summary>Formats the table as text or JSON.</summary>
 internal static class ComparisonText
 {
-    public static void Print(LineWriter output, IReadOnlyList<Cell> cells, Bands bands)
+    public static void Print(LineWriter output, ComparePlan plan, IReadOnlyList<Cell> cells, Bands bands)
     {
         var rows = cells.GroupBy(c => c.Property).ToList();
         output.Line();
@@ -13,7 +13,7 @@ internal static class ComparisonText
             .. rows.Select(row => row.Select(Short).Prepend(NameOf(row.Key)).ToArray()),
         ]);
         output.Line("In brackets: what the slide says, if it is something else (Ryan Barrett, \"Transactions Across Datacenters\", 2009).");
-        output.Lines(bands.Describe().Select(limit => $"Here {limit}."));
+        output.Lines(Conditions(plan, bands));
         foreach (var row in rows)
         {
             output.Line();
@@ -26,6 +26,11 @@ internal static class ComparisonText
         }
     }
 
+    /// <summary>What the verdicts depend on, in sentences.</summary>
+    public static IEnumerable<string> Conditions(ComparePlan plan, Bands bands) => bands.Describe()
+        .Concat(plan.Delay > TimeSpan.Zero ? [$"a message takes {new Duration(plan.Delay)} from one copy to another"] : [])
+        .Select(condition => $"Here {condition}.");
+
     public static string NameOf(Property property) => property == Property.DataLoss ? "data loss" : property.ToString().ToLowerInvariant();
 
     public static CompareJson ToJson(ComparePlan plan, TimeSpan duration, IReadOnlyList<Cell> cells, Bands bands) => new(
@@ -34,7 +39,8 @@ internal static class ComparisonText
         plan.Copies,
         plan.LosesDisk,
         bands.Describe(),
-        [.. cells.Select(c => new CellJson(NameOf(c.Property), c.Strategy.Word, c.Measured, c.Figures, c.Slide, c.Agrees, c.Reason))]);
+        [.. cells.Select(c => new CellJson(NameOf(c.Property), c.Strategy.Word, c.Measured, c.Figures, c.Slide, c.Agrees, c.Reason))],
+        plan.Delay.TotalMilliseconds);
 
     private static string Short(Cell cell) =>
         cell.Agrees == false ? $"{cell.Measured} ({cell.Slide})" : cell.Measured ?? Words.None;

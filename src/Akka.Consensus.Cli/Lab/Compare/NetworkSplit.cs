@@ -1,26 +1,33 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Threading.Channels;
 using Google.Protobuf;
 
 namespace Akka.Consensus.Cli.Lab.Compare;
 
 /// <summary>
 /// Forwards the connections to the nodes of a local cluster, and can split the nodes into two sides. What one side sends to the other then
-/// waits, as in a real network, where it is sent again until it arrives. Clients reach both sides.
+/// waits, as in a real network, where it is sent again until it arrives. It can also delay all that passes between two nodes. Clients reach
+/// both sides, without delay.
 /// </summary>
 internal sealed class NetworkSplit : IAsyncDisposable
 {
     private const int BufferSize = 64 * 1024;
+    private const int MaxUnderWay = 4096;
 
     private readonly CancellationTokenSource _end = new();
     private readonly HashSet<int> _nodes;
+    private readonly TimeSpan _delay;
     private readonly List<TcpListener> _listeners = [];
     private readonly List<Task> _accepting = [];
     private volatile Cut? _cut;
 
     /// <param name="ports">The port at which each node is reached, and the one at which it listens.</param>
-    public NetworkSplit(IReadOnlyCollection<(int Public, int Own)> ports)
+    /// <param name="delay">How long data takes from one node to another.</param>
+    public NetworkSplit(IReadOnlyCollection<(int Public, int Own)> ports, TimeSpan delay)
     {
+        _delay = delay;
         _nodes = [.. ports.Select(p => p.Public)];
         foreach (var (open, own) in ports)
         {
@@ -99,20 +106,45 @@ internal sealed class NetworkSplit : IAsyncDisposable
 
     private async Task CopyAsync(TcpClient source, TcpClient target, int from, int to)
     {
+        // Reading goes on while earlier data waits. Otherwise the delays would add up.
+        var underWay = Channel.CreateBounded<(byte[] Data, long SentAt)>(MaxUnderWay);
+        var reading = ReadAsync(source, underWay.Writer);
+        var delay = _nodes.Contains(from) ? _delay : TimeSpan.Zero;
+        try
+        {
+            await foreach (var (data, sentAt) in underWay.Reader.ReadAllAsync(_end.Token))
+            {
+                while (delay - Stopwatch.GetElapsedTime(sentAt) is { Ticks: > 0 } left)
+                    await Task.Delay((int)Math.Ceiling(left.TotalMilliseconds), _end.Token);
+                await WaitWhileCutAsync(from, to);
+                await target.GetStream().WriteAsync(data, _end.Token);
+            }
+
+            await reading;
+        }
+        catch (Exception over) when (IsClosed(over))
+        {
+            underWay.Writer.TryComplete();
+        }
+    }
+
+    private async Task ReadAsync(TcpClient source, ChannelWriter<(byte[] Data, long SentAt)> underWay)
+    {
         var buffer = new byte[BufferSize];
         try
         {
             while (await source.GetStream().ReadAsync(buffer, _end.Token) is var count and > 0)
-            {
-                await WaitWhileCutAsync(from, to);
-                await target.GetStream().WriteAsync(buffer.AsMemory(0, count), _end.Token);
-            }
+                await underWay.WriteAsync((buffer[..count], Stopwatch.GetTimestamp()), _end.Token);
         }
-        catch (Exception over) when (over is OperationCanceledException or IOException or InvalidOperationException)
+        catch (Exception over) when (IsClosed(over))
         {
-            // so does the other direction
+            // what was read still arrives
         }
+
+        underWay.TryComplete();
     }
+
+    private static bool IsClosed(Exception failure) => failure is OperationCanceledException or IOException or InvalidOperationException;
 
     private async Task WaitWhileCutAsync(int from, int to)
     {

@@ -3,7 +3,18 @@ namespace Akka.Consensus.Cli.Lab.Compare;
 /// <summary>Why a measurement contradicts the slide, in one sentence.</summary>
 internal static class Reasons
 {
-    public static string For(Strategy strategy, Property property, string measured) => (strategy.Word, property, measured) switch
+    public static string For(Strategy strategy, Property property, string measured, bool isDelayed) =>
+        (isDelayed ? ForDelay(property, measured) : null) ?? For(strategy, property, measured);
+
+    private static string? ForDelay(Property property, string measured) => (property, measured) switch
+    {
+        (Property.Latency, Verdicts.Low) => "the fastest strategy of this run is not much faster.",
+        (Property.Throughput, Verdicts.Low or Verdicts.Medium) =>
+            $"a write waits for another copy, and only {SpeedPhase.Clients} writes are under way at a time.",
+        _ => null,
+    };
+
+    private static string For(Strategy strategy, Property property, string measured) => (strategy.Word, property, measured) switch
     {
         ("backups", Property.Consistency, _) =>
             "one node answers all, so it is consistent until it is lost, and the last copy was young.",
