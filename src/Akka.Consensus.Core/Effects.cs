@@ -35,10 +35,16 @@ internal enum EffectKind
 
     /// <summary>Run the <see cref="Job"/> on another thread, and give its result to the same core, unless that has ended.</summary>
     Offload,
+
+    /// <summary>Give the message to the same core after a delay, unless that has ended. It may replace an equal one that waits.</summary>
+    Remind,
 }
 
 /// <summary>Work that may take any time, or never end. It shares nothing with its core that either of them changes meanwhile.</summary>
 internal sealed record Job(Func<IMessage> Run) : IMessage;
+
+/// <summary>A message that a core sends to itself, for a time that is much shorter than a tick.</summary>
+internal sealed record Reminder(TimeSpan Delay, IMessage Message) : IMessage;
 
 /// <summary>One action for the shell. Which fields are used depends on <paramref name="Kind"/>.</summary>
 internal readonly record struct Effect(EffectKind Kind, RoleAddress To = default, IMessage? Message = null, IEvent? Event = null,
@@ -75,6 +81,9 @@ internal sealed class Effects
 
     /// <summary>Runs a <see cref="Job"/>.</summary>
     public void Offload(Func<IMessage> job) => _items.Add(new Effect(EffectKind.Offload, Message: new Job(job)));
+
+    /// <summary>Sets a <see cref="Reminder"/>.</summary>
+    public void Remind(TimeSpan delay, IMessage message) => _items.Add(new Effect(EffectKind.Remind, Message: new Reminder(delay, message)));
 
     /// <summary>Adds an effect from another buffer.</summary>
     public void Add(in Effect effect) => _items.Add(effect);

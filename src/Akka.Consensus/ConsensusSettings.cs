@@ -64,6 +64,7 @@ public sealed class ConsensusSettings
                 : Positive(config, "auto-replace-after"),
             MaxBatchBytes = Bytes(config, "max-batch-bytes"),
             MaxInFlightBytes = Bytes(config, "max-in-flight-bytes"),
+            MaxSendDelay = config.GetDuration("max-send-delay", "akka.consensus: the value of "),
             MaxPendingEntries = AtLeastOne(config, "max-pending"),
             MaxPendingBytes = Bytes(config, "max-pending-bytes"),
             MaxQuestions = AtLeastOne(config, "max-questions"),
@@ -278,6 +279,8 @@ public sealed class ConsensusSettings
             throw new ConsensusConfigurationException("akka.consensus.members lists a node twice: every voter needs a unique id");
         if (Limits.ElectionTimeout < HeartbeatInterval * 3)
             throw new ConsensusConfigurationException("akka.consensus.election-timeout must be at least three times heartbeat-interval");
+        if (Limits.MaxSendDelay < TimeSpan.Zero || Limits.MaxSendDelay > TimeSpan.FromMilliseconds(100))
+            throw new ConsensusConfigurationException("akka.consensus.max-send-delay must be from 0ms to 100ms");
         if (Limits.AutoReplaceAfter < Limits.ElectionTimeout * 3)
             throw new ConsensusConfigurationException("akka.consensus.auto-replace-after must be at least three times election-timeout");
         if (Client.SessionTimeToLive < SessionTable.MinTimeToLive || Client.SessionTimeToLive > SessionTable.MaxTimeToLive)

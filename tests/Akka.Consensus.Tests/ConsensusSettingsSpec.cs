@@ -27,6 +27,7 @@ public sealed partial class ConsensusSettingsSpec
     [InlineData("client.sesion-ttl = 2s", "client.sesion-ttl")]
     [InlineData("members = [a, b, a]", "members")]
     [InlineData("election-timeout = 200ms", "election-timeout")]
+    [InlineData("max-send-delay = 1s", "max-send-delay")]
     [InlineData("election-timeout = soon", "election-timeout")]
     [InlineData("data-dir = \"\"", "data-dir")]
     [InlineData("client.session-ttl = 10ms", "session-ttl")]

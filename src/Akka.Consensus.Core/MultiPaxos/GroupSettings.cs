@@ -23,6 +23,9 @@ internal sealed record GroupSettings : QueryLimits
     /// </summary>
     public int MaxInFlightEntries { get; init; } = 8192;
 
+    /// <summary>How long the leader may hold entries back from the voters outside the fastest quorum; zero if not at all.</summary>
+    public TimeSpan MaxSendDelay { get; init; } = TimeSpan.FromMilliseconds(5);
+
     /// <summary>How many commands may wait for a batch. Beyond that, clients are told to slow down.</summary>
     public int MaxPendingEntries { get; init; } = 16384;
 

@@ -109,6 +109,9 @@ internal sealed record Snapshotted(LogIndex Index, Fingerprint Log) : IMessage
 /// <summary>From a job to its learner: a large snapshot is ready to be stored.</summary>
 internal sealed record SnapshotAssembled(Snapshot Snapshot) : IMessage;
 
+/// <summary>From a proposer to itself: it is time to send the entries that it has held back.</summary>
+internal sealed record SendHeldBack : IMessage;
+
 /// <summary>Asks a learner for a piece of its newest snapshot.</summary>
 /// <param name="Index">The snapshot in transfer; 0 for none. If the learner has another one now, it sends that from the beginning.</param>
 /// <param name="Offset">How many bytes have arrived.</param>

@@ -27,6 +27,9 @@ internal sealed class Progress(NodeId member)
     /// </summary>
     public LogIndex Matched { get; private set; } = Nothing;
 
+    /// <summary>Whether the newest chosen entries were chosen without its vote. The other acceptors are then a quorum.</summary>
+    public bool IsSlower { get; set; }
+
     /// <summary>The index of the last durable snapshot on its node.</summary>
     public LogIndex Snapshot { get; set; }
 

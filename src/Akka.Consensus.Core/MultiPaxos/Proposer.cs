@@ -161,6 +161,9 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
                 progress.WasHeard = true;
                 OnAccepted(leading, progress, accepted, effects);
                 break;
+            case (Phase.Leading leading, SendHeldBack):
+                leading.Replication.SendHeldBack(_progress.Values, effects);
+                break;
             case (_, Reject reject) when reject.Ballot == Ballot && reject.Promised > Ballot:
                 Resign();
                 return reject.Promised;
@@ -239,7 +242,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
             log.AddBatch(_pending);
             Rounds.Begin();
             foreach (var progress in _progress.Values)
-                leading.Replication.SendMore(progress, effects);
+                leading.Replication.Offer(progress, effects);
         }
     }
 
@@ -356,6 +359,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
             var wasEstablished = leading.IsEstablished;
             leading.IsEstablished = true;
             leading.Adopted.Log.CommitUpTo(chosen);
+            leading.Replication.Rank(_progress.Values);
 
             // In this order: a learner that misses a batch asks for it only at its next tick.
             _feed.Push(leading.Adopted.Log, effects);
@@ -366,7 +370,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
                 BroadcastCommit(effects);
         }
 
-        leading.Replication.SendMore(progress, effects);
+        leading.Replication.Offer(progress, effects);
         Flush(effects);
     }
 

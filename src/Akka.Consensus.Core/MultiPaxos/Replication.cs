@@ -4,8 +4,16 @@ namespace Akka.Consensus.Core.MultiPaxos;
 /// Phase 2 of a ballot: sends the ballot's log to each acceptor, from the last index at which both logs agree, and as far as the window
 /// allows. Not thread-safe.
 /// </summary>
+/// <remarks>
+/// The quorum that has voted first gets each batch at once. The other acceptors get many batches in one message, a moment later, which
+/// saves them and the leader most of their messages and writes. If one of the quorum is slow or gone, their votes choose the entries, and
+/// so they are the fastest quorum from then on.
+/// </remarks>
 internal sealed class Replication(Ballot ballot, BallotLog log, QuorumRounds rounds, GroupSettings settings)
 {
+    // Whether a SendHeldBack is due.
+    private bool _isHoldingBack;
+
     /// <summary>Starts to send the log to an acceptor.</summary>
     /// <param name="progress">What is known about the acceptor.</param>
     /// <param name="agreed">The last index at which its log is known to agree.</param>
@@ -31,11 +39,40 @@ internal sealed class Replication(Ballot ballot, BallotLog log, QuorumRounds rou
             SendFrom(LogIndex.Max(progress.Matched, stream.Agreed), progress, effects);
     }
 
+    /// <summary>The commit index has risen. Notes whose votes it did not need.</summary>
+    public void Rank(IEnumerable<Progress> acceptors)
+    {
+        foreach (var progress in acceptors)
+            progress.IsSlower = settings.MaxSendDelay > TimeSpan.Zero && progress.Matched < log.Committed && progress.Member != ballot.Node;
+    }
+
+    /// <summary>Sends more entries, now or a moment later. A stop-sign ends the ballot, so it cannot wait.</summary>
+    public void Offer(Progress progress, Effects effects)
+    {
+        if (!progress.IsSlower || log.EndsWithStopSign)
+        {
+            SendMore(progress, effects);
+        }
+        else if (!_isHoldingBack && progress.Stream?.Sent < log.Last)
+        {
+            _isHoldingBack = true;
+            effects.Remind(settings.MaxSendDelay, new SendHeldBack());
+        }
+    }
+
+    /// <summary>Sends what <see cref="Offer"/> has held back.</summary>
+    public void SendHeldBack(IEnumerable<Progress> acceptors, Effects effects)
+    {
+        _isHoldingBack = false;
+        foreach (var progress in acceptors)
+            SendMore(progress, effects);
+    }
+
     /// <summary>
     /// Sends more entries, as far as the window allows. The window does not limit the log that phase 1 adopted, because an acceptor votes
     /// only when it has all of that.
     /// </summary>
-    public void SendMore(Progress progress, Effects effects)
+    private void SendMore(Progress progress, Effects effects)
     {
         if (progress.Stream is not { } stream)
             return;

@@ -5,7 +5,7 @@ using Akka.Event;
 
 namespace Akka.Consensus.Actors;
 
-/// <summary>Tells a role that a job of its core has ended.</summary>
+/// <summary>Tells a role that a job of its core has ended, or the wait for a reminder. No other process can send it.</summary>
 /// <param name="Result">Returns the job's result, or throws its exception.</param>
 internal sealed record JobEnded(Func<IMessage> Result) : INoSerializationVerificationNeeded, IDeadLetterSuppression
 {

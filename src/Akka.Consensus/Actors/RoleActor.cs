@@ -270,6 +270,9 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
             case EffectKind.Offload:
                 JobEnded.Run((Job)effect.Message!, Self);
                 break;
+            case EffectKind.Remind when effect.Message is Reminder reminder:
+                Timers.StartSingleTimer(reminder.Message, new JobEnded(() => reminder.Message), reminder.Delay);
+                break;
             case EffectKind.Send:
                 Send(effect);
                 break;

@@ -10,7 +10,7 @@ using DotNext.Net.Cluster.Consensus.Raft.StateMachine;
 namespace Akka.Consensus.Benchmarks.Peers;
 
 /// <summary>
-/// A counter on dotNext's Raft, with its TCP transport and a log that is on disk before a commit returns. It has no locks, so every load
+/// A counter on dotNext's Raft, with its TCP transport. Its log is on disk before a commit returns. It has no locks, so every load
 /// is one of commands.
 /// </summary>
 internal sealed class DotNextRaft() : Applications(Kind)
@@ -28,14 +28,14 @@ internal sealed class DotNextRaft() : Applications(Kind)
             UpperElectionTimeout = 2000,
             ConfigurationStorage = null,
         };
-        var members = ((InMemoryClusterConfigurationStorage<EndPoint>)settings.ConfigurationStorage).CreateInitialConfigurationBuilder();
+        var members = ((InMemoryClusterConfigurationStorage<EndPoint>)settings.ConfigurationStorage!).CreateInitialConfigurationBuilder();
         foreach (var index in Indexes)
             members.Add(new IPEndPoint(IPAddress.Loopback, place.FirstPort + index));
         members.Build();
 
         await using var counter = new Counter(Directory.CreateDirectory($"{place.Folder}/state"));
         await counter.RestoreAsync(CancellationToken.None);
-        await using var log = new WriteAheadLog(new() { Location = $"{place.Folder}/log", FlushOnCommit = true }, counter);
+        await using var log = new WriteAheadLog(new() { Location = $"{place.Folder}/log" }, counter);
         await using var cluster = new RaftCluster(settings) { AuditTrail = log };
         await cluster.StartAsync();
 

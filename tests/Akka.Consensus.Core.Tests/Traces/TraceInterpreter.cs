@@ -102,6 +102,7 @@ internal sealed class TraceInterpreter
         var leader = isNew ? null : arguments.Named("leader");
         var settings = usual with
         {
+            MaxSendDelay = TimeSpan.Zero, // the trace says when each message arrives
             MaxBatchEntries = arguments.Number("piece") ?? usual.MaxBatchEntries,
             MaxBatchBytes = arguments.Number("bytes") ?? usual.MaxBatchBytes,
             MaxInFlightEntries = arguments.Number("in-flight") ?? usual.MaxInFlightEntries,

@@ -261,6 +261,9 @@ internal sealed class WireGroup
             case EffectKind.Offload:
                 _onTheirWay.Enqueue((address, address, ((Job)effect.Message!).Run()));
                 break;
+            case EffectKind.Remind:
+                _onTheirWay.Enqueue((address, address, ((Reminder)effect.Message!).Message));
+                break;
             case EffectKind.Send or EffectKind.SendWhenDurable:
                 _onTheirWay.Enqueue((address, effect.To, effect.Message!));
                 break;

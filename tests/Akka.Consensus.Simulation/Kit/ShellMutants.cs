@@ -85,3 +85,9 @@ internal sealed class ClaimedSenderTrusted : Shell
 {
     public override bool TrustsClaimedSender => true;
 }
+
+/// <summary>Gives no core its reminders. So a leader never turns from the fastest quorum to the other voters.</summary>
+internal sealed class RemindersLost : Shell
+{
+    public override bool Reminds => false;
+}

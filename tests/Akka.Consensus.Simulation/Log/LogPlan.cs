@@ -335,6 +335,7 @@ internal sealed record LogPlan
             SnapshotBytes = drawn.SnapshotInterval % 3 == 0 ? 30 * drawn.SnapshotInterval : usual.SnapshotBytes,
             TailBytes = drawn.TailEntries % 3 == 0 ? 30 * drawn.TailEntries : usual.TailBytes,
             TrimBytes = drawn.TrimInterval % 3 == 0 ? 30 * drawn.TrimInterval : usual.TrimBytes,
+            MaxSendDelay = drawn.SnapshotInterval % 2 == 0 ? usual.MaxSendDelay : TimeSpan.Zero,
             MaxScanned = drawn.MaxQuestions < usual.MaxQuestions ? 3 : usual.MaxScanned,
             MaxAnswersInTurn = drawn.MaxQuestions < usual.MaxQuestions ? 1 : usual.MaxAnswersInTurn,
         };

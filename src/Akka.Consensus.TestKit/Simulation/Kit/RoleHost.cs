@@ -199,6 +199,12 @@ internal sealed class RoleHost : IRecipient
         });
     }
 
+    private void Remind(Reminder reminder)
+    {
+        if (Node.World.Shell.Reminds)
+            Later((long)reminder.Delay.TotalMicroseconds, () => Receive(Address, reminder.Message));
+    }
+
     private void Postpone(Queue<Action> mailbox, RoleAddress from, IMessage message, int hops) =>
         mailbox.Enqueue(() => Receive(from, message, hops));
 
@@ -239,6 +245,9 @@ internal sealed class RoleHost : IRecipient
                 break;
             case EffectKind.Offload:
                 Run((Job)effect.Message!);
+                break;
+            case EffectKind.Remind when effect.Message is Reminder reminder:
+                Remind(reminder);
                 break;
             case EffectKind.Send:
                 Group.Send(this, effect.To, effect.Message!);

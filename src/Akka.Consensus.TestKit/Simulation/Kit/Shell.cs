@@ -24,6 +24,9 @@ internal class Shell
     /// <summary>Whether it accepts a message from outside the group that claims to come from inside.</summary>
     public virtual bool TrustsClaimedSender => false;
 
+    /// <summary>Whether a core gets its reminders.</summary>
+    public virtual bool Reminds => true;
+
     /// <summary>Whether the messages of another group are refused.</summary>
     public virtual bool ChecksStamps => true;
 

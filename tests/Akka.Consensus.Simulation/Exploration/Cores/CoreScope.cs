@@ -65,8 +65,8 @@ internal class CoreScope
     /// <summary>The cores.</summary>
     public LogCores Cores { get; init; } = LogCores.Correct;
 
-    /// <summary>The settings of the cores.</summary>
-    public GroupSettings Settings { get; init; } = new();
+    /// <summary>The settings of the cores. There is no time here, so the leader holds nothing back: any message may be late anyway.</summary>
+    public GroupSettings Settings { get => field with { MaxSendDelay = TimeSpan.Zero }; init; } = new();
 
     /// <summary>The number of roles: first the acceptors of all nodes, then the proposers of the nodes that lead.</summary>
     public int Roles => Members.Count + Leaders;

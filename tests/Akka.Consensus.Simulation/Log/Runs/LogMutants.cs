@@ -71,6 +71,7 @@ internal static class LogMutants
         New("batch beyond its limit in bytes", new BatchBeyondItsBytes(), 50, "B3"),
         New("answers of any length in one message", new AnswersOfAnyLength(), 500, "B3"),
         New("sender of a message believed", new ClaimedSenderTrusted(), 50, "P7"),
+        New("entries held back for ever", new RemindersLost(), 50, Liveness.Rule(Recovery.NothingPending), Liveness.Rule(Recovery.Answers)),
         New("permits counted in numbers that wrap", new PermitsThatWrap(), 50, "L1"),
         New("delay of a re-entry forgotten", new DelayOfAReentryForgotten(), 100, "L11"),
         New("taken away without a bound", new RevokedWithoutABound(), 200, "B1"),
