@@ -83,7 +83,8 @@ internal sealed class Effects
     public void Offload(Func<IMessage> job) => _items.Add(new Effect(EffectKind.Offload, Message: new Job(job)));
 
     /// <summary>Sets a <see cref="Reminder"/>.</summary>
-    public void Remind(TimeSpan delay, IMessage message) => _items.Add(new Effect(EffectKind.Remind, Message: new Reminder(delay, message)));
+    public void Remind(TimeSpan delay, IMessage message) =>
+        _items.Add(new Effect(EffectKind.Remind, Message: new Reminder(delay, message)));
 
     /// <summary>Adds an effect from another buffer.</summary>
     public void Add(in Effect effect) => _items.Add(effect);

@@ -15,7 +15,8 @@ if (args is ["node", ..])
 // So are the applications of `peers`.
 if (args is [Embedded.WithDefaults or Embedded.WithThreads or DotNextRaft.Kind, var index, var port, var folder])
 {
-    var place = new Applications.Place(int.Parse(index, CultureInfo.InvariantCulture), int.Parse(port, CultureInfo.InvariantCulture), folder);
+    var invariant = CultureInfo.InvariantCulture;
+    var place = new Applications.Place(int.Parse(index, invariant), int.Parse(port, invariant), folder);
     await (args[0] == DotNextRaft.Kind ? DotNextRaft.RunAsync(place) : Embedded.RunAsync(args[0], place));
     return ExitCodes.Success;
 }
@@ -24,7 +25,7 @@ var seconds = Numbers.Option("--seconds", "How long each load is measured.", 5, 
 var rounds = Numbers.Option("--rounds", "How often each system is started and measured.", 3, 1, 100);
 var picture = new Argument<FileInfo>("FILE") { Description = "The PNG file to write." };
 
-var peers = new Command("peers", "Measure Akka.Consensus, etcd, ZooKeeper and dotNext in turn, with three members each.") { seconds, rounds };
+var peers = new Command("peers", "Measure Akka.Consensus, etcd, ZooKeeper and dotNext in turn, three members each.") { seconds, rounds };
 peers.SetAction((parsed, stop) => PeerComparison.RunAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
 
 var scaling = new Command("scaling", "Draw throughput by clients, and latency by voters.") { picture, seconds };

@@ -27,7 +27,12 @@ internal sealed class Embedded(string kind) : Applications(kind)
     /// <summary>Runs as one of the applications.</summary>
     public static Task RunAsync(string kind, Place place)
     {
-        var options = new ConsensusOptions { NodeId = IdOf(place.Index), Members = [.. Indexes.Select(IdOf)], DataDirectory = place.Folder };
+        var options = new ConsensusOptions
+        {
+            NodeId = IdOf(place.Index),
+            Members = [.. Indexes.Select(IdOf)],
+            DataDirectory = place.Folder,
+        };
         options.StateMachines[Machine] = () => new Counter();
         var builder = CreateBuilder();
         builder.Services.AddReplicatedLocks().AddAkka(SystemName, akka =>
@@ -74,7 +79,8 @@ internal sealed class Embedded(string kind) : Applications(kind)
         Kill();
         var clock = Stopwatch.StartNew();
         Start();
-        var held = await reader.Locks.ListAsync(CapacityFill.NameOf(Million - 1), timeout: TimeSpan.FromMinutes(5), cancellationToken: stop);
+        var last = CapacityFill.NameOf(Million - 1);
+        var held = await reader.Locks.ListAsync(last, timeout: TimeSpan.FromMinutes(5), cancellationToken: stop);
         return held.Count == 1 ? clock.Elapsed.TotalSeconds : throw new InvalidOperationException("the restart has lost a lock");
     }
 

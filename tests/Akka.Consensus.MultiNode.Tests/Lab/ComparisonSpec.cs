@@ -116,7 +116,8 @@ public sealed class ComparisonSpec
 
         var cells = CellVerdicts.Of(all, Copies, isDelayed: true);
 
-        Assert.StartsWith("a write waits for another copy", Assert.Single(cells, c => c.Reason is not null).Reason, StringComparison.Ordinal);
+        var reason = Assert.Single(cells, c => c.Reason is not null).Reason;
+        Assert.StartsWith("a write waits for another copy", reason, StringComparison.Ordinal);
         Assert.Contains("a message takes 30ms", ComparisonPage.Of(all, cells, Bands.Of(all, Copies), plan), StringComparison.Ordinal);
     }
 

@@ -77,6 +77,7 @@ public sealed class InspectorSpec
         await sim.AdvanceAsync(5 * Second);
         await locks.ForceReleaseAsync("orders/1", held.Token, "ada");
         await waiter;
+        await sim.AdvanceAsync(Second); // a follower times an event when it hears that it is chosen
         sim.CrashLeader();
         await sim.AdvanceAsync(10 * Second);
 

@@ -65,7 +65,7 @@ internal class CoreScope
     /// <summary>The cores.</summary>
     public LogCores Cores { get; init; } = LogCores.Correct;
 
-    /// <summary>The settings of the cores. There is no time here, so the leader holds nothing back: any message may be late anyway.</summary>
+    /// <summary>The settings of the cores. The leader holds nothing back, because any message may be late here anyway.</summary>
     public GroupSettings Settings { get => field with { MaxSendDelay = TimeSpan.Zero }; init; } = new();
 
     /// <summary>The number of roles: first the acceptors of all nodes, then the proposers of the nodes that lead.</summary>
