@@ -7,7 +7,7 @@ namespace Akka.Consensus.Core.MultiPaxos;
 /// <remarks>
 /// Lamport, "Paxos Made Simple" (2001), §2.2 and §3. A batch is sent when the previous one is durable on this node, or chosen, or when the
 /// batch is full. So no timer delays a single command, and under load one journal row holds many. The leader's own acceptor gets the same
-/// messages at the same time as the others, and its vote counts only when it is durable.
+/// messages at the same time as the fastest quorum (see <see cref="Replication"/>), and its vote counts only when it is durable.
 /// </remarks>
 internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, PhaseOne phaseOne, ProposerState state)
 {
@@ -205,8 +205,8 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     public virtual bool IsConfirmed(long round) => round <= Rounds.Confirmed;
 
     /// <summary>
-    /// Whether nothing is in progress: either this node does not lead, or every responsive acceptor has the whole log and was sent the
-    /// commit index.
+    /// Whether nothing is in progress: either this node does not lead, or every responsive acceptor has all that it was sent, and was
+    /// sent the commit index.
     /// </summary>
     public bool IsSettled => Phase switch
     {
@@ -241,8 +241,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
         {
             log.AddBatch(_pending);
             Rounds.Begin();
-            foreach (var progress in _progress.Values)
-                leading.Replication.Offer(progress, effects);
+            leading.Replication.OfferToAll(_progress.Values, effects);
         }
     }
 

@@ -5,14 +5,15 @@ namespace Akka.Consensus.Core.MultiPaxos;
 /// allows. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// The quorum that has voted first gets each batch at once. The other acceptors get many batches in one message, a moment later, which
-/// saves them and the leader most of their messages and writes. If one of the quorum is slow or gone, their votes choose the entries, and
-/// so they are the fastest quorum from then on.
+/// A batch that follows a pause goes to all acceptors at once, and shows which quorum is the fastest. While batches follow closely, only
+/// that quorum gets each at once. The other acceptors get many in one message, a moment later, which saves them and the leader most of
+/// their messages and writes. If one of the quorum is slow or gone, their votes choose the entries, and so they take its place.
 /// </remarks>
 internal sealed class Replication(Ballot ballot, BallotLog log, QuorumRounds rounds, GroupSettings settings)
 {
-    // Whether a SendHeldBack is due.
+    // Whether a SendHeldBack is due, and whether an acceptor waits for it.
     private bool _isHoldingBack;
+    private bool _hasHeldBack;
 
     /// <summary>Starts to send the log to an acceptor.</summary>
     /// <param name="progress">What is known about the acceptor.</param>
@@ -46,26 +47,38 @@ internal sealed class Replication(Ballot ballot, BallotLog log, QuorumRounds rou
             progress.IsSlower = settings.MaxSendDelay > TimeSpan.Zero && progress.Matched < log.Committed && progress.Member != ballot.Node;
     }
 
+    /// <summary>Offers the newest entries to all. What follows within the send delay is held back from the slower acceptors.</summary>
+    public void OfferToAll(IEnumerable<Progress> acceptors, Effects effects)
+    {
+        var isAnySlower = false;
+        foreach (var progress in acceptors)
+        {
+            Offer(progress, effects);
+            isAnySlower |= progress.IsSlower;
+        }
+
+        if (_isHoldingBack || !isAnySlower)
+            return;
+        _isHoldingBack = true;
+        effects.Remind(settings.MaxSendDelay, new SendHeldBack());
+    }
+
     /// <summary>Sends more entries, now or a moment later. A stop-sign ends the ballot, so it cannot wait.</summary>
     public void Offer(Progress progress, Effects effects)
     {
-        if (!progress.IsSlower || log.EndsWithStopSign)
-        {
+        if (_isHoldingBack && progress.IsSlower && !log.EndsWithStopSign)
+            _hasHeldBack |= progress.Stream?.Sent < log.Last;
+        else
             SendMore(progress, effects);
-        }
-        else if (!_isHoldingBack && progress.Stream?.Sent < log.Last)
-        {
-            _isHoldingBack = true;
-            effects.Remind(settings.MaxSendDelay, new SendHeldBack());
-        }
     }
 
-    /// <summary>Sends what <see cref="Offer"/> has held back.</summary>
+    /// <summary>Sends what <see cref="Offer"/> has held back. If there is nothing, the next batch follows a pause.</summary>
     public void SendHeldBack(IEnumerable<Progress> acceptors, Effects effects)
     {
-        _isHoldingBack = false;
-        foreach (var progress in acceptors)
-            SendMore(progress, effects);
+        var isAnyWaiting = _hasHeldBack;
+        _isHoldingBack = _hasHeldBack = false;
+        if (isAnyWaiting)
+            OfferToAll(acceptors, effects);
     }
 
     /// <summary>

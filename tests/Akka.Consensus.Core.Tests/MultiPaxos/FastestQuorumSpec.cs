@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.MultiPaxos;
 
-/// <summary>Leader a, whose first entry was chosen by the votes of a and b.</summary>
+/// <summary>Leader a, whose first entry was just chosen by the votes of a and b.</summary>
 public sealed class FastestQuorumSpec
 {
     private static readonly NodeId[] Members = [new("a"), new("b"), new("c")];
@@ -24,10 +24,24 @@ public sealed class FastestQuorumSpec
         Vote(upTo: 2, "a", "b");
         Propose(Entry(3));
 
-        Assert.Equal(new GroupSettings().MaxSendDelay, Assert.Single(_effects.Items.Select(e => e.Message).OfType<Reminder>()).Delay);
         Assert.Equal("a:1 b:1 a:1 b:1", TakeSent());
         _proposer.Receive(Members[0], new SendHeldBack(), _effects);
+        Assert.Equal(new GroupSettings().MaxSendDelay, Assert.Single(_effects.Items.Select(e => e.Message).OfType<Reminder>()).Delay);
         Assert.Equal("c:2", TakeSent());
+    }
+
+    [Fact(DisplayName = "A batch after a pause should go to every voter at once, so that one that was slow can win its place back")]
+    public void A_batch_after_a_pause_should_go_to_all()
+    {
+        Establish(new GroupSettings());
+        _proposer.Receive(Members[0], new SendHeldBack(), _effects);
+        Assert.Empty(_effects.Items);
+
+        Propose(Entry(2));
+        Vote(upTo: 2, "a", "c", "b");
+        Propose(Entry(3));
+
+        Assert.Equal("a:1 b:1 c:1 a:1 c:1", TakeSent());
     }
 
     [Fact(DisplayName = "When a voter of the fastest quorum falls silent, the other should take its place after one reminder")]
@@ -80,7 +94,6 @@ public sealed class FastestQuorumSpec
             _proposer.Receive(member, new Promise(Own, Ballot.Zero, default, default, Fingerprint.Empty, default), _effects);
         Vote(upTo: 0, "a", "b", "c");
         Propose(Entry(1));
-        _proposer.Receive(Members[0], new SendHeldBack(), _effects);
         Vote(upTo: 1, "a", "b", "c");
         _effects.Clear();
     }
