@@ -19,7 +19,11 @@ internal static class PeerComparison
 
     private delegate Task Measure(LockService service, int seconds, Action<string, double> report, CancellationToken stop);
 
-    private sealed record Figure(int Round, string System, string Name, double Value);
+    private sealed record Figure(int Round, string System, string Name, double Value)
+    {
+        /// <summary>Whether more is better.</summary>
+        public bool IsRate => Name.Split(' ')[^1] is "pairs/s" or "commands/s";
+    }
 
     public static async Task RunAsync(int rounds, int seconds, CancellationToken stop)
     {
@@ -173,9 +177,7 @@ internal static class PeerComparison
         where ours.System == system
         let peers = row.Where(f => f.Round == ours.Round && !Ours.Contains(f.System)).Select(f => f.Value).ToList()
         where peers.Count > 0
-        select ours.Value / (ours.Name.EndsWith("s/s", StringComparison.Ordinal) && !ours.Name.StartsWith("idle", StringComparison.Ordinal)
-            ? peers.Max()
-            : peers.Min());
+        select ours.Value / (ours.IsRate ? peers.Max() : peers.Min());
 
     private static string Spread(IEnumerable<double> values) => values.Order().ToArray() is [_, ..] sorted
         ? $"{Text(PairBench.At(sorted, 0.5))} ({Text(sorted[0])} to {Text(sorted[^1])})"
