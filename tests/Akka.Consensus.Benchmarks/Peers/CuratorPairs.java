@@ -37,6 +37,11 @@ public class CuratorPairs {
         threads.forEach(Thread::start);
         for (var thread : threads)
             thread.join();
+        if (MILLISECONDS.isEmpty()) {
+            System.err.print("no pair began and ended in the measured time");
+            System.exit(1);
+        }
+
         double perSecond = (double) MILLISECONDS.size() * SECOND / (System.nanoTime() - from);
         Collections.sort(MILLISECONDS);
         System.out.printf(Locale.ROOT, "{\"pairsPerSecond\":%f,\"p50Ms\":%f,\"p99Ms\":%f,\"maxMs\":%f}%n", perSecond, at(0.5), at(0.99), at(1));

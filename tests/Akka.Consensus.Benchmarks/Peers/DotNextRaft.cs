@@ -20,7 +20,7 @@ internal sealed class DotNextRaft() : Applications(Kind)
     /// <summary>Runs as one of the applications.</summary>
     public static async Task RunAsync(Place place)
     {
-        // Our election timeout. With its default of 150 ms, the load on two cores deposes the leader.
+        // Our election timeout, so that both bear the same pauses.
         var settings = new RaftCluster.TcpConfiguration(new IPEndPoint(IPAddress.Loopback, place.FirstPort + place.Index))
         {
             ColdStart = false,

@@ -62,7 +62,7 @@ internal sealed class Embedded(string kind) : Applications(kind)
 
     public override async Task<IReadOnlyList<StageJson>> BreakDownAsync(Load load, CancellationToken stop)
     {
-        await MeasureAsync(load with { WarmUp = 0 }, stop);
+        await MeasureAsync(load, stop);
         await using var connection = ClusterConnection.Open(Access);
 
         // The first stage is the way from this process, where the clients were not.

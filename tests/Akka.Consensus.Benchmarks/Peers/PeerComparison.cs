@@ -49,9 +49,9 @@ internal static class PeerComparison
                     foreach (var part in parts)
                         await part(service, seconds, (name, value) => Report(new Figure(round, system, name, value)), stop);
                 }
-                catch (TimeoutException stuck) when (!Ours.Contains(system))
+                catch (Exception stuck) when (stuck is TimeoutException or InvalidOperationException && !Ours.Contains(system))
                 {
-                    // ZooKeeper does not always recover from a frozen leader.
+                    // ZooKeeper does not always recover from a frozen leader, and at times it stands still for a whole measurement.
                     Terminal.Out.Line($"round {round}: {stuck.Message}; its other figures of this round are left out");
                 }
             }
