@@ -70,8 +70,8 @@ internal sealed class AnsweredStates(Watch watch)
         return IsPage([.. answer.Sessions.Select(Sent)], open.Select(Sent), answer.IsComplete);
     }
 
-    /// <summary>The idleness of a session is recorded in the log for leaders only. It is not sent.</summary>
-    private static ListedSession Sent(ListedSession opened) => opened with { View = opened.View with { Idleness = default } };
+    /// <summary>The idleness of a session is for leaders only, and is not sent. Its node is no part of the replicated state.</summary>
+    private static ListedSession Sent(ListedSession opened) => new(opened.View with { Idleness = default }, opened.Requests);
 
     private bool IsAt(LogIndex index, QueueQuery query, QueueQueryAnswer answer)
     {
