@@ -11,7 +11,7 @@ namespace Akka.Consensus.MultiNode.Tests;
 internal sealed class Partition : IAsyncDisposable
 {
     private readonly List<TcpProxy> _proxies = [];
-    private readonly ConcurrentBag<int> _ports = [];
+    private readonly ConcurrentDictionary<int, int> _ownPorts = [];
     private volatile HashSet<int> _side = [];
 
     /// <summary>Whether processes without a proxy can reach both sides.</summary>
@@ -30,12 +30,15 @@ internal sealed class Partition : IAsyncDisposable
     public int Behind(int port)
     {
         var own = FreePorts.Take(1);
-        _ports.Add(port);
+        _ownPorts[port] = own;
         _proxies.Add(new TcpProxy(own, port) { IsCut = opening => IsCut(PortIn(opening), port) });
         return own;
     }
 
-    /// <summary>Partitions the processes at these ports from all others.</summary>
+    /// <summary>The port that leads past the proxy, to the process that is reached at the given port.</summary>
+    public int OwnPortOf(int port) => _ownPorts[port];
+
+    /// <summary>Partitions the processes at these ports from all others. Outside clients have no port, and are among those.</summary>
     public void Cut(params IEnumerable<int> ports) => _side = [.. ports];
 
     /// <summary>Heals the partition.</summary>
@@ -47,7 +50,7 @@ internal sealed class Partition : IAsyncDisposable
             await proxy.DisposeAsync();
     }
 
-    private bool IsCut(int from, int to) => _side.Contains(from) != _side.Contains(to) && (!SparesClients || _ports.Contains(from));
+    private bool IsCut(int from, int to) => _side.Contains(from) != _side.Contains(to) && (!SparesClients || _ownPorts.ContainsKey(from));
 
     /// <summary>The port of the connecting process. Akka's handshake starts with the sender's host, followed by its port.</summary>
     private static int PortIn(byte[] opening)

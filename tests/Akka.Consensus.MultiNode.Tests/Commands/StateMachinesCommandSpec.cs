@@ -10,7 +10,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests.Commands;
 
 /// <summary><c>akka-consensus state-machines</c>, and what other commands say about them. The only voter runs in this process.</summary>
-public sealed partial class StateMachinesCommandSpec : IAsyncLifetime
+public sealed class StateMachinesCommandSpec : IAsyncLifetime
 {
     private const string Map = "akka.consensus.maps/prices";
     private const byte Hangs = 1;
@@ -52,16 +52,14 @@ public sealed partial class StateMachinesCommandSpec : IAsyncLifetime
 
     [Fact]
     [Trait("Tier", "long")]
-    public async Task A_command_that_does_not_return_should_be_skipped_as_its_problem_says()
+    public async Task A_command_that_returns_on_no_voter_should_be_skipped_without_an_operator()
     {
         var machines = await StartAsync("orders");
-        var hanging = machines.ApplyAsync("orders", new[] { Hangs }, Patience);
-        var stalled = await UntilSeenAsync(m => m.Condition == StateMachineCondition.Stalled);
+
+        await Assert.ThrowsAsync<StateMachineException>(() => machines.ApplyAsync("orders", new[] { Hangs }, Patience));
 
         AssertSays(await RunAsync("state-machines skip orders 0"), 64, "a log index must be");
-        AssertSays(await RunAsync(Advice().Match(stalled.Problem!).Groups[1].Value), 0, "counts as failed");
-
-        await Assert.ThrowsAsync<StateMachineException>(() => hanging);
+        AssertSays(await RunAsync("state-machines skip orders 1"), 1, "node-1 is not stuck at that command");
         await machines.ApplyAsync("orders", default, Patience);
         AssertSays(await RunAsync("state-machines repair orders --from node-9"), 1, "node-9 is not a voter");
         AssertSays(await RunAsync("state-machines repair orders --from node-1"), 0, "the voters agree on 'orders'");
@@ -115,9 +113,6 @@ public sealed partial class StateMachinesCommandSpec : IAsyncLifetime
 
     private static void AssertSays(Ended ended, int exitCode, string pattern) =>
         Assert.True(ended.ExitCode == exitCode && Regex.IsMatch(ended.Output + ended.Error, pattern), ended.ToString());
-
-    [GeneratedRegex("`akka-consensus (state-machines skip [^`]+)`")]
-    private static partial Regex Advice();
 
     private Task<Ended> RunAsync(string arguments, string timeout = "2m") =>
         Tool.RunAsync(arguments.Split(' '), _folder, _contact, timeout);

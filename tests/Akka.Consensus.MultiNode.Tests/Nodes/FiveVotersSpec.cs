@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Consensus.Cli;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
@@ -73,17 +72,15 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
     {
         var (leader, cut) = await LeaderAndAnotherAsync();
         var process = _cluster.ProcessOf(leader);
-        var port = FreePorts.Take(1);
-        using var near = ActorSystem.Create(LocalCluster.SystemName, ConfigurationFactory.ParseString($$"""
-            {{five.Partition.Before(port)}}
-            akka.consensus.client.session-ttl = 3s
-            akka.consensus.client.contact-points = ["{{string.Join("\", \"", _cluster.Nodes.Select(_cluster.ContactOf))}}"]
-            """).WithFallback(HoconFiles.Client()));
-        var locks = ReplicatedLocks.Get(near);
+        var majority = _cluster.Nodes.Except(cut).ToList();
+        await using var near = ClusterConnection.Open(_cluster.Access, new ClientTimes(SessionTtl: TimeSpan.FromSeconds(3)));
+        var locks = near.Locks;
         var held = await locks.Get("cut").AcquireAsync(Patience);
 
-        five.Partition.Cut([port, .. cut.Select(_cluster.PortOf)]);
-        await using var next = await _cluster.Locks.Get("cut").AcquireAsync(Patience);
+        five.Partition.Cut(majority.Select(_cluster.PortOf));
+        var direct = majority.Select(n => Address.Parse(_cluster.ContactOf(n)).WithPort(five.Partition.OwnPortOf(_cluster.PortOf(n))));
+        await using var far = ClusterConnection.Open(_cluster.Access with { Contacts = [.. direct] });
+        await using var next = await far.Locks.Get("cut").AcquireAsync(Patience);
 
         Assert.Equal(LockState.Lost, held.State);
         Assert.True(next.Token > held.Token);
@@ -95,7 +92,6 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
         var after = await locks.Get("after").AcquireAsync(Patience);
         Assert.True(after.Token > next.Token);
         await UntilAllAgreeAsync("cut", next.Token.Value);
-        await near.Terminate();
     }
 
     public Task InitializeAsync() => Task.CompletedTask;

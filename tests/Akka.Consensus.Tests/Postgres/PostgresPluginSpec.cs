@@ -18,7 +18,6 @@ public sealed class PostgresPluginSpec(PostgresServer server) : PluginVoterSpec
     [Theory]
     [InlineData("UPDATE journal SET message = set_byte(message, 9, get_byte(message, 9) # 1)", "= 2")]
     [InlineData("DELETE FROM journal", "= 2")]
-    [InlineData("DELETE FROM journal", "> 2")]
     public async Task A_voter_should_refuse_an_altered_or_missing_row(string change, string rows)
     {
         await using (var voter = Voter())
@@ -28,6 +27,16 @@ public sealed class PostgresPluginSpec(PostgresServer server) : PluginVoterSpec
         await using var next = Voter();
 
         Assert.Contains("'akka.persistence.journal.sql' is damaged", await next.FailedAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_voter_whose_journal_has_lost_its_end_should_not_start()
+    {
+        await using (var voter = Voter())
+            await voter.LockOnceAsync();
+        Execute($"DELETE FROM journal WHERE persistence_id = {Acceptor} AND sequence_number > 2");
+
+        Assert.Contains("'akka.persistence.journal.sql' is damaged", Refusal(() => Voter()), StringComparison.Ordinal);
     }
 
     [Fact]
