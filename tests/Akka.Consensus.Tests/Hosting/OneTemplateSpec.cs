@@ -1,32 +1,47 @@
+using System.Net;
 using Akka.Cluster.Hosting;
 using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Locks;
 using Akka.Discovery.Config.Hosting;
+using Akka.Http.Dsl;
 using Akka.Management;
 using Akka.Management.Cluster.Bootstrap;
+using Akka.Management.Dsl;
 using Akka.Remote.Hosting;
+using Ceen.Httpd;
 using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Hosting;
 
 /// <summary>Applications with Akka's defaults and one configuration, whose cluster is formed by Akka.Management.</summary>
-public sealed class OneTemplateSpec : IAsyncLifetime
+public sealed class OneTemplateSpec : IAsyncLifetime, IDisposable
 {
     private const int Pods = 4;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly int _firstPort = FreePorts.Take(2 * Pods);
     private readonly IHost[] _hosts = new IHost[Pods];
+    private readonly ServerConfig[] _servers = [.. Enumerable.Range(0, Pods).Select(_ => new ServerConfig { Router = new Router() })];
+    private readonly CancellationTokenSource _end = new();
 
-    public Task InitializeAsync() => Task.WhenAll(Enumerable.Range(0, Pods).Select(StartAsync));
+    public Task InitializeAsync()
+    {
+        // Akka.Management can start its own server only with Ceen.Httpd 0.9.9, and 0.9.10 is pinned. So the spec serves its routes.
+        for (var pod = 0; pod < Pods; pod++)
+            _ = HttpServer.ListenAsync(new IPEndPoint(IPAddress.Loopback, _firstPort + Pods + pod), false, _servers[pod], _end.Token);
+        return Task.WhenAll(Enumerable.Range(0, Pods).Select(StartAsync));
+    }
 
     public async Task DisposeAsync()
     {
         await Task.WhenAll(_hosts.Select(StopAsync));
+        await _end.CancelAsync();
         Directory.Delete(_folder, recursive: true);
     }
+
+    public void Dispose() => _end.Dispose();
 
     [Fact]
     [Trait("Tier", "long")]
@@ -67,7 +82,15 @@ public sealed class OneTemplateSpec : IAsyncLifetime
         await Voting.EachVoterVotesAsync(_hosts[0].System());
     }
 
-    private Task StartAsync(int pod) => (_hosts[pod] = TestHost.Create(akka => akka
+    private async Task StartAsync(int pod)
+    {
+        var host = _hosts[pod] = HostOf(pod);
+        await host.StartAsync();
+        _servers[pod].Router = new AkkaRouter(host.System(), AkkaManagement.Get(host.System()).Routes());
+        await ClusterBootstrap.Get(host.System()).Start();
+    }
+
+    private IHost HostOf(int pod) => TestHost.Create(akka => akka
         .WithRemoting("127.0.0.1", _firstPort + pod)
         .WithClustering()
         .WithAkkaManagement("127.0.0.1", _firstPort + Pods + pod, "127.0.0.1", _firstPort + Pods + pod)
@@ -77,7 +100,7 @@ public sealed class OneTemplateSpec : IAsyncLifetime
             bootstrap.ContactPointDiscovery.RequiredContactPointsNr = 3;
             bootstrap.ContactPointDiscovery.StableMargin = TimeSpan.FromSeconds(1);
             bootstrap.ContactPoint.FilterOnFallbackPort = false;
-        })
+        }, autoStart: false)
         .WithConfigDiscovery(discovery => discovery.Services.Add(new Service
         {
             Name = "shop",
@@ -88,5 +111,5 @@ public sealed class OneTemplateSpec : IAsyncLifetime
             options.Name = $"pod-{pod}";
             options.DataDirectory = Path.Combine(_folder, options.Name);
             options.SessionTimeToLive = TimeSpan.FromMinutes(5);
-        }))).StartAsync();
+        }));
 }
