@@ -28,7 +28,12 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
 
         Assert.Equal(PathsOf(CommandTree.Build(), "").Append(GuardCommand.Name).Order(), cases.Select(c => c.Key).Append("tail").Order());
         foreach (var arguments in cases.SelectMany(c => c))
-            AssertHarmless(arguments, await _cluster.RunAsync(arguments));
+        {
+            // A call to an unknown map is repeated until its timeout, because a new leader may be about to install the map.
+            AssertHarmless(arguments, await (arguments is ["map", _, Hostile, ..]
+                ? Tool.RunAsync(arguments, contacts: _cluster.Contacts, timeout: "3s")
+                : _cluster.RunAsync(arguments)));
+        }
     }
 
     [Fact(DisplayName = "tail should not print a hostile name unescaped")]
@@ -141,11 +146,11 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
         ("transactions", ["transactions"]),
         ("bank-node", ["bank-node", "--id", Hostile, "--data", folder]),
         ("map copies", ["map", "copies", "x", "--contact", Hostile]),
-        ("map get", ["map", "get", "x", "y", "--contact", Hostile]),
-        ("map put", ["map", "put", "x", "y", Hostile, "--contact", Hostile]),
-        ("map remove", ["map", "remove", "x", "y", "--contact", Hostile]),
-        ("map list", ["map", "list", "x", "y", "--contact", Hostile]),
-        ("map watch", ["map", "watch", "x", "y", "--contact", Hostile]),
+        ("map get", ["map", "get", Hostile, Hostile]),
+        ("map put", ["map", "put", Hostile, Hostile, Hostile]),
+        ("map remove", ["map", "remove", Hostile, Hostile]),
+        ("map list", ["map", "list", Hostile, Hostile]),
+        ("map watch", ["map", "watch", Hostile, Hostile]),
         ("map promote", ["map", "promote", "x", "y", Hostile]),
         ("map discarded", ["map", "discarded", "x", Hostile]),
         ("compare", ["compare", "--strategies", Hostile]),
