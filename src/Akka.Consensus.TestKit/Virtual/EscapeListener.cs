@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Tracing;
+using System.Reflection;
 
 namespace Akka.Consensus.TestKit.Virtual;
 
@@ -61,6 +62,10 @@ internal sealed class EscapeListener : EventListener
     {
         if (_report is not { } report || eventData.EventName is not (Queued or "ThreadTransferSend"))
             return;
+
+        // Libraries start timers for their housekeeping in a type's initializer. Only the first test of a process would see that.
+        if (eventData.EventName != Queued && IsInTypeInitializer())
+            return;
         report(eventData.EventName == Queued
             ? "work was queued to the thread pool, by Task.Run for example, or for an await without a context. The TestKit's manual lists "
                 + $"the causes{Where()}"
@@ -79,6 +84,9 @@ internal sealed class EscapeListener : EventListener
                 Thread.Sleep(probes);
         }
     }
+
+    private static bool IsInTypeInitializer() =>
+        Array.Exists(new StackTrace().GetFrames(), frame => frame.GetMethod() is ConstructorInfo { IsStatic: true });
 
     private static string Where() => string.Concat(new StackTrace(fNeedFileInfo: true).ToString().Split('\n')
         .Where(line => line.Length > 0 && !Array.Exists(Machinery, name => line.Contains(name, StringComparison.Ordinal)))

@@ -50,6 +50,16 @@ public sealed class VerdictSpec
         Assert.Matches(reason, refusal.Message);
     }
 
+    [Fact(DisplayName = "A timer that a library starts once in a process should not cost the first test its verdict")]
+    public void A_timer_of_a_type_initializer_should_be_no_escape() => ConsensusSimulation.Run(async sim =>
+    {
+        using var timer = Library.Housekeeping;
+
+        await using var held = await sim.Process("a").Locks.Get("x").AcquireAsync();
+
+        Assert.False(held.Lost.IsCancellationRequested);
+    });
+
     [Fact(DisplayName = "A test whose state outlives a run should be reported, instead of a failure that does not come again")]
     public void State_between_runs_should_be_reported()
     {
@@ -119,5 +129,10 @@ public sealed class VerdictSpec
         Assert.Throws<ConsensusConfigurationException>(() => Explore(new SimulationOptions { Hocon = "akka.consensus.ttl = 1s" }));
 
         static void Explore(SimulationOptions options) => ConsensusSimulation.Explore(options, _ => Task.CompletedTask);
+    }
+
+    private static class Library
+    {
+        public static Timer Housekeeping { get; } = new(_ => { }, null, TimeSpan.FromHours(1), TimeSpan.FromHours(1));
     }
 }
