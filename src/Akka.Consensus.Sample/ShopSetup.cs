@@ -13,6 +13,7 @@ internal static class ShopSetup
         .WithConsensusDowning()
         .WithConsensusLease()
         .WithConsensusHealthChecks()
+        .WithAkkaClusterReadinessCheck()
         .WithSingleton<Tickets>("tickets", Props.Create<Tickets>(),
             new ClusterSingletonOptions { LeaseImplementation = new ConsensusLeaseOption(), LogSingletonIdentificationFailure = false })
         .WithShardRegion<Cart>("carts", _ => Props.Create<Cart>(), HashCodeMessageExtractor.Create(10, customer => customer as string),

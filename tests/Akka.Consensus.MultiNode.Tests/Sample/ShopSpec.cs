@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -7,7 +8,7 @@ namespace Akka.Consensus.MultiNode.Tests.Sample;
 
 /// <summary>The sample shop under load, while its replicas are stopped, killed, paused and cut off, and their writes fail.</summary>
 [Collection(Alone.Name)]
-public sealed class ShopSpec(ITestOutputHelper output)
+public sealed partial class ShopSpec(ITestOutputHelper output)
 {
     private static readonly int[] All = [.. Enumerable.Range(0, Replicas.Count)];
 
@@ -35,10 +36,8 @@ public sealed class ShopSpec(ITestOutputHelper output)
         output.WriteLine($"{customers.Sales} sales; longest stall {customers.LongestStall.TotalSeconds:0.00} s");
         output.WriteLine(string.Join('\n', replicas.Warnings));
         Assert.Empty(customers.Failures);
-
-        // Akka.Remote may log the end of a peer, also without this library. ASP.NET Core logs each probe of a replica that is not ready.
-        Assert.DoesNotContain(replicas.Warnings.Except(beforeQuorum), line => line.Contains("consensus", StringComparison.OrdinalIgnoreCase)
-            && !line.Contains("HealthCheckService", StringComparison.Ordinal));
+        var ours = replicas.Warnings.Except(beforeQuorum).Where(ConcernsUs).ToList();
+        Assert.True(ours.Count == 0, string.Join('\n', ours));
         await replicas.EachVoterVotesAsync();
     }
 
@@ -69,6 +68,17 @@ public sealed class ShopSpec(ITestOutputHelper output)
         await customers.StopAndJudgeAsync();
         output.WriteLine($"{customers.Sales} sales, {customers.Failures.Count} refused");
     }
+
+    /// <summary>
+    /// Akka warns of a peer's end and of a coordinator that moves, also without this library, and names the member's roles. ASP.NET Core
+    /// logs each probe of a replica that is not ready. Some of our own warnings have only the ActorSystem as their source.
+    /// </summary>
+    private static bool ConcernsUs(string line) => !line.Contains("HealthCheckService", StringComparison.Ordinal)
+        && (Roles().Replace(line, "").Contains("consensus", StringComparison.OrdinalIgnoreCase)
+            || line.Contains("[ActorSystem(shop)]", StringComparison.Ordinal));
+
+    [GeneratedRegex(@"roles?[ =]\[[^\]]*\]", RegexOptions.IgnoreCase)]
+    private static partial Regex Roles();
 
     private static int? Setting(string variable) =>
         Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text ? int.Parse(text, CultureInfo.InvariantCulture) : null;
