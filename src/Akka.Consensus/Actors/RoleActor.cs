@@ -70,11 +70,15 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     {
         if (message is not Packet packet)
             return base.AroundReceive(receive, message);
+
+        // The acceptor sets the stamp on its own thread. A message that was refused just before that is no forgery.
+        var identity = _consensus.Peers.Identity;
+        var stamp = identity.Stamp;
         if (!_router.Authorizes(packet, Sender, _self))
         {
-            if (_consensus.Peers.Identity.Refuses(packet))
+            if (identity.Refuses(packet))
                 _hooks.Refused(packet, Sender);
-            else if (!_router.RefusesCopy(packet, Sender, _log) && !IsForPredecessor(packet))
+            else if (identity.Stamp == stamp && !_router.RefusesCopy(packet, Sender, _log) && !IsForPredecessor(packet))
                 _refusals.Log(packet, Sender);
             return true;
         }
