@@ -57,7 +57,10 @@ public sealed class OneAssemblyAtATime(IMessageSink messages) : XunitTestFramewo
     {
         private const int MaxVainWaits = 4;
 
-        private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+        // The faults on the sample go on for as long as the caller asks.
+        private static readonly TimeSpan Limit =
+            TimeSpan.FromMinutes(10 + (int.TryParse(Environment.GetEnvironmentVariable("SHOP_MINUTES"), out var asked) ? asked : 0));
+
         private static readonly TimeSpan VainWait = TimeSpan.FromMinutes(1);
 
         private readonly ConcurrentDictionary<ITest, long> _running = [];
