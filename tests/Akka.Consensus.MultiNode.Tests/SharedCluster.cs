@@ -52,10 +52,12 @@ public sealed class HealedCluster : IAsyncLifetime
     public Task InitializeAsync() => Task.CompletedTask;
 
     /// <summary>The cluster, with all nodes running. The first test that needs it starts it.</summary>
-    public Task<RealCluster> WholeAsync()
+    public async Task<RealCluster> WholeAsync()
     {
         _isUsed = true;
-        return _cluster ??= RealCluster.StartNodesAsync();
+        var cluster = await (_cluster ??= RealCluster.StartNodesAsync());
+        await cluster.UntilWholeAsync();
+        return cluster;
     }
 
     /// <summary>Ends the faults of a test, and checks that each voter votes. If not, the next test gets a new cluster.</summary>

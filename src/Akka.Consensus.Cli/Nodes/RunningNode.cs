@@ -53,6 +53,7 @@ internal sealed class RunningNode
         using var registration = stop.Register(stopped.SetResult);
         _system.ActorOf(Props.Create<Successors>(), "consensus-successors");
         _ = ClusterFormation.RunAsync(_system, _id, stop); // completes by itself, at the latest when the process ends
+        _ = SecondCluster.WatchAsync(_system, stop);
         var first = await Task.WhenAny(stopped.Task, _consensus.Failed, _system.WhenTerminated);
         await StopAsync(_system);
         if (first == _consensus.Failed)

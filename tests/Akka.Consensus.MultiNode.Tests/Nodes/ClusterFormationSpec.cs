@@ -21,4 +21,28 @@ public sealed class ClusterFormationSpec
 
         Assert.Equal(may, ClusterFormation.MayForm(status, outside.Split(' ').ToHashSet(), TimeSpan.FromSeconds(seconds)));
     }
+
+    [Fact(DisplayName = "A voter that has missed the restart of the majority should vote, be named in a warning, and join at its restart")]
+    [Trait("Tier", "long")]
+    public async Task A_voter_in_the_former_cluster_should_be_named()
+    {
+        const string Warning = "is in another Akka cluster";
+        string[] majority = ["node-1", "node-2"];
+        await using var cluster = await RealCluster.StartNodesAsync();
+        await cluster.UntilWholeAsync();
+
+        Tool.Signal(cluster.ProcessOf("node-3"), "STOP");
+        await Task.WhenAll(majority.Select(node => cluster.KillAsync(node)));
+        foreach (var node in majority)
+            cluster.Restart(node);
+        await Task.WhenAll(majority.Select(cluster.UntilJoinedAsync));
+        Assert.DoesNotContain(Warning, cluster.LogOf("node-1"), StringComparison.Ordinal);
+        Tool.Signal(cluster.ProcessOf("node-3"), "CONT");
+
+        await cluster.UntilLoggedAsync("node-1", $"node-3 {Warning}");
+        await cluster.EachVoterVotesAsync();
+        await cluster.StopAsync("node-3");
+        await cluster.HealAsync();
+        Assert.DoesNotContain(Warning, cluster.LogOf("node-3"), StringComparison.Ordinal);
+    }
 }

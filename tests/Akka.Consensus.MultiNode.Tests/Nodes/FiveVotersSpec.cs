@@ -94,7 +94,8 @@ public sealed class FiveVotersSpec(FiveVoters five) : IClassFixture<FiveVoters>,
         await UntilAllAgreeAsync("cut", next.Token.Value);
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    /// <summary>A partition before all have joined would leave two Akka clusters.</summary>
+    public Task InitializeAsync() => _cluster.UntilWholeAsync();
 
     /// <summary>Each test ends with all five voters running and voting.</summary>
     public async Task DisposeAsync()
