@@ -23,7 +23,6 @@ builder.Services.AddAkka("shop", akka => akka
 builder.Services.AddShop(await Stock.OpenAsync(builder.Configuration.GetConnectionString("Shop")!));
 
 WebApplication app = builder.Build();
-TimeSpan timeout = TimeSpan.FromSeconds(20);
 app.MapHealthChecks("/ready");
 app.MapConsensusConsole(actionPolicy: Staff.Operators).RequireAuthorization();
 app.MapPost("/articles/{article:alpha:maxlength(100)}/sales", async (string article, Sales sales, CancellationToken aborted) =>
@@ -38,6 +37,19 @@ app.MapPost("/articles/{article:alpha:maxlength(100)}/sales", async (string arti
         return Results.Problem(failure.Message, statusCode: StatusCodes.Status503ServiceUnavailable);
     }
 });
-app.MapPost("/tickets", (IRequiredActor<Tickets> tickets) => tickets.ActorRef.Ask<long>("next", timeout));
-app.MapPost("/carts/{customer:alpha}", (string customer, IRequiredActor<Cart> carts) => carts.ActorRef.Ask<long>(customer, timeout));
+app.MapPost("/tickets", (IRequiredActor<Tickets> tickets) => AskAsync(tickets.ActorRef, "next"));
+app.MapPost("/carts/{customer:alpha}", (string customer, IRequiredActor<Cart> carts) => AskAsync(carts.ActorRef, customer));
 await app.RunAsync();
+
+// Akka may drop a message while a singleton or a shard moves. These requests are not idempotent, so the caller decides about a retry.
+static async Task<IResult> AskAsync(IActorRef actor, string message)
+{
+    try
+    {
+        return Results.Ok(await actor.Ask<long>(message, TimeSpan.FromSeconds(10)));
+    }
+    catch (AskTimeoutException unanswered)
+    {
+        return Results.Problem(unanswered.Message, statusCode: StatusCodes.Status503ServiceUnavailable);
+    }
+}

@@ -14,6 +14,7 @@ internal sealed class Customers
     private readonly Replicas _replicas;
     private readonly Task _buying;
     private volatile bool _isOver;
+    private volatile int _excused = -1;
 
     public Customers(Replicas replicas)
     {
@@ -22,7 +23,7 @@ internal sealed class Customers
             new[] { BuyAsync(2 * replica, replica, "all"), BuyAsync(2 * replica + 1, replica, $"{"abc"[replica]}") }));
     }
 
-    /// <summary>The answers with an error status. A replica that takes no connection is not among them.</summary>
+    /// <summary>The answers with an error status, and the missing answers of replicas that were not excused.</summary>
     public ConcurrentQueue<string> Failures { get; } = new();
 
     public int Sales => _sales.Count;
@@ -31,6 +32,9 @@ internal sealed class Customers
     public TimeSpan LongestStall => _sales.Select(s => s.Sale.Return).Order().ToList() is var ends && ends.Count > 1
         ? TimeSpan.FromTicks(ends.Zip(ends.Skip(1), (before, after) => after - before).Max())
         : TimeSpan.Zero;
+
+    /// <summary>From now on this replica, and no other, may leave a customer without an answer.</summary>
+    public void Excuse(int replica) => _excused = replica;
 
     /// <summary>Waits until each of these replicas has sold the article that all want, to a customer who came after this call.</summary>
     public Task UntilServedAsync(params IEnumerable<int> replicas)
@@ -55,7 +59,7 @@ internal sealed class Customers
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
         while (await pace.WaitForNextTickAsync() && !_isOver)
         {
-            var call = _clock.Elapsed.Ticks;
+            var (call, wasExcused) = (_clock.Elapsed.Ticks, _excused == replica);
             try
             {
                 using var answer = await _replicas.Http.PostAsync(_replicas.UriOf(replica, $"articles/{article}/sales"), content: null);
@@ -71,7 +75,9 @@ internal sealed class Customers
             }
             catch (Exception down) when (down is HttpRequestException or TaskCanceledException)
             {
-                // The replica is down. Whether it has made this sale is unknown, and the model allows both.
+                // Whether the replica has made this sale is unknown, and the model allows both.
+                if (!wasExcused && _excused != replica)
+                    Failures.Enqueue($"replica {replica}: {down.Message}");
             }
         }
     }

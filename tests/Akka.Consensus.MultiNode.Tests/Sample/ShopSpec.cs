@@ -21,13 +21,12 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
         FailedWrite,
     }
 
-    [Fact(DisplayName = "A roll of the replicas under load should fail no request, lose no lock, and log no warning of ours")]
+    [Fact(DisplayName = "A roll of the replicas under load should fail no sale, lose no lock or lease, and log no warning of ours")]
     [Trait("Tier", "gate")]
     public async Task A_roll_should_go_unnoticed()
     {
         await using var replicas = new Replicas(output);
         var customers = await OpenAsync(replicas);
-        var beforeQuorum = replicas.Warnings.ToList();
 
         foreach (var replica in All)
             await InjectAsync(Fault.Stop, replica, replicas, customers);
@@ -36,7 +35,7 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
         output.WriteLine($"{customers.Sales} sales; longest stall {customers.LongestStall.TotalSeconds:0.00} s");
         output.WriteLine(string.Join('\n', replicas.Warnings));
         Assert.Empty(customers.Failures);
-        var ours = replicas.Warnings.Except(beforeQuorum).Where(ConcernsUs).ToList();
+        var ours = replicas.Warnings.Where(ConcernsUs).ToList();
         Assert.True(ours.Count == 0, string.Join('\n', ours));
         await replicas.EachVoterVotesAsync();
     }
@@ -75,6 +74,7 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
     /// </summary>
     private static bool ConcernsUs(string line) => !line.Contains("HealthCheckService", StringComparison.Ordinal)
         && (Roles().Replace(line, "").Contains("consensus", StringComparison.OrdinalIgnoreCase)
+            || line.Contains(nameof(Coordination.LeaseTimeoutException), StringComparison.Ordinal)
             || line.Contains("[ActorSystem(shop)]", StringComparison.Ordinal));
 
     [GeneratedRegex(@"roles?[ =]\[[^\]]*\]", RegexOptions.IgnoreCase)]
@@ -96,6 +96,7 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
     private static async Task InjectAsync(Fault fault, int replica, Replicas replicas, Customers customers)
     {
         var (process, others) = (replicas[replica], All.Except([replica]));
+        customers.Excuse(replica);
         switch (fault)
         {
             case Fault.Pause:
