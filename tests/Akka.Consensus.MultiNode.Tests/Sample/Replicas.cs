@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net;
 using Akka.Actor;
 using Xunit;
@@ -14,6 +15,9 @@ internal sealed class Replicas : IAsyncDisposable
         Path.GetDirectoryName(Tool.Executable)!.Replace("Akka.Consensus.Cli", "Akka.Consensus.Sample", StringComparison.Ordinal),
         "Akka.Consensus.Sample");
 
+    private static readonly SearchValues<string> AboutLinks =
+        SearchValues.Create(["SBR", "associat", "quarantin", "Remoting started", "Welcome from"], StringComparison.OrdinalIgnoreCase);
+
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly Partition _network = new() { SparesClients = true };
     private readonly List<LoggedProcess> _started = [];
@@ -21,7 +25,7 @@ internal sealed class Replicas : IAsyncDisposable
     private readonly (int Http, int Public, int Own)[] _ports;
     private readonly ITestOutputHelper _output;
 
-    /// <param name="output">Gets, at the end, what the processes have logged about downing.</param>
+    /// <param name="output">Gets, at the end, what the processes have logged about downing and connections.</param>
     public Replicas(ITestOutputHelper output)
     {
         _output = output;
@@ -88,8 +92,8 @@ internal sealed class Replicas : IAsyncDisposable
     {
         foreach (var process in _started)
             await process.DisposeAsync();
-        foreach (var line in _started.SelectMany(process => process.Lines).Where(line => line.Contains("SBR", StringComparison.Ordinal)))
-            _output.WriteLine(line);
+        foreach (var line in _started.SelectMany(process => process.Lines).Where(line => line.ContainsAny(AboutLinks)))
+            _output.WriteLine(line.Split("    at ")[0]);
         await _network.DisposeAsync();
         Http.Dispose();
         Directory.Delete(_folder, recursive: true);
