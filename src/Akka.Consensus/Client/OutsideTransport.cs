@@ -27,7 +27,7 @@ internal sealed class OutsideTransport : IClientTransport
         Nodes = new KnownNodes(settings.ContactPoints.Select(NodeAddress.Parse), settings.Client.RetryInterval, settings.Group,
             complain: text => system.Log.Error("{0}", text));
         var own = system.Provider.DefaultAddress;
-        if (Association.Suits(system) && Nodes.All.All(node => node.Protocol == own.Protocol))
+        if (Association.Suits(system) && Association.IsAnswered(system) && Nodes.All.All(node => node.Protocol == own.Protocol))
         {
             Connections = new Connections(TcpTransport.TlsOf(system), Deliver);
         }

@@ -82,6 +82,28 @@ public sealed class GuestSpec : IDisposable
         await UntilAsync(() => host.Warnings.Any(w => w.Contains("EarlyService is stopped after", StringComparison.Ordinal)));
     }
 
+    [Fact(DisplayName = "A voter without passive connections should answer an outside client with that setting, and warn of the others")]
+    public async Task A_voter_without_passive_connections_should_answer_its_clients()
+    {
+        const string Setting = "akka.remote.use-passive-connections = off";
+        var port = FreePorts.Take(1);
+        await using var host =
+            await LoggedHost.StartAsync(port, port, akka => Vote(akka.AddHocon(Setting, HoconAddMode.Prepend), "node-1"));
+        using var client = ActorSystem.Create("client", $$"""
+            akka {
+              loglevel = OFF
+              actor.provider = remote
+              remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
+              consensus.client.contact-points = ["akka.tcp://shop@127.0.0.1:{{port}}"]
+            }
+            {{Setting}}
+            """);
+
+        await Voting.EachVoterVotesAsync(client);
+
+        await UntilAsync(() => host.Warnings.Any(w => w.Contains("use-passive-connections is off", StringComparison.Ordinal)));
+    }
+
     [Fact(DisplayName = "A message that reaches no role should not count among the application's dead letters")]
     public async Task A_lost_message_should_be_no_dead_letter()
     {

@@ -67,6 +67,9 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
         system.Provider.DefaultAddress.Protocol == (TcpTransport.TlsOf(system) is null ? "akka.tcp" : "akka.ssl.tcp")
         && system.Settings.Config.GetString("akka.remote.dot-netty.tcp.byte-order") != "big-endian";
 
+    /// <summary>Whether nodes with these settings answer over this connection. Otherwise they connect to the sender's address.</summary>
+    public static bool IsAnswered(ActorSystem system) => system.Settings.Config.GetBoolean("akka.remote.use-passive-connections", true);
+
     /// <summary>When it ended, by <see cref="Clock"/>; null while it connects or is open.</summary>
     public TimeSpan? EndedAt
     {
