@@ -12,7 +12,7 @@ internal sealed class TcpProxy : IAsyncDisposable
     private readonly TcpListener _listener;
     private readonly CancellationTokenSource _end = new();
     private readonly int _target;
-    private readonly Task _accepting;
+    private Task _accepting;
     private volatile bool _isBlackhole;
     private volatile int _opened;
     private volatile int _frozen;
@@ -47,6 +47,16 @@ internal sealed class TcpProxy : IAsyncDisposable
     /// </summary>
     public void FreezeOpen() => _frozen = _opened;
 
+    /// <summary>Refuses new connections, as the port of a process that has ended does. Open ones stay.</summary>
+    public void Refuse() => _listener.Stop();
+
+    /// <summary>Ends <see cref="Refuse"/>. Only for a proxy that was given its port.</summary>
+    public void Listen()
+    {
+        _listener.Start();
+        _accepting = Task.WhenAll(_accepting, AcceptAsync());
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync();
@@ -63,7 +73,7 @@ internal sealed class TcpProxy : IAsyncDisposable
             while (true)
                 connections.Add(ServeAsync(await _listener.AcceptTcpClientAsync(_end.Token)));
         }
-        catch (Exception ended) when (ended is OperationCanceledException or SocketException or ObjectDisposedException)
+        catch (Exception ended) when (ended is OperationCanceledException or SocketException or InvalidOperationException)
         {
             await Task.WhenAll(connections);
         }

@@ -38,6 +38,9 @@ internal sealed class Partition : IAsyncDisposable
     /// <summary>The port that leads past the proxy, to the process that is reached at the given port.</summary>
     public int OwnPortOf(int port) => _ownPorts[port];
 
+    /// <summary>The proxy at a port; null if there is none.</summary>
+    public TcpProxy? At(int port) => _proxies.Find(proxy => proxy.Port == port);
+
     /// <summary>Partitions the processes at these ports from all others. Outside clients have no port, and are among those.</summary>
     public void Cut(params IEnumerable<int> ports) => _side = [.. ports];
 

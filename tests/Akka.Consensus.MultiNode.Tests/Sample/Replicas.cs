@@ -26,11 +26,14 @@ internal sealed class Replicas : IAsyncDisposable
     private readonly ITestOutputHelper _output;
 
     /// <param name="output">Gets, at the end, what the processes have logged about downing and connections.</param>
-    public Replicas(ITestOutputHelper output)
+    /// <param name="canBeCut">Whether the replicas reach each other through proxies, which <see cref="Cut"/> needs.</param>
+    public Replicas(ITestOutputHelper output, bool canBeCut = false)
     {
         _output = output;
         var ports = Enumerable.Range(0, Count).Select(_ => FreePorts.Take(1));
-        _ports = [.. ports.Select(port => (FreePorts.Take(1), port, _network.Behind(port)))];
+        _ports = [.. ports.Select(port => (FreePorts.Take(1), port, canBeCut ? _network.Behind(port) : port))];
+        for (var replica = 0; replica < Count; replica++)
+            ClosePort(replica);
     }
 
     /// <summary>Further environment variables of the processes, as NAME=VALUE.</summary>
@@ -51,16 +54,24 @@ internal sealed class Replicas : IAsyncDisposable
     {
         // Alone, the first seed node forms the cluster at once.
         Start(0, seeds: [0]);
+        await OpenPortAsync(0);
         await this[0].SaidAsync("Application started");
         await Task.WhenAll(StartAsync(1), StartAsync(2), UntilReadyAsync(0));
     }
 
     /// <summary>Starts a replica, and waits until its readiness probe passes.</summary>
-    public Task StartAsync(int replica)
+    public async Task StartAsync(int replica)
     {
         Start(replica, seeds: Enumerable.Range(0, Count).Where(other => other != replica));
-        return UntilReadyAsync(replica);
+        await OpenPortAsync(replica);
+        await UntilReadyAsync(replica);
     }
+
+    /// <summary>
+    /// Makes a replica's proxy refuse connections until its next start. If a connection is accepted and closed at once, Akka may wait 15 s
+    /// for its handshake, and takes no connection from that address meanwhile.
+    /// </summary>
+    public void ClosePort(int replica) => _network.At(_ports[replica].Public)?.Refuse();
 
     /// <summary>Makes all writes of a replica to its files fail, or work again.</summary>
     public async Task FailWritesAsync(int replica, bool fails)
@@ -69,7 +80,11 @@ internal sealed class Replicas : IAsyncDisposable
         Assert.Equal(0, limit.ExitCode);
     }
 
-    public void Cut(int replica) => _network.Cut(_ports[replica].Public);
+    public void Cut(int replica)
+    {
+        Assert.NotNull(_network.At(_ports[replica].Public));
+        _network.Cut(_ports[replica].Public);
+    }
 
     public void Heal() => _network.Heal();
 
@@ -111,6 +126,14 @@ internal sealed class Replicas : IAsyncDisposable
         "--Consensus:Members=node-1,node-2,node-3",
         $"--Consensus:NodeId=node-{replica + 1}", $"--Consensus:DataDirectory={Path.Combine(_folder, $"node-{replica + 1}")}",
     ]));
+
+    private async Task OpenPortAsync(int replica)
+    {
+        if (_network.At(_ports[replica].Public) is not { } proxy)
+            return;
+        await this[replica].SaidAsync("Remoting started");
+        proxy.Listen();
+    }
 
     private async Task UntilReadyAsync(int replica)
     {

@@ -47,7 +47,7 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
         var seed = Setting("SHOP_SEED") ?? Random.Shared.Next();
         var (random, duration) = (new Random(seed), TimeSpan.FromMinutes(Setting("SHOP_MINUTES") ?? 2));
         output.WriteLine($"SHOP_SEED={seed}");
-        await using var replicas = new Replicas(output);
+        await using var replicas = new Replicas(output, canBeCut: true);
         var customers = await OpenAsync(replicas);
 
         var (clock, faults) = (Stopwatch.StartNew(), Enum.GetValues<Fault>());
@@ -112,6 +112,8 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
                 await replicas.FailWritesAsync(replica, fails: false);
                 break;
             default:
+                replicas.ClosePort(replica);
+
                 // A replica that is cut off downs itself, which ends its host.
                 if (fault == Fault.Partition)
                     replicas.Cut(replica);
