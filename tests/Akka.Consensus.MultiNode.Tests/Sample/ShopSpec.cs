@@ -28,6 +28,9 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
         await using var replicas = new Replicas(output);
         var customers = await OpenAsync(replicas);
 
+        // The first replica's singleton asks for its lease before the other voters have started, and may time out.
+        var beforeQuorum = replicas.Warnings.ToList();
+
         foreach (var replica in All)
             await InjectAsync(Fault.Stop, replica, replicas, customers);
 
@@ -35,7 +38,7 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
         output.WriteLine($"{customers.Sales} sales; longest stall {customers.LongestStall.TotalSeconds:0.00} s");
         output.WriteLine(string.Join('\n', replicas.Warnings));
         Assert.Empty(customers.Failures);
-        var ours = replicas.Warnings.Where(ConcernsUs).ToList();
+        var ours = replicas.Warnings.Except(beforeQuorum).Where(ConcernsUs).ToList();
         Assert.True(ours.Count == 0, string.Join('\n', ours));
         await replicas.EachVoterVotesAsync();
     }
