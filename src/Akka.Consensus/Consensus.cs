@@ -44,8 +44,8 @@ public sealed class Consensus : IExtension
             CheckVoter(cluster);
             UntrustedMode.Check(system, Settings);
             if (!Association.IsAnswered(system))
-                system.Log.Warning("akka.remote.use-passive-connections is off, so this voter cannot answer the command line, nor a client "
-                    + "outside the cluster that has it on: turn it on here, or off in those clients too");
+                system.Log.Warning("akka.remote.use-passive-connections is off, so this voter cannot answer most commands of the tool, "
+                    + "nor a client outside the cluster whose port it cannot reach: turn it on");
             var store = JournalExtension.Get(system).Store;
             store.RequireRows(Enum.GetValues<Core.Role>().Where(role => role is not (Core.Role.Client or Core.Role.Participant))
                 .Select(role => RoleActor.PersistenceOf(Settings.Group, role).Id));

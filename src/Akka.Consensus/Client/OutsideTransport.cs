@@ -15,6 +15,8 @@ namespace Akka.Consensus.Client;
 /// <remarks>
 /// It has connections of its own wherever it can. Akka.Remote keeps a dead connection for longer than a session lives, and two processes
 /// that call themselves by the same address take each other's. Its settings are the application's, and must not be changed for that.
+/// A node with <c>use-passive-connections = off</c> cannot answer over such a connection, and its handshake does not say so. So the
+/// <see cref="VoterFinder"/> asks a mute node through Akka.Remote too, and all messages take that way if only that one is answered.
 /// </remarks>
 internal sealed class OutsideTransport : IClientTransport
 {
@@ -69,12 +71,27 @@ internal sealed class OutsideTransport : IClientTransport
     /// <summary>The gateway of a node, reached through Akka.Remote.</summary>
     public IActorRef GatewayOf(NodeAddress node) => Resolve(node, Nodes.Gateways[0]);
 
+    /// <summary>A node has answered the <see cref="VoterFinder"/>. If it is still mute, the answer came through Akka.Remote.</summary>
+    public void BypassIfMute(NodeAddress node)
+    {
+        if (Connections?.FindMute(node) is not { IsBypassed: false } mute)
+            return;
+        mute.IsBypassed = true;
+
+        // A node that was only slow to start answers this, which ends the bypass. For a new name it knows no other way back.
+        var (name, secret) = ClientName.New();
+        var question = new Packet(RoleAddress.Client(name), new StatusQuery(name, 1) { Secret = secret });
+        foreach (var gateway in Nodes.Gateways)
+            mute.Send(question, Finder.Path.ToStringWithoutAddress(), gateway);
+    }
+
     private void Send(NodeAddress node, string path, Packet packet, IActorRef sender)
     {
-        if (Connections is null)
+        var mute = Connections?.FindMute(node);
+        var own = mute is { IsBypassed: true } ? null : Connections;
+        own?.Send(node, packet, sender.Path.ToStringWithoutAddress(), path);
+        if (own is null || (mute is not null && sender.Equals(Finder)))
             Resolve(node, path).Tell(packet, sender);
-        else
-            Connections.Send(node, packet, sender.Path.ToStringWithoutAddress(), path);
     }
 
     private void Deliver(object message)

@@ -30,6 +30,7 @@ internal sealed class VoterFinder : UntypedActor, IWithTimers
     {
         if (message is Packet packet)
         {
+            _transport.BypassIfMute(Sender.Path.Address);
             _search.Receive(packet, Sender.Path.Address);
         }
         else if (message is ToNode(var node, var question))

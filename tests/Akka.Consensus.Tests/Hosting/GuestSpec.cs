@@ -82,8 +82,10 @@ public sealed class GuestSpec : IDisposable
         await UntilAsync(() => host.Warnings.Any(w => w.Contains("EarlyService is stopped after", StringComparison.Ordinal)));
     }
 
-    [Fact(DisplayName = "A voter without passive connections should answer an outside client with that setting, and warn of the others")]
-    public async Task A_voter_without_passive_connections_should_answer_its_clients()
+    [Theory(DisplayName = "A voter without passive connections should answer an outside client with either setting, and warn")]
+    [InlineData("off")]
+    [InlineData("on")]
+    public async Task A_voter_without_passive_connections_should_answer_its_clients(string atTheClient)
     {
         const string Setting = "akka.remote.use-passive-connections = off";
         var port = FreePorts.Take(1);
@@ -95,8 +97,8 @@ public sealed class GuestSpec : IDisposable
               actor.provider = remote
               remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
               consensus.client.contact-points = ["akka.tcp://shop@127.0.0.1:{{port}}"]
+              remote.use-passive-connections = {{atTheClient}}
             }
-            {{Setting}}
             """);
 
         await Voting.EachVoterVotesAsync(client);

@@ -44,6 +44,9 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
     // An idle node with Akka's defaults sends a heartbeat every 4 s.
     private static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(6);
 
+    // Longer than a node usually takes from its first connection to its first answer, and well within the default request-timeout.
+    private static readonly TimeSpan MuteAfter = TimeSpan.FromSeconds(2);
+
     // A send blocks only if the node has not read for a long time. The other connections must not wait for it.
     private static readonly TimeSpan SendTimeout = TimeSpan.FromMilliseconds(200);
 
@@ -54,6 +57,7 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
     private readonly TaskCompletionSource<NodeAddress?> _announced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TimeSpan _endAt = Clock.Now + ConnectTimeout;
     private TimeSpan _heartbeatAt;
+    private TimeSpan _muteFrom = TimeSpan.MaxValue;
     private Socket? _socket;
     private Stream? _stream;
     private string? _self;
@@ -79,6 +83,19 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
                 return _endedAt;
         }
     }
+
+    /// <summary>Whether the node keeps the connection but has never answered over it, and Akka.Remote could reach it instead.</summary>
+    public bool IsMute
+    {
+        get
+        {
+            lock (_lock)
+                return !_hasAnswered && _endedAt is null && Clock.Now >= _muteFrom;
+        }
+    }
+
+    /// <summary>Whether the node has answered through Akka.Remote while it was mute here.</summary>
+    public bool IsBypassed { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Whether the node's certificate must be for the name by which it is reached, if the settings ask for that.</summary>
     public bool ChecksName { get; init; } = true;
@@ -234,6 +251,8 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
         lock (_lock)
         {
             _peer = peer.ToString();
+            if (peer == node)
+                _muteFrom = Clock.Now + MuteAfter;
             foreach (var (packet, sender, recipient) in _waiting)
                 Send(packet, sender, recipient);
             _waiting.Clear();
