@@ -49,7 +49,7 @@ public sealed class ConsensusTestCluster : IAsyncDisposable
         {
             await Task.WhenAll(cluster._nodes.Select(node => Task.Run(node.StartAsync)));
             await Wait.UntilAsync(() => cluster._nodes.TrueForAll(cluster.SeesAll), () => "not all nodes are members of the cluster");
-            await LocalGroup.AgreedBallotAsync([.. cluster.RunningVoters.Select(node => node.System)], options.Voters);
+            await LocalGroup.UntilFoundedAsync([.. cluster._nodes.Take(options.Voters).Select(node => node.System)]);
             return cluster;
         }
         catch

@@ -86,6 +86,10 @@ public sealed class RealCluster : IAsyncDisposable
         }
 
         await cluster.UntilAllVoteAsync();
+
+        // Another program may be an older release.
+        if (program is null)
+            await cluster.UntilLevelIsRaisedAsync();
         return cluster;
     }
 
@@ -295,6 +299,16 @@ public sealed class RealCluster : IAsyncDisposable
             await this.UntilJoinedAsync(node);
         foreach (var node in Nodes)
             await UntilSeenAsync(node, m => m is { Reachable: true, IsMember: true });
+    }
+
+    /// <summary>Waits until every node has the current level. A new group reaches it just after its first election.</summary>
+    public async Task UntilLevelIsRaisedAsync()
+    {
+        foreach (var gateway in Nodes.Select(GatewayOf))
+        {
+            await UntilAsync(async () =>
+                await gateway.TryGetStatusAsync(TimeSpan.FromSeconds(1), default) is { Level: Core.Members.Versions.Current });
+        }
     }
 
     /// <summary>Waits until every node votes and reaches a quorum. From then on, the cluster tolerates the loss of a minority.</summary>

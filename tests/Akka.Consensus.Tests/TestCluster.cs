@@ -57,8 +57,8 @@ public sealed class TestCluster : IAsyncLifetime
             Start(i, settings);
     }
 
-    /// <summary>Waits until the first election is over. It may have several candidates, and the first leader may be replaced.</summary>
-    public Task InitializeAsync() => AgreedBallotAsync();
+    /// <inheritdoc cref="LocalGroup.UntilFoundedAsync"/>
+    public Task InitializeAsync() => LocalGroup.UntilFoundedAsync(_nodes.Values);
 
     /// <summary>Waits until all nodes agree on the leader.</summary>
     internal Task<Ballot> AgreedBallotAsync() => LocalGroup.AgreedBallotAsync(_nodes.Values, _nodes.Count);

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Serialization;
 using Akka.Remote;
 using Akka.Remote.Transport;
@@ -89,6 +90,18 @@ internal sealed class LocalGroup(string name, int nodes, bool canBeCut)
             return (agreed = heard.FirstOrDefault(ballot => ballot is not null && heard.Count(b => b == ballot) >= needed)) is not null;
         }, () => $"fewer than {needed} voters hear the same leader");
         return agreed!.Value;
+    }
+
+    /// <summary>Waits until all voters of a new group have the current level, and agree on the leader.</summary>
+    /// <remarks>
+    /// The first leader raises the level when it has heard every founder. An earlier fault could keep the group without the features of
+    /// that level, or leave a voter behind whose answers the clients ignore.
+    /// </remarks>
+    public static async Task UntilFoundedAsync(IReadOnlyCollection<ActorSystem> voters)
+    {
+        await Wait.UntilAsync(() => voters.All(voter => Consensus.Get(voter).Peers.Identity.Stamp?.Level == Versions.Current),
+            () => "no leader has reached all voters");
+        await AgreedBallotAsync(voters, voters.Count);
     }
 
     /// <summary>Limits the traffic of a process to or from a node.</summary>

@@ -139,7 +139,7 @@ internal sealed class SimulationRun
     public void Play(Func<Task> test)
     {
         Task? running = null;
-        RunWhile(() => Voters.Leader is null);
+        RunWhile(() => !Voters.AreFounded);
         Test.Start(() => running = test());
         Poll();
         AppDomain.CurrentDomain.FirstChanceException += Record;

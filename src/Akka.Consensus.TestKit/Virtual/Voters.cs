@@ -44,6 +44,9 @@ internal sealed class Voters
     /// <summary>The voter that serves with the highest ballot; null if none does.</summary>
     public Node? Leader => Nodes.Where(node => ProposerOf(node)?.Leader.IsServing == true).MaxBy(node => ProposerOf(node)!.Leader.Leader);
 
+    /// <summary>Whether a leader serves, and all have the current level. A fault before that could keep the group at the first.</summary>
+    public bool AreFounded => Leader is not null && Nodes.All(node => ProposerOf(node)?.Leader.Membership.Level == Versions.Current);
+
     /// <summary>The leader, and as many others as leave no majority.</summary>
     public IEnumerable<Node> Indispensable => Nodes.OrderBy(node => node != Leader).Take((Nodes.Count + 1) / 2).ToList();
 

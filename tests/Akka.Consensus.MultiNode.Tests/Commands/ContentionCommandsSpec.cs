@@ -13,7 +13,6 @@ public sealed class ContentionCommandsSpec(SharedCluster shared) : IClassFixture
     [Fact(DisplayName = "The commands should name the holder that others wait for, and the console should show it only for its token")]
     public async Task The_blocker_should_be_named()
     {
-        await UntilAsync(async () => (await _cluster.Locks.GetStatusAsync(Patience)).Level >= 3);
         var held = await _cluster.Locks.Get("blocking/1", new LockOptions { Label = "the export" }).AcquireAsync();
         var waiter = _cluster.Locks.Get("blocking/1").AcquireAsync();
         await _cluster.Locks.UntilWaitingAsync("blocking/1", 1);

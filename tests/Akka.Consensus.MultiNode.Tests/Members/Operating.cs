@@ -32,7 +32,4 @@ internal static class Operating
 
     public static Task UntilMembersAsync(this RealCluster cluster, Func<GroupMembers, bool> areSo) =>
         UntilAsync(async () => areSo(await cluster.Members.ListAsync()));
-
-    public static Task UntilLevelIsRaisedAsync(this RealCluster cluster) =>
-        UntilAsync(async () => (await cluster.Locks.GetStatusAsync(Patience)).Level == Core.Members.Versions.Current);
 }

@@ -13,7 +13,6 @@ public sealed class WhoIsWhoSpec
     public async Task A_client_should_ignore_a_group_that_is_founded_again_with_the_same_ids()
     {
         await using var cluster = await RealCluster.StartNodesAsync(nodes: 1);
-        await cluster.UntilLevelIsRaisedAsync();
         await cluster.Locks.Get("job").AcquireAsync(Patience);
         await using var waiter = LoggedProcess.Start(Tool.Executable, "lock", "job", "--wait", "5m", "--contact", cluster.Contacts,
             "--", "echo", "it ran");
@@ -34,7 +33,6 @@ public sealed class WhoIsWhoSpec
     public async Task A_copy_of_a_folder_should_be_refused_and_the_original_stay(bool leads)
     {
         await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.LongTimeouts);
-        await cluster.UntilLevelIsRaisedAsync();
         var leader = await cluster.LeaderAsync();
         var (node, copy) = (cluster.Nodes.First(n => n == leader == leads), cluster.FolderOf("copy"));
         var original = cluster.ProcessOf(node);

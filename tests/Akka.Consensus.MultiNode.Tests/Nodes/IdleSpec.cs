@@ -15,7 +15,6 @@ public sealed class IdleSpec(SteadyCluster steady)
     public async Task An_idle_cluster_should_write_nothing_and_hardly_wake_up()
     {
         var cluster = steady.Cluster;
-        await cluster.UntilLevelIsRaisedAsync();
         await cluster.DoAsync("lock x -- true");
         await UntilAsync(async () => (await cluster.Locks.ListSessionsAsync(Patience)).Count == 0);
         await cluster.UntilMembersAsync(group => group.Members.All(m => m.Behind == 0));

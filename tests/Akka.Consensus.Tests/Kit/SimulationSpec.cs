@@ -12,6 +12,15 @@ public sealed class SimulationSpec
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
+    [Fact(DisplayName = "A group that loses a voter in a test's first line should have the current level")]
+    public void A_test_should_begin_at_the_current_level() => ConsensusSimulation.Run(async sim =>
+    {
+        sim.CrashLeader();
+        await using var held = await sim.Process("a").Locks.Get("x").AcquireAsync();
+
+        Assert.Equal(Core.Members.Versions.Current, (await sim.Process("a").Locks.GetStatusAsync()).Level);
+    });
+
     [Fact(DisplayName = "A suspended lock should be held again when the process is connected in time")]
     public void A_suspension_should_pass() => ConsensusSimulation.Run(async sim =>
     {
