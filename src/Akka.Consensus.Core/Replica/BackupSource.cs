@@ -62,6 +62,10 @@ internal sealed class BackupSource(NodeId self, GroupSettings settings, Learner 
                 ? null
                 : new BackupChunk(fetch.Number, SnapshotTransfer.ChunkOf(_snapshot, fetch.Piece, settings.MaxBatchBytes));
         }
+        catch (NotSavedException) when (machines?.AwaitsFirstSave(now) == true)
+        {
+            return null; // this passes soon after an upgrade or a restore, and the client asks again
+        }
         catch (NotSavedException)
         {
             return new RequestRefused(fetch.Number, $"a state machine on {self} cannot write its snapshot: see that node's log");

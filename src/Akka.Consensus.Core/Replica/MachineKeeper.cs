@@ -29,6 +29,10 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
     /// <summary>The name of a state machine whose state here is not the majority's; null if there is none.</summary>
     public string? FindDiffering() => table.Machines.Values.FirstOrDefault(m => m.Verdict == StateMachineCondition.Differs)?.Name;
 
+    /// <summary>Whether a state machine's first save in format 3 is still to end, and nothing has gone wrong with it.</summary>
+    public bool AwaitsFirstSave(TimeSpan now) =>
+        table.Machines.Values.Any(m => m.Lane is { IsUnsaved: true, Saver.Failure: null } lane && lane.FindObstacle(now) is null);
+
     /// <summary>The learner has applied entries, or passed on queries.</summary>
     public void Proceed(TimeSpan now, bool hasCaughtUp, Effects effects)
     {

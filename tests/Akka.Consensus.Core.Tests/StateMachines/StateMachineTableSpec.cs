@@ -152,6 +152,33 @@ public sealed class StateMachineTableSpec
         Assert.Equal(new Snapshotted(snapshot.Index, snapshot.Log), Assert.Single(_effects.Items).Message);
     }
 
+    [Theory(DisplayName = "A backup should wait for the first save in format 3, and be refused only if that fails")]
+    [InlineData(5, typeof(BackupChunk))]
+    [InlineData(Sum.CannotBeSaved, typeof(RequestRefused))]
+    public void A_backup_should_wait_for_the_first_save(long command, Type reply)
+    {
+        var (table, self, settings) = (NewTable(), new NodeId("a"), new GroupSettings());
+        var learner = new Learner(self, Quorum.Majority([self]), settings, table, new SnapshotTransfer());
+        var keeper = new MachineKeeper(self, settings, learner, table.Machines);
+        var (source, replies) = (new BackupSource(self, settings, learner, keeper), new Effects());
+        var fetch = new FetchBackup(Client, 1, self, default, new FetchSnapshot(default, 0));
+        Ask(table, 1, command);
+        table.Apply(TimeSpan.Zero, new LogIndex(++_index), new CheckMachine(Name, new MachineTerms(Version: 1, "", Limit: 1000)), _effects);
+
+        source.Serve(TimeSpan.Zero, fetch, replies);
+        Assert.Empty(replies.Items);
+
+        keeper.Proceed(TimeSpan.Zero, hasCaughtUp: true, _effects);
+        for (var i = 0; table.Machines.Machines[Name].Lane!.Saver is { Digest: null, Failure: null }; i++)
+        {
+            if (_effects.Items[i].Message is Job job)
+                keeper.Receive(TimeSpan.Zero, job.Run(), _effects);
+        }
+
+        source.Serve(TimeSpan.Zero, fetch, replies);
+        Assert.IsType(reply, Assert.Single(replies.Items).Message);
+    }
+
     private static CommandResult ResultOf(long number) => new CommandResult(new Value(BitConverter.GetBytes(number)));
 
     private static ApplyCommand Add(long number) => new(Name, new Value(BitConverter.GetBytes(number)));
