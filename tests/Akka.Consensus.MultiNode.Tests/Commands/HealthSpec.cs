@@ -59,14 +59,13 @@ public sealed class HealthSpec(HealedCluster healed) : HealedSpec(healed)
             """);
         await using (var node = LoggedProcess.StartNode("node-1", Path.Combine(folder, "node-1"), config))
         {
-            await node.SaidAsync("runs, process");
+            await node.SaidAsync("still waiting for: node-2, node-3");
 
             var health = await Tool.RunAsync(["health"], folder, $"akka.tcp://consensus@127.0.0.1:{port}");
 
             Assert.True(health.ExitCode == 1, health.ToString());
             Assert.Contains("node-1", Assert.Single(health.Error.Trim().Split('\n')), StringComparison.Ordinal);
             Assert.Contains("does not vote", health.Error, StringComparison.Ordinal);
-            await node.SaidAsync("still waiting for: node-2, node-3");
         }
 
         Directory.Delete(folder, recursive: true);

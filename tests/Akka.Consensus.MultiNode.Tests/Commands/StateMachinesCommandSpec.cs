@@ -39,13 +39,12 @@ public sealed class StateMachinesCommandSpec : IAsyncLifetime
         await StartAsync();
         await UntilSeenAsync(m => m.Problem is not null);
 
-        var ended = await Task.WhenAll(RunAsync("state-machines"), RunAsync("cluster show"), RunAsync("health", timeout: "5s"),
-            RunAsync("state-machines retire prices"));
+        var ended = await Task.WhenAll(RunAsync("state-machines"), RunAsync("cluster show"), RunAsync("state-machines retire prices"));
 
         AssertSays(ended[0], 0, $"(?s){Map} +node-1 +missing .*Problem on node-1: .*state-machines retire {Map}");
         AssertSays(ended[1], 0, $"State machines with problems: {Map}");
-        AssertSays(ended[2], 1, $"serves locks, but .*state-machines retire {Map}");
-        AssertSays(ended[3], 64, "Use --force");
+        AssertSays(await RunAsync("health", timeout: "5s"), 1, $"serves locks, but .*state-machines retire {Map}");
+        AssertSays(ended[2], 64, "Use --force");
         AssertSays(await RunAsync("state-machines retire prices --force"), 0, $"'{Map}' is retired");
         AssertSays(await RunAsync("health"), 0, "node-1 votes");
     }

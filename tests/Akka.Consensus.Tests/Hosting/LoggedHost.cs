@@ -31,7 +31,9 @@ internal sealed class LoggedHost : IAsyncDisposable
 
     public ActorSystem System => _host.System();
 
-    public IEnumerable<string> Warnings => _events.OfType<LogEvent>().Select(e => e.Message.ToString()!);
+    /// <summary>Leaves out those of Akka.Cluster, which warns of a late heartbeat on a busy machine.</summary>
+    public IEnumerable<string> Warnings =>
+        _events.OfType<LogEvent>().Where(e => e.LogClass.Assembly != typeof(Cluster.Cluster).Assembly).Select(e => e.Message.ToString()!);
 
     public IEnumerable<AllDeadLetters> DeadLetters => _events.OfType<AllDeadLetters>();
 

@@ -30,9 +30,14 @@ public sealed class AllMaps : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _member = _cluster.Member($"akka.consensus {{ {Settings("read-from = node-3")} }}");
-        foreach (var system in Enumerable.Range(0, 3).Select(System).Append(_member))
+        List<ActorSystem> systems = [.. Enumerable.Range(0, 3).Select(System), _member];
+        foreach (var system in systems)
             ReplicatedMaps.Get(system);
         await _cluster.InitializeAsync();
+
+        // A multi-master write is sent once, and a copy takes it only from a member that it knows.
+        foreach (var peers in systems.Select(system => Consensus.Get(system).Peers))
+            await UntilAsync(() => peers.Members.Count() == systems.Count && peers.Known.Length == 3);
     }
 
     public Task DisposeAsync() => _cluster.DisposeAsync();

@@ -44,7 +44,7 @@ public sealed class RegistrationSpec : IDisposable
     public async Task What_cannot_be_done_should_be_refused()
     {
         await using var voter = new SoleVoter(_folder, $"{Counter}, client.request-timeout = 500ms");
-        await voter.LockOnceAsync();
+        await UntilAsync(() => voter.Consensus.View.Machines is [{ VersionInEffect: > 0 }]);
         var machines = ReplicatedStateMachines.Get(voter.System);
 
         var unknown = await Assert.ThrowsAsync<StateMachineException>(() => machines.ApplyAsync("Counter", default, Patience));

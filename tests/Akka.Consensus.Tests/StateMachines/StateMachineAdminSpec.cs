@@ -47,7 +47,7 @@ public sealed class StateMachineAdminSpec(StateMachineAdminSpec.Voters voters) :
         await UntilAllAsync("split", Running);
         await _machines.ApplyAsync("split", Counter.Write(Fickle.AllDiffer), Patience);
         await UntilAllAsync("split", Disputed);
-        Assert.Equal(HealthStatus.Degraded, await CheckAsync(0));
+        await UntilAsync(async () => await CheckAsync(0) == HealthStatus.Degraded);
         var refused = await Assert.ThrowsAsync<OperationRefusedException>(() => _admin.RepairAsync("split"));
         Assert.Contains("--from", refused.Message, StringComparison.Ordinal);
 
