@@ -80,8 +80,12 @@ public sealed class RealCluster : IAsyncDisposable
         new LocalCluster(cluster.Folder, nodes, cluster._ports[0]).Write();
         foreach (var (node, port) in cluster.Nodes.Zip(cluster._ports))
         {
-            if (settings is not null)
+            // Only `node` takes a second file.
+            var own = Path.Combine(cluster.FolderOf(node), NodeSettings.ConfigFileName);
+            if (settings is not null && command == "node")
                 PrivateAccess.Write(cluster.FurtherSettings(node), settings(node, port));
+            else if (settings is not null)
+                await File.AppendAllTextAsync(own, $"\n{settings(node, port)}");
             cluster.Restart(node);
         }
 

@@ -57,8 +57,13 @@ public sealed class TestCluster : IAsyncLifetime
             Start(i, settings);
     }
 
-    /// <inheritdoc cref="LocalGroup.UntilFoundedAsync"/>
-    public Task InitializeAsync() => LocalGroup.UntilFoundedAsync(_nodes.Values);
+    /// <summary>Waits for the group, and for Akka's cluster: without the first seed node, the others could not form it.</summary>
+    public async Task InitializeAsync()
+    {
+        await LocalGroup.UntilFoundedAsync(_nodes.Values);
+        var addresses = _nodes.Values.Select(node => Cluster.Cluster.Get(node).SelfAddress).ToHashSet();
+        await UntilAsync(() => _nodes.Values.All(node => addresses.IsSubsetOf(Consensus.Get(node).Peers.Members)));
+    }
 
     /// <summary>Waits until all nodes agree on the leader.</summary>
     internal Task<Ballot> AgreedBallotAsync() => LocalGroup.AgreedBallotAsync(_nodes.Values, _nodes.Count);

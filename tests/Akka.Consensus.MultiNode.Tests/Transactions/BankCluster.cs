@@ -26,7 +26,8 @@ public sealed class BankCluster : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _cluster = await RealCluster.StartNodesAsync(command: BankNodeCommand.Name);
+        // Otherwise a node that has just started may find its own coordinator too slow, and let another one coordinate.
+        _cluster = await RealCluster.StartNodesAsync((_, _) => "akka.consensus.client.retry-interval = 2s", command: BankNodeCommand.Name);
         _member = await _cluster.JoinAsync(Config.Empty);
         await WaitForAllAsync();
         await UntilNothingIsOpenAsync();

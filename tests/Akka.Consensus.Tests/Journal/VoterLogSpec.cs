@@ -88,9 +88,15 @@ public sealed class VoterLogSpec : IDisposable
 
                 return token;
             }))).Max();
+
+            // The values alone take 6 MB. A snapshot that fell due during a slow one is left out, and only further entries bring the next.
+            await UntilAsync(async () =>
+            {
+                await voter.LockOnceAsync();
+                return new FileInfo(Log).Length <= 4 << 20;
+            });
         }
 
-        Assert.InRange(new FileInfo(Log).Length, 0, 4 << 20); // the values alone take 6 MB
         await using var next = new SoleVoter(_folder.Path, Settings);
         await next.LockOnceAsync();
         await using var later = await ReplicatedLocks.Get(next.System).Get("0").AcquireAsync(Patience);

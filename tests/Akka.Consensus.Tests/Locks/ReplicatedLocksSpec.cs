@@ -169,10 +169,10 @@ public sealed class ReplicatedLocksSpec(TestCluster cluster) : IClassFixture<Tes
         await using var one = await locks.Get("sessions/a").AcquireAsync(Patience);
         await using var two = await locks.Get("sessions/b").AcquireAsync(Patience);
 
-        var shown = Assert.Single(await watcher.ListSessionsAsync(Patience), s => s.TimeToLive == TimeSpan.FromMinutes(47));
+        var shown = Assert.Single(await watcher.ListSessionsAsync(Patience), s => s.Session == one.Request.Session.Value);
         await locks.CloseAsync();
 
-        Assert.Equal(2, shown.Requests);
+        Assert.Equal((TimeSpan.FromMinutes(47), 2), (shown.TimeToLive, shown.Requests));
         Assert.Contains(Environment.MachineName, shown.Client, StringComparison.OrdinalIgnoreCase);
         Assert.DoesNotContain(await watcher.ListSessionsAsync(Patience), s => s.Session == shown.Session);
     }

@@ -70,11 +70,10 @@ public sealed class PaxosMapSpec(AllMaps cluster)
         using var stopService = new CancellationTokenSource(Patience);
         var following = Samples.FollowAsync(cluster[1, "paxos"], addresses => found.Writer.TryWrite(addresses.Count), stop.Token);
         Assert.Equal(0, await found.Reader.ReadAsync(stop.Token));
-        var others = (await operators.ListSessionsAsync(Patience)).Select(s => s.Session);
 
         var registering = Samples.RegisterAsync(ReplicatedMaps.Get(service).Get("paxos"), stopService.Token);
         Assert.Equal(1, await found.Reader.ReadAsync(stop.Token));
-        var session = (await operators.ListSessionsAsync(Patience)).Select(s => s.Session).Except(others).Single();
+        var session = ((ReplicatedLocks)ReplicatedLocks.Get(service)).Client.Current.Lease!.Session.Value;
         Assert.False((await cluster[0, "paxos"].PutEphemeralAsync("billing/host-7", default, expected: 0, Patience)).IsWritten);
         await operators.EndSessionAsync(session, "a test", Patience);
         Assert.Equal((0, 1), (await found.Reader.ReadAsync(stop.Token), await found.Reader.ReadAsync(stop.Token)));

@@ -9,7 +9,8 @@ namespace Akka.Consensus.Tests.Transactions;
 /// <summary>Voters that do not consider a stalled coordinator lost, which could abort a transaction that no participant refuses.</summary>
 public sealed class PatientVoters : IAsyncLifetime
 {
-    public TestCluster Cluster { get; } = TestCluster.With("transactions { retry-interval = 2s, suspicion-timeout = 10s }");
+    public TestCluster Cluster { get; } =
+        TestCluster.With("client.retry-interval = 2s, transactions { retry-interval = 2s, suspicion-timeout = 10s }");
 
     public Task InitializeAsync() => Cluster.InitializeAsync();
 
