@@ -23,8 +23,8 @@ internal sealed class Connections(TlsHandshake? tls, Action<object> post)
     public void Send(NodeAddress node, Packet packet, string sender, string recipient) =>
         (_associations.TryGetValue(node, out var known) ? known : Open(node))?.Send(packet, sender, recipient);
 
-    /// <summary>The association with a node if it <see cref="Association.IsMute"/>; otherwise null.</summary>
-    public Association? FindMute(NodeAddress node) => _associations.TryGetValue(node, out var known) && known.IsMute ? known : null;
+    /// <summary>The association with a node; null if the next message opens one.</summary>
+    public Association? Find(NodeAddress node) => _associations.GetValueOrDefault(node);
 
     /// <summary>Keeps the connections alive, and makes room for new ones where they have ended.</summary>
     /// <param name="known">The nodes that are still of interest.</param>

@@ -15,8 +15,6 @@ namespace Akka.Consensus.Client;
 /// <remarks>
 /// It has connections of its own wherever it can. Akka.Remote keeps a dead connection for longer than a session lives, and two processes
 /// that call themselves by the same address take each other's. Its settings are the application's, and must not be changed for that.
-/// A node with <c>use-passive-connections = off</c> cannot answer over such a connection, and its handshake does not say so. So the
-/// <see cref="VoterFinder"/> asks a mute node through Akka.Remote too, and all messages take that way if only that one is answered.
 /// </remarks>
 internal sealed class OutsideTransport : IClientTransport
 {
@@ -32,6 +30,7 @@ internal sealed class OutsideTransport : IClientTransport
         if (Association.Suits(system) && Association.IsAnswered(system) && Nodes.All.All(node => node.Protocol == own.Protocol))
         {
             Connections = new Connections(TcpTransport.TlsOf(system), Deliver);
+            Bypass = new Bypass(Connections, Nodes, own);
         }
         else if (own.Host is "0.0.0.0" or "[::]" or "localhost" && system.Settings.Config.GetInt("akka.remote.dot-netty.tcp.port") != 0)
         {
@@ -45,6 +44,9 @@ internal sealed class OutsideTransport : IClientTransport
 
     /// <summary>Null if the messages go through Akka.Remote.</summary>
     public Connections? Connections { get; }
+
+    /// <summary>Null if there are no <see cref="Connections"/>.</summary>
+    public Bypass? Bypass { get; }
 
     /// <summary>The <see cref="VoterFinder"/>.</summary>
     public IActorRef Finder { get; set; } = ActorRefs.Nobody;
@@ -71,34 +73,24 @@ internal sealed class OutsideTransport : IClientTransport
     /// <summary>The gateway of a node, reached through Akka.Remote.</summary>
     public IActorRef GatewayOf(NodeAddress node) => Resolve(node, Nodes.Gateways[0]);
 
-    /// <summary>A node has answered the <see cref="VoterFinder"/>. If it is still mute, the answer came through Akka.Remote.</summary>
-    public void BypassIfMute(NodeAddress node)
-    {
-        if (Connections?.FindMute(node) is not { IsBypassed: false } mute)
-            return;
-        mute.IsBypassed = true;
-
-        // A node that was only slow to start answers this, which ends the bypass. For a new name it knows no other way back.
-        var (name, secret) = ClientName.New();
-        var question = new Packet(RoleAddress.Client(name), new StatusQuery(name, 1) { Secret = secret });
-        foreach (var gateway in Nodes.Gateways)
-            mute.Send(question, Finder.Path.ToStringWithoutAddress(), gateway);
-    }
-
     private void Send(NodeAddress node, string path, Packet packet, IActorRef sender)
     {
-        var mute = Connections?.FindMute(node);
-        var own = mute is { IsBypassed: true } ? null : Connections;
-        own?.Send(node, packet, sender.Path.ToStringWithoutAddress(), path);
-        if (own is null || (mute is not null && sender.Equals(Finder)))
+        if (Connections is null || Bypass!.Covers(node))
             Resolve(node, path).Tell(packet, sender);
+        else
+            Connections.Send(node, packet, sender.Path.ToStringWithoutAddress(), path);
     }
 
     private void Deliver(object message)
     {
         if (message is not Received received)
+        {
             _system.EventStream.Publish(message);
-        else if (ActorPath.TryParse(received.Recipient, out var path))
+            return;
+        }
+
+        Bypass!.End(received.From);
+        if (ActorPath.TryParse(received.Recipient, out var path))
             _system.Provider.RootGuardian.GetChild(path.Elements).Tell(received.Packet, GatewayOf(received.From));
     }
 

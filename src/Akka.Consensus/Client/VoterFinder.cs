@@ -7,6 +7,7 @@ namespace Akka.Consensus.Client;
 /// <summary>The actor that runs the <see cref="VoterSearch"/> and the <see cref="Connections"/> of an ActorSystem.</summary>
 internal sealed class VoterFinder : UntypedActor, IWithTimers
 {
+    private readonly string _path = Context.Self.Path.ToStringWithoutAddress();
     private readonly OutsideTransport _transport;
     private readonly VoterSearch _search;
 
@@ -30,7 +31,7 @@ internal sealed class VoterFinder : UntypedActor, IWithTimers
     {
         if (message is Packet packet)
         {
-            _transport.BypassIfMute(Sender.Path.Address);
+            _transport.Bypass?.Hear(Sender.Path.Address, _path);
             _search.Receive(packet, Sender.Path.Address);
         }
         else if (message is ToNode(var node, var question))
@@ -40,6 +41,7 @@ internal sealed class VoterFinder : UntypedActor, IWithTimers
         else if (message is Tick)
         {
             _transport.Connections?.Tick(_transport.Nodes.All);
+            _transport.Bypass?.Tick(_path);
             _search.Tick();
         }
     }

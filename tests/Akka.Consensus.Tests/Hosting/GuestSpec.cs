@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using Akka.Consensus.Client;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Remoting;
 using Akka.Consensus.Serialization;
@@ -104,6 +105,15 @@ public sealed class GuestSpec : IDisposable
         await Voting.EachVoterVotesAsync(client);
 
         await UntilAsync(() => host.Warnings.Any(w => w.Contains("use-passive-connections is off", StringComparison.Ordinal)));
+        if (atTheClient == "off")
+            return;
+
+        // After an outage, a session has no time to find the way again.
+        var transport = (OutsideTransport)ClientTransports.Get(client).Transport;
+        var voter = Assert.Single(transport.Nodes.All);
+        await (transport.Connections!.Find(voter)?.CloseAsync() ?? Task.CompletedTask);
+        Assert.True(transport.Bypass!.Covers(voter));
+        await Voting.EachVoterVotesAsync(client);
     }
 
     [Fact(DisplayName = "A message that reaches no role should not count among the application's dead letters")]

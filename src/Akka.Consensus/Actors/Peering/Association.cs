@@ -94,9 +94,6 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
         }
     }
 
-    /// <summary>Whether the node has answered through Akka.Remote while it was mute here.</summary>
-    public bool IsBypassed { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
     /// <summary>Whether the node's certificate must be for the name by which it is reached, if the settings ask for that.</summary>
     public bool ChecksName { get; init; } = true;
 
@@ -132,14 +129,14 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
 
     /// <summary>Sends a message, or drops it.</summary>
     /// <param name="packet">The message.</param>
-    /// <param name="sender">The path that gets the answers, without an address.</param>
+    /// <param name="sender">The path that gets the answers. If it has an address, the node connects to that.</param>
     /// <param name="recipient">The path on the node, without an address.</param>
     public void Send(Packet packet, string sender, string recipient)
     {
         lock (_lock)
         {
             if (_peer is not null)
-                Write(Frames.Of(packet, _self + sender, _peer + recipient));
+                Write(Frames.Of(packet, sender.StartsWith('/') ? _self + sender : sender, _peer + recipient));
             else if (_waiting.Count < MaxWaiting)
                 _waiting.Add((packet, sender, recipient));
         }
