@@ -17,8 +17,11 @@ internal static class Versions
     /// <summary>Lets the application's state machines run apart from the locks.</summary>
     public const int Third = 3;
 
+    /// <summary>Makes the results of state machines final, and lets a new group begin with all its voters.</summary>
+    public const int Fourth = 4;
+
     /// <summary>The version of this build.</summary>
-    public const int Current = Third;
+    public const int Current = Fourth;
 
     /// <summary>Returns the level, if this build can read what a group writes at it.</summary>
     /// <exception cref="InvariantException">It cannot.</exception>
