@@ -28,6 +28,9 @@ internal sealed class CampaignResult(Subject subject)
     /// <summary>The probe hits.</summary>
     public Probes Probes { get; } = new();
 
+    /// <summary>The number of seeds in which each <see cref="Excuse"/> was used.</summary>
+    public Probes ExcusedSeeds { get; } = new();
+
     /// <summary>The probes that no run has hit.</summary>
     public IEnumerable<Enum> Missed => subject.Probes.Where(p => Probes[p] == 0);
 
@@ -54,6 +57,8 @@ internal sealed class CampaignResult(Subject subject)
         Time += TimeSpan.FromMicroseconds(run.Time);
         Faults.Add(run.Faults);
         Probes.Add(run.Probes);
+        foreach (var excuse in Probes.Of<Excuse>().Where(e => run.Probes[e] > 0))
+            ExcusedSeeds.Hit(excuse);
         if (run.Failure is not null)
             _failures.Add(run);
         if (Slowest is not { } slowest || took > slowest.Took)

@@ -51,6 +51,7 @@ internal sealed class RunReport(Subject subject, TextWriter output, Cancellation
         output.Line($"{result.Time.TotalHours:N1} hours of virtual time");
         PrintFaults(result);
         PrintProbes(result);
+        PrintExcuses(result);
         output.Line($"{result.Failures.Count} violations");
         if (result.Slowest is not { } slowest)
             return;
@@ -76,6 +77,14 @@ internal sealed class RunReport(Subject subject, TextWriter output, Cancellation
             output.Line($"{result.Probes[probe],14:N0}  {probe}");
         foreach (var missed in result.Missed)
             output.Line($"NEVER HIT: {missed}: the faults are too tame, or the seeds too few");
+    }
+
+    private void PrintExcuses(CampaignResult result)
+    {
+        var used = Probes.Of<Excuse>().Where(e => result.ExcusedSeeds[e] > 0).ToList();
+        output.Line($"{used.Count} excuses used, with the number of seeds:");
+        foreach (var excuse in used)
+            output.Line($"{result.ExcusedSeeds[excuse],14:N0}  {excuse}");
     }
 
     private void PrintFailure(RunResult run)

@@ -23,7 +23,7 @@ internal sealed class Tolerated(Watch watch, LogChecker inner) : LogChecker(watc
         {
             check();
         }
-        catch (ViolationException violation)
+        catch (ViolationException violation) when (World.IsExcused(Excuse.DriftExceedsTheBound, !World.Plan.IsDriftWithinBound))
         {
             World.Probes.Hit(LogProbe.BeliefWasFalseWithExcessiveDrift);
             World.Trace.Note("as expected", violation.Message);
