@@ -1,5 +1,6 @@
 using Akka.Consensus.WebConsole;
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Authorization.Policy;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -31,18 +32,44 @@ public static partial class ConsensusConsoleExtensions
         if (actionPolicy is not null
             && services.GetService<IAuthorizationPolicyProvider>()?.GetPolicyAsync(actionPolicy).GetAwaiter().GetResult() is null)
             throw new ArgumentException($"there is no policy '{actionPolicy}': add it with AddAuthorization", nameof(actionPolicy));
-        var routes = ConsoleRoutes.Map(endpoints, prefix, async context =>
-            (actionPolicy is null ? isDevelopment : await SatisfiesAsync(context, actionPolicy).ConfigureAwait(false))
-                ? context.User.Identity?.Name ?? "somebody"
-                : null);
+        var routes = ConsoleRoutes.Map(endpoints, prefix, context => actionPolicy is null
+            ? Task.FromResult(isDevelopment ? NameOfUser(context) : null)
+            : FindOperatorAsync(context, actionPolicy));
         if (!isDevelopment && services.GetService<IOptions<AuthorizationOptions>>()?.Value.FallbackPolicy is null)
             RequireDecision(endpoints, routes);
         return routes;
     }
 
-    private static async Task<bool> SatisfiesAsync(HttpContext context, string policy) =>
-        (await context.RequestServices.GetRequiredService<IAuthorizationService>().AuthorizeAsync(context.User, context, policy)
-            .ConfigureAwait(false)).Succeeded;
+    private static string NameOfUser(HttpContext context) => context.User.Identity?.Name ?? "somebody";
+
+    /// <summary>
+    /// Evaluates a policy as the authorization middleware does. A policy that names authentication schemes applies to the user of those
+    /// schemes, who need not be the one that may view the console.
+    /// </summary>
+    /// <returns>The name of the user who satisfies the policy; null if there is none.</returns>
+    private static async Task<string?> FindOperatorAsync(HttpContext context, string policyName)
+    {
+        var services = context.RequestServices;
+        if (await services.GetRequiredService<IAuthorizationPolicyProvider>().GetPolicyAsync(policyName).ConfigureAwait(false)
+            is not { } policy)
+            return null;
+
+        // AddAuthorizationCore registers no evaluator.
+        var evaluator = services.GetService<IPolicyEvaluator>()
+            ?? new PolicyEvaluator(services.GetRequiredService<IAuthorizationService>());
+        var viewer = context.User;
+        try
+        {
+            var authentication = await evaluator.AuthenticateAsync(policy, context).ConfigureAwait(false);
+            var result = await evaluator.AuthorizeAsync(policy, authentication, context, resource: context).ConfigureAwait(false);
+            return result.Succeeded ? NameOfUser(context) : null;
+        }
+        finally
+        {
+            // The evaluator replaces the request's user, which the application's own middleware may still read.
+            context.User = viewer;
+        }
+    }
 
     /// <summary>
     /// ASP.NET Core builds endpoints at the first request. The refusal must come earlier, so they are built at the start.

@@ -34,7 +34,7 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
     {
         var (group, services) = (endpoints.MapGroup(prefix), endpoints.ServiceProvider);
         group.ExcludeFromDescription();
-        new ConsoleRoutes(services).MapViews(group, new LiveViews(services));
+        new ConsoleRoutes(services).MapViews(group, new LiveViews(services, operatorOf));
         var forms = new ActionForms(services, operatorOf);
         foreach (var (route, plan) in Actions.All)
             group.MapMethods(route, [HttpMethods.Get, HttpMethods.Post], Guarded(context => forms.AnswerAsync(context, plan)));
@@ -62,26 +62,27 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
 
     private void MapViews(RouteGroupBuilder group, LiveViews live)
     {
-        Add("/", "Overview", _ => ReadOverviewAsync(), (reading, _) => ContentionPages.First(reading));
+        Add("/", "Overview", _ => ReadOverviewAsync(), (reading, visit) => ContentionPages.First(reading, visit.MayAct));
         Add("graph", "Wait-for graph", _ => Inspector.GetContentionAsync(), (reading, _) => GraphPage.Draw(reading));
         Add("prefixes", "Prefixes", _ => Inspector.GetActivityAsync(), (reading, _) => ContentionPages.Prefixes(reading));
         Add("lock", "Lock", query => Text(query, "name") is [_, ..] name
             ? ReadAsync(source => LockPage.ReadAsync(source, name))
-            : throw new BadHttpRequestException("Name a lock: lock?name=orders/42"), (reading, _) => LockPage.Draw(reading));
+            : throw new BadHttpRequestException("Name a lock: lock?name=orders/42"),
+            (reading, visit) => LockPage.Draw(reading, visit.MayAct));
         Add("locks", "Locks", query => SearchAsync(Text(query, "prefix"), Text(query, "after")),
-            (reading, query) => ListPages.Locks(reading.Value, Text(query, "prefix")), query =>
+            (reading, visit) => ListPages.Locks(reading.Value, Text(visit.Query, "prefix")), query =>
                 ListPages.Search(query["prefix"].ToString()));
         Add("elections", "Elections", query => SearchAsync(ElectionName.Prefix, Text(query, "after")),
             (reading, _) => ListPages.Elections(reading.Value));
         Add("sessions", "Sessions", query => ReadAsync(source => source.ListSessionsAsync(Actions.Number(query, "after", absent: 0))),
-            (reading, _) => ListPages.Sessions(reading.Value));
+            (reading, visit) => ListPages.Sessions(reading.Value, visit.MayAct));
         Add("transactions", "Transactions", _ => ReadAsync(_ => ListTransactionsAsync()), (reading, _) =>
             ListPages.Transactions(reading.Value));
         Add("state-machines", "State machines", _ => ReadAsync(source => Task.FromResult(source.Status.StateMachines)),
             (reading, _) => ListPages.StateMachines(reading.Value));
 
         void Add<T>(string route, string title, Func<IQueryCollection, Task<Reading<T>>> read,
-            Func<Reading<T>, IQueryCollection, Html> draw, Func<IQueryCollection, Html>? form = null) =>
+            Func<Reading<T>, Visit, Html> draw, Func<IQueryCollection, Html>? form = null) =>
             group.MapGet(route, Guarded(context => live.AnswerAsync(context, new View<T>(route, title, read, draw, form))));
     }
 

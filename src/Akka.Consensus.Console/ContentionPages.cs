@@ -16,7 +16,7 @@ internal static class ContentionPages
     private const int Blockers = 10;
     private const int LatestIncidents = 6;
 
-    public static Html First(Reading<Overview> reading)
+    public static Html First(Reading<Overview> reading, bool mayAct)
     {
         var (summary, contention) = (reading.Value.Summary, reading.Value.Summary.Contention);
         var blockers = contention?.Blockers.Take(Blockers).ToList() ?? [];
@@ -25,11 +25,11 @@ internal static class ContentionPages
             <div class="notice {(summary.IsHealthy ? "good" : reading.IsConfirmed ? "warn" : "bad")}"><strong>{summary.Health}</strong>
             {Join(summary.Problems, problem => $"<br>{problem}")}</div>
             <h2>Root blockers</h2>
-            {Table("Root blockers", "Lock|Holder|Held for#|Waiting#|Time waited#|Share|Action", blockers,
+            {Table("Root blockers", WithActions("Lock|Holder|Held for#|Waiting#|Time waited#|Share", mayAct), blockers,
                 blocker => Cells(blocker, blockers[0].Waited), Diagnosis.Of(contention))}
             {(more > 0 ? Of($"""<p class="quiet">And {more} more: see the <a href="graph">graph</a>.</p>""") : None)}
             <h2>Members</h2>
-            {Members(reading.Value)}
+            {Members(reading.Value, mayAct)}
             <h2>Latest incidents</h2>
             {Incidents([.. reading.Value.Incidents.Take(LatestIncidents)], reading.ReadAt)}
             """;
@@ -63,14 +63,14 @@ internal static class ContentionPages
         ];
     }
 
-    private static Html Members(Overview overview)
+    private static Html Members(Overview overview, bool mayAct)
     {
         var status = overview.Summary.Status;
         var rows = status.Members.Select(m => (m.Id, m.Address, m.Role, State: HealthWords.Of(m), IsVoter: true))
             .Concat((overview.Members ?? []).Where(m => status.Members.All(voter => voter.Id != m.Id))
                 .Select(m => (m.Id, Address: default(string), Role: m.Role.ToString().ToLowerInvariant(), State: HealthWords.Of(m.Health),
                 IsVoter: false)));
-        return Table("Members", "Node|Role|State|Entries behind#|Address|Actions", rows.ToList(), m =>
+        return Table("Members", WithActions("Node|Role|State|Entries behind#|Address", mayAct), rows.ToList(), m =>
         [
             Of($"<b>{m.Id}</b>"), m.Role, Badge(m.State is "up" or "healthy" ? "good" : m.State == "joining" ? "plain" : "bad", m.State),
             overview.Members?.FirstOrDefault(known => known.Id == m.Id && known.Answers)?.Behind ?? (object)Words.None,

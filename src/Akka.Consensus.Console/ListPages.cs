@@ -27,8 +27,8 @@ internal static class ListPages
         {More(page.Next, "locks", ("prefix", prefix))}
         """;
 
-    public static Html Sessions(Page<SessionStatus> page) => $"""
-        {Table("Sessions", "Session#|Node|Client|Time to live#|Holds and waits#|Action", page.Items, s =>
+    public static Html Sessions(Page<SessionStatus> page, bool mayAct) => $"""
+        {Table("Sessions", WithActions("Session#|Node|Client|Time to live#|Holds and waits#", mayAct), page.Items, s =>
         [
             s.Session, s.Node ?? Words.None, Of($"<code>{s.Client}</code>"), Words.Of(s.TimeToLive), s.Requests,
             Button("End", Url("end-session", ("session", s.Session), ("client", s.Client))),

@@ -8,12 +8,19 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Consensus.WebConsole;
 
+/// <summary>What a page depends on besides its reading, which all users share.</summary>
+/// <param name="Query">The request's query.</param>
+/// <param name="MayAct">Whether the user may act. Other users see no action buttons.</param>
+internal sealed record Visit(IQueryCollection Query, bool MayAct);
+
 /// <summary>A page that is kept up to date.</summary>
 internal sealed record View<T>(string Route, string Title, Func<IQueryCollection, Task<Reading<T>>> Read,
-    Func<Reading<T>, IQueryCollection, Html> Draw, Func<IQueryCollection, Html>? Form);
+    Func<Reading<T>, Visit, Html> Draw, Func<IQueryCollection, Html>? Form);
 
 /// <summary>Serves a view as a page, as JSON, or as server-sent events. Thread-safe.</summary>
-internal sealed class LiveViews(IServiceProvider services)
+/// <param name="services">The host's services.</param>
+/// <param name="operatorOf">The name of a request's user; null if that user may not act.</param>
+internal sealed class LiveViews(IServiceProvider services, Func<HttpContext, Task<string?>> operatorOf)
 {
     private const int MaxShared = 64;
 
@@ -60,20 +67,23 @@ internal sealed class LiveViews(IServiceProvider services)
         return AnswerOnceAsync(context, view, isJson);
     }
 
-    private static Html Content<T>(View<T> view, Reading<T> reading, IQueryCollection query) => $"""
-        {(Diagnosis.Caveat(reading) is { } caveat ? Parts.Notice("warn", caveat) : Html.None)}{view.Draw(reading, query)}
+    private static Html Content<T>(View<T> view, Reading<T> reading, Visit visit) => $"""
+        {(Diagnosis.Caveat(reading) is { } caveat ? Parts.Notice("warn", caveat) : Html.None)}{view.Draw(reading, visit)}
         <p class="quiet source">Read from {reading.AnsweredBy} at {reading.ReadAt.UtcDateTime:HH:mm:ss} UTC.</p>
         """;
 
+    private async Task<Visit> VisitOfAsync(HttpContext context) =>
+        new(context.Request.Query, MayAct: await operatorOf(context).ConfigureAwait(false) is not null);
+
     private async Task AnswerOnceAsync<T>(HttpContext context, View<T> view, bool isJson)
     {
-        var (query, form) = (context.Request.Query, view.Form?.Invoke(context.Request.Query));
+        var (visit, form) = (await VisitOfAsync(context).ConfigureAwait(false), view.Form?.Invoke(context.Request.Query));
         try
         {
             var reading = await ReadAsync(context.Request, view).ConfigureAwait(false);
             await (isJson
                 ? Results.Content(ReadingJson.Of(reading), "application/json").ExecuteAsync(context)
-                : SendAsync(context, Parts.Document(view.Title, Content(view, reading, query), isLive: true, form))).ConfigureAwait(false);
+                : SendAsync(context, Parts.Document(view.Title, Content(view, reading, visit), isLive: true, form))).ConfigureAwait(false);
         }
         catch (Exception failure) when (StatusOf(failure) is { } status)
         {
@@ -85,6 +95,8 @@ internal sealed class LiveViews(IServiceProvider services)
 
     private async Task StreamAsync<T>(HttpContext context, View<T> view)
     {
+        var visit = await VisitOfAsync(context).ConfigureAwait(false);
+
         // An open stream must not keep the host from stopping.
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted,
             services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping);
@@ -96,7 +108,7 @@ internal sealed class LiveViews(IServiceProvider services)
             for (var update = 0; update < UpdatesOfStream; update++)
             {
                 await Task.Delay(Interval, end.Token).ConfigureAwait(false);
-                var (kind, text) = await UpdateAsync(context.Request, view).WaitAsync(end.Token).ConfigureAwait(false);
+                var (kind, text) = await UpdateAsync(context.Request, view, visit).WaitAsync(end.Token).ConfigureAwait(false);
                 await context.Response.WriteAsync($"event: {kind}\ndata: {JsonSerializer.Serialize(text)}\n\n", end.Token)
                     .ConfigureAwait(false);
             }
@@ -107,12 +119,11 @@ internal sealed class LiveViews(IServiceProvider services)
         }
     }
 
-    private async Task<(string Kind, string Text)> UpdateAsync<T>(HttpRequest request, View<T> view)
+    private async Task<(string Kind, string Text)> UpdateAsync<T>(HttpRequest request, View<T> view, Visit visit)
     {
-        var query = request.Query;
         try
         {
-            return ("view", Content(view, await ReadAsync(request, view).ConfigureAwait(false), query).ToString());
+            return ("view", Content(view, await ReadAsync(request, view).ConfigureAwait(false), visit).ToString());
         }
         catch (Exception failure) when (StatusOf(failure) is not null)
         {

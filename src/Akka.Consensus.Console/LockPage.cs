@@ -51,14 +51,14 @@ internal static class LockPage
             [.. activity?.Incidents.Where(i => i.Kind == IncidentKind.LeaderChange) ?? []]);
     }
 
-    public static Html Draw(Reading<LockView> reading)
+    public static Html Draw(Reading<LockView> reading, bool mayAct)
     {
         var details = reading.Value.Details;
         var (name, permits) = (details.Name, details.Permits);
         return $"""
             <p class="subject name">{name}</p>
             <h2>Holders ({details.Holding})</h2>
-            {Table("Holders", "Holder|Mode|Token|Held for#|Value|Action", details.Holders,
+            {Table("Holders", WithActions("Holder|Mode|Token|Held for#|Value", mayAct), details.Holders,
                 c => [Caller(c), Words.ModeOf(c, permits), c.Token, Words.Of(c.Age), Prose(c.Value), TakeAway(name, c)],
                 "Nobody holds it.")}
             {Join(details.KeptBack, kept => Notice("warn",

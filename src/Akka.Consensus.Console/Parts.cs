@@ -31,7 +31,7 @@ internal static class Parts
     /// <param name="name">For screen readers.</param>
     /// <param name="head">The columns, with bars between them. A column that ends with # holds numbers.</param>
     /// <param name="rows">The rows.</param>
-    /// <param name="cells">The cells of a row.</param>
+    /// <param name="cells">The cells of a row. Those beyond the last column are left out.</param>
     /// <param name="empty">The text in place of a table without rows.</param>
     public static Html Table<T>(string name, string head, IReadOnlyCollection<T> rows, Func<T, object?[]> cells, string empty)
     {
@@ -46,6 +46,9 @@ internal static class Parts
             </tbody></table></div>
             """;
     }
+
+    /// <summary>Adds the last column of a table, which has the action buttons, for a user who may act.</summary>
+    public static string WithActions(string head, bool mayAct) => mayAct ? $"{head}|Actions" : head;
 
     public static string Url(string route, params (string Key, object? Value)[] query) =>
         $"{route}?{string.Join('&', query.Select(pair => $"{pair.Key}={Uri.EscapeDataString($"{pair.Value}")}"))}";
