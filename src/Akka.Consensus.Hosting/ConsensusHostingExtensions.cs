@@ -95,6 +95,7 @@ public static class ConsensusHostingExtensions
         StopOrder.Check(system);
         if (settings.NodeId.Value.Length == 0)
             return;
+        UnreadSecrets.Check(system);
         if (!system.Settings.HasCluster)
             throw new ConsensusConfigurationException($"'{settings.NodeId}' is configured as a voter, but this ActorSystem is not a "
                 + "member of a cluster: call WithClustering");

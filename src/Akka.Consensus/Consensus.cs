@@ -22,6 +22,8 @@ public sealed class Consensus : IExtension
     {
         system.Settings.InjectTopLevelFallback(DefaultConfig());
         Settings = ConsensusSettings.Create(system.Settings.Config);
+        foreach (var warning in MisplacedSettings.Warnings(system.Settings.Config))
+            system.Log.Warning("{0}", warning);
         TransportCheck.Require(system);
         ListenerFailures.LogTo(system);
         Peers = new Peers(system, Settings);
@@ -42,6 +44,9 @@ public sealed class Consensus : IExtension
         if (isVoter)
         {
             CheckVoter(cluster);
+            MisplacedSettings.RefuseUnprotected(system.Settings.Config);
+            foreach (var warning in Secrets.Warnings(system.Settings.Config))
+                system.Log.Warning("{0}", warning);
             UntrustedMode.Check(system, Settings);
             if (!Association.IsAnswered(system))
                 system.Log.Warning("akka.remote.use-passive-connections is off, so this voter cannot answer most commands of the tool, "

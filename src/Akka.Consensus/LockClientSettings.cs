@@ -15,6 +15,9 @@ internal sealed record LockClientSettings
     /// <summary>Stands for the group that the contact points belong to.</summary>
     public const string AnyGroup = "*";
 
+    /// <summary>The environment variable that can supply the operator secret.</summary>
+    public const string OperatorSecretVariable = "AKKA_CONSENSUS_OPERATOR_SECRET";
+
     /// <inheritdoc cref="ConsensusSettings.Group"/>
     public string Group { get; init; } = UsualGroup;
 
@@ -33,10 +36,11 @@ internal sealed record LockClientSettings
     /// <summary>The settings of the core.</summary>
     public ClientSettings Core { get; init; } = new() { OperatorSecret = OperatorSecretOf(configured: "") };
 
+    /// <inheritdoc cref="OperatorTextOf"/>
+    public static ClientSecret OperatorSecretOf(string? configured) =>
+        OperatorTextOf(configured) is { Length: > 0 } text ? ClientSecret.Of(text) : default;
+
     /// <summary>The secret from the configuration or, if that is empty, from the environment, so that no file need contain it.</summary>
-    public static ClientSecret OperatorSecretOf(string? configured)
-    {
-        var text = string.IsNullOrEmpty(configured) ? Environment.GetEnvironmentVariable("AKKA_CONSENSUS_OPERATOR_SECRET") : configured;
-        return string.IsNullOrEmpty(text) ? default : ClientSecret.Of(text);
-    }
+    public static string OperatorTextOf(string? configured) =>
+        string.IsNullOrEmpty(configured) ? Environment.GetEnvironmentVariable(OperatorSecretVariable) ?? "" : configured;
 }

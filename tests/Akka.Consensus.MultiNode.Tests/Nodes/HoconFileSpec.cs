@@ -76,6 +76,17 @@ public sealed class HoconFileSpec : IDisposable
     }
 
     [Fact]
+    public void A_node_should_refuse_a_misplaced_secret_and_name_its_file()
+    {
+        var file = Write("secrets.conf", "consensus { operator-secret = \"open sesame\" }");
+
+        var refusal = Assert.Throws<CliException>(() => NodeSettings.Load("node-1", [file], _folder, Config.Empty));
+
+        Assert.Contains(file, refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("akka.consensus.operator-secret", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_shipped_files_should_read_as_Akka_reads_them() =>
         Assert.All(Directory.GetFiles(Path.Combine(Repository.Root, "hocon")), file => Assert.Equal(
             KeysOf(ConfigurationFactory.ParseString(File.ReadAllText(file))), KeysOf(HoconFiles.Read(file))));

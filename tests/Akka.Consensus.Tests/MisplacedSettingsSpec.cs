@@ -1,0 +1,113 @@
+using Akka.Configuration;
+using Akka.Consensus.Hosting;
+using Akka.Consensus.Tests.Hosting;
+using Akka.Hosting;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Xunit;
+
+namespace Akka.Consensus.Tests;
+
+/// <summary>A setting of ours that has no effect is reported. A voter does not start if that leaves it unprotected.</summary>
+public sealed class MisplacedSettingsSpec : IDisposable
+{
+    private const string Secret = "a-secret-of-sufficient-length";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData("consensus { operator-secret = X }", "operator-secret")]
+    [InlineData("operator-secret = X", "operator-secret")]
+    [InlineData("akka.operator-secret = X", "operator-secret")]
+    [InlineData("akka.akka.consensus.group-key = X", "group-key")]
+    [InlineData("akka.cluster.consensus.group-key = X", "group-key")]
+    [InlineData("akka.concensus.group-key = X", "group-key")]
+    [InlineData("akka-consensus.group-key = X", "group-key")]
+    [InlineData("Akka.Consensus.OperatorSecret = X", "operator-secret")]
+    [InlineData("\"akka.consensus.operator-secret\" = X", "operator-secret")]
+    [InlineData("akka.consensus { \"tls.certificate\" = X }", "tls.certificate")]
+    [InlineData("akka.consensus.dispatcher { operator-secret = X }", "operator-secret")]
+    [InlineData("akka.consensus.operator-secret = [X]", "operator-secret")]
+    [InlineData("akka.consensus.tls.certificate = a.pem, akka.tls.allowed-names = [X]", "tls.allowed-names")]
+    public void A_protection_that_would_be_ignored_should_be_refused(string hocon, string key)
+    {
+        var refusal = Assert.Throws<ConsensusConfigurationException>(() => MisplacedSettings.RefuseUnprotected(Parse(hocon)));
+
+        Assert.Contains($"akka.consensus.{key}", refusal.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain(Secret, refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("consensus.data-dir = elsewhere", "data-dir")]
+    [InlineData("akka.election-timeout = 5s", "election-timeout")]
+    [InlineData("akka.consenus.client.session-ttl = 5s", "client.session-ttl")]
+    [InlineData("consensus.peers = [a, b]", "peers")]
+    [InlineData("consensus.maps.stock.strategy = paxos", "maps.stock.strategy")]
+    [InlineData("shop.akka.consensus.operator-secret = X", "operator-secret")]
+    [InlineData("consensus.operator-secret = old, akka.consensus.operator-secret = X", "operator-secret")]
+    public void Another_misplaced_setting_should_only_cause_a_warning(string hocon, string key)
+    {
+        MisplacedSettings.RefuseUnprotected(Parse(hocon));
+
+        Assert.Contains($"akka.consensus.{key},", Assert.Single(MisplacedSettings.Warnings(Parse(hocon))), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("consensus.operator-secret = X, akka.consensus.operator-secret = ${consensus.operator-secret}")]
+    [InlineData("consensus.operator-secret = \"\"")]
+    [InlineData("name = shop, data-dir = files, akka.name = shop, tls.certificate = web.pem, akka.kafka.group-key = orders")]
+    [InlineData("consensus.quorum = 2, consumers.group = orders, akka.cluster.role.consensus.min-nr-of-members = 3")]
+    [InlineData("akka.coordination.lease.consensus.heartbeat-interval = 3s")]
+    public void The_settings_of_an_application_should_be_left_alone(string hocon)
+    {
+        MisplacedSettings.RefuseUnprotected(Parse(hocon));
+
+        Assert.Empty(MisplacedSettings.Warnings(Parse(hocon)));
+    }
+
+    [Theory]
+    [InlineData("operator-secret = sesame", "fewer than 16 characters")]
+    [InlineData("group-key = off", "fewer than 16 characters")]
+    [InlineData("operator-secret = \"${THE_SECRET_OF_THE_OPERATORS}\"", "placeholder")]
+    public void A_secret_that_can_be_guessed_should_cause_a_warning(string setting, string problem) =>
+        Assert.Contains(problem, Assert.Single(Secrets.Warnings(Parse($"akka.consensus.{setting}"))), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("AKKA_CONSENSUS_OPERATORSECRET", Secret, "", true)]
+    [InlineData("AKKA__CONSENSUS__GROUP_KEY", Secret, "", true)]
+    [InlineData("AKKA_CONSENSUS_OPERATOR_SECRET", "", "", true)]
+    [InlineData("Consensus__OperatorSecret", Secret, "akka.consensus.operator-secret = X", false)]
+    [InlineData("KAFKA_GROUP_KEY", Secret, "", false)]
+    public void A_variable_that_supplies_no_secret_should_cause_a_warning(string name, string value, string hocon, bool warns) =>
+        Assert.Equal(warns, Secrets.Ignored(Parse(hocon), "variable", [new(name, value)]).Any());
+
+    [Fact]
+    public async Task A_voter_in_a_host_should_log_the_warnings()
+    {
+        var appSettings = new ConfigurationBuilder().AddInMemoryCollection([new("Akka:Consensus:OperatorSecret", Secret)]).Build();
+
+        await using var host = await StartAsync("akka.election-timeout = 5s, akka.consensus.group-key = short",
+            services => services.AddSingleton<IConfiguration>(appSettings));
+
+        foreach (var expected in new[] { "akka.election-timeout has no", "group-key has fewer", "Akka:Consensus:OperatorSecret has no" })
+            await UntilAsync(() => host.Warnings.Any(warning => warning.Contains(expected, StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void A_voter_should_not_start_with_a_misplaced_secret() => Assert.Throws<ConsensusConfigurationException>(() =>
+        new Journal.SoleVoter(_folder, further: ConfigurationFactory.ParseString($"consensus.operator-secret = {Secret}")));
+
+    private static Config Parse(string hocon) => ConfigurationFactory
+        .ParseString($"akka.loglevel = INFO\n{hocon.Replace("= X", $"= {Secret}", StringComparison.Ordinal)}")
+        .WithFallback(Consensus.DefaultConfig());
+
+    private Task<LoggedHost> StartAsync(string hocon, Action<IServiceCollection> services)
+    {
+        var port = FreePorts.Take(1);
+        return LoggedHost.StartAsync(port, port, akka => akka.AddHocon(hocon, HoconAddMode.Prepend)
+            .WithConsensus(new ConsensusOptions { NodeId = "node-1", Members = ["node-1"], DataDirectory = _folder }), services);
+    }
+}
