@@ -79,7 +79,8 @@ internal static class BackupFile
             throw new InvalidDataException($"{path} is cut off or damaged, its checksum is wrong: use another copy, or an earlier backup");
         var proto = Proto.Backup.Parser.ParseFrom(content);
         if (proto.Version > Versions.Current)
-            throw new InvalidDataException($"{path} has version {proto.Version}, this program {Versions.Current}: use the newer program");
+            throw new InvalidDataException($"The backup {path} has format {proto.Version}, but this program supports only formats up to "
+                + $"{Versions.Current}. Use a newer version.");
         return new Backup(MembershipMapping.FromProto(proto.Membership), EventMapping.FromProto(proto.Snapshot),
             RegisterMapping.Proposals(proto.Registers))
         {

@@ -11,7 +11,12 @@ public sealed class LevelSpec
     [InlineData(1, 3, 3, 3)]
     [InlineData(1, 2, 3, 2)]
     [InlineData(2, 3, 3, 3)]
-    [InlineData(2, 4, 4, 3)]
+    [InlineData(2, 4, 4, 4)]
+    [InlineData(2, 3, 4, 3)]
+    [InlineData(3, 4, 4, 4)]
+    [InlineData(3, 3, 4, null)]
+    [InlineData(3, 4, 3, null)]
+    [InlineData(3, Versions.Current + 1, Versions.Current + 1, Versions.Current)]
     [InlineData(2, 2, 3, null)]
     [InlineData(2, 3, 2, null)]
     [InlineData(2, null, 3, null)]
@@ -67,9 +72,9 @@ public sealed class LevelSpec
     [Fact]
     public void A_node_that_is_older_than_the_level_should_not_be_added()
     {
-        var group = new ChangingGroup(At(Versions.Third)) { Others = { ["d"] = Report(2) } };
+        var group = new ChangingGroup(At(Versions.Current)) { Others = { ["d"] = Report(Versions.Current - 1) } };
 
-        Assert.Contains("at level 3", group.Run(Change(voters: "d")), StringComparison.Ordinal);
+        Assert.Contains($"at level {Versions.Current}", group.Run(Change(voters: "d")), StringComparison.Ordinal);
         Assert.Null(group.Proposed);
     }
 

@@ -14,7 +14,10 @@ public sealed class UpgradeSpec
     // Small intervals, so that snapshots and checkpoints are written and exchanged between the versions.
     private const string Settings = "akka.consensus { election-timeout = 2s, snapshot-interval = 20, log-tail = 5, trim-interval = 10 }";
 
-    private const string Release = "94e72c09";
+    private const string Release = "336d371e";
+
+    // Its nodes are two formats behind, and cannot run beside this version. Its CLI and its clients still work.
+    private const string EarlierRelease = "94e72c09";
 
     [Fact]
     public async Task A_group_should_go_from_the_last_release_to_this_version_without_losing_a_lock()
@@ -34,15 +37,18 @@ public sealed class UpgradeSpec
             await RunReleasedAsync(cluster, release, "health");
             await cluster.DoAsync($"leader transfer {node}");
             await cluster.EachVoterVotesAsync();
-            Assert.Contains("Level: 2", await cluster.DoAsync("cluster show"), StringComparison.Ordinal);
+            Assert.Contains("Level: 3", await cluster.DoAsync("cluster show"), StringComparison.Ordinal);
         }
 
         await RestartAsync(cluster, load, "node-1", Tool.Executable);
         await cluster.UntilLevelIsRaisedAsync();
         var token = await cluster.GrantAsync("after");
         await cluster.UntilToldAsync("node-1", "after", events => events.Any(e => e.Token.Value == token));
-        foreach (var command in new[] { "health", "members", "cluster show", "lock old -- true", "decide size large" })
-            await RunReleasedAsync(cluster, release, command);
+        foreach (var cli in new[] { release, await BuildAsync(EarlierRelease) })
+        {
+            foreach (var command in new[] { "health", "members", "cluster show", "lock old -- true", "decide size large" })
+                await RunReleasedAsync(cluster, cli, command);
+        }
 
         await cluster.StopAsync("node-1");
         cluster.Program = release;
@@ -53,6 +59,24 @@ public sealed class UpgradeSpec
 
         await load.JudgeAsync(cluster);
         Assert.Equal("red", await cluster.DoAsync("decide colour blue"));
+    }
+
+    [Fact]
+    public async Task A_group_that_is_two_formats_behind_should_be_upgraded_after_a_full_stop()
+    {
+        await using var cluster = await RealCluster.StartNodesAsync((_, _) => Settings, program: await BuildAsync(EarlierRelease));
+        await cluster.DoAsync("decide colour red");
+        var before = await cluster.GrantAsync("before");
+        foreach (var node in cluster.Nodes)
+            await cluster.StopAsync(node);
+
+        cluster.Program = Tool.Executable;
+        await cluster.HealAsync();
+        await cluster.UntilLevelIsRaisedAsync();
+
+        Assert.InRange(await cluster.GrantAsync("after"), before + 1, long.MaxValue);
+        Assert.Equal("red", await cluster.DoAsync("decide colour blue"));
+        await cluster.EachVoterVotesAsync();
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using Akka.Configuration;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Replication;
 using Akka.Consensus.Tests.Journal;
 using Xunit;
@@ -10,9 +11,9 @@ namespace Akka.Consensus.Tests.Wires;
 
 /// <summary>
 /// What released versions have stored opens. The files in testdata/released were written by those versions, and are never written again:
-/// format 1 by a0398e3, which had no backups, and format 2 by 94e72c09. Each folder is that of a sole voter that was killed. It has a
-/// snapshot with the lock "early", a trimmed log with the lock "late", and a register. That of format 1 has also coordinated transactions,
-/// and has each kind of lock below "in snapshot/" and below "in log/".
+/// format 1 by a0398e3, which had no backups, format 2 by 94e72c09, and format 3 by 336d371e. Each folder is that of a sole voter that was
+/// killed. It has a snapshot with the lock "early", a trimmed log with the lock "late", and a register. That of format 1 has also
+/// coordinated transactions, and has each kind of lock below "in snapshot/" and below "in log/". The voter of format 3 has a name.
 /// </summary>
 public sealed class ReleasedDataSpec : IDisposable
 {
@@ -28,26 +29,29 @@ public sealed class ReleasedDataSpec : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [InlineData(1, 55)]
-    [InlineData(2, 30)]
-    public async Task A_voter_should_go_on_from_the_folder_of_a_released_format(int format, long lastToken)
+    [InlineData(1, 2, 55)]
+    [InlineData(2, 2, 30)]
+    [InlineData(3, 3, 95)]
+    public async Task A_voter_should_go_on_from_the_folder_of_a_released_format(int format, long firstToken, long lastToken)
     {
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(Released, $"format-{format}.zip"), _folder);
 
         // The second start reads what this version has written behind the old rows.
         for (var start = 0; start < 2; start++)
         {
-            await using var voter = new SoleVoter(_folder, Settings);
+            await using var voter = format < 3 ? new SoleVoter(_folder, Settings) : StartNamed();
             var locks = ReplicatedLocks.Get(voter.System);
             await voter.LockOnceAsync();
 
             var held = await locks.ListAsync();
-            Assert.Equal([("early", 2), ("late", lastToken)], held.Where(l => !l.Name.Contains('/')).Select(l => (l.Name, l.Token.Value)));
+            Assert.Equal([("early", firstToken), ("late", lastToken)],
+                held.Where(l => !l.Name.Contains('/')).Select(l => (l.Name, l.Token.Value)));
             if (format == 1)
                 await Task.WhenAll(AssertEachKindOfLockAsync(locks, "in snapshot"), AssertEachKindOfLockAsync(locks, "in log"));
             await using var next = await locks.Get("next").AcquireAsync(Patience);
             Assert.InRange(next.Token.Value, lastToken + 1, long.MaxValue);
             await AssertStateAsync(voter, hasStateMachines: format > 1);
+            await UntilAsync(() => voter.Consensus.Peers.Identity.Stamp?.Level == Versions.Current);
         }
     }
 
@@ -80,10 +84,13 @@ public sealed class ReleasedDataSpec : IDisposable
         await AssertStateAsync(voter, hasStateMachines: false);
     }
 
-    [Fact]
-    public async Task A_released_backup_should_be_restored_and_so_should_a_backup_of_the_result()
+    [Theory]
+    [InlineData(2, 30)]
+    [InlineData(3, 95)]
+    public async Task A_released_backup_should_be_restored_and_so_should_a_backup_of_the_result(int format, long token)
     {
-        var (backup, token) = (BackupFile.Read(Path.Combine(Released, "format-2.backup")), 30L);
+        var backup = BackupFile.Read(Path.Combine(Released, $"format-{format}.backup"));
+        Assert.Equal(format, backup.Membership.Level);
         for (var epoch = 1; epoch <= 2; epoch++)
         {
             var (id, folder) = ($"restored-{epoch}", Path.Combine(_folder, $"{epoch}"));
@@ -112,6 +119,15 @@ public sealed class ReleasedDataSpec : IDisposable
         var said = await FirstReleaseProgram.Shop.RunAsync(voter.System, Patience);
 
         Assert.Equal("Held, Bergen, here, akka.consensus.locks, HoldLocks", said);
+    }
+
+    /// <summary>Starts the voter of format 3 with the id that its folder has.</summary>
+    private SoleVoter StartNamed()
+    {
+        var named = ConfigurationFactory.ParseString($"akka.consensus {{ name = pod-0, data-dir = \"{_folder}\" }}");
+        var id = Consensus.Identify(named).GetString("akka.consensus.node-id");
+        Assert.Equal("pod-0~cdf2cdac", id);
+        return new SoleVoter(_folder, $"name = pod-0, voters = 1, members = []\n{Settings}", id);
     }
 
     private static OfflineNode Offline(string id, string folder) =>
