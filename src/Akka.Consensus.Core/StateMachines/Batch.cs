@@ -42,7 +42,7 @@ internal sealed class Batch(string name, MachineRunner runner, long room) : IMes
     /// <summary>The log index of its last command; zero if it has none.</summary>
     public LogIndex LastCommand { get; private set; }
 
-    /// <summary>The log index of the command that is being applied; zero during any other call. The lane may read it at any time.</summary>
+    /// <summary>The log index of the command in the last call that has begun; zero for any other call. Thread-safe.</summary>
     public LogIndex Current => new(Volatile.Read(ref _current));
 
     public List<(RequestId Request, Answer Result)> Results { get; } = [];
@@ -67,7 +67,11 @@ internal sealed class Batch(string name, MachineRunner runner, long room) : IMes
         _calls.Add(() => Frozen = new FrozenState(check, terms, runner.Freeze(terms, room)));
     }
 
-    public void Add(LaneQuery query) => _calls.Add(() => Answers.Add((query, runner.Query(query.Terms, query.Query.Question))));
+    public void Add(LaneQuery query) => _calls.Add(() =>
+    {
+        Volatile.Write(ref _current, 0);
+        Answers.Add((query, runner.Query(query.Terms, query.Query.Question)));
+    });
 
     /// <summary>Adds a step. A check does nothing by itself: see <see cref="AddFreeze"/>.</summary>
     public void Add(Step step, bool isSkipped)
@@ -83,7 +87,6 @@ internal sealed class Batch(string name, MachineRunner runner, long room) : IMes
                 Results.Add((step.Request, runner.Apply(new CallContext(step.Terms, step.Index, step.Request.Session), step.Command)));
             else if (step.Kind != StepKind.Check)
                 Results.Add((step.Request, new CommandFailed()));
-            Volatile.Write(ref _current, 0);
             StepsDone++;
         });
     }

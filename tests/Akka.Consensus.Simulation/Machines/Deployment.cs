@@ -1,3 +1,4 @@
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Simulation.Kit;
 
@@ -10,8 +11,13 @@ namespace Akka.Consensus.Simulation.Machines;
 internal sealed class Deployment(World world, MachinePlan plan, IReadOnlyList<RegisteredStateMachine> sound)
 {
     private readonly HashSet<Node> _afflicted = plan.Trouble == Trouble.RollOut ? [.. world.Nodes] : [];
+    private readonly Dictionary<(Node Node, long Incarnation, LogIndex Command), long?> _fates = [];
+    private readonly Dictionary<LogIndex, long?> _usualFates = [];
 
     public MachinePlan Plan => plan;
+
+    /// <summary>Whether the operator has made <see cref="MapRequests.Poison"/> an ordinary failure on all nodes.</summary>
+    public bool RejectsPoison { get; set; }
 
     /// <summary>The nodes that have computed otherwise, or may have the state of one that did.</summary>
     public HashSet<Node> Tainted { get; } = [];
@@ -21,6 +27,17 @@ internal sealed class Deployment(World world, MachinePlan plan, IReadOnlyList<Re
 
     /// <summary>What is wrong on a node now.</summary>
     public Trouble TroubleOf(Node node) => _afflicted.Contains(node) ? plan.Trouble : Trouble.None;
+
+    /// <summary>How long a heavy command takes in a node's present process; null if it runs out of memory.</summary>
+    public long? DurationOf(Node node, LogIndex command)
+    {
+        // Most processes are alike, because a skip is considered only if many are stuck.
+        if (!_usualFates.TryGetValue(command, out var usual))
+            _usualFates.Add(command, usual = world.Random.Percent(50) ? null : DrawDuration());
+        if (!_fates.TryGetValue((node, node.Incarnation, command), out var fate))
+            _fates.Add((node, node.Incarnation, command), fate = world.Random.Percent(node.Incarnation > 1 ? 40 : 75) ? usual : DrawDuration());
+        return fate;
+    }
 
     /// <summary>What a node registers when it starts now.</summary>
     public IReadOnlyList<RegisteredStateMachine> RegisteredOn(Node node) => TroubleOf(node) switch
@@ -49,6 +66,14 @@ internal sealed class Deployment(World world, MachinePlan plan, IReadOnlyList<Re
 
     /// <summary>A node's trouble ends. A call that hangs, and code that is missing or old, stay until it starts again.</summary>
     public void Cure(Node node) => _afflicted.Remove(node);
+
+    /// <summary>Near the limits for admission, queries, reports, stalls and retries, in election timeouts; or a minute, or forever.</summary>
+    private long DrawDuration()
+    {
+        var timeout = (long)new Core.MultiPaxos.GroupSettings().ElectionTimeout.TotalMicroseconds;
+        var near = (long)(timeout * world.Random.Pick([0, 0, 0, 0.25, 0.5, 1, 2, 3, 10, 10.5, 10.5, 11, 11, 12, 30, 60]));
+        return world.Random.Percent(8) ? Node.Forever : Math.Max(0, near + world.Random.Between(0, timeout / 2) - timeout / 4);
+    }
 
     private void Afflict(Node node)
     {

@@ -1,5 +1,9 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
@@ -27,6 +31,9 @@ internal sealed class MachineChecker : Observer
     private readonly MachineProbes _probes;
     private readonly Dictionary<(ClientId Client, long Id), Value> _questions = [];
     private readonly Dictionary<RequestId, Answer> _sent = [];
+    private readonly HashSet<LogIndex> _skipped = [];
+    private HashSet<NodeId> _learners = [];
+    private LogIndex _queriedUpTo;
     private (RoleHost Role, string Name)? _flagged;
 
     public MachineChecker(Group group, Deployment deployment, GroupSettings settings, TableLimits limits)
@@ -45,10 +52,16 @@ internal sealed class MachineChecker : Observer
         History.Add(entry);
         if (entry is ExpireSession or CloseSession && History.Present.Position > before.Position)
             _world.Probes.Hit(MachineProbe.KeyEndedWithItsSession);
-        foreach (var (request, sent) in entry is SkipCommand ? _sent : [])
+        if (entry is Reconfigure change)
+            _learners = [.. change.Next.With(MemberRole.Learner).Select(m => m.Id)];
+        if (entry is not SkipCommand skip || !_skipped.Add(skip.Index))
+            return;
+        if (skip.Index <= _queriedUpTo)
+            _world.Violate("A2", $"{entry} changes the state at {_queriedUpTo}, from which a member has answered a query");
+        foreach (var (request, sent) in _sent)
         {
             if (History.ResultOf(request) != sent)
-                _world.Violate("A2", $"{entry} changes the result of {request}, which a voter has sent");
+                _world.Violate("A2", $"{entry} changes the result of {request}, which a member has sent");
         }
     }
 
@@ -87,6 +100,9 @@ internal sealed class MachineChecker : Observer
                 when _questions.TryGetValue((new ClientId(to.Name), answer.Id), out var question):
                 Judge(from, MapQuery.Parser.ParseFrom(question.Bytes.Span), answer.Applied, result);
                 break;
+            case MachineVerdict verdict:
+                Judge(from, verdict);
+                break;
             case MachineReports reports when to.Node == from.Node.Id:
                 foreach (var report in reports.Reports)
                     Judge(from, report);
@@ -97,6 +113,9 @@ internal sealed class MachineChecker : Observer
     private static InstalledMachine? MachineOf(RoleHost role, string name) =>
         (role.Core as ReplicaRole)?.Table.Machines.Machines.GetValueOrDefault(name);
 
+    private static LeaderRole LeaderOf(RoleHost role) => (role.Core as AdministeredLeader)?.Leader ?? (LeaderRole)role.Core!;
+
+    /// <summary>The manual lets a node that has computed otherwise, or has the state of one, answer until it is flagged (A4).</summary>
     private bool IsSound(RoleHost role) => !_deployment.Tainted.Contains(role.Node);
 
     private void Judge(RoleHost from, RequestId request, Answer answer)
@@ -116,6 +135,7 @@ internal sealed class MachineChecker : Observer
     private void Judge(RoleHost from, MapQuery query, LogIndex at, CommandResult result)
     {
         RequireUnflagged(from);
+        _queriedUpTo = LogIndex.Max(_queriedUpTo, at);
         var expected = History.At(at).Answer(query);
         _probes.Note(query, expected);
         var bytes = result.Result.Bytes.Span;
@@ -123,13 +143,23 @@ internal sealed class MachineChecker : Observer
             _world.Violate("A2", $"{from.Name} answers {query} at {at} with {MapAnswer.Parser.ParseFrom(bytes)}; expected {expected}");
     }
 
+    /// <summary>A node with the right state differs only from a wrong majority of its voters, and is in dispute only with a wrong voter.</summary>
+    private void Judge(RoleHost from, MachineVerdict verdict)
+    {
+        var voters = LeaderOf(from).Membership.Voters;
+        var wrong = _deployment.Tainted.Count(node => voters.Contains(node.Id));
+        var isJustified = verdict.Condition switch
+        {
+            StateMachineCondition.Differs => wrong > voters.Length / 2,
+            StateMachineCondition.Disputed => wrong > 0,
+            _ => true,
+        };
+        if (IsSound(from) && !isJustified)
+            _world.Violate("A3", $"{from.Name} has the right state, {wrong} of {voters.Length} voters have not, and it finds {verdict}");
+    }
+
     private void Judge(RoleHost from, MachineReport report)
     {
-        // If the difference has spread, those who have it may be the majority.
-        var tainted = _deployment.Tainted.Count;
-        if ((report.Condition == StateMachineCondition.Disputed && tainted == 0)
-            || (report.Condition == StateMachineCondition.Differs && IsSound(from) && tainted < 2))
-            _world.Violate("A3", $"{from.Name} has the right state, and reports: {report.Problem}");
         if (!_deployment.Plan.IsCalm)
             return;
         if (report.Condition == StateMachineCondition.Outdated && _deployment.Plan.Trouble != Trouble.RollBack)
@@ -140,7 +170,10 @@ internal sealed class MachineChecker : Observer
         if (_deployment.Plan is { Trouble: Trouble.Slow, IsEverywhere: true } && isKnown
             && report.Load.Lag > 2 * _settings.ElectionTimeout)
             _world.Violate("A6", $"a command would wait for {report.Load.Lag} on {from.Name}");
-        if (report.Bytes > _settings.MachineBytes || report.Backlog > _settings.MachineBytes + BacklogSlack)
+
+        // The leader refuses commands for the sake of voters only, so that a slow learner delays nobody.
+        var isVoter = !_learners.Contains(from.Node.Id);
+        if (report.Bytes > _settings.MachineBytes || (isVoter && report.Backlog > _settings.MachineBytes + BacklogSlack))
             _world.Violate("A7", $"{from.Name} keeps a state of {report.Bytes} bytes, and {report.Backlog} bytes of commands");
     }
 

@@ -43,6 +43,9 @@ internal enum Trouble
 
     /// <summary>One node goes back to the first version of the map.</summary>
     RollBack,
+
+    /// <summary>Each process takes its own time for <see cref="MapRequests.Heavy"/>, or fails in it, or never returns from it.</summary>
+    Uneven,
 }
 
 /// <summary>The randomly drawn parameters of the application's state machines in a run. Times are in microseconds.</summary>
@@ -68,11 +71,17 @@ internal sealed record MachinePlan(Trouble Trouble, bool IsEverywhere, long From
     /// <summary>Whether the run has no other faults than the trouble and orderly hand-overs.</summary>
     public bool IsCalm { get; init; }
 
+    /// <summary>Whether a calm run has a learner. In other runs the operators add learners.</summary>
+    public bool HasLearner => IsCalm && Trouble is Trouble.Differs or Trouble.Uneven or Trouble.PoisonFails;
+
+    /// <summary>How long a calm run lasts before the trouble is cured.</summary>
+    public long CalmTime => Trouble switch { Trouble.Hangs => 18, Trouble.Uneven => 30, _ => 10 } * Schedule.Second;
+
     /// <summary>How many commands an application keeps open.</summary>
     public int Callers => Trouble == Trouble.Slow ? 48 : 3;
 
     public static MachinePlan Draw(Prng random, Trouble trouble) => new(trouble,
-        IsEverywhere: trouble is Trouble.Large or Trouble.Abandoned or Trouble.RollOut
+        IsEverywhere: trouble is Trouble.Large or Trouble.Abandoned or Trouble.RollOut or Trouble.Uneven
             || (trouble is Trouble.Slow or Trouble.Unsavable or Trouble.Missing && random.Percent(60)),
         From: random.Between(1, Settled), Cost: random.Pick([5 * Ms, SlowestCall]),
         MachineBytes: trouble == Trouble.Large ? 2 * KiB : random.Pick([8 * KiB, 64 * KiB, new GroupSettings().MachineBytes]),

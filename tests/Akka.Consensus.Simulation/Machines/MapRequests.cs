@@ -25,6 +25,9 @@ internal sealed class MapRequests(Prng random, Func<ReferenceMap> present)
     /// <summary>A command that no <see cref="TroubledMachine"/> can apply.</summary>
     public static Value Poison { get; } = PutOf("poison");
 
+    /// <summary>A correct command whose fate differs between processes: see <see cref="Trouble.Uneven"/>.</summary>
+    public static Value Heavy { get; } = PutOf("heavy");
+
     /// <summary>A command that no client sends.</summary>
     public static Value Stray { get; } = PutOf("stray");
 

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Simulation.Kit;
@@ -11,13 +12,14 @@ internal sealed class TroubledMachine(RegisteredStateMachine code, Deployment de
 
     private readonly IApplicationStateMachine _sound = code.Create();
     private MachineTerms _terms = MachineTerms.None;
+    private LogIndex _index;
 
     // In format 2 a failure of the process ends the learner, and only a setting skips the command.
     private bool IsInLane => _terms != MachineTerms.None;
 
     public T Within<T>(CallContext context, Func<T> call)
     {
-        _terms = context.Terms;
+        (_terms, _index) = (context.Terms, context.Index);
         return _sound.Within(context, call);
     }
 
@@ -35,14 +37,20 @@ internal sealed class TroubledMachine(RegisteredStateMachine code, Deployment de
         if (isMap && trouble == Trouble.Differs && deployment.Tainted.Add(node))
             _sound.Apply(MapRequests.Stray.Bytes);
 
+        var isPoison = isMap && command.Span.SequenceEqual(MapRequests.Poison.Bytes.Span);
+        if (isPoison && deployment.RejectsPoison)
+            throw new ArgumentException("It is poison.", nameof(command));
+
         // Before it fails: an instance that has failed is half changed, and must not be used again.
         var result = _sound.Apply(command);
-        var isPoison = isMap && command.Span.SequenceEqual(MapRequests.Poison.Bytes.Span);
+        var isHeavy = IsInLane && trouble == Trouble.Uneven && command.Span.SequenceEqual(MapRequests.Heavy.Bytes.Span);
+        var duration = isHeavy ? deployment.DurationOf(node, _index) : 0;
+        node.Spend(duration ?? 0);
         if (isPoison && deployment.Plan.Trouble == Trouble.PoisonHangs)
             node.Spend(Node.Forever);
 
         // A job that hangs never ends in virtual time. The exception keeps it from its later calls.
-        if (IsInLane && (isPoison || trouble is Trouble.Fails or Trouble.Hangs))
+        if (IsInLane && (isPoison || duration is null or Node.Forever || trouble is Trouble.Fails or Trouble.Hangs))
             throw new InsufficientMemoryException("It has no memory.");
         return result;
     }

@@ -3,6 +3,8 @@ using System.Text.RegularExpressions;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Client;
+using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Simulation.Kit;
 using Akka.Consensus.Simulation.Machines;
@@ -10,8 +12,8 @@ using Akka.Consensus.Simulation.Machines;
 namespace Akka.Consensus.Simulation.Members;
 
 /// <summary>
-/// Reads the leader's reports, and does what they advise. It skips as soon as one voter advises that, so the leader must refuse what is
-/// unsafe. It also moves the leadership now and then.
+/// Reads the leader's reports, and does what they advise. It skips as soon as one member advises that, so the leader must refuse what is
+/// unsafe. It also moves the leadership now and then, and adds the learner of a calm run.
 /// </summary>
 internal sealed partial class MachineOperator(MembersCluster cluster, Node node, MembersMachines machines) : Requester(cluster, node)
 {
@@ -21,11 +23,13 @@ internal sealed partial class MachineOperator(MembersCluster cluster, Node node,
 
     protected override RequestTarget? Next()
     {
+        if (machines.Plan.HasLearner && !Cluster.Membership.With(MemberRole.Learner).Any())
+            return new RequestTarget(Any, new ChangeMembers(Id, ++Number, new MembershipChange([], [Cluster.Nodes[^1].Id], [])));
         if (machines.Plan.IsCalm && !World.Faults.IsOver && Random.Percent(2))
             return new RequestTarget(Any, new TransferLeadership(Id, ++Number, Random.Pick(Cluster.Membership.Voters)));
         if (_request is null && Random.Percent(10) && Cluster.Leader is { } leader
             && Cluster.RoleOf(leader, Role.Proposer).Core is AdministeredLeader { Leader.Machines: { } supervisor })
-            _request = Decide([.. supervisor.Describe(leader.Now).Where(r => Cluster.Membership.IsVoter(r.Node))]);
+            _request = Decide(supervisor.Describe(leader.Now));
         return _request is null ? null : new RequestTarget(Any, _request with { Number = ++Number });
     }
 

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.StateMachines;
@@ -24,6 +25,7 @@ internal sealed class MembersMachines
     private readonly Deployment _deployment;
     private readonly MachineChecker _checker;
     private bool _hasPoison;
+    private long _heavyAt;
     private long _redeployedAt;
 
     public MembersMachines(MembersCluster cluster, Deployment deployment)
@@ -32,7 +34,7 @@ internal sealed class MembersMachines
         _checker = new MachineChecker(cluster.Group, deployment, cluster.Plan.Group, TableLimits.Standard);
         _hasPoison = Plan.Trouble is Trouble.PoisonFails or Trouble.PoisonHangs;
         cluster.Log.Chose += _checker.Chosen;
-        deployment.Begin(PickVictim, Redeploy);
+        deployment.Begin(PickVictim, (nodes, change) => Redeploy(nodes, change));
     }
 
     public MachinePlan Plan => _deployment.Plan;
@@ -44,11 +46,22 @@ internal sealed class MembersMachines
 
     private World World => _cluster.World;
 
-    /// <summary>The command that no node can apply, once; null if it is not due.</summary>
+    /// <summary>The command that no node can apply, once, or a heavy one now and then; null if none is due.</summary>
     public ApplyCommand? TakePoison()
     {
-        var isDue = _hasPoison && World.Schedule.Now >= Plan.From && (Plan.IsCalm || History.Lane is not null) && !World.Faults.IsOver;
-        _hasPoison &= !isDue;
+        var now = World.Schedule.Now;
+        if (now < Plan.From || (!Plan.IsCalm && History.Lane is null) || World.Faults.IsOver)
+            return null;
+        if (Plan.Trouble == Trouble.Uneven && now >= _heavyAt)
+        {
+            _heavyAt = now + World.Random.Between(2, 6) * Second;
+            if (Plan.IsCalm && World.Random.Percent(15))
+                Redeploy([PickVictim()], _ => { }, after: World.Random.Between(0, 3 * Second));
+            return new ApplyCommand(MapRequests.Name, MapRequests.Heavy);
+        }
+
+        var isDue = _hasPoison;
+        _hasPoison = false;
         return isDue ? new ApplyCommand(MapRequests.Name, MapRequests.Poison) : null;
     }
 
@@ -59,14 +72,19 @@ internal sealed class MembersMachines
         if (Plan.Trouble == Trouble.Abandoned)
             return;
         List<Node> afflicted = [.. World.Nodes.Where(_deployment.Afflicted.Contains)];
-        if (Plan.Trouble is Trouble.Hangs or Trouble.Missing or Trouble.RollOut or Trouble.RollBack)
+
+        // A skip is refused once a member has restarted, joined or left. Then the manual's remedy needs a deployment.
+        _deployment.RejectsPoison = !Plan.IsCalm && Plan.Trouble is Trouble.PoisonFails or Trouble.PoisonHangs;
+        if (_deployment.RejectsPoison)
+            Redeploy([.. World.Nodes], _deployment.Cure);
+        else if (Plan.Trouble is Trouble.Hangs or Trouble.Missing or Trouble.RollOut or Trouble.RollBack or Trouble.Uneven)
             Redeploy(afflicted, _deployment.Cure);
         else
             afflicted.ForEach(_deployment.Cure);
         World.PassUntil(_redeployedAt);
     }
 
-    /// <summary>Requires that the voters compare what they have now, and that they end with equal copies.</summary>
+    /// <summary>Requires that the members compare what they have now, and that they end with equal copies.</summary>
     /// <param name="isExcused">Whether the group may be unable to choose anything.</param>
     public void Demand(Func<bool> isExcused)
     {
@@ -91,16 +109,18 @@ internal sealed class MembersMachines
     }
 
     private Node PickVictim() =>
-        (World.Random.Percent(50) ? _cluster.Leader : null) ?? _cluster.NodeOf(World.Random.Pick(_cluster.Membership.Voters));
+        (World.Random.Percent(50) ? _cluster.Leader : null) ?? _cluster.NodeOf(World.Random.Pick(Members()));
 
-    private List<MachineReport?> Reports() => [.. _cluster.Membership.Voters.Select(_cluster.NodeOf).Select(node =>
+    private List<NodeId> Members() => [.. _cluster.Membership.Members.Where(m => m.Role != MemberRole.Leaving).Select(m => m.Id)];
+
+    private List<MachineReport?> Reports() => [.. Members().Select(_cluster.NodeOf).Select(node =>
         (_cluster.RoleOf(node, Role.Learner).Core as ReplicaRole)?.Table.Machines.Machines.GetValueOrDefault(MapRequests.Name)
             ?.Report(node.Now, node.Id, resultBytes: 0))];
 
     /// <summary>A rolling restart: each member hands over first, and is back before the next one stops.</summary>
-    private void Redeploy(IReadOnlyList<Node> nodes, Action<Node> change)
+    private void Redeploy(IReadOnlyList<Node> nodes, Action<Node> change, long after = 0)
     {
-        _redeployedAt = Math.Max(_redeployedAt, World.Schedule.Now);
+        _redeployedAt = Math.Max(_redeployedAt, World.Schedule.Now + after);
         foreach (var node in nodes.Intersect(_cluster.Nodes))
         {
             World.Schedule.At(_redeployedAt, () => _cluster.RoleOf(node, Role.Proposer)

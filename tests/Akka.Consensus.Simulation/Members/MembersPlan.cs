@@ -73,7 +73,7 @@ internal sealed record MembersPlan(FaultPlan Faults, int Founders, bool LosesDis
         return plan with
         {
             Machines = (calm is Trouble.Slow or Trouble.Large or Trouble.Missing ? machines.AtItsWorst() : machines).Calmly(),
-            Faults = FaultPlan.None with { FaultyTime = machines.Trouble == Trouble.Hangs ? 18 * Schedule.Second : 10 * Schedule.Second },
+            Faults = FaultPlan.None with { FaultyTime = machines.CalmTime },
             Founders = 3,
             LosesDisks = false,
         };
