@@ -5,7 +5,7 @@ using Akka.Consensus.Core.Support;
 namespace Akka.Consensus.Core.MultiPaxos;
 
 /// <summary>
-/// Applies the chosen entries to the state machine in order, without gaps, each exactly once. Takes the snapshots that replace old entries.
+/// Applies the chosen entries to the state machine in order, without gaps, each exactly once. Restores and captures its state.
 /// </summary>
 /// <remarks>
 /// Lamport, "Paxos Made Simple" (2001), §2.3. A learner stores no entries: the acceptors have them. On the leader's node, the leader sends
@@ -24,29 +24,21 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     private readonly StallDetector _retry = new(TimeoutsToRetry * settings.ElectionTimeout);
     private readonly StallDetector _silence = new(settings.ElectionTimeout);
     private readonly StallDetector _transferStall = new(settings.ElectionTimeout);
-    private readonly Turn _turn = new(settings);
+    private readonly LearnerSnapshots _snapshots = new(self, settings);
     private Fingerprint _log = Fingerprint.Empty;
-    private Snapshot? _snapshot;
-    private Snapshot? _saving;
     private Snapshot? _migrated;
-    private Snapshotted? _stored;
-    private long _bytesSince;
     private int _nextPeer;
     private LogIndex _askedAfter;
     private bool _hasAsked;
     private bool _isFed;
     private bool _hasProgressed;
     private bool _isTransferIdle;
-    private bool _isAssembling;
 
     // Whether it has caught up since its start, or since another node's snapshot. Until then, the present is not the time of an entry.
     private bool _isLive;
 
     // See ChosenFeed.Recovered. It is kept, because the leader's feed does not say it.
     private LogIndex _recovered;
-
-    // A large snapshot that is captured, and waits for this node's turn.
-    private (LogIndex Index, Fingerprint Log, StateWriter State)? _captured;
 
     // The entry or the snapshot at which this learner has halted.
     private LogIndex _haltedAt;
@@ -57,11 +49,11 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     /// <summary>The fingerprint of the log up to <see cref="Applied"/>. It is equal on all replicas at the same index (M2).</summary>
     public Fingerprint Log => _log;
 
-    /// <summary>
-    /// The newest snapshot; null before the first. If this node's disk could not store it, it is not durable, but other nodes can still use
-    /// it.
-    /// </summary>
-    public Snapshot? Snapshot => _snapshot;
+    /// <inheritdoc cref="LearnerSnapshots.Newest"/>
+    public Snapshot? Snapshot => _snapshots.Newest;
+
+    /// <inheritdoc cref="LearnerSnapshots.DurableUpTo"/>
+    public LogIndex DurableUpTo => _snapshots.DurableUpTo;
 
     /// <summary>
     /// Why this process cannot apply the log any further; null if it can. Then the learner only stores the snapshots of other nodes, which
@@ -71,6 +63,9 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
 
     /// <summary>The membership at <see cref="Applied"/>; null if the log has not changed it.</summary>
     public Membership? Membership { get; private set; }
+
+    /// <summary>No entry after this index has changed <see cref="Membership"/>.</summary>
+    public LogIndex MembershipSince { get; private set; }
 
     /// <summary>The acceptor on this node has told who the voters are. They are asked for what this node lacks.</summary>
     public void Reconfigure(Membership membership)
@@ -86,7 +81,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     public ImmutableArray<NodeId> Voters => quorum.Members;
 
     /// <summary>Whether the last attempt to take or store a snapshot has failed.</summary>
-    public bool CannotSave { get; private set; }
+    public bool CannotSave => _snapshots.HasFailed;
 
     /// <summary>The present state for a backup; null if it is large. Then a job completes it, and returns it in a message.</summary>
     /// <exception cref="NotSavedException">The state cannot be written now.</exception>
@@ -103,20 +98,15 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     /// <returns>Whether it has tried.</returns>
     public bool TrySave(Effects effects)
     {
-        Assemble(effects);
-        if (_saving is not null || _isAssembling)
+        _snapshots.Assemble(effects);
+        if (_snapshots.IsBusy)
             return false;
         Save(effects);
         return true;
     }
 
-    /// <summary>A job has completed a snapshot. One from another node may have overtaken it.</summary>
-    public void Receive(SnapshotAssembled assembled, Effects effects)
-    {
-        _isAssembling = false;
-        if (_saving is null && assembled.Snapshot.Index >= (_snapshot?.Index ?? LogIndex.Zero))
-            Store(assembled.Snapshot, effects);
-    }
+    /// <summary>A job has completed a snapshot.</summary>
+    public void Receive(SnapshotAssembled assembled, Effects effects) => _snapshots.Receive(assembled, effects);
 
     /// <summary>Restores the stored snapshot. A damaged one is ignored, because another node has one.</summary>
     public void Recover(Snapshot snapshot)
@@ -128,8 +118,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         }
 
         RestoreFrom(snapshot);
-        _snapshot = snapshot;
-        _stored = Describe(snapshot);
+        _snapshots.Recover(snapshot);
     }
 
     /// <summary>Asks the acceptor on this node for the next entries.</summary>
@@ -147,9 +136,9 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         if (((!_hasAsked && !_isFed) || !quorum.Members.Contains(self)) && HaltReason is null)
             Ask(effects);
         _hasAsked = _isFed = false;
-        ReportSnapshot(effects);
+        _snapshots.Report(effects);
         Retry(now, effects);
-        AssembleInTurn(now, effects);
+        _snapshots.AssembleInTurn(now, quorum, effects);
 
         _silence.Observe(now, isWaiting: quorum.Members.Length > 1 && HaltReason is null, _hasProgressed);
         _transferStall.Observe(now, isWaiting: transfer.Source is not null, transfer.HasProgressed);
@@ -201,13 +190,14 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         }
         catch (CannotApplyException lacking)
         {
-            (HaltReason, _haltedAt, Applied) = (lacking.Message, Applied, _snapshot?.Index ?? LogIndex.Zero);
+            (HaltReason, _haltedAt, Applied) = (lacking.Message, Applied, Snapshot?.Index ?? LogIndex.Zero);
             return;
         }
 
         _hasProgressed |= Applied > before;
-        SaveIfDue(before, effects);
-        AssembleInTurn(now, effects);
+        if (_snapshots.IsDue(before, Applied))
+            Capture(effects);
+        _snapshots.AssembleInTurn(now, quorum, effects);
         if (from != self && Applied > before)
             Ask(from, effects);
         else if (from == self && MustAsk(chosen, before))
@@ -253,7 +243,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     {
         if (Applied >= need.AtLeast)
         {
-            if ((_stored?.Index ?? LogIndex.Zero) < need.AtLeast)
+            if (DurableUpTo < need.AtLeast)
                 Save(effects);
         }
         else if (transfer.Source is null || (_isTransferIdle && !transfer.HasProgressed))
@@ -263,11 +253,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     }
 
     /// <summary>Sends a piece of the newest snapshot.</summary>
-    public void Receive(RoleAddress from, FetchSnapshot fetch, Effects effects)
-    {
-        if (_snapshot is { } snapshot)
-            effects.Send(from, SnapshotTransfer.ChunkOf(snapshot, fetch, settings.MaxBatchBytes));
-    }
+    public void Receive(RoleAddress from, FetchSnapshot fetch, Effects effects) => _snapshots.Receive(from, fetch, effects);
 
     /// <summary>Takes a piece of another node's snapshot.</summary>
     /// <returns>Whether the snapshot is now complete and the state machine was restored from it.</returns>
@@ -280,16 +266,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     }
 
     /// <summary>The disk has stored the snapshot, or has failed to.</summary>
-    public void Receive(SnapshotSaved saved, Effects effects)
-    {
-        if (_saving is not { } saving || saving.Index != saved.Index)
-            return;
-        (_saving, _snapshot, CannotSave) = (null, saving, !saved.IsDurable);
-        if (!saved.IsDurable)
-            return;
-        _stored = Describe(saving);
-        ReportSnapshot(effects);
-    }
+    public void Receive(SnapshotSaved saved, Effects effects) => _snapshots.Receive(saved, effects);
 
     /// <summary>Whether a stored snapshot is intact.</summary>
     protected virtual bool IsSound(Snapshot snapshot) => snapshot.IsWhole;
@@ -301,7 +278,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     {
         RestoreFrom(snapshot);
         (_hasProgressed, _isLive) = (true, false);
-        Store(snapshot, effects);
+        _snapshots.Store(snapshot, effects);
         if (HaltReason is not null)
             return false;
         Ask(effects);
@@ -312,9 +289,9 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     {
         Applied = index;
         entry.AddTo(ref _log);
-        _bytesSince += entry.Size;
+        _snapshots.Count(entry);
         if (entry is Reconfigure change)
-            Membership = change.Next;
+            (Membership, MembershipSince) = (change.Next, index);
         state.Apply(now, index, entry is IMigratedEntry migrated ? migrated.Command : entry, effects);
     }
 
@@ -341,73 +318,39 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
             transfer.FetchFrom(peer, effects);
     }
 
-    private static Snapshotted Describe(Snapshot snapshot) =>
-        new(snapshot.Index, snapshot.Log) { Membership = MembershipCodec.Read(new StateReader(snapshot.State)) };
-
-    /// <summary>
-    /// Takes a snapshot if one is due. All replicas do so at about the same indexes, so that a transfer can continue from another node. A
-    /// large state is written less often, so that snapshots do not write more than the log does.
-    /// </summary>
-    private void SaveIfDue(LogIndex before, Effects effects)
-    {
-        var isDue = before.Value / settings.SnapshotInterval < Applied.Value / settings.SnapshotInterval
-            || _bytesSince >= settings.SnapshotBytes;
-        if (isDue && _bytesSince >= (_snapshot?.State.Length ?? 0))
-            Begin(effects);
-    }
-
     private void Save(Effects effects)
     {
-        Begin(effects);
-        Assemble(effects);
+        Capture(effects);
+        _snapshots.Assemble(effects);
     }
 
-    /// <summary>Stores a small snapshot. A large one is only captured.</summary>
-    private void Begin(Effects effects)
+    /// <summary>A halted learner has no state of its own, so it stores its newest snapshot again.</summary>
+    private void Capture(Effects effects)
     {
-        if (_saving is not null || _isAssembling)
+        if (_snapshots.IsBusy)
             return;
         try
         {
-            var writer = HaltReason is null ? WriteState(isForBackup: false) : null;
-            if (writer?.Length > settings.InlineSnapshotBytes)
-                (_captured, _isAssembling) = ((Applied, _log, writer), true);
-            else if ((writer is null ? _snapshot : Core.Snapshot.Of(Applied, _log, writer.ToArray())) is { } snapshot)
-                Store(snapshot, effects);
+            if (HaltReason is null)
+                _snapshots.Take(Applied, _log, WriteState(isForBackup: false), effects);
+            else if (Snapshot is { } newest)
+                _snapshots.Store(newest, effects);
         }
         catch (NotSavedException)
         {
-            CannotSave = true;
+            _snapshots.HasFailed = true;
         }
 
-        _bytesSince = 0;
-    }
-
-    private void AssembleInTurn(TimeSpan now, Effects effects)
-    {
-        if (_captured is { State.Length: var bytes } && _turn.HasCome(now, Voters.IndexOf(self), bytes))
-            Assemble(effects);
-    }
-
-    private void Assemble(Effects effects)
-    {
-        if (_captured is not var (index, log, writer))
-            return;
-        _captured = null;
-        _turn.Reset();
-        effects.Offload(() => new SnapshotAssembled(Core.Snapshot.Of(index, log, writer.ToArray())));
-    }
-
-    private void Store(Snapshot snapshot, Effects effects)
-    {
-        _saving = snapshot;
-        effects.Save(snapshot);
+        _snapshots.ResetCount();
     }
 
     private void RestoreFrom(Snapshot snapshot)
     {
         var reader = new StateReader(snapshot.State);
-        Membership = MembershipCodec.Read(reader);
+        var membership = MembershipCodec.Read(reader);
+        if (membership?.Revision != Membership?.Revision)
+            MembershipSince = snapshot.Index;
+        Membership = membership;
         try
         {
             if (HaltReason is null || snapshot.Index >= _haltedAt)
@@ -423,13 +366,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
 
         Applied = snapshot.Index;
         _log = snapshot.Log;
-        _bytesSince = 0;
-    }
-
-    private void ReportSnapshot(Effects effects)
-    {
-        if (_stored is { } stored)
-            effects.Send(RoleAddress.Acceptor(self), stored);
+        _snapshots.ResetCount();
     }
 
     private void Ask(NodeId node, Effects effects) =>
