@@ -5,7 +5,7 @@ internal static class Failures
 {
     public static int Report(Exception failure)
     {
-        Warn(failure is OperationRefusedException or InvalidDataException ? $"{failure.Message}." : failure.Message);
+        Warn(failure is OperationRefusedException or InvalidDataException ? $"{failure.Message.TrimEnd('.')}." : failure.Message);
         return failure switch
         {
             CliException foreseen => foreseen.ExitCode,

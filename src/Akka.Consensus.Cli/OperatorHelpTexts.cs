@@ -49,7 +49,7 @@ internal static class OperatorHelpTexts
         Examples:
           akka-consensus state-machines
           akka-consensus state-machines --json
-          akka-consensus state-machines skip orders 48211               no voter can apply the command at that log index
+          akka-consensus state-machines skip orders 48211               no member can apply the command at that log index
           akka-consensus state-machines repair orders                   the nodes that differ take the majority's state
           akka-consensus state-machines repair orders --from node-2     all take the state of node-2, and lose their own
           akka-consensus state-machines retire prices --force           its data is dropped for good

@@ -39,6 +39,21 @@ internal sealed record MachineReport(NodeId Node, string Name, StateMachineCondi
     /// <summary>The command that the node cannot apply; zero if there is none.</summary>
     public LogIndex StuckAt { get; init; }
 
+    /// <summary>Whether the node has not yet applied the commands from before its start, and is still able to.</summary>
+    public bool IsCatchingUp { get; init; }
+
+    /// <summary>The random number of the node's process until the log has enrolled it; then 0.</summary>
+    public long NewInstance { get; init; }
+
+    /// <summary>Up to this index, the node cannot rule out that an earlier process or a former member has completed a command.</summary>
+    public LogIndex UnknownUpTo { get; init; }
+
+    /// <summary>Whether a hold stops the lane.</summary>
+    public bool IsHeld { get; init; }
+
+    /// <summary>The round of the hold whose command the node has not completed, and will not while the hold lasts; zero for none.</summary>
+    public LogIndex ConfirmedRound { get; init; }
+
     /// <summary>What only the node's own proposer needs; default in a report from another node.</summary>
     public MachineLoad Load { get; init; }
 
@@ -46,7 +61,7 @@ internal sealed record MachineReport(NodeId Node, string Name, StateMachineCondi
     public bool IsServing => Condition <= StateMachineCondition.Disputed;
 
     /// <summary>Its largest size in a message, in bytes.</summary>
-    public int Size => WireSize.Of(11, Node.Value, Name, Problem);
+    public int Size => WireSize.Of(16, Node.Value, Name, Problem);
 }
 
 /// <summary>The work of a state machine on this node.</summary>
@@ -57,4 +72,11 @@ internal sealed record MachineReport(NodeId Node, string Name, StateMachineCondi
 /// <param name="HasChanged">Whether the log has commands for it after that check.</param>
 /// <param name="Handled">The last request of an operator that the log has carried out for it.</param>
 internal readonly record struct MachineLoad(TimeSpan Lag, TimeSpan Cost, long ResultBytes, LogIndex LastCheck, bool HasChanged,
-    long Handled);
+    long Handled)
+{
+    /// <summary>The version of the first check: see <c>RegisteredStateMachine.FirstVersion</c>.</summary>
+    public int FirstVersion { get; init; }
+
+    /// <summary>The revision of the membership that the learner has applied.</summary>
+    public long Revision { get; init; }
+}

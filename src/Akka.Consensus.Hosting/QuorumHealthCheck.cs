@@ -11,6 +11,7 @@ namespace Akka.Consensus.Hosting;
 /// The check <c>akka.consensus.quorum</c>. Healthy while a quorum of the voters answers a linearizable read in time, and this node does its
 /// part if it is a voter or a learner: see <see cref="MemberHealth"/>. The result's data has <c>toleratedFailures</c>, the number of
 /// further voters that may fail. A problem of a state machine makes it degraded, or unhealthy if another voter answers for more of them.
+/// It is also unhealthy after a start, until the state machines have caught up.
 /// </summary>
 public sealed class QuorumHealthCheck : IAkkaHealthCheck
 {
@@ -53,6 +54,10 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
     internal static HealthCheckResult Judge(StatusAnswer status)
     {
         var (health, tolerated) = (status.OwnHealth(), status.ToleratedFailures());
+
+        // A rollout that went on now could leave no voter that serves this state machine.
+        if (health == MemberHealth.Healthy && status.FindCatchingUp() is { } behind)
+            return Result(HealthStatus.Unhealthy, $"a quorum of the voters answers, but {behind}", tolerated);
         List<string> findings = [.. status.Problems(), .. status.Warnings()];
         if (health != MemberHealth.Healthy || findings.Count == 0)
             return Answered(health == MemberHealth.Healthy ? null : HealthReading.Fault(health), tolerated);

@@ -89,6 +89,8 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
             return Ill($"it hears a majority, led by {leader}, but no quorum confirmed a read; if that lasts, the nodes' logs say why");
 
         var does = status.Voters.Any(v => v.Node == status.Node) ? "votes" : "learns";
+        if (status.FindCatchingUp() is { } behind)
+            return Ill($"it {does} and serves locks, but {behind}");
         if (status.Problems() is [_, ..] problems)
         {
             return Ill($"it {does} and serves locks, but {string.Join("; ", problems)}", ExitCodes.Failure) with

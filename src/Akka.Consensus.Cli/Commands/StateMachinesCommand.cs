@@ -9,7 +9,7 @@ internal static class StateMachinesCommand
     public static Command Create()
     {
         var json = ClusterQuery.JsonOption();
-        var command = new Command("state-machines", "Show the state machines and Paxos maps on each voter, and their problems.")
+        var command = new Command("state-machines", "Show the state machines and Paxos maps on each member, and their problems.")
         {
             json, CreateSkip(), CreateRetire(), CreateRepair(),
         };
@@ -37,7 +37,7 @@ internal static class StateMachinesCommand
     private static Command CreateSkip()
     {
         var index = new Argument<long>("INDEX") { Description = "The command's log index, which the problem names." };
-        var command = Create("skip", "Let a command that the voters cannot apply count as failed.", async (admin, name, parsed, stop) =>
+        var command = Create("skip", "Let a command that no member can apply count as failed.", async (admin, name, parsed, stop) =>
         {
             await admin.SkipAsync(name, parsed.GetValue(index), stop);
             return $"the command at log index {parsed.GetValue(index)} of '{name}' counts as failed";
@@ -68,7 +68,7 @@ internal static class StateMachinesCommand
     {
         var from = new Option<string>("--from")
         {
-            Description = "The voter whose state is right; the default is one of the majority.",
+            Description = "The member whose state is right; the default is one of the majority.",
             HelpName = "NODE",
         };
         var wait = Duration.Option("--wait", "How long to wait until the voters agree.", Duration.Seconds(60), Duration.Seconds(0));

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Support;
@@ -14,11 +15,16 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
 
     private readonly MachineRepair _repair = new(self, settings, learner, table);
     private readonly Dictionary<string, (MachineReport Report, TimeSpan At)> _told = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _caughtUp = new(StringComparer.Ordinal);
     private TimeSpan? _reportedAt;
     private LogIndex? _appliedAtTick;
 
-    // The lanes wait for the end of the replay: it may skip a command that would end the process, and makes most checks needless.
-    private bool _isReplaying = true;
+    // Where the replay ended; null during it. The lanes wait for that: the replay may skip a command that would crash the process, and
+    // makes most checks needless.
+    private LogIndex? _replayedUpTo;
+
+    /// <summary>Knows which commands this node may have completed.</summary>
+    public MachineWitness Witness { get; init; } = new(self, learner, table);
 
     /// <summary>The last report of each state machine.</summary>
     public IEnumerable<MachineReport> Reports => _told.Values.Select(told => told.Report);
@@ -36,27 +42,35 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
     /// <summary>The learner has applied entries, or passed on queries.</summary>
     public void Proceed(TimeSpan now, bool hasCaughtUp, Effects effects)
     {
-        var wasReplaying = _isReplaying;
-        _isReplaying &= !hasCaughtUp;
+        var endsReplay = hasCaughtUp && _replayedUpTo is null;
+        if (endsReplay)
+            _replayedUpTo = learner.Applied;
         var touched = table.TakeTouched();
-        foreach (var machine in wasReplaying == _isReplaying ? touched : [.. table.Machines.Values])
+        foreach (var machine in endsReplay ? [.. table.Machines.Values] : touched)
             Proceed(now, machine, effects);
     }
 
     /// <summary>Begins what is due, and repeats the reports.</summary>
     public void Tick(TimeSpan now, Effects effects)
     {
-        _isReplaying &= _appliedAtTick != learner.Applied;
+        if (_appliedAtTick == learner.Applied)
+            _replayedUpTo ??= learner.Applied;
         _appliedAtTick = learner.Applied;
         foreach (var gone in _told.Keys.Where(name => !table.Machines.ContainsKey(name)).ToList())
+        {
             _told.Remove(gone);
+            _caughtUp.Remove(gone);
+        }
+
+        if (table.Machines.Count > 0 && !Witness.MayRun)
+            effects.Send(RoleAddress.Acceptor(self), new GetVotingStatus());
         _repair.Tick(now, effects);
         foreach (var machine in table.Machines.Values)
             Proceed(now, machine, effects);
         if (now - _reportedAt < settings.ElectionTimeout)
             return;
         _reportedAt = now;
-        Send([.. table.Machines.Values.Select(machine => machine.Report(now, self, table.ResultBytes))], isForAll: true, effects);
+        Send([.. table.Machines.Values.Select(machine => Report(now, machine))], isForAll: true, effects);
     }
 
     /// <summary>Handles a message.</summary>
@@ -64,8 +78,8 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
     {
         switch (message)
         {
-            case Batch batch when Find(batch.Name) is { Lane: { } lane } machine && lane.Receive(now, batch):
-                Answer(machine, batch, effects);
+            case Batch batch when Find(batch.Name) is { Lane: { } lane } machine:
+                lane.Receive(now, batch);
                 Proceed(now, machine, effects);
                 break;
             case SaveEnded ended when Find(ended.Name) is { Lane: { } lane } machine:
@@ -88,6 +102,20 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
     /// <summary>Whether clients may see what a state machine has answered.</summary>
     protected virtual bool MayAnswer(InstalledMachine machine) => machine.Verdict != StateMachineCondition.Differs;
 
+    /// <summary>The other nodes that get this node's reports. A learner answers clients too, so it is compared and listed.</summary>
+    protected virtual IEnumerable<NodeId> FindRecipients() =>
+        (learner.Membership?.Members.Select(m => m.Id) ?? []).Union(learner.Voters).Where(member => member != self);
+
+    /// <summary>
+    /// Whether a lane has applied what was chosen before this process started. From format 4 on, the enrollment marks that index exactly.
+    /// The end of the replay is earlier if this node has missed entries.
+    /// </summary>
+    protected virtual bool HasCaughtUp(MachineLane lane)
+    {
+        var start = learner.Membership is { Level: >= Versions.Fourth } ? table.EnrolledAt : _replayedUpTo;
+        return _replayedUpTo is not null && (lane.Copy.IsUnused || (start is { } index && lane.HasReached(index)));
+    }
+
     private static void Reply(LaneQuery asked, Sessions.Answer answer, Effects effects) =>
         effects.Send(RoleAddress.Client(asked.Query.Client), new StateMachineQueryAnswer(asked.Query.Id, answer) { Applied = asked.At });
 
@@ -95,6 +123,7 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
 
     private void Answer(InstalledMachine machine, Batch batch, Effects effects)
     {
+        Invariant.Require(machine.Lane is { Copy.Held: null }, "a result leaves a state machine that is held");
         var mayAnswer = MayAnswer(machine);
         foreach (var (request, result) in batch.Results.Where(_ => mayAnswer))
             table.Complete(request, result);
@@ -104,21 +133,41 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
 
     private void Proceed(TimeSpan now, InstalledMachine machine, Effects effects)
     {
-        if (machine.Lane is { } lane && !_isReplaying)
+        var mayRun = Witness.MayRun;
+        if (machine.Lane is { } lane && _replayedUpTo is not null && mayRun)
         {
-            lane.Proceed(now, table.Skipped, effects);
+            if (lane.TakeEnded(now) is { } batch)
+            {
+                Witness.Observe(batch, lane.Completed);
+                Answer(machine, batch, effects);
+            }
+
+            lane.Proceed(now, table.Skipped, effects, table.EnrolledAt);
 
             // Waiting must not let the commands pile up until they are refused.
             var turn = lane.Copy.Backlog > settings.MachineBytes / 4 * 3 ? 0 : Math.Max(0, learner.Voters.IndexOf(self));
             lane.Saver.Proceed(now, turn, (lane.Copy.Saved?.Length ?? 0) + lane.Copy.Backlog, effects);
         }
 
-        var report = machine.Report(now, self, table.ResultBytes);
-        foreach (var query in report.IsServing ? [] : machine.Lane?.TakeQueries() ?? [])
+        var report = Report(now, machine);
+        foreach (var query in report.IsServing && mayRun ? [] : machine.Lane?.TakeQueries() ?? [])
             Reply(query, new NoSuchStateMachine(Refusal.Stopped), effects);
         Tell(now, report, effects);
         if (table.NeedsSnapshot && !table.Machines.Values.Any(m => m.Lane is { IsUnsaved: true }))
             table.NeedsSnapshot = !learner.TrySave(effects);
+    }
+
+    private MachineReport Report(TimeSpan now, InstalledMachine machine)
+    {
+        var report = Witness.Attest(machine, machine.Report(now, self, table.ResultBytes));
+        if (machine.Lane is not { } lane || _caughtUp.Contains(machine.Name))
+            return report;
+
+        // Waiting does not help a state machine that is broken, and must not keep a rollout from fixing it.
+        if (!HasCaughtUp(lane))
+            return report with { IsCatchingUp = report.IsServing };
+        _caughtUp.Add(machine.Name);
+        return report;
     }
 
     private void Tell(TimeSpan now, MachineReport report, Effects effects)
@@ -140,15 +189,15 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
     {
         if (reports.Count > 0)
             effects.Send(RoleAddress.Proposer(self), new MachineReports(reports));
-        if (!isForAll || !learner.Voters.Contains(self))
+        if (!isForAll)
             return;
 
         // Before its first check, the other voters may be of format 2.
         var shared = reports.Where(r => r.VersionInEffect > 0 || r.Condition == StateMachineCondition.Retired);
         foreach (var piece in Pieces.Of(shared.Select(r => r with { Load = default }), r => r.Size, maxItems: MachineReports.MaxReports))
         {
-            foreach (var voter in learner.Voters.Where(voter => voter != self))
-                effects.Send(RoleAddress.Proposer(voter), new MachineReports(piece));
+            foreach (var member in FindRecipients())
+                effects.Send(RoleAddress.Proposer(member), new MachineReports(piece));
         }
     }
 }

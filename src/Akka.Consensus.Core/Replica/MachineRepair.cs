@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Replica;
 
@@ -45,6 +46,7 @@ internal sealed class MachineRepair(NodeId self, GroupSettings settings, Learner
 
     private void Finish(InstalledMachine machine, Snapshot snapshot)
     {
+        Invariant.Require(snapshot.Index >= _task?.Index, "a repair takes a snapshot from before its entry");
         if (snapshot.Index > learner.Applied)
             return;
         machine.Repair = null;

@@ -69,6 +69,9 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
 
         AnswerNextBatch(now, effects);
         machines?.Tick(now, effects);
+
+        // The end of a hold may have released results.
+        state.FlushAnswers(effects);
     }
 
     /// <inheritdoc/>
@@ -81,6 +84,7 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
         {
             case VotingStatus status:
                 learner.Reconfigure(status.Membership);
+                machines?.Witness.IsAdmitted = status.IsAdmitted;
                 break;
             case SnapshotAssembled assembled:
                 learner.Receive(assembled, effects);

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.StateMachines;
 
@@ -29,6 +30,9 @@ internal sealed class Batch(string name, MachineRunner runner, long room) : IMes
     public string Name => name;
 
     public MachineRunner Runner => runner;
+
+    /// <inheritdoc cref="CallContext.EnrolledAt"/>
+    public LogIndex? EnrolledAt { get; init; }
 
     /// <summary>The number of calls.</summary>
     public int Count => _calls.Count;
@@ -76,6 +80,7 @@ internal sealed class Batch(string name, MachineRunner runner, long room) : IMes
     /// <summary>Adds a step. A check does nothing by itself: see <see cref="AddFreeze"/>.</summary>
     public void Add(Step step, bool isSkipped)
     {
+        Invariant.Require(step.Kind != StepKind.HeldCommand, "a held command is given to a job");
         if (step.Kind == StepKind.Command)
             LastCommand = step.Index;
         _calls.Add(() =>
@@ -84,7 +89,7 @@ internal sealed class Batch(string name, MachineRunner runner, long room) : IMes
             if (step.Kind == StepKind.SessionEnd)
                 runner.SessionEnded(step.Terms, step.Request.Session);
             else if (step.Kind == StepKind.Command && !isSkipped)
-                Results.Add((step.Request, runner.Apply(new CallContext(step.Terms, step.Index, step.Request.Session), step.Command)));
+                Results.Add((step.Request, runner.Apply(ContextOf(step), step.Command)));
             else if (step.Kind != StepKind.Check)
                 Results.Add((step.Request, new CommandFailed()));
             StepsDone++;
@@ -106,4 +111,6 @@ internal sealed class Batch(string name, MachineRunner runner, long room) : IMes
 
         return this;
     }
+
+    private CallContext ContextOf(Step command) => new(command.Terms, command.Index, command.Request.Session) { EnrolledAt = EnrolledAt };
 }

@@ -9,6 +9,12 @@ namespace Akka.Consensus.Core.StateMachines;
 /// </summary>
 internal interface IApplicationStateMachine
 {
+    /// <summary>
+    /// No instance on this node has completed a later command, in this process or an earlier one; null if that is not known. The shell can
+    /// know it from a command with <see cref="CallContext.EnrolledAt"/> on. A <see cref="ProcessFailure"/> completes nothing.
+    /// </summary>
+    LogIndex? CompletedAtMost => null;
+
     /// <summary>Carries out a command.</summary>
     /// <returns>The answer.</returns>
     ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command);
@@ -52,7 +58,11 @@ internal sealed record MachineTerms(int Version, string Locale, long Limit)
 /// <param name="Terms">The terms in effect.</param>
 /// <param name="Index">The log index of the command; zero if the call is not a command.</param>
 /// <param name="Session">The session that sent the command; default if the call is not a command.</param>
-internal readonly record struct CallContext(MachineTerms Terms, LogIndex Index = default, SessionId Session = default);
+internal readonly record struct CallContext(MachineTerms Terms, LogIndex Index = default, SessionId Session = default)
+{
+    /// <summary>For a command: no earlier process of this node has completed a command after this index; null if none is known.</summary>
+    public LogIndex? EnrolledAt { get; init; }
+}
 
 /// <summary>A saved state.</summary>
 /// <param name="Bytes">What <see cref="IApplicationStateMachine.Restore"/> takes. Never modified.</param>
@@ -83,4 +93,7 @@ internal sealed record RegisteredStateMachine(string Name, string Kind, Func<IAp
 {
     /// <summary>The highest version that this node's code can apply.</summary>
     public int Version { get; init; } = 1;
+
+    /// <summary>The version that every node with format 3 has. It is in effect from the first check, without waiting for reports.</summary>
+    public int FirstVersion { get; init; } = 1;
 }

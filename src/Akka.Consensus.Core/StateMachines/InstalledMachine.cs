@@ -36,6 +36,9 @@ internal sealed class InstalledMachine(string name, string kind, RegisteredState
     /// <summary>The repair that this replica has still to carry out, and its log index; null for none. Not kept in snapshots.</summary>
     public (NodeId Source, LogIndex Index)? Repair { get; set; }
 
+    /// <summary>The round and the log index of the last hold. Not kept in snapshots, so a later process cannot confirm it.</summary>
+    public (LogIndex Round, LogIndex Entry)? Hold { get; set; }
+
     /// <summary>See <see cref="MachineLoad.Handled"/>.</summary>
     public long Handled { get; set; }
 
@@ -78,7 +81,7 @@ internal sealed class InstalledMachine(string name, string kind, RegisteredState
         {
             Problem = PlainText.Shorten(problem, MachineReport.MaxProblemLength),
             Version = Registered?.Version ?? 0,
-            Load = new MachineLoad { Handled = Handled },
+            Load = new MachineLoad { Handled = Handled, FirstVersion = Registered?.FirstVersion ?? 1 },
         };
         return Lane is not { Copy: var copy, Saver: var saver } lane ? report : report with
         {

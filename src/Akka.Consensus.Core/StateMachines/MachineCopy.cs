@@ -10,6 +10,7 @@ internal enum StepKind
     SkippedCommand = 1,
     SessionEnd = 2,
     Check = 3,
+    HeldCommand = 4,
 }
 
 /// <summary>One piece of work that the log has given to a state machine. Immutable.</summary>
@@ -50,6 +51,9 @@ internal sealed class MachineCopy(LogIndex index, MachineTerms terms, ReadOnlyMe
 
     /// <summary>The size of the steps.</summary>
     public long Backlog { get; private set; }
+
+    /// <summary>The index of the only step that is a <see cref="StepKind.HeldCommand"/>; null if there is none.</summary>
+    public LogIndex? Held { get; private set; }
 
     /// <summary>Whether the state machine has never had a command.</summary>
     public bool IsUnused => Saved is null && _steps.TrueForAll(s => s.Kind == StepKind.Check);
@@ -95,6 +99,13 @@ internal sealed class MachineCopy(LogIndex index, MachineTerms terms, ReadOnlyMe
 
     public void Add(Step step)
     {
+        Invariant.Require(step.Index >= (_steps is [.., var last] ? last.Index : Index), "the steps of a state machine are out of order");
+        if (step.Kind == StepKind.HeldCommand)
+        {
+            Invariant.Require(Held is null, "a state machine has two held commands");
+            Held = step.Index;
+        }
+
         _steps.Add(step);
         Backlog += step.Size;
     }
@@ -103,10 +114,24 @@ internal sealed class MachineCopy(LogIndex index, MachineTerms terms, ReadOnlyMe
     /// <returns>Its place among the steps; -1 if it is not there.</returns>
     public int Skip(LogIndex command)
     {
-        var place = _steps.FindIndex(s => s.Index == command && s.Kind == StepKind.Command);
-        if (place >= 0)
-            _steps[place] = _steps[place] with { Kind = StepKind.SkippedCommand };
-        return place;
+        Resume();
+        return Change(command, StepKind.Command, StepKind.SkippedCommand);
+    }
+
+    /// <summary>Marks a command as held, in place of any other. Does nothing more if the command is not among the steps.</summary>
+    public void Hold(LogIndex command)
+    {
+        Resume();
+        if (Change(command, StepKind.Command, StepKind.HeldCommand) >= 0)
+            Held = command;
+    }
+
+    /// <summary>Ends the hold, if there is one.</summary>
+    public void Resume()
+    {
+        if (Held is { } command)
+            Change(command, StepKind.HeldCommand, StepKind.Command);
+        Held = null;
     }
 
     /// <summary>Replaces the steps up to a check by the state that was saved there.</summary>
@@ -116,7 +141,17 @@ internal sealed class MachineCopy(LogIndex index, MachineTerms terms, ReadOnlyMe
         var dropped = _steps.TakeWhile(s => s.Index <= check).ToList();
         _steps.RemoveRange(0, dropped.Count);
         (Index, Terms, Saved, Backlog) = (check, terms, saved, Backlog - dropped.Sum(s => s.Size));
+        if (Held <= check)
+            Held = null;
         return dropped.Count;
+    }
+
+    private int Change(LogIndex command, StepKind from, StepKind to)
+    {
+        var place = _steps.FindIndex(s => s.Index == command && s.Kind == from);
+        if (place >= 0)
+            _steps[place] = _steps[place] with { Kind = to };
+        return place;
     }
 
     private static MachineTerms ReadTerms(StateReader reader) => new(reader.ReadInt(), reader.ReadText(), reader.ReadNumber());

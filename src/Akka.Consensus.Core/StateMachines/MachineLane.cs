@@ -20,6 +20,9 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     private const int TimeoutsToRetry = 30;
     private const int TimeoutsToStall = 10;
 
+    // Loading or capturing a large state may take minutes.
+    private const int TimeoutsToStallInState = 600;
+
     // A batch answers nobody before it ends.
     private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(10);
 
@@ -33,15 +36,15 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     // Whether the runner is half changed, and waits for the save that lets it be replaced.
     private bool _isSpoiled;
 
-    // The last step that any runner has done.
-    private LogIndex _applied;
-
     // Whether the state at the copy's index is still to be captured: for its digest, and for the copy if that is unsaved.
     private bool _mustFreezeBase = true;
 
     // The job under way. It belongs to _runner, and holds the steps from _done on.
     private Batch? _batch;
     private TimeSpan _batchAt;
+
+    // When that job ended; null while it runs. An ended job waits here during a hold.
+    private TimeSpan? _endedAt;
 
     // How many bytes of steps were given to jobs since the last capture of the state.
     private long _sinceFreeze;
@@ -65,6 +68,12 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
 
     /// <summary>How long a call takes.</summary>
     public TimeSpan Cost { get; private set; }
+
+    /// <summary>The last step that any runner of this lane has done. What a job does counts only from <see cref="TakeEnded"/> on.</summary>
+    public LogIndex Completed { get; private set; }
+
+    /// <summary>Whether the runner has started, and has done all steps up to an index.</summary>
+    public bool HasReached(LogIndex index) => _isStarted && (_done == Copy.Steps.Count || Copy.Steps[_done].Index > index);
 
     /// <summary>Continues with the instance that has applied the commands so far.</summary>
     public void TakeOver(MachineRunner running) => (_runner, _isStarted, IsUnsaved) = (running, true, true);
@@ -106,7 +115,7 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     /// not count, and must not be skipped: its client may have its result.
     /// </summary>
     public LogIndex FindStuck(TimeSpan now) =>
-        (FindStalled(now)?.Current ?? (_failures.Count > 1 ? _failures.Command : LogIndex.Zero)) is var command && command > _applied
+        (FindStalled(now)?.Current ?? (_failures.Count > 1 ? _failures.Command : LogIndex.Zero)) is var command && command > Completed
             ? command
             : LogIndex.Zero;
 
@@ -124,8 +133,9 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
         if (FindStalled(now) is not { Current: var command })
             return null;
         return (StateMachineCondition.Stalled, command == LogIndex.Zero
-            ? $"a query of the state machine '{name}' does not return: start this node again"
-            : $"the state machine '{name}' does not return from the command at log index {command}: start this node again."
+            ? $"A query of the state machine '{name}', or the loading or saving of its state, has not returned. Restart this node."
+            : $"The state machine '{name}' has not returned from the command at log index {command}. If the command is slow, wait for it. "
+                + "If other members have applied it, restart this node."
                 + SkipAdvice(command));
     }
 
@@ -145,8 +155,20 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     /// <param name="upTo">The log index that its copy includes. This lane has every step up to there.</param>
     public void Adopt(MachineCopy other, LogIndex upTo)
     {
-        foreach (var step in Copy.Steps.Where(s => s.Index > upTo))
-            other.Add(step);
+        // The other copy lacks the holds, resumptions and skips after its index, also those of earlier commands.
+        var held = Copy.Held;
+        Copy.Resume();
+        foreach (var step in Copy.Steps)
+        {
+            if (step.Index > upTo)
+                other.Add(step);
+            else if (step.Kind == StepKind.SkippedCommand)
+                other.Skip(step.Index);
+        }
+
+        other.Resume();
+        if (held is { } command)
+            other.Hold(command);
         (Copy, IsUnsaved, _failures) = (other, false, (0, default, default, ""));
         Rewind();
     }
@@ -155,15 +177,17 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     /// <param name="now">The time on the node's monotonic clock.</param>
     /// <param name="skipped">The commands that this node's configuration lets count as failed.</param>
     /// <param name="effects">Takes the job.</param>
-    public void Proceed(TimeSpan now, IReadOnlySet<LogIndex>? skipped, Effects effects)
+    /// <param name="enrolledAt">See <see cref="CallContext.EnrolledAt"/>.</param>
+    public void Proceed(TimeSpan now, IReadOnlySet<LogIndex>? skipped, Effects effects, LogIndex? enrolledAt = null)
     {
         var hasWork = _mustFreezeBase || _done < Copy.Steps.Count || _queries.Count > 0;
-        if (!hasWork || _runner is null || _isSpoiled || _batch is not null || Terms.Version > version
-            || (_failures.Count > 0 && now < _failures.RetryAt))
+        var isBackingOff = _failures.Count > 0 && now < _failures.RetryAt;
+        var isBlocked = _isSpoiled || Copy.Held is not null || Terms.Version > version;
+        if (!hasWork || isBackingOff || isBlocked || _runner is null || _batch is not null)
             return;
 
         // A state that format 2 let grow beyond the limit must be saved, so that it can shrink.
-        var batch = new Batch(name, _runner, room: 4 * settings.MachineBytes);
+        var batch = new Batch(name, _runner, room: 4 * settings.MachineBytes) { EnrolledAt = enrolledAt };
         if (!_isStarted)
             batch.AddStart(Copy.Terms, Copy.Saved);
         if (_mustFreezeBase && (IsUnsaved || LastCheck == Copy.Index))
@@ -171,19 +195,26 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
         _mustFreezeBase = false;
         if (batch.Count == 0)
             Fill(batch, skipped);
-        (_batch, _batchAt) = (batch, now);
+        (_batch, _batchAt, _endedAt) = (batch, now, null);
         effects.Offload(batch.Run);
     }
 
-    /// <summary>Takes a job that has ended.</summary>
-    /// <returns>Whether its results count.</returns>
-    public bool Receive(TimeSpan now, Batch batch)
+    /// <summary>Notes that a job has ended. One of a replaced runner is ignored.</summary>
+    public void Receive(TimeSpan now, Batch batch)
     {
-        if (!ReferenceEquals(batch, _batch))
-            return false;
-        var took = now - _batchAt;
+        if (ReferenceEquals(batch, _batch))
+            _endedAt = now;
+    }
+
+    /// <summary>Lets the job that has ended count, and returns it; null if there is none, or a hold keeps it back.</summary>
+    public Batch? TakeEnded(TimeSpan now)
+    {
+        if (_batch is not { } batch || _endedAt is not { } endedAt || Copy.Held is not null)
+            return null;
+        Invariant.Require(_done + batch.StepsDone <= Copy.Steps.Count, "a job has done more steps than its state machine has");
+        var took = endedAt - _batchAt;
         (_batch, _done, _isStarted) = (null, _done + batch.StepsDone, batch.Runner.IsStarted);
-        _applied = LogIndex.Max(_applied, batch.StepsDone > 0 ? Copy.Steps[_done - 1].Index : LogIndex.Zero);
+        Completed = LogIndex.Max(Completed, batch.StepsDone > 0 ? Copy.Steps[_done - 1].Index : LogIndex.Zero);
         if (batch.Frozen is { } frozen)
             Saver.Add(now, frozen, batch.StepsDone == 0 && !IsUnsaved ? TimeSpan.Zero : took);
         if (batch is { IsTypical: true, Count: > 0 })
@@ -192,7 +223,7 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
             Fail(now, failure);
         else if (_failures.Command == LogIndex.Zero || batch.LastCommand >= _failures.Command)
             _failures = (0, default, default, "");
-        return true;
+        return batch;
     }
 
     /// <summary>Takes a save that has ended.</summary>
@@ -208,17 +239,22 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
         if (!IsUnsaved && (ended.Frozen.Index <= Copy.Index || Copy.IsUnused))
             return;
         _done -= Copy.Compact(ended.Frozen.Index, ended.Frozen.Terms, saved.Bytes);
+        Invariant.Require(_done >= 0, "a saved state includes steps that its runner has not done");
         IsUnsaved = false;
         if (_isSpoiled)
             Rewind();
     }
 
-    private string SkipAdvice(LogIndex command) => command > _applied
-        ? $" If no voter can apply it, `akka-consensus state-machines skip {name} {command}` lets it count as failed"
+    private string SkipAdvice(LogIndex command) => command > Completed
+        ? $" If no member can apply it, run `akka-consensus state-machines skip {name} {command}`."
         : "";
 
-    private Batch? FindStalled(TimeSpan now) =>
-        _batch is { IsTypical: true } && now - _batchAt >= TimeoutsToStall * settings.ElectionTimeout ? _batch : null;
+    private Batch? FindStalled(TimeSpan now)
+    {
+        if (_batch is null || _endedAt is not null)
+            return null;
+        return now - _batchAt >= (_batch.IsTypical ? TimeoutsToStall : TimeoutsToStallInState) * settings.ElectionTimeout ? _batch : null;
+    }
 
     private void Fill(Batch batch, IReadOnlySet<LogIndex>? skipped)
     {

@@ -19,6 +19,9 @@ internal sealed class MachineRunner(RegisteredStateMachine registered, Action<st
     /// <summary>Whether <see cref="Start"/> has succeeded. The other members need that.</summary>
     public bool IsStarted => _machine is not null;
 
+    /// <summary>The <see cref="IApplicationStateMachine.CompletedAtMost"/> at the start of this instance.</summary>
+    public LogIndex? CompletedBefore { get; private set; }
+
     private IApplicationStateMachine Machine => _machine ?? throw new InvalidOperationException("the state machine is not started");
 
     /// <summary>Creates the state machine, and restores a saved state if there is one.</summary>
@@ -32,7 +35,7 @@ internal sealed class MachineRunner(RegisteredStateMachine registered, Action<st
             failure = "cannot load its own snapshot";
             if (saved is { } bytes)
                 Call(created, new CallContext(terms), () => created.Restore(bytes));
-            _machine = created;
+            (_machine, CompletedBefore) = (created, created.CompletedAtMost);
         }
         catch (Exception thrown)
         {

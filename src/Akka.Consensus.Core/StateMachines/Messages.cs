@@ -7,7 +7,14 @@ namespace Akka.Consensus.Core.StateMachines;
 //   leader --CheckMachine--> the log                 each replica saves the state at that index, and computes its digest
 //   learner --MachineReports--> every proposer       digests, versions, sizes and problems
 //   proposer --MachineVerdict--> its learner         whether this node has the majority's digest
-//   client --ManageMachine--> leader --SkipCommand, RetireMachine, RepairMachine--> the log; leader --MachineManaged--> client
+//   client --ManageMachine--> leader --RetireMachine, RepairMachine--> the log; leader --MachineManaged--> client
+//
+// From format 4 on, an operator's skip takes these steps.
+//
+//   leader --EnrollInstance--> the log               after each start of a member: its process knows all that the node did after this entry
+//   leader --HoldCommand--> the log                  each lane stops, and each member stores a snapshot
+//   learner --MachineReports--> every proposer       the member has not completed the command
+//   leader --SkipCommand--> the log                  if every member has confirmed that; otherwise ResumeMachine
 
 /// <summary>An entry about one state machine. Only leaders propose it.</summary>
 internal abstract record MachineCommand(string Name) : Command
@@ -52,6 +59,30 @@ internal sealed record SkipCommand(string Name, LogIndex Index) : MachineCommand
 {
     /// <inheritdoc/>
     protected override (int, long, long) Numbers => (32, Index.Value, 0);
+}
+
+/// <summary>Stops the lanes, so that no member completes a command while the leader asks whether one has.</summary>
+/// <param name="Name">The state machine.</param>
+/// <param name="Index">The command.</param>
+/// <param name="Round">Identifies this hold in confirmations. It is higher than that of every earlier hold.</param>
+internal sealed record HoldCommand(string Name, LogIndex Index, LogIndex Round) : MachineCommand(Name)
+{
+    /// <inheritdoc/>
+    protected override (int, long, long) Numbers => (36, Index.Value, Round.Value);
+}
+
+/// <summary>Ends a hold without a skip.</summary>
+internal sealed record ResumeMachine(string Name) : MachineCommand(Name)
+{
+    /// <inheritdoc/>
+    protected override (int, long, long) Numbers => (37, 0, 0);
+}
+
+/// <summary>Names a running process. No earlier process of its node can have seen this entry, or any later one.</summary>
+internal sealed record EnrollInstance(string Name, long Instance) : MachineCommand(Name)
+{
+    /// <inheritdoc/>
+    protected override (int, long, long) Numbers => (38, Instance, 0);
 }
 
 /// <summary>Drops the state. The name stays taken, or a voter that still has it registered would install it again, empty.</summary>
@@ -112,7 +143,7 @@ internal sealed record ManageMachine(ClientId Client, long Number, long Request,
     /// <summary>The command to skip.</summary>
     public LogIndex Index { get; init; }
 
-    /// <summary>The voter whose state repairs the others; null for one of the majority.</summary>
+    /// <summary>The member whose state repairs the others; null for one of the majority.</summary>
     public NodeId? Source { get; init; }
 
     /// <inheritdoc/>

@@ -33,6 +33,12 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
     /// <summary>The limits of the lanes.</summary>
     public GroupSettings Settings { get; init; } = new();
 
+    /// <summary>A random positive number that identifies this table in all processes; 0 for one that is never enrolled.</summary>
+    public long Instance { get; set; }
+
+    /// <summary>The index of the first <see cref="EnrollInstance"/> with <see cref="Instance"/>; null before it.</summary>
+    public LogIndex? EnrolledAt { get; private set; }
+
     /// <summary>The commands that this node's configuration lets count as failed.</summary>
     public IReadOnlySet<LogIndex>? Skipped => skipped;
 
@@ -76,6 +82,11 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
             case InstallStateMachine install when _installed.TryAdd(install.Name, NewMachine(install.Name, install.Kind)):
                 _changes.Add(new InstalledStateMachine(install.Name));
                 _touched.Add(install.Name);
+                break;
+            case EnrollInstance enrolled:
+                if (enrolled.Instance == Instance)
+                    EnrolledAt ??= index;
+                _touched.UnionWith(_installed.Keys);
                 break;
             case MachineCommand managed when _installed.TryGetValue(managed.Name, out var machine):
                 Manage(index, machine, managed);
@@ -262,6 +273,13 @@ internal partial class StateMachineTable(IRequestStateMachine inner, IReadOnlyLi
             case (CheckMachine { Terms: var terms }, { Terms: var before } lane):
                 terms = before with { Version = Math.Max(before.Version, terms.Version), Limit = terms.Limit };
                 lane.Add(new Step(StepKind.Check, index, terms, default, Step.NoCommand));
+                break;
+            case (HoldCommand hold, { } lane):
+                lane.Copy.Hold(hold.Index);
+                machine.Hold = (hold.Round, index);
+                break;
+            case (ResumeMachine, { } lane):
+                lane.Copy.Resume();
                 break;
             case (SkipCommand skip, { } lane):
                 lane.Skip(skip.Index);

@@ -6,6 +6,9 @@ namespace Akka.Consensus.Core.StateMachines;
 /// <param name="Voters">The number of voters.</param>
 internal sealed record VoterReports(MachineReport Own, IReadOnlyList<MachineReport> OfVoters, int Voters)
 {
+    /// <summary>The reports of all members. A learner is compared with the voters, but its digest is no vote.</summary>
+    public IReadOnlyList<MachineReport> OfMembers { get; init; } = OfVoters;
+
     /// <summary>Whether every voter has reported, and each report meets a condition.</summary>
     public bool All(Func<MachineReport, bool> condition) => OfVoters.Count == Voters && OfVoters.All(condition);
 

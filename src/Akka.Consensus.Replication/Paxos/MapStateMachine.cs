@@ -38,6 +38,9 @@ internal sealed class MapStateMachine
     public int Version => CompleteVersion;
 
     /// <inheritdoc/>
+    public int FirstVersion => CompleteVersion;
+
+    /// <inheritdoc/>
     public int VersionInEffect { get; set; } = 1;
 
     /// <inheritdoc/>

@@ -31,12 +31,11 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
     public AdministeredLeader NewProposer()
     {
         var proposer = new Proposer(self, quorum, _limits);
+        var machines = new MachineSupervisor(self, _limits, MachineLocale.OfProcess);
+        var installer = new StateMachineInstaller(registered, () => machines.Membership.Level < Versions.Third);
         var role = new LeaderRole(self, quorum, _limits, new BallotLeaderElection(self, quorum, _limits.ElectionTimeout), proposer,
             new ProposalDeduplicator(proposer),
-            [
-                new SessionMonitor(), new DelayMonitor(), new StateMachineInstaller(registered),
-                new MachineSupervisor(self, _limits, MachineLocale.OfProcess),
-            ],
+            [new SessionMonitor(), new DelayMonitor(), installer, machines],
             new HandOver(_limits), new ReadIndexQueue(_limits));
         var voters = settings.Name.Length > 0 ? settings.Voters : 0;
         var roster = new Roster(self, voters, _limits.ElectionTimeout) { MayFound = !settings.Join };
@@ -55,7 +54,11 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
         Action<MachineReport> changed)
     {
         var locks = new LockTable(TableLimits.Standard) { Queries = _limits };
-        var machines = new StateMachineTable(locks, registered, failed, settings.SkippedCommands) { Settings = _limits };
+        var machines = new StateMachineTable(locks, registered, failed, settings.SkippedCommands)
+        {
+            Settings = _limits,
+            Instance = random.NextInt64(1, Command.MaxNumber),
+        };
         var sessions = new SessionTable(machines);
         var core = new Learner(self, quorum, _limits, sessions, new SnapshotTransfer()) { Migration = Format1Snapshot.Migrate };
         var keeper = new MachineKeeper(self, _limits, core, machines) { Changed = changed };

@@ -35,12 +35,14 @@ public sealed class StateMachineAdmin
     /// <summary>Gets it for the group that an ActorSystem belongs to, or has contact points of.</summary>
     public static StateMachineAdmin Get(ActorSystem system) => new(system, timeout: null);
 
-    /// <summary>Lets a command that the voters cannot apply count as failed, so that the state machine goes on without it.</summary>
+    /// <summary>Lets a command that no member can apply count as failed, so that the state machine goes on without it.</summary>
     /// <param name="name">The state machine.</param>
     /// <param name="index">The command's log index, which the problem names.</param>
     /// <param name="cancellationToken">Stops waiting. The command may still be skipped.</param>
     /// <exception cref="ArgumentOutOfRangeException">The index is not a log index.</exception>
-    /// <exception cref="OperationRefusedException">No voter is stuck at that command, or one has applied it.</exception>
+    /// <exception cref="OperationRefusedException">
+    /// No member is stuck at that command, or a client may have its result. The message says why, and what to do.
+    /// </exception>
     public Task SkipAsync(string name, long index, CancellationToken cancellationToken = default) =>
         index > 0 && Command.IsInRange(index)
             ? ManageAsync(Request(name, MachineAction.Skip) with { Index = new LogIndex(index) }, cancellationToken)
@@ -55,7 +57,7 @@ public sealed class StateMachineAdmin
 
     /// <summary>Replaces the state of every node that differs by that of one voter, and waits until the voters agree.</summary>
     /// <param name="name">The state machine.</param>
-    /// <param name="source">The id of the voter whose state is right; null for one of the majority.</param>
+    /// <param name="source">The id of the member whose state is right; null for one of the majority.</param>
     /// <param name="timeout">How long to wait for the voters to agree; null for one minute.</param>
     /// <param name="cancellationToken">Stops waiting. A repair that has begun goes on.</param>
     /// <returns>Whether every voter has reported the same state. If not, one may be down, or still be fetching the state.</returns>

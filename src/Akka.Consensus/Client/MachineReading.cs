@@ -18,6 +18,12 @@ internal static class MachineReading
         .. status.CannotSnapshot ? [NoSnapshots] : Array.Empty<string>(),
     ];
 
+    /// <summary>Why the answering node is not ready, if a state machine has not caught up since the node's start; else null.</summary>
+    public static string? FindCatchingUp(this StatusAnswer status) =>
+        status.Of(status.Node).FirstOrDefault(r => r.IsCatchingUp) is { } behind
+            ? $"the state machine '{Printable.Text(behind.Name)}' is still applying the commands from before this node started"
+            : null;
+
     /// <summary>One clause for each state machine that is near its limit on the answering node.</summary>
     public static List<string> Warnings(this StatusAnswer status) =>
     [
@@ -32,10 +38,13 @@ internal static class MachineReading
     public static bool IsWorseThanAVoter(this StatusAnswer status) =>
         status.Voters.Any(v => status.HealthOf(v) == MemberHealth.Healthy && status.Stopped(v.Node) < status.Stopped(status.Node));
 
-    /// <summary>Whether every voter answers for a state machine, and has reported the same state.</summary>
+    /// <summary>Whether every voter serves a state machine and has reported the same state, and no learner is known to differ.</summary>
     public static bool VotersAgreeOn(this StatusAnswer status, string name)
     {
         var reports = status.Machines.Where(r => r.Name == name && status.Voters.Any(v => v.Node == r.Node)).ToList();
+
+        if (status.Machines.Any(r => r.Name == name && r.Condition == StateMachineCondition.Differs))
+            return false;
 
         // A condition lags behind the digests. Code of another version may save the same state in another form.
         return reports.Count > 0 && reports.Count == status.Voters.Count

@@ -54,6 +54,9 @@ internal static class StateMachineMapping
             CheckMachine { Terms: var (version, locale, limit) } =>
                 new() { Check = new() { Version = version, Locale = locale, MaxBytes = limit } },
             SkipCommand skip => new() { Skip = skip.Index.Value },
+            HoldCommand hold => new() { Hold = new() { Index = hold.Index.Value, Round = hold.Round.Value } },
+            ResumeMachine => new() { Resume = new() },
+            EnrollInstance enroll => new() { Enroll = enroll.Instance },
             RetireMachine => new() { Retire = new() },
             ForgetMachine => new() { Forget = new() },
             RepairMachine(_, var source, var check, var digest) =>
@@ -70,6 +73,9 @@ internal static class StateMachineMapping
         {
             CommandBody.Check => new CheckMachine(from.Name, new MachineTerms(from.Check.Version, from.Check.Locale, from.Check.MaxBytes)),
             CommandBody.Skip => new SkipCommand(from.Name, new LogIndex(from.Skip)),
+            CommandBody.Hold => new HoldCommand(from.Name, new LogIndex(from.Hold.Index), new LogIndex(from.Hold.Round)),
+            CommandBody.Resume => new ResumeMachine(from.Name),
+            CommandBody.Enroll => new EnrollInstance(from.Name, from.Enroll),
             CommandBody.Retire => new RetireMachine(from.Name),
             CommandBody.Forget => new ForgetMachine(from.Name),
             CommandBody.Repair => new RepairMachine(from.Name, new NodeId(from.Repair.Source), new LogIndex(from.Repair.Checked),
@@ -103,6 +109,11 @@ internal static class StateMachineMapping
             SaveTicks = Math.Min(report.SaveTime.Ticks, TimeSpan.TicksPerDay),
             IsSuspect = report.IsSuspect,
             StuckAt = report.StuckAt.Value,
+            IsCatchingUp = report.IsCatchingUp,
+            NewInstance = report.NewInstance,
+            UnknownUpTo = report.UnknownUpTo.Value,
+            IsHeld = report.IsHeld,
+            ConfirmedRound = report.ConfirmedRound.Value,
         };
         if (report.Digest is { } digest)
             proto.Digest = unchecked((ulong)digest);
@@ -123,5 +134,10 @@ internal static class StateMachineMapping
             SaveTime = TimeSpan.FromTicks(from.SaveTicks),
             IsSuspect = from.IsSuspect,
             StuckAt = new LogIndex(from.StuckAt),
+            IsCatchingUp = from.IsCatchingUp,
+            NewInstance = from.NewInstance,
+            UnknownUpTo = new LogIndex(from.UnknownUpTo),
+            IsHeld = from.IsHeld,
+            ConfirmedRound = new LogIndex(from.ConfirmedRound),
         };
 }

@@ -14,6 +14,10 @@ namespace Akka.Consensus;
 /// <remarks>
 /// A process may also be killed during an innocent call. So only a call that was under way at two ends in a row is not tried again, and
 /// only by the same build. The file is not synced: it must outlive the process, not the machine.
+/// <para>
+/// It also records the last completed command, so that a restarted node can confirm a skip. After a power loss the file may be out of date,
+/// so that record counts only in the boot of the operating system that wrote it.
+/// </para>
 /// </remarks>
 internal sealed class CrashMark : IDisposable
 {
@@ -21,13 +25,24 @@ internal sealed class CrashMark : IDisposable
 
     private readonly Lock _gate = new();
     private readonly string _path;
+    private readonly Guid _boot;
     private SafeFileHandle? _file;
     private Content _content;
 
-    private CrashMark(string path) => _path = path;
+    private CrashMark(string path, Guid boot) => (_path, _boot) = (path, boot);
 
     /// <summary>The call that was under way when the last process ended: a command's log index, or see <see cref="Of"/>.</summary>
     public long? Found { get; private set; }
+
+    /// <inheritdoc cref="IApplicationStateMachine.CompletedAtMost"/>
+    public long? CompletedAtMost
+    {
+        get
+        {
+            lock (_gate)
+                return IsComplete(_content) ? _content.Completed : null;
+        }
+    }
 
     /// <summary>The number of a query. It is negative, so that it is no log index.</summary>
     public static long Of(ReadOnlySpan<byte> query)
@@ -42,7 +57,7 @@ internal sealed class CrashMark : IDisposable
     {
         var id = Fingerprint.Empty;
         id.Add(name);
-        var mark = Open(Path.Combine(Path.GetFullPath(dataDirectory), $"applying-{id.Value:x16}"), build);
+        var mark = Open(Path.Combine(Path.GetFullPath(dataDirectory), $"applying-{id.Value:x16}"), build, ReadBoot());
         if (mark.Found is { } call)
         {
             system.Log.Warning("the last process of this node ended while the state machine '{0}' {1}", name,
@@ -55,11 +70,14 @@ internal sealed class CrashMark : IDisposable
     }
 
     /// <summary>Opens a mark. If the file cannot be used, the mark does nothing.</summary>
-    public static CrashMark Open(string path, Guid build)
+    /// <param name="path">The file.</param>
+    /// <param name="build">Identifies the state machine's code.</param>
+    /// <param name="boot">Identifies this boot of the operating system; empty if that is unknown.</param>
+    public static CrashMark Open(string path, Guid build, Guid boot = default)
     {
-        var mark = new CrashMark(path);
+        var mark = new CrashMark(path, boot);
         var found = default(Content);
-        Ignoring(() =>
+        Try(() =>
         {
             mark._file = OwnFile.Open(path);
             RandomAccess.Read(mark._file, MemoryMarshal.AsBytes(new Span<Content>(ref found)), 0);
@@ -67,13 +85,16 @@ internal sealed class CrashMark : IDisposable
         var (suspect, ends) = found.Build == build ? (found.Suspect, found.Ends) : (0, 0);
         if (found.Applying != 0)
             (mark.Found, suspect, ends) = (found.Applying, found.Applying, suspect == found.Applying ? ends + 1 : 1);
-        mark.Store(new Content(Applying: 0, suspect, ends, build));
+        var (completed, completeIn) = mark.IsComplete(found) ? (found.Completed, boot) : (0, Guid.Empty);
+        mark.Store(new Content(Applying: 0, suspect, ends, build, completed, completeIn));
         return mark;
     }
 
     /// <summary>A call begins.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="enrolledAt">See <see cref="CallContext.EnrolledAt"/>.</param>
     /// <exception cref="CrashedBeforeException">It must not.</exception>
-    public void Begin(long call)
+    public void Begin(long call, long? enrolledAt = null)
     {
         lock (_gate)
         {
@@ -83,15 +104,21 @@ internal sealed class CrashMark : IDisposable
                     + $"build, or when {_path} is deleted and the node is started again.");
             }
 
-            Store(_content with { Applying = call });
+            var next = _content with { Applying = call };
+            if (enrolledAt is { } earlier && !IsComplete(next))
+                next = next with { Completed = Math.Max(next.Completed, earlier), CompleteIn = _boot };
+            Store(next);
         }
     }
 
-    /// <summary>A call has returned, or thrown.</summary>
-    public void End(long call)
+    /// <summary>A call has returned, or thrown. It is completed unless it threw because of its process.</summary>
+    public void End(long call, bool isCompleted)
     {
         lock (_gate)
-            Store(_content with { Applying = 0, Ends = _content.Suspect == call ? 0 : _content.Ends });
+        {
+            var completed = isCompleted ? Math.Max(_content.Completed, call) : _content.Completed;
+            Store(_content with { Applying = 0, Ends = _content.Suspect == call ? 0 : _content.Ends, Completed = completed });
+        }
     }
 
     /// <summary>The process ends in order.</summary>
@@ -106,25 +133,42 @@ internal sealed class CrashMark : IDisposable
     }
 
     // A full disk must not make a command fail on this voter alone.
-    private static void Ignoring(Action use)
+    private static bool Try(Action use)
     {
         try
         {
             use();
+            return true;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             // The journal reports a broken disk.
+            return false;
         }
     }
+
+    private static Guid ReadBoot()
+    {
+        var boot = Guid.Empty;
+        if (OperatingSystem.IsLinux())
+            Try(() => _ = Guid.TryParse(File.ReadAllText("/proc/sys/kernel/random/boot_id"), out boot));
+        return boot;
+    }
+
+    private bool IsComplete(Content content) => _boot != Guid.Empty && content.CompleteIn == _boot;
 
     private void Store(Content content)
     {
         _content = content;
-        if (_file is { } file)
-            Ignoring(() => RandomAccess.Write(file, MemoryMarshal.AsBytes(new ReadOnlySpan<Content>(in content)), 0));
+        if (_file is not { } file)
+            return;
+
+        // The next process must not trust a file that lacks a completed command.
+        if (!Try(() => RandomAccess.Write(file, MemoryMarshal.AsBytes(new ReadOnlySpan<Content>(in content)), 0)))
+            Try(() => File.Delete(_path));
     }
 
+    // Completed covers all earlier processes only in the boot that CompleteIn names.
     [StructLayout(LayoutKind.Sequential)]
-    private readonly record struct Content(long Applying, long Suspect, long Ends, Guid Build);
+    private readonly record struct Content(long Applying, long Suspect, long Ends, Guid Build, long Completed, Guid CompleteIn);
 }

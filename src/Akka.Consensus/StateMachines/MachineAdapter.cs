@@ -9,13 +9,15 @@ internal sealed class MachineAdapter(IReplicatedStateMachine machine, CrashMark?
 {
     private string _locale = "";
 
+    public LogIndex? CompletedAtMost => mark?.CompletedAtMost is { } index ? new LogIndex(index) : null;
+
     public T Within<T>(CallContext context, Func<T> call)
     {
         _locale = context.Terms.Locale;
         using var locale = MachineLocale.Enter(_locale);
         (machine as IVersionedStateMachine)?.VersionInEffect = context.Terms.Version;
         (machine as ISessionStateMachine)?.Context = context;
-        return context.Index == LogIndex.Zero ? call() : Marked(context.Index.Value, call);
+        return context.Index == LogIndex.Zero ? call() : Marked(context.Index.Value, call, context.EnrolledAt);
     }
 
     public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command) => machine.Apply(command);
@@ -40,16 +42,22 @@ internal sealed class MachineAdapter(IReplicatedStateMachine machine, CrashMark?
         };
     }
 
-    private T Marked<T>(long number, Func<T> call)
+    private T Marked<T>(long number, Func<T> call, LogIndex? enrolledAt = null)
     {
-        mark?.Begin(number);
+        mark?.Begin(number, enrolledAt?.Value);
+        var isCompleted = true;
         try
         {
             return call();
         }
+        catch (Exception thrown) when (ProcessFailure.Is(thrown))
+        {
+            isCompleted = false;
+            throw;
+        }
         finally
         {
-            mark?.End(number);
+            mark?.End(number, isCompleted);
         }
     }
 

@@ -45,6 +45,9 @@ public interface IDigestibleStateMachine
 /// <summary>A state machine of the library that needs to know its clients' sessions, and its limit.</summary>
 internal interface ISessionStateMachine
 {
+    /// <inheritdoc cref="RegisteredStateMachine.FirstVersion"/>
+    int FirstVersion { get; }
+
     /// <summary>Set before each call.</summary>
     CallContext Context { set; }
 

@@ -88,7 +88,11 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
         var build = sample.GetType().Module.ModuleVersionId;
         var mark = sample is ISessionStateMachine ? null : new Lazy<CrashMark?>(() => openMark(build));
         return kind.Length > 0 && PlainText.IsValid(kind, StateMachineLimits.MaxKindLength)
-            ? new RegisteredStateMachine(name, kind, () => new MachineAdapter(create(), mark?.Value)) { Version = version }
+            ? new RegisteredStateMachine(name, kind, () => new MachineAdapter(create(), mark?.Value))
+            {
+                Version = version,
+                FirstVersion = (sample as ISessionStateMachine)?.FirstVersion ?? 1,
+            }
             : throw new ConsensusConfigurationException(
                 $"{Section}.{name}: its Kind has 1 to {StateMachineLimits.MaxKindLength} characters, and not {kind.Length}");
     }

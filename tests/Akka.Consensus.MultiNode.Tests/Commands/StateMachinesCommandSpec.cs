@@ -51,16 +51,20 @@ public sealed class StateMachinesCommandSpec : IAsyncLifetime
 
     [Fact]
     [Trait("Tier", "long")]
-    public async Task A_command_that_returns_on_no_voter_should_be_skipped_without_an_operator()
+    public async Task A_command_that_returns_on_no_voter_should_be_skipped_by_the_operator()
     {
         var machines = await StartAsync("orders");
+        await UntilAsync(() => Consensus.Get(_voter!).View.Machines is [{ NewInstance: 0 }]);
+        var hanging = machines.ApplyAsync("orders", new[] { Hangs }, Patience);
+        var advice = Regex.Match((await UntilSeenAsync(m => m.Problem is not null)).Problem!, @"state-machines skip orders \d+");
 
-        await Assert.ThrowsAsync<StateMachineException>(() => machines.ApplyAsync("orders", new[] { Hangs }, Patience));
+        AssertSays(await RunAsync(advice.Value), 0, "counts as failed");
 
+        await Assert.ThrowsAsync<StateMachineException>(() => hanging);
         AssertSays(await RunAsync("state-machines skip orders 0"), 64, "a log index must be");
-        AssertSays(await RunAsync("state-machines skip orders 1"), 1, "node-1 is not stuck at that command");
+        AssertSays(await RunAsync("state-machines skip orders 1"), 1, "No member is stuck at log index 1");
         await machines.ApplyAsync("orders", default, Patience);
-        AssertSays(await RunAsync("state-machines repair orders --from node-9"), 1, "node-9 is not a voter");
+        AssertSays(await RunAsync("state-machines repair orders --from node-9"), 1, "node-9 is not a member");
         AssertSays(await RunAsync("state-machines repair orders --from node-1"), 0, "the voters agree on 'orders'");
     }
 

@@ -19,6 +19,10 @@ public sealed partial class StackOverflowSpec
         await UntilAsync(async () => (await cluster.Locks.GetStatusAsync(Patience)).StateMachines.Count(m => m.VersionInEffect > 0) == 3);
         Assert.Equal(1, await tree.ApplyAsync((1, 2), Patience));
 
+        // A voter can vouch for its earlier processes only after its enrollment.
+        var session = ((ReplicatedLocks)ReplicatedLocks.Get(client.System)).Client;
+        await UntilAsync(async () => (await session.StatusAsync(Patience, default)).Machines.Count(m => m.NewInstance == 0) == 3);
+
         // As a supervisor does, until each has given the command up.
         var fatal = tree.ApplyAsync((2, 1), TimeSpan.FromSeconds(3));
         await UntilAsync(() =>

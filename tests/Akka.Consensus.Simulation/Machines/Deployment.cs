@@ -13,6 +13,7 @@ internal sealed class Deployment(World world, MachinePlan plan, IReadOnlyList<Re
     private readonly HashSet<Node> _afflicted = plan.Trouble == Trouble.RollOut ? [.. world.Nodes] : [];
     private readonly Dictionary<(Node Node, long Incarnation, LogIndex Command), long?> _fates = [];
     private readonly Dictionary<LogIndex, long?> _usualFates = [];
+    private readonly Dictionary<(Node Node, string Name), CompletionMark> _marks = [];
 
     public MachinePlan Plan => plan;
 
@@ -21,6 +22,9 @@ internal sealed class Deployment(World world, MachinePlan plan, IReadOnlyList<Re
 
     /// <summary>The nodes that have computed otherwise, or may have the state of one that did.</summary>
     public HashSet<Node> Tainted { get; } = [];
+
+    /// <summary>The nodes that were given older code than they had.</summary>
+    public HashSet<Node> RolledBack { get; } = [];
 
     /// <summary>The nodes that are in trouble now.</summary>
     public IReadOnlyCollection<Node> Afflicted => _afflicted;
@@ -34,9 +38,19 @@ internal sealed class Deployment(World world, MachinePlan plan, IReadOnlyList<Re
         // Most processes are alike, because a skip is considered only if many are stuck.
         if (!_usualFates.TryGetValue(command, out var usual))
             _usualFates.Add(command, usual = world.Random.Percent(50) ? null : DrawDuration());
-        if (!_fates.TryGetValue((node, node.Incarnation, command), out var fate))
-            _fates.Add((node, node.Incarnation, command), fate = world.Random.Percent(node.Incarnation > 1 ? 40 : 75) ? usual : DrawDuration());
+        var call = (node, node.Incarnation, command);
+        if (!_fates.TryGetValue(call, out var fate))
+            _fates.Add(call, fate = world.Random.Percent(75) ? usual : DrawDuration());
         return fate;
+    }
+
+    /// <summary>A node's mark for a state machine. Half of the restarts lose it.</summary>
+    public CompletionMark MarkOf(Node node, string name)
+    {
+        if (!_marks.TryGetValue((node, name), out var mark) || (mark.Incarnation != node.Incarnation && world.Random.Percent(50)))
+            _marks[(node, name)] = mark = new CompletionMark();
+        mark.Incarnation = node.Incarnation;
+        return mark;
     }
 
     /// <summary>What a node registers when it starts now.</summary>
@@ -67,7 +81,7 @@ internal sealed class Deployment(World world, MachinePlan plan, IReadOnlyList<Re
     /// <summary>A node's trouble ends. A call that hangs, and code that is missing or old, stay until it starts again.</summary>
     public void Cure(Node node) => _afflicted.Remove(node);
 
-    /// <summary>Near the limits for admission, queries, reports, stalls and retries, in election timeouts; or a minute, or forever.</summary>
+    /// <summary>Near the limits for admission, queries, reports, stalls and retries, or a minute, or forever.</summary>
     private long DrawDuration()
     {
         var timeout = (long)new Core.MultiPaxos.GroupSettings().ElectionTimeout.TotalMicroseconds;
@@ -79,6 +93,8 @@ internal sealed class Deployment(World world, MachinePlan plan, IReadOnlyList<Re
     {
         if (!world.Faults.IsOver || plan.Trouble == Trouble.Abandoned)
             _afflicted.Add(node);
+        if (TroubleOf(node) == Trouble.RollBack)
+            RolledBack.Add(node);
     }
 
     private RegisteredStateMachine On(Node node, RegisteredStateMachine machine) =>

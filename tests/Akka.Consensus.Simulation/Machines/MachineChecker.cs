@@ -17,8 +17,8 @@ namespace Akka.Consensus.Simulation.Machines;
 
 /// <summary>
 /// Checks that nothing is silently wrong. A2: every answer and every saved state of the map is the reference's, and no skip takes back a
-/// result that was sent. A3: no copy is flagged without differing. A4: a flagged copy computes no answer. In a calm run also A5 to A7: a
-/// version waits for every voter, and the lag and the sizes stay bounded.
+/// result that was sent. A3: no copy is flagged without differing. A4: a flagged copy computes no answer. In a calm run also A5 to A8: a
+/// version waits for every voter, the lag and the sizes stay bounded, and a restarted node is not ready before it has caught up.
 /// </summary>
 internal sealed class MachineChecker : Observer
 {
@@ -32,6 +32,7 @@ internal sealed class MachineChecker : Observer
     private readonly Dictionary<(ClientId Client, long Id), Value> _questions = [];
     private readonly Dictionary<RequestId, Answer> _sent = [];
     private readonly HashSet<LogIndex> _skipped = [];
+    private readonly Dictionary<RoleHost, LogIndex> _owed = [];
     private HashSet<NodeId> _learners = [];
     private LogIndex _queriedUpTo;
     private (RoleHost Role, string Name)? _flagged;
@@ -78,12 +79,18 @@ internal sealed class MachineChecker : Observer
             case Batch batch when MachineOf(to, batch.Name) is { Verdict: StateMachineCondition.Differs }:
                 _flagged = (to, batch.Name);
                 break;
-            case SaveEnded { Name: MapRequests.Name, Saved: { } saved, Frozen.Index: var at } when IsSound(to)
-                && !saved.Bytes.Span.SequenceEqual(History.At(at).Save()):
+            case SaveEnded { Name: MapRequests.Name, Saved: { } saved, Frozen.Index: var at }
+                when !saved.Bytes.Span.SequenceEqual(History.At(at).Save()) && !MayBeWrong(to):
                 _world.Violate("A2", $"{to.Name} saves {SavedMap.Parser.ParseFrom(saved.Bytes.Span)} at {at}, where the map is "
                     + $"{SavedMap.Parser.ParseFrom(History.At(at).Save())}");
                 break;
         }
+    }
+
+    public override void Recovered(RoleHost role)
+    {
+        if (role.Core is ReplicaRole && _queriedUpTo > LogIndex.Zero)
+            _owed[role] = _queriedUpTo;
     }
 
     public override void Stepped(RoleHost role) => _flagged = null;
@@ -115,8 +122,10 @@ internal sealed class MachineChecker : Observer
 
     private static LeaderRole LeaderOf(RoleHost role) => (role.Core as AdministeredLeader)?.Leader ?? (LeaderRole)role.Core!;
 
-    /// <summary>The manual lets a node that has computed otherwise, or has the state of one, answer until it is flagged (A4).</summary>
     private bool IsSound(RoleHost role) => !_deployment.Tainted.Contains(role.Node);
+
+    /// <summary>A4 ends this excuse for answers when the node is flagged.</summary>
+    private bool MayBeWrong(RoleHost role) => _world.IsExcused(Excuse.StateDiffersUntilCompared, !IsSound(role));
 
     private void Judge(RoleHost from, RequestId request, Answer answer)
     {
@@ -125,7 +134,7 @@ internal sealed class MachineChecker : Observer
         RequireUnflagged(from);
         if (answer == expected && answer is CommandResult { Result: var result } && _sent.TryAdd(request, answer))
             _probes.Note(MapResult.Parser.ParseFrom(result.Bytes.Span));
-        else if (answer != expected && IsSound(from))
+        else if (answer != expected && !MayBeWrong(from))
             _world.Violate("A2", $"{from.Name} answers {request} with {Show(answer)}; expected {Show(expected)}");
 
         static object Show(Answer told) =>
@@ -139,30 +148,30 @@ internal sealed class MachineChecker : Observer
         var expected = History.At(at).Answer(query);
         _probes.Note(query, expected);
         var bytes = result.Result.Bytes.Span;
-        if (IsSound(from) && !bytes.SequenceEqual(expected.ToByteArray()))
+        if (!bytes.SequenceEqual(expected.ToByteArray()) && !MayBeWrong(from))
             _world.Violate("A2", $"{from.Name} answers {query} at {at} with {MapAnswer.Parser.ParseFrom(bytes)}; expected {expected}");
     }
 
-    /// <summary>A node with the right state differs only from a wrong majority of its voters, and is in dispute only with a wrong voter.</summary>
     private void Judge(RoleHost from, MachineVerdict verdict)
     {
+        if (verdict.Condition == StateMachineCondition.Running || !IsSound(from))
+            return;
         var voters = LeaderOf(from).Membership.Voters;
         var wrong = _deployment.Tainted.Count(node => voters.Contains(node.Id));
-        var isJustified = verdict.Condition switch
-        {
-            StateMachineCondition.Differs => wrong > voters.Length / 2,
-            StateMachineCondition.Disputed => wrong > 0,
-            _ => true,
-        };
-        if (IsSound(from) && !isJustified)
+        var needed = verdict.Condition == StateMachineCondition.Differs ? voters.Length / 2 + 1 : 1;
+        if (!_world.IsExcused(Excuse.WrongVotersOutvoteACopy, wrong >= needed))
             _world.Violate("A3", $"{from.Name} has the right state, {wrong} of {voters.Length} voters have not, and it finds {verdict}");
     }
 
     private void Judge(RoleHost from, MachineReport report)
     {
+        if (report.Condition == StateMachineCondition.Differs && _learners.Contains(from.Node.Id))
+            _world.Probes.Hit(OperatedMachineProbe.LearnerWasFoundToDiffer);
         if (!_deployment.Plan.IsCalm)
             return;
-        if (report.Condition == StateMachineCondition.Outdated && _deployment.Plan.Trouble != Trouble.RollBack)
+        RequireCaughtUp(from, report);
+        if (report.Condition == StateMachineCondition.Outdated
+            && !_world.IsExcused(Excuse.CodeWasRolledBack, _deployment.RolledBack.Contains(from.Node)))
             _world.Violate("A5", $"{from.Name} has never had a later version, and reports: {report.Problem}");
 
         // The commands that were open when the calls became slow were admitted before anybody could know.
@@ -170,11 +179,20 @@ internal sealed class MachineChecker : Observer
         if (_deployment.Plan is { Trouble: Trouble.Slow, IsEverywhere: true } && isKnown
             && report.Load.Lag > 2 * _settings.ElectionTimeout)
             _world.Violate("A6", $"a command would wait for {report.Load.Lag} on {from.Name}");
-
-        // The leader refuses commands for the sake of voters only, so that a slow learner delays nobody.
-        var isVoter = !_learners.Contains(from.Node.Id);
-        if (report.Bytes > _settings.MachineBytes || (isVoter && report.Backlog > _settings.MachineBytes + BacklogSlack))
+        var keepsTooMany = report.Backlog > _settings.MachineBytes + BacklogSlack
+            && !_world.IsExcused(Excuse.LearnerKeepsMoreCommands, _learners.Contains(from.Node.Id));
+        if (report.Bytes > _settings.MachineBytes || keepsTooMany)
             _world.Violate("A7", $"{from.Name} keeps a state of {report.Bytes} bytes, and {report.Backlog} bytes of commands");
+    }
+
+    /// <summary>A node that is ready has a state that includes all that a query had seen before the node started.</summary>
+    private void RequireCaughtUp(RoleHost from, MachineReport report)
+    {
+        var isReady = report is { Name: MapRequests.Name, IsServing: true, IsCatchingUp: false };
+        if (!isReady || MachineOf(from, report.Name)?.Lane is not { Copy.IsUnused: false } lane || !_owed.Remove(from, out var owed))
+            return;
+        if (!lane.HasReached(owed))
+            _world.Violate("A8", $"{from.Name} is ready, and has not applied the commands up to {owed}, from before its start");
     }
 
     private void RequireUnflagged(RoleHost from)

@@ -34,8 +34,8 @@ internal sealed class MachineProbes(World world) : Observer
         Hit(MachineProbe.LaneTookOverFromTheLearner,
             command is CheckMachine check && TableOf(role).Machines.GetValueOrDefault(check.Name)?.Inline is not null);
         Hit(OperatedMachineProbe.CopyWasRepaired, command is RepairMachine);
-        Hit(OperatedMachineProbe.LeaderSkippedACommand, command is SkipCommand { Request: 0 });
-        Hit(OperatedMachineProbe.OperatorSkippedACommand, command is SkipCommand { Request: > 0 });
+        Hit(OperatedMachineProbe.HoldEndedWithoutASkip, command is ResumeMachine);
+        Hit(OperatedMachineProbe.OperatorSkippedACommand, command is SkipCommand);
         Hit(OperatedMachineProbe.StateMachineWasRetired, command is RetireMachine);
         Hit(OperatedMachineProbe.NameWasFreed, command is ForgetMachine);
     }
@@ -56,8 +56,10 @@ internal sealed class MachineProbes(World world) : Observer
             Hit(OperatedMachineProbe.CommandWasRefusedAsFull, refused.Reason == Refusal.Full);
         }
 
-        foreach (var condition in (message as MachineReports)?.Reports.Select(r => r.Condition) ?? [])
+        foreach (var report in (message as MachineReports)?.Reports ?? [])
         {
+            var condition = report.Condition;
+            Hit(OperatedMachineProbe.StateMachineWasCatchingUp, report.IsCatchingUp);
             Hit(MachineProbe.StateCouldNotBeSaved, condition == StateMachineCondition.NotSaved);
             Hit(MachineProbe.CommandFailedInAProcess, condition == StateMachineCondition.Failed);
             Hit(OperatedMachineProbe.CallStalled, condition == StateMachineCondition.Stalled);

@@ -61,7 +61,7 @@ internal sealed class MapHistory
     private void Apply(LogIndex index, Command entry)
     {
         var effects = new Effects();
-        if (entry is not SkipCommand)
+        if (entry is not (SkipCommand or HoldCommand))
             _table.Apply(index, entry, effects);
         _table.Answer(effects);
         _table.ClearEvents();

@@ -11,8 +11,11 @@ internal sealed class TroubledMachine(RegisteredStateMachine code, Deployment de
     private const int CallsInASave = 40;
 
     private readonly IApplicationStateMachine _sound = code.Create();
+    private readonly CompletionMark _mark = deployment.MarkOf(node, code.Name);
     private MachineTerms _terms = MachineTerms.None;
     private LogIndex _index;
+
+    public LogIndex? CompletedAtMost => _mark.CompletedAtMost;
 
     // In format 2 a failure of the process ends the learner, and only a setting skips the command.
     private bool IsInLane => _terms != MachineTerms.None;
@@ -20,6 +23,7 @@ internal sealed class TroubledMachine(RegisteredStateMachine code, Deployment de
     public T Within<T>(CallContext context, Func<T> call)
     {
         (_terms, _index) = (context.Terms, context.Index);
+        _mark.Begin(context.EnrolledAt);
         return _sound.Within(context, call);
     }
 
@@ -39,7 +43,10 @@ internal sealed class TroubledMachine(RegisteredStateMachine code, Deployment de
 
         var isPoison = isMap && command.Span.SequenceEqual(MapRequests.Poison.Bytes.Span);
         if (isPoison && deployment.RejectsPoison)
+        {
+            _mark.Complete(_index);
             throw new ArgumentException("It is poison.", nameof(command));
+        }
 
         // Before it fails: an instance that has failed is half changed, and must not be used again.
         var result = _sound.Apply(command);
@@ -52,6 +59,7 @@ internal sealed class TroubledMachine(RegisteredStateMachine code, Deployment de
         // A job that hangs never ends in virtual time. The exception keeps it from its later calls.
         if (IsInLane && (isPoison || duration is null or Node.Forever || trouble is Trouble.Fails or Trouble.Hangs))
             throw new InsufficientMemoryException("It has no memory.");
+        _mark.Complete(_index);
         return result;
     }
 

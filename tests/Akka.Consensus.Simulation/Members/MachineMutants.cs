@@ -21,9 +21,10 @@ internal sealed class MachinesInTheLearner : MembersCores
 /// <summary>A leader admits commands however far behind their state machine is.</summary>
 internal sealed class LagIgnored : MembersCores
 {
-    public override MachineSupervisor NewSupervisor(NodeId self, GroupSettings settings) => new Wrong(self, settings);
+    public override MachineSupervisor NewSupervisor(NodeId self, GroupSettings settings) =>
+        new(self, settings, "") { Admission = new Wrong(settings) };
 
-    private sealed class Wrong(NodeId self, GroupSettings settings) : MachineSupervisor(self, settings, "")
+    private sealed class Wrong(GroupSettings settings) : CommandAdmission(settings)
     {
         protected override bool IsTooLate(TimeSpan lag) => false;
     }
@@ -68,12 +69,41 @@ internal sealed class DifferingCopyAnswers : MembersCores
     }
 }
 
+/// <summary>Only the voters get reports, so a learner has nothing to compare its digests with.</summary>
+internal sealed class LearnersNotCompared : MembersCores
+{
+    public override MachineKeeper NewKeeper(NodeId self, GroupSettings settings, Learner learner, StateMachineTable table) =>
+        new Wrong(self, settings, learner, table);
+
+    private sealed class Wrong(NodeId self, GroupSettings settings, Learner learner, StateMachineTable table)
+        : MachineKeeper(self, settings, learner, table)
+    {
+        private readonly Learner _learner = learner;
+
+        protected override IEnumerable<NodeId> FindRecipients() => base.FindRecipients().Where(_learner.Voters.Contains);
+    }
+}
+
+/// <summary>A node is ready while its state machines replay their commands.</summary>
+internal sealed class ReadyWhileReplaying : MembersCores
+{
+    public override MachineKeeper NewKeeper(NodeId self, GroupSettings settings, Learner learner, StateMachineTable table) =>
+        new Wrong(self, settings, learner, table);
+
+    private sealed class Wrong(NodeId self, GroupSettings settings, Learner learner, StateMachineTable table)
+        : MachineKeeper(self, settings, learner, table)
+    {
+        protected override bool HasCaughtUp(MachineLane lane) => true;
+    }
+}
+
 /// <summary>A version takes effect when one voter has it.</summary>
 internal sealed class VersionOfOneVoter : MembersCores
 {
-    public override MachineSupervisor NewSupervisor(NodeId self, GroupSettings settings) => new Wrong(self, settings);
+    public override MachineSupervisor NewSupervisor(NodeId self, GroupSettings settings) =>
+        new(self, settings, "") { Checks = new Wrong(settings) };
 
-    private sealed class Wrong(NodeId self, GroupSettings settings) : MachineSupervisor(self, settings, "")
+    private sealed class Wrong(GroupSettings settings) : CheckPlanner(settings, "")
     {
         protected override int VersionOf(VoterReports reports) => reports.OfVoters.Append(reports.Own).Max(r => r.Version);
     }

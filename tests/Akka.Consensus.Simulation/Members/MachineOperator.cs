@@ -52,7 +52,10 @@ internal sealed partial class MachineOperator(MembersCluster cluster, Node node,
         return report.Condition switch
         {
             StateMachineCondition.Missing when machines.Plan.Trouble == Trouble.Abandoned => repair with { Action = MachineAction.Retire },
-            StateMachineCondition.Differs => repair,
+            StateMachineCondition.Differs when Random.Percent(70) => repair,
+
+            // A wrong state may have spread to the majority in snapshots. Then the refusal asks for a source.
+            StateMachineCondition.Differs => repair with { Source = reports.FirstOrDefault(r => r.IsServing)?.Node },
             StateMachineCondition.Disputed => repair with { Source = report.Node },
             _ => null,
         };

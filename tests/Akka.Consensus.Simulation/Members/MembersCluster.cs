@@ -124,6 +124,7 @@ internal sealed class MembersCluster : Observer
         Add(Role.Learner, () =>
         {
             var table = Cores.NewTable(TableLimits.Standard, new NodeMachines(Deployment?.RegisteredOn(node) ?? [], settings));
+            table.Machines.Instance = Deployment is null ? 0 : World.Random.Between(1, int.MaxValue);
             var observed = new ObservedStateMachine(table, (index, entry) => Group.Delivered(RoleOf(node, Role.Learner), index, entry));
             var learner = Cores.NewLearner(id, quorum, settings, observed);
             return new ReplicaRole(id, settings, learner, table, Cores.NewKeeper(id, settings, learner, table.Machines));

@@ -55,8 +55,10 @@ internal sealed class MembersMachines
         if (Plan.Trouble == Trouble.Uneven && now >= _heavyAt)
         {
             _heavyAt = now + World.Random.Between(2, 6) * Second;
-            if (Plan.IsCalm && World.Random.Percent(15))
-                Redeploy([PickVictim()], _ => { }, after: World.Random.Between(0, 3 * Second));
+
+            // Soon, so that a member forgets a command that it has completed before a saved state includes it.
+            if (Plan.IsCalm && World.Random.Percent(40))
+                Redeploy([PickVictim()], _ => { }, after: World.Random.Between(0, Second));
             return new ApplyCommand(MapRequests.Name, MapRequests.Heavy);
         }
 
@@ -73,7 +75,7 @@ internal sealed class MembersMachines
             return;
         List<Node> afflicted = [.. World.Nodes.Where(_deployment.Afflicted.Contains)];
 
-        // A skip is refused once a member has restarted, joined or left. Then the manual's remedy needs a deployment.
+        // A skip is refused once a member has joined, left, or lost its mark. Then the manual's remedy needs a deployment.
         _deployment.RejectsPoison = !Plan.IsCalm && Plan.Trouble is Trouble.PoisonFails or Trouble.PoisonHangs;
         if (_deployment.RejectsPoison)
             Redeploy([.. World.Nodes], _deployment.Cure);

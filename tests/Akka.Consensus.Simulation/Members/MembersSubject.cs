@@ -17,7 +17,8 @@ internal sealed class MembersSubject : Subject
     [
         "R1", "R2", "R3", "R4", "R5", "R6", "R7", "R8", "R9", "R10", "R11", "M5", "amnesia",
         Liveness.Rule(MembersRun.Changes), Liveness.Rule(TemplateRun.Settles),
-        "A1", "A2", "A3", "A4", "A5", "A6", "A7", Liveness.Rule(MembersMachines.Flagged), Liveness.Rule(MembersMachines.Equal),
+        "A1", "A2", "A3", "A4", "A5", "A6", "A7", "A8",
+        Liveness.Rule(MembersMachines.Flagged), Liveness.Rule(MembersMachines.Equal),
     ];
 
     public override IReadOnlyList<Mutant> Mutants { get; } =
@@ -61,6 +62,11 @@ internal sealed class MembersSubject : Subject
         New("command applied before its version", new VersionNotAwaited(), Trouble.RollOut, "A5"),
         New("keys outlive their session", new KeysOutliveTheirSession(), Trouble.None, "A2"),
         New("skip ignored", new OperatorIgnored(), Trouble.PoisonFails, Liveness.Rule(MembersMachines.Equal)),
+        New("learners never compared", new LearnersNotCompared(), Trouble.Differs, Liveness.Rule(MembersMachines.Flagged), seeds: 100),
+        New("ready while a state machine replays", new ReadyWhileReplaying(), Trouble.RollOut, "A8"),
+        New("skip without confirmations", new SkipsWithoutConfirmations(), Trouble.Uneven, "A2", seeds: 50),
+        New("skip without asking the learners", new SkipsWithoutLearners(), Trouble.Uneven, "A2", seeds: 200),
+        New("restarted member confirms a hold", new EarlierProcessesForgotten(), Trouble.Uneven, "A2", seeds: 200),
         New("repair ignored", new OperatorIgnored(), Trouble.Differs, Liveness.Rule(MembersMachines.Equal)),
         New("retirement ignored", new OperatorIgnored(), Trouble.Abandoned, Liveness.Rule(MembersMachines.Equal)),
     ];
@@ -74,8 +80,8 @@ internal sealed class MembersSubject : Subject
 
     private static Mutant New(string name, MembersCores cores, int seeds, string oracle) => new(name, r => Run(r, cores), seeds, oracle);
 
-    private static Mutant New(string name, MembersCores cores, Trouble calm, string oracle) =>
-        new(name, r => new MembersRun(r, cores, calm).Run(r.Seed), Seeds: 20, oracle);
+    private static Mutant New(string name, MembersCores cores, Trouble calm, string oracle, int seeds = 20) =>
+        new(name, r => new MembersRun(r, cores, calm).Run(r.Seed), seeds, oracle);
 
     private static RunResult Run(RunRequest request, MembersCores cores) => new MembersRun(request, cores).Run(request.Seed);
 }

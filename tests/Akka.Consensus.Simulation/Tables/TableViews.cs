@@ -64,6 +64,7 @@ internal static class TableViews
                 return;
             var batch = (Batch)job.Run();
             lane.Receive(TimeSpan.Zero, batch);
+            lane.TakeEnded(TimeSpan.Zero);
             foreach (var (request, result) in batch.Results)
                 table.Complete(request, result);
         }

@@ -32,6 +32,12 @@ public sealed class MachineHealthSpec
     public void Voters_that_each_lack_another_state_machine_should_stay_in_service() => Assert.Equal(HealthStatus.Degraded,
         QuorumHealthCheck.Judge(Status([.. Enumerable.Range(0, 3).Select(i => Report(i, Missing) with { Name = $"m{i}" })])).Status);
 
+    [Theory]
+    [InlineData(0, HealthStatus.Unhealthy)]
+    [InlineData(1, HealthStatus.Healthy)]
+    public void A_node_should_not_be_ready_while_its_own_state_machine_catches_up(int node, HealthStatus expected) =>
+        Assert.Equal(expected, QuorumHealthCheck.Judge(Status(Report(node, Running) with { IsCatchingUp = true })).Status);
+
     [Fact]
     public void A_voter_that_is_down_should_not_count_as_better_off()
     {

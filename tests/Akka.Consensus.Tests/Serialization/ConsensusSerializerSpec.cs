@@ -185,6 +185,10 @@ public sealed class ConsensusSerializerSpec : IDisposable
         new ManageMachine(new ClientId("host/1"), 1, 2, "counter", MachineAction.Repair) { Index = new(3), Source = new NodeId("node-1") },
         new MachineManaged(1, IsDone: true),
         new Chosen(new LogIndex(1), new Fingerprint(2), MachineCommands),
+        new Chosen(new LogIndex(1), new Fingerprint(2),
+            [new EnrollInstance("counter", 3), new HoldCommand("counter", new LogIndex(4), new LogIndex(5)), new ResumeMachine("counter")]),
+        new MachineReports(
+            [Report with { IsCatchingUp = true, NewInstance = 11, UnknownUpTo = new(12), IsHeld = true, ConfirmedRound = new(13) }]),
     ];
 
     public static TheoryData<object> Events =>

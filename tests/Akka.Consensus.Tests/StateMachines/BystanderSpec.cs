@@ -67,7 +67,7 @@ public sealed class BystanderSpec : IDisposable
             ReplicatedStateMachines.Get(voter.System).Get<int, string>("quotient");
     }
 
-    [Fact(DisplayName = "A command for which no voter has the memory should fail, and the next one should be applied")]
+    [Fact(DisplayName = "A command for which no voter has the memory should fail when it is skipped, and the next one succeed")]
     public async Task A_command_should_not_halt_the_voters()
     {
         await using var voter = new SoleVoter(_folder, Registering<Allocator>("allocator"));
@@ -75,9 +75,12 @@ public sealed class BystanderSpec : IDisposable
         await UntilRunningAsync(voter.System);
         var allocator = ReplicatedStateMachines.Get(voter.System).Get<int, int>("allocator");
         await allocator.ApplyAsync(2, Patience);
+        var fatal = allocator.ApplyAsync(int.MaxValue, Patience);
+        await UntilAsync(() => voter.Consensus.View.Machines is [{ StuckAt.Value: > 0 }]);
 
-        await Assert.ThrowsAsync<StateMachineException>(() => allocator.ApplyAsync(int.MaxValue, Patience));
+        await StateMachineAdmin.Get(voter.System).SkipAsync("allocator", voter.Consensus.View.Machines[0].StuckAt.Value);
 
+        await Assert.ThrowsAsync<StateMachineException>(() => fatal);
         Assert.Equal(5, await allocator.ApplyAsync(3, Patience));
     }
 
@@ -116,7 +119,7 @@ public sealed class BystanderSpec : IDisposable
     private static string Registering<T>(string name) => $"state-machines.{name} = \"{typeof(T).AssemblyQualifiedName}\"";
 
     private static Task UntilRunningAsync(params ActorSystem[] voters) =>
-        UntilAsync(() => voters.All(voter => Consensus.Get(voter).View.Machines is [{ VersionInEffect: > 0 }]));
+        UntilAsync(() => voters.All(voter => Consensus.Get(voter).View.Machines is [{ VersionInEffect: > 0, NewInstance: 0 }]));
 
     private sealed class Blocked() : ReplicatedStateMachine<int, int, int>(0)
     {

@@ -66,7 +66,7 @@ public sealed class MachineAdapterSpec : IDisposable
         using (var third = CrashMark.Open(MarkFile, Build))
         {
             third.Begin(6);
-            third.End(6);
+            third.End(6, isCompleted: true);
             Assert.Throws<CrashedBeforeException>(() => third.Begin(Fatal));
         }
 

@@ -1,0 +1,62 @@
+using Akka.Consensus.Core.Members;
+using Xunit;
+
+namespace Akka.Consensus.Core.Tests.StateMachines;
+
+/// <summary>What the members report about a state machine.</summary>
+public sealed class MachineReportsSpec
+{
+    [Theory]
+    [InlineData(Versions.Third)]
+    [InlineData(Versions.Fourth)]
+    public void A_learner_that_differs_should_be_listed_and_stop_answering(int level)
+    {
+        var group = new MachineGroup(level);
+        group.Learner.Fee = 7;
+        group.Add(1);
+        group.Pass(seconds: 5);
+        group.Answers.Clear();
+
+        group.Add(1);
+        group.Pass(seconds: 1);
+
+        Assert.Equal(StateMachineCondition.Differs, group.ReportOf(group.Learner).Condition);
+        Assert.Equal(3, group.Answers.Count);
+        Assert.Single(group.Answers.Distinct());
+    }
+
+    [Theory]
+    [InlineData(Versions.Third)]
+    [InlineData(Versions.Fourth)]
+    public void A_restarted_node_should_be_catching_up_until_it_has_applied_the_earlier_commands_once(int level)
+    {
+        var group = new MachineGroup(level);
+        var node = group.Nodes[1];
+        group.Add(1);
+        node.Start();
+        node.IsStuck = true;
+        group.Pass(seconds: 3);
+        Assert.True(group.ReportOf(node).IsCatchingUp);
+
+        node.IsStuck = false;
+        group.Pass(seconds: 1);
+        Assert.False(group.ReportOf(node).IsCatchingUp);
+
+        node.IsStuck = true;
+        group.Add(1);
+        group.Pass(seconds: 3);
+        Assert.False(group.ReportOf(node).IsCatchingUp);
+    }
+
+    [Fact]
+    public void A_broken_state_machine_should_not_count_as_catching_up()
+    {
+        var group = new MachineGroup();
+        group.Add(MachineGroup.Poison);
+
+        group.Nodes[1].Start();
+        group.Pass(seconds: 3);
+
+        Assert.True(group.ReportOf(group.Nodes[1]) is { Condition: StateMachineCondition.Failed, IsCatchingUp: false });
+    }
+}
