@@ -145,6 +145,8 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
         // The request before this one may have ended the ballot.
         if (!leader.IsServing)
             return;
+        Invariant.Require(request is ChangeMembers { Change.IsEmpty: true } || request.IsPermittedBy(settings.OperatorSecret),
+            "Only a request with the operator secret changes the group.");
         if (request is ManageMachine manage)
         {
             if (leader.Machines?.Manage(now, manage, leader.Requests.Propose) is { } reply)

@@ -4,6 +4,7 @@ using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Administration;
 
@@ -118,6 +119,7 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
     private void Observe(TimeSpan now)
     {
         BeginBallot(now);
+        Invariant.Require(_due.Applied <= _next.Applied && _next.Applied <= leader.Applied, "The leader's applied index never decreases.");
         var voters = leader.Membership.Voters;
         foreach (var voter in voters)
         {

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Client;
 
@@ -70,6 +71,7 @@ internal sealed class CommandQueues(ClientSettings settings)
         var queue = _queues[NameOf(command)];
         if (!queue.Waiting.Remove(command.Id))
             (queue.InFlight, _inFlight, queue.Limit) = (queue.InFlight - 1, _inFlight - 1, Raised(queue.Limit));
+        Invariant.Require(queue.InFlight >= 0 && queue.InFlight <= _inFlight, "Each command in flight is counted once.");
         if (queue.InFlight == 0 && queue.Waiting.Count == 0)
             _queues.Remove(NameOf(command));
     }

@@ -1,6 +1,7 @@
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Client;
 
@@ -335,6 +336,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
 
     private void OnAnswers(TimeSpan now, SessionAnswers answers, Effects effects)
     {
+        Invariant.Require(_session is null || now < _session.Deadline, "No answer is handled after the session's deadline.");
         var count = 0;
         foreach (var answer in answers.Items.Where(a => a.Session == Session))
             count += _operations.Answer(now, answer, _isClosing, effects) ? 1 : 0;

@@ -1,6 +1,7 @@
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Client;
 
@@ -64,6 +65,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     /// <summary>A session was opened: sends the requests of all operations.</summary>
     public void Begin(SessionId session)
     {
+        Invariant.Require(_all.Values.All(o => o.State == OperationState.New), "No lock is held or requested without a session.");
         _session = session;
         Requests = new RequestWindow(session, secret, settings);
         foreach (var operation in _active.Values)
@@ -99,6 +101,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     /// <param name="isLost">Whether the owner had already lost the lock.</param>
     public void Release(ClientOperation operation, string? note, bool isLost = false)
     {
+        Invariant.Require(operation.State != OperationState.New, "Only a request that was sent is released.");
         (operation.State, operation.IsLost) = (OperationState.Releasing, isLost);
         _active[operation.Id] = operation;
         Request(operation, new Release(operation.Name, operation.Sequence, operation.Token) { Note = note, IsLost = isLost });
@@ -108,7 +111,10 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     public void Lose(IReadOnlyList<ClientOperation> lost, LossReason reason, Effects effects)
     {
         foreach (var held in lost)
+        {
+            Invariant.Require(held.State == OperationState.Held, "Only a held lock is lost.");
             effects.Tell(new Lost(held.Id, reason));
+        }
 
         // Cancel the owners' pending acquires first: a release could grant one of them the same lock.
         CancelPendingAcquiresOf(lost, effects);
@@ -121,6 +127,8 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
     /// </summary>
     public void Abandon(ClientOperation operation, AcquireFailure reason, Effects effects, TableLimit? limit = null)
     {
+        Invariant.Require(!operation.IsAbandoned, "A caller gets one failure for an operation.");
+        Invariant.Require(operation.State is not (OperationState.Held or OperationState.Releasing), "A granted acquire does not fail.");
         var isAsked = operation.State != OperationState.New;
         effects.Tell(new NotAcquired(operation.Id, reason)
         {
@@ -304,6 +312,7 @@ internal sealed class Operations(ClientSecret secret, ClientSettings settings)
 
     private void Number(ClientOperation operation)
     {
+        Invariant.Require(operation.State == OperationState.New, "An operation is requested once, unless the group has refused it.");
         operation.State = OperationState.Asked;
         operation.Sequence = Request(operation, operation.Body);
     }

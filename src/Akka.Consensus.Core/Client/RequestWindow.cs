@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Client;
 
@@ -106,6 +107,7 @@ internal sealed class RequestWindow(SessionId session, ClientSecret secret, Clie
                 break;
             if (pending.SendAt > now)
                 continue;
+            Invariant.Require(pending.Sequence > acknowledged, "A request is not acknowledged before it is answered.");
             due.Add(new SessionRequest(session, pending.Sequence, acknowledged, pending.Body) { Secret = secret });
             pending.IsAwaited = true;
             pending.SendAt = now + settings.RetryInterval;

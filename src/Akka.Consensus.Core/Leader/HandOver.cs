@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Leader;
 
@@ -119,7 +120,8 @@ internal class HandOver(GroupSettings settings)
         _step = Step.Asking;
         _askedAt = now;
         _successor = next.Member;
-        _asked.Add(_successor);
+        var isFirstRequest = _asked.Add(_successor);
+        Invariant.Require(isFirstRequest, "A hand-over asks each node at most once.");
         SendTakeOver(_successor, own, effects);
     }
 

@@ -3,6 +3,7 @@ using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Leader;
 
@@ -271,6 +272,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     private void Lead(Ballot ballot, Ballot? handedOverBy, Effects effects)
     {
+        Invariant.Require(Votes, "Only an admitted voter starts a ballot.");
+        Invariant.Require(ballot.Node == self, "A node leads only with its own ballot.");
         ClearLeaderState();
         HandedOverBy = handedOverBy;
         proposer.Lead(ballot, effects);
@@ -340,6 +343,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     private void AnswerQuestion(TimeSpan now, LogIndex at, ClientMessage message, Effects effects)
     {
+        Invariant.Require(_wasEstablished && proposer.IsEstablished, "Only an established leader answers a question.");
+        Invariant.Require(proposer.Adopted <= _applied && at <= _applied, "A leader answers only from what it has applied.");
         var hasRoom = questions.HasRoomAtLearner(isForLeader: true);
         if (message is Query query)
             Ask(at, _changes.AddTo(now, query), hasRoom, effects);
@@ -358,6 +363,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     private void Propose(TimeSpan now, ClientCommands commands, Effects effects)
     {
+        Invariant.Require(proposer.Phase is Phase.Leading && !handOver.IsUnderWay, "Only a leader that stays takes commands.");
         var isOperators = settings.OperatorSecret.IsNone || settings.OperatorSecret.Matches(commands.Operator);
         var taken = 0;
         foreach (var command in commands.Commands)

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Leader;
 
@@ -46,6 +47,8 @@ internal class ProposalDeduplicator(Proposer proposer)
             _slow.Enqueue(new LogIndex(_settled.Value + _order.Count));
         if (key is { } added)
             _known.Add(added);
+        Invariant.Require(_settled.Value + _order.Count == proposer.Last.Value + proposer.Pending.Count,
+            "Every command of a ballot passes through the deduplicator, in the order of the log.");
         return true;
     }
 

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Leader;
 
@@ -52,7 +53,11 @@ internal class ReadIndexQueue(GroupSettings settings)
         if (!proposer.IsEstablished)
             return;
         while (_unconfirmed.TryPeek(out var next) && proposer.IsConfirmed(next.Round))
+        {
+            Invariant.Require(proposer.Committed >= proposer.Adopted, "A read index includes every entry of earlier ballots.");
             _confirmed.Enqueue((proposer.Committed, _unconfirmed.Dequeue().Message));
+        }
+
         if (_unconfirmed.Count > 0 && !proposer.Rounds.IsOpen)
             proposer.BeginRound(effects);
         while (_confirmed.TryPeek(out var next) && next.At <= applied)
