@@ -7,6 +7,9 @@ internal sealed class Clock(long origin, long drift)
 {
     private const long Million = 1_000_000;
 
+    /// <summary>How much faster than real time it runs, in parts per million.</summary>
+    public long Drift => drift;
+
     public TimeSpan At(long real) => new((origin + real + real * drift / Million) * TimeSpan.TicksPerMicrosecond);
 
     /// <summary>Converts microseconds of this clock to real microseconds.</summary>

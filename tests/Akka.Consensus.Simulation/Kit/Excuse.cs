@@ -6,7 +6,7 @@ namespace Akka.Consensus.Simulation.Kit;
 /// </summary>
 internal enum Excuse
 {
-    /// <summary>L3, L10: a client believes that it holds a lost lock, and clocks drift more than the client assumes.</summary>
+    /// <summary>L3, L10: a holder's clock is slower than a voter's by more than the client allows for.</summary>
     DriftExceedsTheBound,
 
     /// <summary>A2: a node that has computed otherwise, or has the state of one that did, answers or saves before it is flagged.</summary>
@@ -20,6 +20,84 @@ internal enum Excuse
 
     /// <summary>A7: a learner keeps too many commands. The leader refuses commands only for the sake of voters.</summary>
     LearnerKeepsMoreCommands,
+
+    /// <summary>L3, L10: an operator has force-released this very hold or ended its session, and the holder does not know yet.</summary>
+    HolderIsNotYetNotified,
+
+    /// <summary>M6: an acknowledged entry is on fewer than a majority of the disks, and the missing copies were on lost journals.</summary>
+    JournalWithTheEntryWasLost,
+
+    /// <summary>S1: two snapshots of one index differ in their bytes after a state machine got a lane. Their content is compared.</summary>
+    StateMachinesAreSavedApart,
+
+    /// <summary>S2: a log over its size limit is trimmed beyond the node's own snapshot.</summary>
+    LogExceedsItsLimitWithoutSnapshot,
+
+    /// <summary>B1: the log of a sole voter exceeds its size limit, because no other node's snapshot can replace it.</summary>
+    SoleVoterCannotTrim,
+
+    /// <summary>Liveness: a requirement is met late, within the round trips that tiny messages add.</summary>
+    MessagesAreTiny,
+
+    /// <summary>Liveness: requests are answered late, within the back-off from a leader that has no room for them all.</summary>
+    LeaderIsOverloaded,
+
+    /// <summary>Liveness: a voter is behind, and has no link to the leader.</summary>
+    VoterCannotReachTheLeader,
+
+    /// <summary>Not measured: the hand-over of a dead session's lock, because any session may expire during an election.</summary>
+    SessionIsShorterThanAnElection,
+
+    /// <summary>Not measured: a change of leader, because no other voter may lead, or too few would remain.</summary>
+    NoOtherVoterCanLead,
+
+    /// <summary>Not measured: a fast change of leader, because a voter is down or partitioned, and may be the one that is asked.</summary>
+    VoterIsStillBroken,
+
+    /// <summary>Not measured: a fast change of leader, because a voter must first restart after a failed write.</summary>
+    VoterMustRestart,
+
+    /// <summary>Not measured: the effects of suspicions, because a voter's clock is outside the drift bound.</summary>
+    VoterClockIsOutsideTheBound,
+
+    /// <summary>Liveness: a journal was lost, and the other voters, or the other former voters, are no majority.</summary>
+    MajorityIsLost,
+
+    /// <summary>R6: a restored or recovered group lacks a register that its backup or its survivor did not have.</summary>
+    RegisterIsNewerThanTheRestoredState,
+
+    /// <summary>AC3: a transaction aborts without a no vote, and a fault was injected before.</summary>
+    AbortFollowsAFault,
+
+    /// <summary>AC3: a transaction aborts after its timeout for the votes.</summary>
+    AbortFollowsTheTimeout,
+
+    /// <summary>AC3: a client asked for the outcome of the transaction, which aborts it if the question overtakes the request.</summary>
+    AbortFollowsAQuestion,
+
+    /// <summary>AC3: an attacker sends messages in the name of a participant, and takes up the room for transactions.</summary>
+    AbortBesideAnAttacker,
+
+    /// <summary>AC3: more transactions have begun than a coordinator or participant has room for.</summary>
+    TransactionsExceedTheLimit,
+
+    /// <summary>AC3, AC6: more transactions have begun than outcomes are remembered.</summary>
+    OutcomesExceedTheLimit,
+
+    /// <summary>AC3, AC6, P8: another transaction has the same id.</summary>
+    TransactionIdIsReused,
+
+    /// <summary>P8: a message is about a transaction that the attacker invented, and follows from the attacker's own claims.</summary>
+    TransactionIsInvented,
+
+    /// <summary>Money: the sum is wrong while a participant is down or partitioned, and so may be in doubt.</summary>
+    ParticipantIsStillBroken,
+
+    /// <summary>Liveness: ended transactions are still remembered while a node that must acknowledge them is broken.</summary>
+    BrokenNodeDelaysForgetting,
+
+    /// <summary>Liveness: a commit is remembered for a participant that is permanently lost.</summary>
+    CommitAwaitsALostParticipant,
 }
 
 /// <summary>Counts the uses of each <see cref="Excuse"/>, beside the probes of the run.</summary>

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Locks;
@@ -18,7 +19,6 @@ internal sealed class Watch : Observer
     private readonly long[] _reserved;
     private readonly LogIndex[] _snapshots;
     private readonly LogIndex[] _everSnapshotted;
-    private readonly HashSet<int> _forgetful = [];
     private readonly List<LogChecker> _checkers = [];
     private LogChecker[] _onSent = [];
     private LogChecker[] _onSentByAttacker = [];
@@ -60,8 +60,24 @@ internal sealed class Watch : Observer
     /// <summary>The highest log index reported to any client. Every later request must reflect it.</summary>
     public LogIndex Acknowledged { get; private set; }
 
-    /// <summary>The number of nodes that have lost durable state.</summary>
-    public int NodesWithAmnesia => _forgetful.Count;
+    /// <summary>The least real time, in microseconds, in which a duration passes on a voter's clock.</summary>
+    public long ByFastestClock(TimeSpan time) =>
+        (long)time.TotalMicroseconds * 1_000_000 / (1_000_000 + Cluster.Voters.Max(v => v.Node.Clock.Drift)) - 2;
+
+    /// <summary>Whether a client may believe that it holds a lock that it has lost. Counts the excuse.</summary>
+    public bool MayBeMistaken(ClientProcess client, Hold hold)
+    {
+        var world = Cluster.World;
+        if (world.IsExcused(Excuse.HolderIsNotYetNotified, hold.IsRevoked))
+            return true;
+
+        // The client gives up early by twice the assumed drift: its own clock may be slow while the leader's is fast.
+        var fastest = Cluster.Voters.Max(v => v.Node.Clock.Drift);
+        var isTooSlow = (1_000_000 - 2 * world.Plan.Drift) * (1_000_000 + fastest) > (1_000_000 + client.Clock.Drift) * 1_000_000;
+        if (isTooSlow)
+            world.Probes.Hit(LogProbe.BeliefWasFalseWithExcessiveDrift);
+        return world.IsExcused(Excuse.DriftExceedsTheBound, isTooSlow);
+    }
 
     /// <summary>Records that an entry was reported to a client.</summary>
     public void Acknowledge(LogIndex index) => Acknowledged = LogIndex.Max(Acknowledged, index);
@@ -69,7 +85,7 @@ internal sealed class Watch : Observer
     /// <summary>Adds checkers before the run starts. Only those whose rules are enabled are used.</summary>
     public void Add(params IEnumerable<LogChecker> checkers)
     {
-        var judging = checkers.Where(c => Cluster.World.Oracles.Include(c.Id)).Select(Tolerate).ToList();
+        var judging = checkers.Where(c => Cluster.World.Oracles.Include(c.Id)).ToList();
         Cluster.Group.Observers.AddRange(judging);
         _checkers.AddRange(judging);
         _onSent = _checkers.Overriding(nameof(LogChecker.Sent), typeof(ClientProcess));
@@ -170,7 +186,6 @@ internal sealed class Watch : Observer
     public override void Reverted(RoleHost role)
     {
         var number = role.Node.Number;
-        _forgetful.Add(number);
         if (role.Address.Role == Role.Proposer)
             _reserved[number] = role.Disk.Durable.OfType<ProposerCheckpoint>().Select(r => r.Round).DefaultIfEmpty().Max();
         var former = _acceptors[number];
@@ -196,14 +211,28 @@ internal sealed class Watch : Observer
             Acknowledge(Locks.AnsweredAt(answer) ?? LogIndex.Zero);
     }
 
-    /// <summary>If the drift exceeds what clients are configured for, only the properties that rely on clocks may be violated.</summary>
-    private LogChecker Tolerate(LogChecker checker) =>
-        Cluster.Plan.Faults.IsDriftWithinBound || checker.Id is not ("L3" or "L10") ? checker : new Tolerated(this, checker);
+    /// <summary>An operator revokes a lock whatever its holder believes. A request that has no effect revokes nothing.</summary>
+    private void RecordRevoked(LockStep step)
+    {
+        var revoked = step.Command switch
+        {
+            SessionRequest { Body: ForceRelease } =>
+                step.Answers.Where(a => a.Answer is Revoked).Select(a => new RequestId(a.Session, a.Sequence)),
+            SessionRequest { Body: EndSession end } when !Locks.Reference.IsOpen(end.Session) =>
+                step.Before.Values.SelectMany(s => s.Holders).Select(h => h.Owner).Where(o => o.Session == end.Session),
+            _ => null,
+        };
+        if (revoked is null)
+            return;
+        foreach (var client in Cluster.Clients)
+            client.RecordRevoked(revoked);
+    }
 
     private void BecameChosen(LogIndex index, Command command)
     {
         var step = Locks.Apply(index, command);
         Machines?.Chosen(command);
+        RecordRevoked(step);
         foreach (var checker in _onChosen)
             checker.Chosen(step);
     }

@@ -55,7 +55,7 @@ internal sealed class Disaster(MembersCluster cluster, Observations seen)
         cluster.Log.Restart(log, cluster.Nodes.FindAll(n => n != first));
         cluster.Nodes.RemoveAll(n => n != first);
         foreach (var lost in seen.Registers.Keys.Except(registers.Select(r => r.Instance.Name)).ToList())
-            seen.Registers.Remove(lost);
+            World.IsExcused(Excuse.RegisterIsNewerThanTheRestoredState, seen.Registers.Remove(lost));
         first.Start();
     }
 }

@@ -93,7 +93,8 @@ internal sealed class MembersRun
 
     private void Demand(string what, Func<bool> condition)
     {
-        _world.Liveness.Demand(what, Limit, () => _faults.MayHaveLostMajority || condition(), missing: () => $"{Membership}; target "
+        bool IsMet() => condition() || _world.IsExcused(Excuse.MajorityIsLost, _faults.MayHaveLostMajority);
+        _world.Liveness.Demand(what, Limit, IsMet, missing: () => $"{Membership}; target "
             + $"[{string.Join(", ", Membership.Target)}], former [{string.Join(", ", Membership.Former)}], wiped {_faults.Wiped?.Name}");
         _world.RunUntilLive();
     }

@@ -34,8 +34,12 @@ internal abstract class TransactionChecker(Bank bank) : Observer
 internal sealed class AbortsHaveACause(Bank bank) : TransactionChecker(bank)
 {
     private readonly HashSet<TransactionKey> _refusable = [];
+    private readonly HashSet<TransactionKey> _questioned = [];
+    private readonly Dictionary<TransactionKey, TimeSpan> _begunAt = [];
 
     public override string Id => "AC3";
+
+    private TimeSpan Now => TimeSpan.FromMicroseconds(Bank.World.Schedule.Now);
 
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
@@ -43,13 +47,28 @@ internal sealed class AbortsHaveACause(Bank bank) : TransactionChecker(bank)
             _refusable.Add(TransactionKey.Of(voted.Transaction));
         else if (message is ProposeVote { Vote: Vote.No } proposed)
             _refusable.Add(TransactionKey.Of(proposed.Transaction));
+        else if (message is Ask question)
+            _questioned.Add(TransactionKey.Of(question.Transaction));
+        else if (message is Run run)
+            _begunAt.TryAdd(TransactionKey.Of(run.Transaction), Now);
     }
 
     public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
-        if (outcome is TransactionAnswer { Decision: Decision.Abort, Request: Run run, Reason: var reason } && Bank.Plan.IsFaultFree
-            && !_refusable.Contains(TransactionKey.Of(run.Transaction)))
+        if (outcome is TransactionAnswer { Decision: Decision.Abort, Request: Run run, Reason: var reason }
+            && !_refusable.Contains(TransactionKey.Of(run.Transaction)) && (Bank.Plan.IsFaultFree || !IsExcused(run)))
             throw Broken($"{run.Transaction.Id} was aborted: {reason}; and nobody had refused, and nothing was wrong");
+    }
+
+    private bool IsExcused(Run run)
+    {
+        var (world, key) = (Bank.World, TransactionKey.Of(run.Transaction));
+        var shortestTimeout = run.Timeout / (1 + world.Plan.WidestDrift / 1e6);
+        return world.IsExcused(Excuse.AbortFollowsAFault, world.Faults.Counts.Total > 0)
+            || world.IsExcused(Excuse.AbortFollowsTheTimeout, Now - _begunAt[key] >= shortestTimeout)
+            || world.IsExcused(Excuse.AbortFollowsAQuestion, _questioned.Contains(key))
+            || world.IsExcused(Excuse.AbortBesideAnAttacker, Bank.Plan.HasAttacker)
+            || Bank.IsIdReused(run.Transaction) || Bank.ExceedsOutcomes() || Bank.ExceedsRoom();
     }
 }
 
@@ -74,8 +93,9 @@ internal sealed class SentStateIsDurable(Bank bank) : TransactionChecker(bank)
 
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
-        if (message is ITransactionMessage { Transaction: var transaction } && Attacker.HasInvented(transaction))
-            return; // the attacker has no disk, and the answers to it follow from its own claims
+        if (message is ITransactionMessage { Transaction: var transaction }
+            && Bank.World.IsExcused(Excuse.TransactionIsInvented, Attacker.HasInvented(transaction)))
+            return;
         var isKept = message switch
         {
             Voted voted => KeepsVote(from, voted.Transaction, voted.Vote),
@@ -126,7 +146,7 @@ internal sealed class SentStateIsDurable(Bank bank) : TransactionChecker(bank)
         {
             Vote.Yes => fact.Prepared.Contains(name),
             Vote.ReadOnly => fact.Left.Contains(name),
-            _ => fact.Refused.Contains(name) || fact.Decided.ContainsKey(name) || IsTaken(transaction),
+            _ => fact.Refused.Contains(name) || fact.Decided.ContainsKey(name) || Bank.IsIdReused(transaction),
         };
     }
 
@@ -136,12 +156,12 @@ internal sealed class SentStateIsDurable(Bank bank) : TransactionChecker(bank)
         if (from.Address.Role == Role.Participant)
         {
             return fact.Decided.TryGetValue(name, out var decided) ? decided == decision
-                : decision == Decision.Abort && (fact.Refused.Contains(name) || IsTaken(transaction));
+                : decision == Decision.Abort && (fact.Refused.Contains(name) || Bank.IsIdReused(transaction));
         }
 
         if (transaction.Protocol != CommitProtocol.PaxosCommit)
             return fact.Coordinated.TryGetValue(name, out var coordinated) ? coordinated == decision
-                : fact.First?.Decision == decision || (decision == Decision.Abort && IsTaken(transaction));
+                : fact.First?.Decision == decision || (decision == Decision.Abort && Bank.IsIdReused(transaction));
         return fact.First?.Decision == decision || IsChosen(transaction, decision);
     }
 
@@ -151,10 +171,6 @@ internal sealed class SentStateIsDurable(Bank bank) : TransactionChecker(bank)
         return decision == Decision.Commit ? chosen.TrueForAll(v => v is not null && VoteValue.IsPrepared(v))
             : chosen.Exists(v => v is not null && !VoteValue.IsPrepared(v));
     }
-
-    /// <summary>Whether another transaction has the same id. A refusal for that reason need not be stored.</summary>
-    private bool IsTaken(Transaction transaction) =>
-        Facts.All.Exists(f => f.Transaction.Id == transaction.Id && f.Transaction.Nonce != transaction.Nonce);
 }
 
 /// <summary>P3 at ballot 0: each participant proposes its own vote once, and an acceptor accepts only that vote.</summary>

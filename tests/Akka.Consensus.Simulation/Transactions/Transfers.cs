@@ -133,8 +133,9 @@ internal sealed class Transfers(Bank bank)
 
         DemandDecisions(Bank.Answered, () =>
         {
-            if (!_plan.IsForgetful && (!_plan.HasSmallLimits || _plan.Lost is not null))
-                last.ForEach(Judge);
+            // With a lost participant, the limit is just enough for these transactions.
+            foreach (var number in last)
+                Judge(number, isExcused: () => bank.ExceedsOutcomes() || (_plan.Lost is null && bank.ExceedsRoom()));
             CommitAlone(names, new Queue<NodeId>(nodes));
         });
     }
@@ -147,7 +148,7 @@ internal sealed class Transfers(Bank bank)
     {
         if (names.Count == 0 || !nodes.TryDequeue(out var node))
         {
-            World.Liveness.Demand(Bank.Leftovers, ForgottenWithin, () => !Remains().Any(), CountMoney,
+            World.Liveness.Demand(Bank.Leftovers, ForgottenWithin, IsAllForgotten, CountMoney,
                 () => string.Join("; ", Remains().Take(5)));
             return;
         }
@@ -156,7 +157,7 @@ internal sealed class Transfers(Bank bank)
             [.. names.Select((_, i) => Ledger.Move(i == 0 ? names.Count - 1 : -1, 0))], TimeSpan.FromSeconds(10));
         DemandDecisions(Bank.Answered, () =>
         {
-            Judge(number);
+            Judge(number, isExcused: () => false);
             CommitAlone(names, nodes);
         });
     }
@@ -164,10 +165,10 @@ internal sealed class Transfers(Bank bank)
     private void DemandDecisions(string what, Action then) => World.Liveness.Demand(what, DecidedWithin,
         () => !Doubts().Any() && !Open().Any(), then, () => string.Join("; ", Doubts().Concat(Open()).Take(5)));
 
-    private void Judge(long? number)
+    private void Judge(long? number, Func<bool> isExcused)
     {
         var answer = bank.Answers.Find(a => a.Request.Number == number);
-        if (answer is { Decision: not Decision.Commit } && !WasRefusedByALedger(answer.Request.Transaction))
+        if (answer is { Decision: not Decision.Commit } && !WasRefusedByALedger(answer.Request.Transaction) && !isExcused())
             World.Violate("AC3", $"{answer.Request.Transaction.Id} was aborted after all faults: {answer.Reason}");
     }
 
@@ -178,7 +179,8 @@ internal sealed class Transfers(Bank bank)
 
     private void CountMoney()
     {
-        if (_healthy.Count == World.Nodes.Count && bank.Money != bank.Ledgers.Count * Ledger.Initial)
+        if (bank.Money != bank.Ledgers.Count * Ledger.Initial
+            && !World.IsExcused(Excuse.ParticipantIsStillBroken, bank.Ledgers.Any(l => !_healthy.Contains(l.Role.Node))))
             World.Violate("money",
                 $"there are {bank.Money} in all accounts, and were {bank.Ledgers.Count * Ledger.Initial}");
     }
@@ -196,14 +198,12 @@ internal sealed class Transfers(Bank bank)
     private IEnumerable<string> Open() =>
         bank.Clients.SelectMany(c => ((TransactionClient)c.Core!).Pending).Select(p => $"nobody has answered {TraceFormat.Of(p)}");
 
-    /// <summary>
-    /// Describes the leftover state, if every node is healthy or permanently lost. Only commits that the lost participant has not
-    /// acknowledged may remain.
-    /// </summary>
+    private bool IsAllForgotten() =>
+        !Remains().Any() || World.IsExcused(Excuse.BrokenNodeDelaysForgetting, _healthy.Count < World.Nodes.Count(n => !n.IsLost));
+
+    /// <summary>Describes the leftover state. Only commits that the lost participant has not acknowledged may remain.</summary>
     private IEnumerable<string> Remains()
     {
-        if (_healthy.Count < World.Nodes.Count(n => !n.IsLost))
-            return [];
         var healthy = bank.Ledgers.Where(l => !l.Role.Node.IsLost).ToList();
         var branches = healthy.SelectMany(l => Of<ParticipantRole>(l.Role, core => core.Branches
             .Where(b => b.State != BranchState.Done || !IsKept(b.Transaction)).Select(b => $"{l.Role.Name} remembers {b.Transaction.Id}")));
@@ -218,6 +218,6 @@ internal sealed class Transfers(Bank bank)
     }
 
     /// <summary>Whether a commit is retained for a lost participant.</summary>
-    private bool IsKept(Transaction transaction) =>
-        transaction.Participants.Any(p => p == _plan.Lost) && bank.Facts.Of(transaction).First?.Decision == Decision.Commit;
+    private bool IsKept(Transaction transaction) => World.IsExcused(Excuse.CommitAwaitsALostParticipant,
+        transaction.Participants.Any(p => p == _plan.Lost) && bank.Facts.Of(transaction).First?.Decision == Decision.Commit);
 }

@@ -153,7 +153,15 @@ internal sealed class AppliedWithoutGaps(Watch watch) : LogChecker(watch)
 /// </summary>
 internal sealed class AcknowledgedSurvives(Watch watch) : LogChecker(watch)
 {
+    private readonly List<(Node Node, DurableAcceptor Journal)> _lost = [];
+
     public override string Id => "M6";
+
+    public override void Forgot(RoleHost role, DurableAcceptor former)
+    {
+        if (role.Address.Role == Role.Acceptor)
+            _lost.Add((role.Node, former));
+    }
 
     public override void Received(ClientProcess to, RoleAddress from, IMessage message)
     {
@@ -173,14 +181,17 @@ internal sealed class AcknowledgedSurvives(Watch watch) : LogChecker(watch)
     {
         for (var index = new LogIndex(1); index <= Watch.Acknowledged; index = index.Next)
         {
-            var entry = Watch.Chosen[index];
-            var at = (int)index.Value - 1;
-            var keepers = Cluster.Voters.Select(v => Watch.Durable(v.Node).Log)
-                .Count(l => l.Count > at && Watch.Chosen.Contents.AreSame(l[at], entry));
-            if (keepers < Watch.Majority - Watch.NodesWithAmnesia)
+            var keepers = Cluster.Voters.Count(v => Has(Watch.Durable(v.Node), index));
+            if (keepers < Watch.Majority && !World.IsExcused(Excuse.JournalWithTheEntryWasLost, CountEverKept(index) >= Watch.Majority))
                 throw Broken($"{index} was acknowledged, and only {keepers} disks have it");
         }
     }
+
+    private int CountEverKept(LogIndex index) =>
+        Cluster.Voters.Count(v => Has(Watch.Durable(v.Node), index) || _lost.Exists(l => l.Node == v.Node && Has(l.Journal, index)));
+
+    private bool Has(DurableAcceptor journal, LogIndex index) =>
+        journal.Last >= index && Watch.Chosen.Contents.AreSame(journal.Log[(int)index.Value - 1], Watch.Chosen[index]);
 }
 
 /// <summary>M5: a leader has every chosen entry before it answers, so it never reports an open session as ended.</summary>

@@ -69,9 +69,8 @@ internal sealed class NoSessionExpiresEarly(Watch watch) : LogChecker(watch)
 
     public override string Id => "L5";
 
-    /// <summary>The time to live, measured by the fastest possible clock.</summary>
-    private long Shortest =>
-        (long)Cluster.Plan.Client.SessionTimeToLive.TotalMicroseconds * 1_000_000 / (1_000_000 + World.Plan.WidestDrift) - 2;
+    /// <summary>The time to live, measured by the fastest voter's clock.</summary>
+    private long Shortest => Watch.ByFastestClock(Cluster.Plan.Client.SessionTimeToLive);
 
     public override void Sent(ClientProcess from, IMessage message)
     {
@@ -134,49 +133,34 @@ internal sealed class BelievedLocksAreHeld(Watch watch) : LogChecker(watch)
         // An owner that re-enters a lock gets the same token. Each of its holds is valid while it owns the lock.
         if (hold.OwnerId == 0 && !_beliefs.TryAdd(part.Token, (client, hold)))
             throw Broken($"{client.Id} is told of the token {part.Token}, which was told before");
-        // An operator revoked the lock before the grant was reported. The report of the revocation follows.
-        if (hold.IsRevoked)
-            return;
         foreach (var other in Cluster.Clients.Where(c => c != client))
         {
-            foreach (var held in other.Holds.Where(h => !h.IsRevoked && other.Believes(h)).SelectMany(h => h.Parts))
+            foreach (var held in other.Holds.Where(h => other.Believes(h) && h.Parts.Any(p => Conflict(p, part))))
             {
-                if (held.Name == part.Name && held.Permits == 0 && !ReferenceQueues.AreCompatible(held.Mode, part.Mode))
-                    throw Broken($"{client.Id} and {other.Id} both believe to hold {held.Name}");
+                if (!Watch.MayBeMistaken(other, held) && !Watch.MayBeMistaken(client, hold))
+                    throw Broken($"{client.Id} and {other.Id} both believe to hold {part.Name}");
             }
         }
 
         var owner = new RequestId(hold.Session, hold.Sequence);
-        if (!Watch.Locks.At(Watch.Chosen.Last).TryGetValue(part.Name, out var state) || state.Of(owner)?.Token != part.Token)
+        var isHeld = Watch.Locks.At(Watch.Chosen.Last).TryGetValue(part.Name, out var state) && state.Of(owner)?.Token == part.Token;
+        if (!isHeld && !Watch.MayBeMistaken(client, hold))
             throw Broken($"{client.Id} is told that it has {part.Name} with {part.Token}, which the cluster has taken away");
     }
 
+    private static bool Conflict(HeldPart held, HeldPart granted) =>
+        held.Name == granted.Name && held.Permits == 0 && !ReferenceQueues.AreCompatible(held.Mode, granted.Mode);
+
     public override void Chosen(LockStep step)
     {
-        // An operator revokes a lock whatever its holder believes. Until the holder is notified, only tokens protect the resource.
-        if (step.Command is SessionRequest { Body: ForceRelease })
-        {
-            foreach (var client in Cluster.Clients)
-                client.RecordRevoked(step.Answers.Where(a => a.Answer is Revoked).Select(a => new RequestId(a.Session, a.Sequence)));
-            return;
-        }
-
-        if (step.Command is SessionRequest { Body: EndSession end })
-        {
-            foreach (var client in Cluster.Clients)
-                client.RecordRevoked(step.Before.Values.SelectMany(s => s.Holders).Select(h => h.Owner)
-                    .Where(o => o.Session == end.Session));
-            return;
-        }
-
         foreach (var (name, before) in step.Before)
         {
             foreach (var holder in before.Holders)
             {
                 if (step.After.TryGetValue(name, out var after) && after.Of(holder.Owner) is not null)
                     continue;
-                if (Cluster.Clients.SelectMany(c => c.Holds.Where(c.Believes)).Any(h => !h.IsRevoked
-                    && new RequestId(h.Session, h.Sequence) == holder.Owner))
+                if (Cluster.Clients.Any(c => c.Holds.Any(h => new RequestId(h.Session, h.Sequence) == holder.Owner && c.Believes(h)
+                    && !Watch.MayBeMistaken(c, h))))
                     throw Broken($"{step.Index} {step.Command} takes {name} from {holder.Owner}, which still believes to hold it");
             }
         }

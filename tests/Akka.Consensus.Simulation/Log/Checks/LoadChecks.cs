@@ -91,12 +91,13 @@ internal sealed class NothingGrowsWithoutABound(Watch watch) : LogChecker(watch)
     {
         var group = Cluster.Plan.Group;
         var needless = LogIndex.Min(commit.Snapshotted, acceptor.Committed) - acceptor.LogStart;
-        if (Cluster.Voters.Count == 1 || !acceptor.Admission.IsAdmitted || acceptor.Promised != commit.Ballot
-            || needless <= group.TailEntries + group.TrimInterval)
+        if (!acceptor.Admission.IsAdmitted || acceptor.Promised != commit.Ballot || needless <= group.TailEntries + group.TrimInterval)
             return;
         var bytes = 0L;
         for (var index = acceptor.LogStart.Next; index <= acceptor.Last; index = index.Next)
             bytes += acceptor[index].Size;
+        if (bytes > group.MaxLogBytes && World.IsExcused(Excuse.SoleVoterCannotTrim, Cluster.Voters.Count == 1))
+            return;
         Require(role, $"bytes of log, {needless} entries of it needless", bytes, group.MaxLogBytes);
     }
 

@@ -104,18 +104,16 @@ internal sealed class GuardedResource(Watch watch) : LogChecker(watch)
             Write(client, hold);
     }
 
-    /// <summary>Non-exclusive holders only read. A holder whose lock was revoked is correctly refused.</summary>
+    /// <summary>Non-exclusive holders only read.</summary>
     private void Write(ClientProcess client, Hold hold)
     {
-        foreach (var part in hold.Parts.Where(p => p.Mode == LockMode.Exclusive && !hold.IsRevoked))
-            Write(client, part.Name, part.Token);
-    }
-
-    private void Write(ClientProcess client, string name, FencingToken token)
-    {
-        if (_highest.TryGetValue(name, out var highest) && token < highest)
-            throw Broken($"{client.Id} believes to hold {name} with {token}, and the resource has seen {highest}");
-        _highest[name] = token;
+        foreach (var part in hold.Parts.Where(p => p.Mode == LockMode.Exclusive))
+        {
+            if (!_highest.TryGetValue(part.Name, out var highest) || part.Token >= highest)
+                _highest[part.Name] = part.Token;
+            else if (!Watch.MayBeMistaken(client, hold))
+                throw Broken($"{client.Id} believes to hold {part.Name} with {part.Token}, and the resource has seen {highest}");
+        }
     }
 }
 
@@ -308,12 +306,10 @@ internal sealed class LostLocksAreKeptBack(Watch watch) : LogChecker(watch)
                 var isLost = !step.After.TryGetValue(name, out var after) || after.Of(holder.Owner) is null;
                 if (!isLost || !(areLosses || _toldLost.Contains(holder.Owner)) || !_requested.TryGetValue(holder.Owner, out var requested))
                     continue;
-                var until = Math.Max(World.Schedule.Now + Shortest(requested), _lost.GetValueOrDefault(holder.Token).Until);
+                var until = Math.Max(World.Schedule.Now + Watch.ByFastestClock(requested), _lost.GetValueOrDefault(holder.Token).Until);
                 _lost[holder.Token] = (name, step.Index, until);
                 World.Probes.Hit(LogProbe.LostLockWasKeptBack);
             }
         }
     }
-
-    private long Shortest(TimeSpan delay) => (long)delay.TotalMicroseconds * 1_000_000 / (1_000_000 + World.Plan.WidestDrift) - 2;
 }

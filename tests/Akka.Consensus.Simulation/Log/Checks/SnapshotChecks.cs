@@ -37,7 +37,7 @@ internal sealed class SnapshotsAreReplays(Watch watch) : LogChecker(watch)
         {
             if (known.AsSpan().SequenceEqual(snapshot.State))
                 return;
-            if (!(_firstCheck <= snapshot.Index))
+            if (!World.IsExcused(Excuse.StateMachinesAreSavedApart, _firstCheck <= snapshot.Index))
                 throw Broken($"{role.Node.Id} takes a snapshot at {snapshot.Index} in other bytes than another did");
         }
 
@@ -67,7 +67,7 @@ internal sealed class TrimmedIsSnapshotted(Watch watch) : LogChecker(watch)
             return;
         var isTooLong = IsTooLong(role.Node);
         _starts[role.Node] = trimmed.Start;
-        if (Watch.SnapshotOf(role.Node) < trimmed.Start && !isTooLong)
+        if (Watch.SnapshotOf(role.Node) < trimmed.Start && !World.IsExcused(Excuse.LogExceedsItsLimitWithoutSnapshot, isTooLong))
             throw Broken($"{role.Node.Id} trims up to {trimmed.Start}; its snapshot goes up to {Watch.SnapshotOf(role.Node)}");
         if (trimmed.Start > Watch.Durable(role.Node).Last || trimmed.Entries.Count == 0)
             return;

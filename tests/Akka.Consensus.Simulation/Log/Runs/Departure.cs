@@ -2,6 +2,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Simulation.Checks;
+using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log.Runs;
 
@@ -45,7 +46,8 @@ internal sealed class Departure
     public static void Demand(LogCluster cluster, Recovery recovery, IReadOnlyList<Voter> healthy)
     {
         var leader = cluster.Voters.First(recovery.IsLeader);
-        if (healthy.Count < cluster.Voters.Count || !healthy.Any(n => n != leader && MayLead(n)))
+        if (cluster.World.IsExcused(Excuse.NoOtherVoterCanLead, !healthy.Any(n => n != leader && MayLead(n)))
+            || cluster.World.IsExcused(Excuse.VoterIsStillBroken, healthy.Count < cluster.Voters.Count))
             return;
         var departure = new Departure(cluster, recovery, healthy, leader);
         if (cluster.Plan.HasDelays && cluster.Plan.Faults.IsDriftWithinBound)
@@ -113,7 +115,7 @@ internal sealed class Departure
             _leader.Leave();
             Recovery.RetryUntilGranted(client, Name, Second);
             client.Release(first);
-            if (!_cluster.Voters.Any(WillStop))
+            if (!_cluster.World.IsExcused(Excuse.VoterMustRestart, _cluster.Voters.Any(WillStop)))
             {
                 _recovery.Demand(Successor, _election / 4,
                     () => _cluster.Voters.Any(n => n != _leader && _recovery.IsLeader(n)));

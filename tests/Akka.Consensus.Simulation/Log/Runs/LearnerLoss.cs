@@ -1,7 +1,9 @@
+using Akka.Consensus.Simulation.Kit;
+
 namespace Akka.Consensus.Simulation.Log.Runs;
 
 /// <summary>
-/// Liveness when the leader's learner stays down and everything else is healthy: another node leads. A leader needs its learner to answer,
+/// Liveness when the leader's learner stays down and a quorum is healthy: another node leads. A leader needs its learner to answer,
 /// so this one would let every session expire although the clients are alive. Applies only if another node can lead.
 /// </summary>
 internal static class LearnerLoss
@@ -13,7 +15,8 @@ internal static class LearnerLoss
     public static void Demand(LogCluster cluster, Recovery recovery, IReadOnlyList<Voter> healthy)
     {
         var leader = cluster.Voters.FirstOrDefault(recovery.IsLeader);
-        if (leader is null || healthy.Count < cluster.Voters.Count || !healthy.Any(n => n != leader && Departure.MayLead(n)))
+        if (leader is null
+            || cluster.World.IsExcused(Excuse.NoOtherVoterCanLead, !healthy.Any(n => n != leader && Departure.MayLead(n))))
             return;
         leader.Learner.Crash();
         cluster.World.Trace.Note(leader.Learner.Name, "stays down");

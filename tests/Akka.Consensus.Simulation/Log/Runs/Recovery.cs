@@ -47,14 +47,13 @@ internal sealed class Recovery
         var clients = cluster.Clients.Where(c => c.IsUp).ToList();
         var asked = clients.SelectMany(c => c.Unanswered.Select(u => (Client: c, Request: u))).ToList();
         Demand(Leader, 3 * _election, () => HasLeader, CountBallots);
-        Demand(Answers, 6 * _election + Queue(clients),
-            () => asked.All(a => !a.Client.Unanswered.Contains(a.Request)));
-        Demand(NothingPending, _timeToLive + 8 * _election + Queue(clients),
+        Demand(Answers, 6 * _election, () => asked.All(a => !a.Client.Unanswered.Contains(a.Request)), queue: Queue(clients));
+        Demand(NothingPending, _timeToLive + 8 * _election,
             () => clients.All(c => !c.IsUp || c.Open.Count == 0),
-            () => Demand(EqualReplicas, 20 * _election, AreEqual));
+            () => Demand(EqualReplicas, 20 * _election, AreEqual), Queue(clients));
 
         // A session that may expire during an election cannot be used to measure a hand-over.
-        if (_timeToLive >= 2 * _election)
+        if (!cluster.World.IsExcused(Excuse.SessionIsShorterThanAnElection, _timeToLive < 2 * _election))
             cluster.World.Liveness.DemandLater(4 * _election, DemandHandOver);
     }
 
@@ -102,9 +101,20 @@ internal sealed class Recovery
             && (!_begunBefore.TryGetValue(leader.Ballot, out var begun) || leader.Rounds.Confirmed > begun);
     }
 
-    /// <summary>Requires a condition to become true within a time from now.</summary>
-    public void Demand(string what, long within, Func<bool> condition, Action? then = null) =>
-        _cluster.World.Liveness.Demand(what, within + _transfer, condition, then);
+    /// <summary>
+    /// Requires a condition to become true within a time from now, plus the time for tiny messages and for the leader's queue.
+    /// </summary>
+    public void Demand(string what, long within, Func<bool> condition, Action? then = null, long queue = 0)
+    {
+        var world = _cluster.World;
+        var due = world.Schedule.Now + within;
+        world.Liveness.Demand(what, within + _transfer + queue, condition, () =>
+        {
+            if (world.Schedule.Now > due && !world.IsExcused(Excuse.LeaderIsOverloaded, queue > 0))
+                world.IsExcused(Excuse.MessagesAreTiny, _transfer > 0);
+            then?.Invoke();
+        });
+    }
 
     /// <summary>
     /// A client crashes while it holds a lock that another client waits for. By now no change of leader is expected, which would restart
@@ -153,11 +163,15 @@ internal sealed class Recovery
         var leader = _cluster.Voters.FirstOrDefault(IsLeader);
         if (leader is null)
             return false;
-        return _healthy.Where(n => !_cluster.World.Conditions.IsBlocked(leader.Number, n.Number)).All(n => n.LearnerCore is { } learner
-            && n.ProposerCore?.Leader == leader.ProposerCore!.Proposer.Ballot
-            && learner.Applied == _cluster.Watch.Chosen.Last
-            && learner.Log == _cluster.Watch.Locks.FingerprintAt(learner.Applied)
-            && learner.Table.Machines.Machines.Values.All(m => m.ConditionAt(n.Node.Now).Condition == StateMachineCondition.Running)
-            && learner.Table.Sessions.SequenceEqual(_cluster.Watch.Locks.Table.Sessions));
+        var behind = _healthy.Where(n => !Follows(n, leader)).ToList();
+        return behind.Count == 0 || _cluster.World.IsExcused(Excuse.VoterCannotReachTheLeader,
+            behind.TrueForAll(n => _cluster.World.Conditions.IsBlocked(leader.Number, n.Number)));
     }
+
+    private bool Follows(Voter voter, Voter leader) => voter.LearnerCore is { } learner
+        && voter.ProposerCore?.Leader == leader.ProposerCore!.Proposer.Ballot
+        && learner.Applied == _cluster.Watch.Chosen.Last
+        && learner.Log == _cluster.Watch.Locks.FingerprintAt(learner.Applied)
+        && learner.Table.Machines.Machines.Values.All(m => m.ConditionAt(voter.Node.Now).Condition == StateMachineCondition.Running)
+        && learner.Table.Sessions.SequenceEqual(_cluster.Watch.Locks.Table.Sessions);
 }

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.Leader;
+using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Log.Runs;
 
@@ -18,7 +19,9 @@ internal static class Suspicions
     public static void Demand(LogCluster cluster, Recovery recovery, IReadOnlyList<Voter> healthy)
     {
         var world = cluster.World;
-        if (healthy.Count < cluster.Voters.Count || healthy.Any(Departure.WillStop) || !cluster.Plan.Faults.IsDriftWithinBound)
+        if (world.IsExcused(Excuse.VoterIsStillBroken, healthy.Count < cluster.Voters.Count)
+            || world.IsExcused(Excuse.VoterMustRestart, healthy.Any(Departure.WillStop))
+            || world.IsExcused(Excuse.VoterClockIsOutsideTheBound, healthy.Any(n => Math.Abs(n.Node.Clock.Drift) > world.Plan.Drift)))
             return;
 
         // The last change of leader must be known everywhere.
@@ -48,7 +51,8 @@ internal static class Suspicions
         world.Liveness.Demand(Harmless, 0, () => healthy.All(n => !(n.ProposerCore?.Leader > ballot)));
 
         var others = healthy.Where(n => n != leader && n.AcceptorCore is { Admission.IsAdmitted: true }).ToList();
-        if (others.Count < Math.Max(cluster.Quorum.Phase1, cluster.Quorum.Phase2) || !others.Any(Departure.MayLead))
+        var areTooFew = others.Count < Math.Max(cluster.Quorum.Phase1, cluster.Quorum.Phase2);
+        if (world.IsExcused(Excuse.NoOtherVoterCanLead, areTooFew || !others.Any(Departure.MayLead)))
             return;
 
         // A connection closes after its last message.
