@@ -1,7 +1,7 @@
 namespace Akka.Consensus.Simulation.Kit;
 
 /// <summary>
-/// The conditions under which an oracle accepts what it otherwise forbids, or does not judge a run. Each is a limit that the manual states.
+/// The conditions under which an oracle accepts what it otherwise forbids, or does not judge a run. Each states its precise cause.
 /// A campaign reports in how many seeds each was used, because an excuse that is too wide hides the faults that its oracle should find.
 /// </summary>
 internal enum Excuse
@@ -51,8 +51,8 @@ internal enum Excuse
     /// <summary>Not measured: a change of leader, because no other voter may lead, or too few would remain.</summary>
     NoOtherVoterCanLead,
 
-    /// <summary>Not measured: a fast change of leader, because a voter is down or partitioned, and may be the one that is asked.</summary>
-    VoterIsStillBroken,
+    /// <summary>Not measured: a fast change of leader, because a voter reaches only one other, and may be the one that is asked.</summary>
+    PartitionIsPartial,
 
     /// <summary>Not measured: a fast change of leader, because a voter must first restart after a failed write.</summary>
     VoterMustRestart,

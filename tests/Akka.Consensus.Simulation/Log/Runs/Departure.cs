@@ -7,7 +7,7 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Log.Runs;
 
 /// <summary>
-/// Liveness when all nodes are healthy and the leader is asked to stop: another node leads well within an election timeout, and requests
+/// Liveness when a quorum is healthy and the leader is asked to stop: another node leads well within an election timeout, and requests
 /// made meanwhile complete. A lock that was lost earlier is free when its delay has passed, counted from the loss and not from the change
 /// of leader. Applies only if another node can lead.
 /// </summary>
@@ -47,7 +47,7 @@ internal sealed class Departure
     {
         var leader = cluster.Voters.First(recovery.IsLeader);
         if (cluster.World.IsExcused(Excuse.NoOtherVoterCanLead, !healthy.Any(n => n != leader && MayLead(n)))
-            || cluster.World.IsExcused(Excuse.VoterIsStillBroken, healthy.Count < cluster.Voters.Count))
+            || cluster.World.IsExcused(Excuse.PartitionIsPartial, cluster.World.Conditions.IsPartitioned))
             return;
         var departure = new Departure(cluster, recovery, healthy, leader);
         if (cluster.Plan.HasDelays && cluster.Plan.Faults.IsDriftWithinBound)

@@ -19,7 +19,7 @@ internal static class Suspicions
     public static void Demand(LogCluster cluster, Recovery recovery, IReadOnlyList<Voter> healthy)
     {
         var world = cluster.World;
-        if (world.IsExcused(Excuse.VoterIsStillBroken, healthy.Count < cluster.Voters.Count)
+        if (world.IsExcused(Excuse.PartitionIsPartial, world.Conditions.IsPartitioned)
             || world.IsExcused(Excuse.VoterMustRestart, healthy.Any(Departure.WillStop))
             || world.IsExcused(Excuse.VoterClockIsOutsideTheBound, healthy.Any(n => Math.Abs(n.Node.Clock.Drift) > world.Plan.Drift)))
             return;
