@@ -5,7 +5,6 @@ using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
-using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Tests.StateMachines;
 

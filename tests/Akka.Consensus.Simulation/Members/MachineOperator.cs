@@ -20,12 +20,17 @@ internal sealed partial class MachineOperator(MembersCluster cluster, Node node,
     private static readonly RoleAddress Any = RoleAddress.Proposer(LockClient.AnyNode);
 
     private ManageMachine? _request;
+    private bool _hasSkipBegun;
 
     protected override RequestTarget? Next()
     {
         if (machines.Plan.HasLearner && !Cluster.Membership.With(MemberRole.Learner).Any())
             return new RequestTarget(Any, new ChangeMembers(Id, ++Number, new MembershipChange([], [Cluster.Nodes[^1].Id], [])));
-        if (machines.Plan.IsCalm && !World.Faults.IsOver && Random.Percent(2))
+
+        // A change of leader during a hold leaves it to the next leader to end.
+        var interruptsSkip = _hasSkipBegun && Random.Percent(50);
+        _hasSkipBegun = false;
+        if (interruptsSkip || (machines.Plan.IsCalm && !World.Faults.IsOver && Random.Percent(2)))
             return new RequestTarget(Any, new TransferLeadership(Id, ++Number, Random.Pick(Cluster.Membership.Voters)));
         if (_request is null && Random.Percent(10) && Cluster.Leader is { } leader
             && Cluster.RoleOf(leader, Role.Proposer).Core is AdministeredLeader { Leader.Machines: { } supervisor })
@@ -37,6 +42,7 @@ internal sealed partial class MachineOperator(MembersCluster cluster, Node node,
     {
         if (reply is not MachineManaged { IsDone: false })
             _request = null;
+        _hasSkipBegun = _request is { Action: MachineAction.Skip };
     }
 
     [GeneratedRegex(@"state-machines skip map (?<index>\d+)")]
