@@ -6,8 +6,12 @@ tests:
       - { series: 'akka_consensus_leader{job="j", group="default", node="a"}', values: 1x20 0x5 }
       - { series: 'akka_consensus_leader{job="j", group="default", node="b"}', values: 0x26 }
       - { series: 'akka_consensus_failures_tolerated{job="j", group="default", node="a"}', values: 1x5 0x14 }
+      - { series: 'akka_consensus_foreign_members{job="j", group="default", node="a"}', values: 0x6 1x3 0x16 }
     promql_expr_test:
       - { expr: count(ALERTS), eval_time: 5m, exp_samples: [] }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{ labels: '{alertname="ConsensusHasSecondGroup"}', value: 1 }]
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 18m
         exp_samples: [{ labels: '{alertname="ConsensusBearsNoFailure"}', value: 1 }]

@@ -18,6 +18,12 @@ public sealed class ConsensusOptions
     /// <summary>Hosts at which other members may run, such as <c>shop:4053</c>, besides the seed nodes and the cluster's members.</summary>
     public IReadOnlyList<string>? Peers { get; set; }
 
+    /// <summary>
+    /// With <see cref="Name"/>: the names of the nodes that may bootstrap a new group. Set it to the first <see cref="Voters"/> names.
+    /// Otherwise any empty nodes may bootstrap a group, also while the members of an existing group are unreachable.
+    /// </summary>
+    public IReadOnlyList<string>? BootstrapNodes { get; set; }
+
     /// <summary>This node's id among the members. A node with an id votes, and gets the cluster roles that a voter needs.</summary>
     public string? NodeId { get; set; }
 
@@ -82,6 +88,7 @@ public sealed class ConsensusOptions
         .Add("name", Name)
         .Add("voters", Voters)
         .Add("peers", Peers)
+        .Add("bootstrap-nodes", BootstrapNodes)
         .Add("node-id", NodeId)
         .Add("members", Members)
         .Add("join", Join)

@@ -58,7 +58,7 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
         // A rollout that went on now could leave no voter that serves this state machine.
         if (health == MemberHealth.Healthy && status.FindCatchingUp() is { } behind)
             return Result(HealthStatus.Unhealthy, $"a quorum of the voters answers, but {behind}", tolerated);
-        List<string> findings = [.. status.Problems(), .. status.Warnings()];
+        List<string> findings = [.. status.Problems(), .. status.Warnings(), .. SecondGroup.Problems(status.ForeignMembers)];
         if (health != MemberHealth.Healthy || findings.Count == 0)
             return Answered(health == MemberHealth.Healthy ? null : HealthReading.Fault(health), tolerated);
 

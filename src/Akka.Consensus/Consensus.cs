@@ -27,7 +27,11 @@ public sealed class Consensus : IExtension
         TransportCheck.Require(system);
         ListenerFailures.LogTo(system);
         Peers = new Peers(system, Settings);
-        View = new NodeView(Settings) { CertificateExpiry = Remoting.TcpTransport.TlsOf(system) is { } tls ? () => tls.NotAfter : null };
+        View = new NodeView(Settings)
+        {
+            CertificateExpiry = Remoting.TcpTransport.TlsOf(system) is { } tls ? () => tls.NotAfter : null,
+            Foreign = Peers.Identity.Foreign,
+        };
         StateMachines = StateMachineSetup.RegisteredAt(system, Settings.DataDirectory);
         if (!system.Settings.HasCluster)
             return;

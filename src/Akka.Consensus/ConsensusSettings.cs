@@ -42,6 +42,7 @@ public sealed class ConsensusSettings
         Name = config.GetString("name", "");
         Voters = AtLeastOne(config, "voters");
         PeerNames = Read("peers", () => HostAndPort.ListOf(config, "peers"));
+        BootstrapNodes = Read("bootstrap-nodes", () => config.GetItems("bootstrap-nodes").Distinct().ToImmutableArray());
         Role = Required(config, "role");
         DataDirectory = config.GetString("data-dir", "") is { Length: > 0 } folder
             ? DataDirectoryPath.Expand(folder)
@@ -119,6 +120,9 @@ public sealed class ConsensusSettings
 
     /// <summary>How many voters a group of nodes with a <see cref="Name"/> shall have.</summary>
     public int Voters { get; }
+
+    /// <summary>The names of the nodes that may bootstrap a group; empty for all.</summary>
+    internal ImmutableArray<string> BootstrapNodes { get; }
 
     /// <summary>Host names at which other members may run.</summary>
     internal ImmutableArray<HostAndPort> PeerNames { get; }
@@ -275,6 +279,12 @@ public sealed class ConsensusSettings
                 + $"characters of valid UTF-16: {id}");
         if (Name.Length > 0)
             CheckNamed();
+        if (BootstrapNodes.FirstOrDefault(name => name.Any(c => c == NodeName.Separator || char.IsWhiteSpace(c))) is { } notAName)
+        {
+            throw new ConsensusConfigurationException($"akka.consensus.bootstrap-nodes contains '{notAName}', which is not the name of a "
+                + "node. List the values of akka.consensus.name, such as [\"pod-0\", \"pod-1\", \"pod-2\"].");
+        }
+
         if (Members.Distinct().Count() != Members.Length)
             throw new ConsensusConfigurationException("akka.consensus.members lists a node twice: every voter needs a unique id");
         if (Limits.ElectionTimeout < HeartbeatInterval * 3)

@@ -30,17 +30,13 @@ internal readonly record struct HostAndPort(string Host, int Port)
             : null;
     }
 
-    /// <summary>Reads a list from HOCON. One text with commas counts too, because an environment variable cannot be a list.</summary>
+    /// <summary>Reads a list from HOCON.</summary>
     /// <exception cref="FormatException">An item cannot be read.</exception>
-    public static ImmutableArray<HostAndPort> ListOf(Config config, string key)
-    {
-        var items = config.GetString(key, null) is { Length: > 0 } one ? [one] : config.GetStringList(key, []);
-        return
-        [
-            .. items.SelectMany(item => item.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
-                .Select(text => Parse(text) ?? throw new FormatException($"'{text}' is not a host and a port; write it like node-1:4053")),
-        ];
-    }
+    public static ImmutableArray<HostAndPort> ListOf(Config config, string key) =>
+    [
+        .. config.GetItems(key)
+            .Select(text => Parse(text) ?? throw new FormatException($"'{text}' is not a host and a port; write it like node-1:4053")),
+    ];
 
     /// <inheritdoc/>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");

@@ -57,6 +57,11 @@ internal static class SettingValues
             ? isOn
             : throw new ConsensusConfigurationException($"{section}{key} cannot be read: it is '{text}'; write on or off");
 
+    /// <summary>Reads a list from HOCON. One text with commas counts too, because an environment variable cannot be a list.</summary>
+    public static IEnumerable<string> GetItems(this Config config, string key) =>
+        (config.GetString(key, null) is { Length: > 0 } one ? [one] : config.GetStringList(key, []))
+            .SelectMany(item => item.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+
     private static ReadOnlySpan<char> Take(scoped ref ReadOnlySpan<char> rest, Func<char, bool> belongs)
     {
         var length = 0;

@@ -26,7 +26,7 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
     /// <summary>One line for each state machine that is near its limit.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>Whether its only problems are those of state machines, and no other voter is better off.</summary>
+    /// <summary>Whether it has a problem and should stay in service: no other voter is better off, or it has met a second group.</summary>
     public bool IsDegraded { get; init; }
 
     public bool IsHealthy => ExitCode == ExitCodes.Success;
@@ -99,13 +99,18 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
             };
         }
 
+        // The node stays ready: a stray node must not take a working group out of service.
+        if (status.ForeignMembers.Count > 0)
+            return Ill($"it {does} and serves locks", ExitCodes.Failure) with { IsDegraded = true };
+
         var doubt = status.Health is null ? " (unconfirmed: its release does not check whose votes arrive; ask an upgraded node)" : "";
         return Found($"{node} {does} and reaches a quorum; {(leader == node ? "it" : leader)} leads", doubt, ExitCodes.Success);
 
         NodeHealth Ill(string why, int exitCode = ExitCodes.Unavailable) => Found($"{node} at {contact}: {why}", ".", exitCode);
 
         NodeHealth Found(string says, string end, int exitCode) =>
-            new(contact, node, leader, $"{says}; {HealthReading.Tolerance(tolerated)}{end}", exitCode)
+            new(contact, node, leader, string.Join(' ',
+                [$"{says}; {HealthReading.Tolerance(tolerated)}{end}", .. SecondGroup.Problems(status.ForeignMembers)]), exitCode)
             {
                 ToleratedFailures = tolerated,
                 Warnings = status.Warnings(),

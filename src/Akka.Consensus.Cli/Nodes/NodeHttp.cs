@@ -71,7 +71,7 @@ internal sealed class NodeHttp : IAsyncDisposable
         var (consensus, own) = (Consensus.Get(node), node.Provider.DefaultAddress);
         if (!consensus.Peers.Identity.Membership.IsKnown && consensus.View.Waits is { } reason)
         {
-            await AnswerAsync(context, isGood: false, $"it is in no group yet: {reason}");
+            await AnswerAsync(context, isGood: false, $"This node is in no group yet. {reason}");
             return;
         }
 

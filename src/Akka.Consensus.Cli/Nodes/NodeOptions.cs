@@ -25,6 +25,9 @@ internal sealed class NodeOptions
     private readonly Option<int> _voters =
         Numbers.Option("--voters", "With --name: how many nodes vote [default: 3]", 0, 1, Membership.MaxMembers / 2);
 
+    private readonly Option<string> _bootstrapNodes =
+        Text("--bootstrap-nodes", "NAME,...", "With --name: the nodes that may bootstrap a new group [default: any]");
+
     private readonly Option<string> _peers = Text("--peers", "HOST:PORT,...", "Where other nodes may run; all addresses of a name.");
     private readonly Option<string> _listen = Text("--listen", "HOST:PORT", "Where the node listens; 0.0.0.0 needs --advertise.");
     private readonly Option<string> _advertise = Text("--advertise", "HOST", "The name by which other nodes reach this one.");
@@ -41,7 +44,7 @@ internal sealed class NodeOptions
     public NodeOptions(Command command)
     {
         _voters.DefaultValueFactory = null;
-        foreach (var option in new Option[] { _id, _name, _voters, _peers, _listen, _advertise, _config, _data })
+        foreach (var option in new Option[] { _id, _name, _voters, _bootstrapNodes, _peers, _listen, _advertise, _config, _data })
             command.Add(option);
         _tls.AddTo(command);
     }
@@ -62,6 +65,7 @@ internal sealed class NodeOptions
         {
             ["consensus.name"] = parsed.GetValue(_name),
             ["consensus.voters"] = parsed.GetValue(_voters) is > 0 and var voters ? $"{voters}" : null,
+            ["consensus.bootstrap-nodes"] = parsed.GetValue(_bootstrapNodes),
             ["consensus.peers"] = parsed.GetValue(_peers),
             ["remote.dot-netty.tcp.hostname"] = listen?.Host.Trim('[', ']'),
             ["remote.dot-netty.tcp.port"] = listen is { } given ? $"{given.Port}" : null,

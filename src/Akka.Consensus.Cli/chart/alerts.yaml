@@ -9,6 +9,13 @@ groups:
         annotations:
           summary: The group {{ $labels.group }} has no leader, and grants no lock.
           description: Start a majority of its voters. If their volumes are lost, see `akka-consensus recover --help`.
+      - alert: ConsensusHasSecondGroup
+        expr: max by (job, group) (akka_consensus_foreign_members) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Nodes of {{ $labels.group }} form two separate groups, whose locks do not exclude each other.
+          description: "`akka-consensus status` names the nodes. Stop those of the wrong group, and empty their volumes."
       - alert: ConsensusBearsNoFailure
         expr: min by (job, group) (akka_consensus_failures_tolerated) == 0
         for: 10m

@@ -13,9 +13,13 @@ voters: 3
 # How many pods run; as many as voters if it is not set. The others are learners. To shrink, lower voters first, and this afterwards.
 replicas: null
 
-# Whether empty pods may found a group. Turn it off after the first installation: then a group that has lost all its volumes waits for a
-# restore, instead of starting again with low tokens.
+# Whether the first pods may bootstrap a group when all their volumes are empty. Every `helm upgrade` forbids that by itself: a group that
+# has lost its volumes then waits for a restore, instead of starting again with low tokens. Tools that only render the chart, such as
+# Argo CD, never upgrade. With them, turn this off after the first installation.
 mayFound: true
+
+# Lets the pods bootstrap a group after `helm upgrade` too. Set it once if the first installation failed before a group existed.
+bootstrapOnUpgrade: false
 
 # A Secret with group-key and operator-secret. Without one, the chart draws both, and keeps them across upgrades.
 keysSecret: ""

@@ -28,7 +28,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
     public LeaderRole Leader => leader;
 
     /// <summary>The nodes that share this one's configuration.</summary>
-    public Roster Roster { get; init; } = new(self, voters: 0, settings.ElectionTimeout);
+    public Roster Roster { get; init; } = new(self, new Bootstrap(self, voters: 0, settings.ElectionTimeout), settings.ElectionTimeout);
 
     /// <inheritdoc/>
     public Pace Pace => leader.IsEstablished && reconfigurer.IsBusy ? Pace.Busy : leader.Pace;
@@ -63,11 +63,15 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
                 reconfigurer.Receive(now, from, message);
                 break;
             case VotingStatus status:
-                Roster.Observe(status.Membership);
+                Roster.Observe(status);
                 leader.Receive(now, from, message, effects);
                 break;
             case Hello hello:
                 Roster.Receive(now, from.Node, hello, effects);
+
+                // It may never have read the entry that added it, and so does not follow the log up to its removal.
+                if (leader.Membership.Retired.Contains(from.Node))
+                    effects.Send(RoleAddress.Acceptor(from.Node), leader.Membership.NoticeFor(from.Node));
                 break;
             case RunsElsewhere report:
                 _twin?.Receive(now, from.Node, report, leader.Membership);

@@ -42,11 +42,15 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
             _fullSince.Remove(id);
         }
 
+        foreach (var id in _heardAt.Keys.Where(id => membership.Find(id) is null).ToList())
+            _heardAt.Remove(id);
         Role[] asked = !membership.Former.IsEmpty ? [Role.RegisterAcceptor]
             : membership.With(MemberRole.Leaving).Any() ? [Role.Coordinator, Role.CommitAcceptor]
             : [];
         foreach (var member in membership.Members)
         {
+            _heardAt.TryAdd(member.Id, now);
+
             // A leaving member that cannot store its stop-sign, with a full disk say, would never get ready.
             if (ProgressOf(now, member) is { IsHeard: true } progress
                 && (member.Role != MemberRole.Leaving || progress.Reached >= member.Since))
@@ -128,8 +132,8 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
     /// <summary>Whether this leader has led for so long that every running voter has answered it.</summary>
     public bool HasLedForElectionTimeout(TimeSpan now) => now - electedAt >= settings.ElectionTimeout;
 
-    /// <summary>For how long this leader has not heard from a member.</summary>
-    public TimeSpan SilenceOf(TimeSpan now, Member member) => now - _heardAt.GetValueOrDefault(member.Id, electedAt);
+    /// <summary>For how long this leader has not heard from a member, at most since its election or the member's addition.</summary>
+    public TimeSpan SilenceOf(TimeSpan now, Member member) => now - _heardAt.GetValueOrDefault(member.Id, now);
 
     /// <summary>Whether a member has been silent for so long that nobody should wait for it.</summary>
     public bool IsStopped(TimeSpan now, Member member) => SilenceOf(now, member) >= GiveUpAfter;

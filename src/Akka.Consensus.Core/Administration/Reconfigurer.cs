@@ -3,6 +3,7 @@ using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Administration;
 
@@ -207,7 +208,12 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         };
         if (next.Level >= Versions.Third)
             next = next.WithLineage();
-        if (leader.Requests.Propose(new Reconfigure(next, IsStopSign: next.Configuration != Membership.Configuration)))
+        var isStopSign = next.Configuration != Membership.Configuration;
+        Invariant.Require(isStopSign != next.Voters.SequenceEqual(Membership.Voters), "R1: the voters change exactly at a stop-sign");
+        Invariant.Require(!next.Voters.IsEmpty, "R4: a configuration has a voter");
+        Invariant.Require(next.Level >= Membership.Level, "the format of a group is never lowered");
+        Invariant.Require((next.Group, next.Epoch) == (Membership.Group, Membership.Epoch), "R7: only a restore begins another group");
+        if (leader.Requests.Propose(new Reconfigure(next, isStopSign)))
             _proposed = next.Revision;
         leader.Proposer.Flush(effects);
     }

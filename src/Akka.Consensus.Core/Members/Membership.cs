@@ -75,6 +75,9 @@ internal sealed record Membership
     /// <summary>False for <see cref="Unknown"/>.</summary>
     public bool IsKnown => !Members.IsEmpty;
 
+    /// <summary>Whether <see cref="First"/> of this build makes this membership.</summary>
+    public bool IsFirst => Revision > 0 && Equals(First(Revision, Members));
+
     /// <summary>Whether a change of voters is under way.</summary>
     public bool IsChanging => !Target.IsEmpty || !Former.IsEmpty;
 
@@ -95,15 +98,31 @@ internal sealed record Membership
         };
     }
 
-    /// <summary>The first entry of a group that one node founds alone: see <see cref="Roster"/>.</summary>
-    public static Membership FoundedBy(NodeId founder, long journal) => (Founded([founder]) with
+    /// <summary>The first entry of a group of nodes with names: see <see cref="Bootstrap"/>.</summary>
+    /// <param name="round">Orders the attempts to bootstrap. Each attempt is another group, even with the same voters.</param>
+    /// <param name="voters">The first voters, with their journals.</param>
+    public static Membership First(long round, IEnumerable<Member> voters)
     {
-        Level = Versions.Current,
-        Revision = 1,
-        Configuration = 1,
-        Members = [new Member(founder, MemberRole.Voter, LogIndex.Zero.Next, journal)],
-        Former = [founder],
-    }).WithLineage();
+        var members = voters.DistinctBy(m => m.Id).OrderBy(m => m.Id)
+            .Select(m => m with { Role = MemberRole.Voter, Since = LogIndex.Zero.Next }).ToImmutableArray();
+        var group = Fingerprint.Empty;
+        group.Add(round);
+        foreach (var member in members)
+        {
+            group.Add(member.Id.Value);
+            group.Add(member.Journal ?? 0);
+        }
+
+        return new Membership
+        {
+            Group = unchecked((long)group.Value),
+            Level = Versions.Current,
+            Revision = round,
+            Configuration = 1,
+            Members = members,
+            Former = [.. members.Select(m => m.Id)],
+        }.WithLineage();
+    }
 
     /// <summary>
     /// This membership with a <see cref="Lineage"/>. It is derived from the members' journals, so a backup from before level 3 gives the
@@ -142,8 +161,9 @@ internal sealed record Membership
     /// <summary>Whether this node is a voter.</summary>
     public bool IsVoter(NodeId id) => Find(id)?.Role == MemberRole.Voter;
 
-    /// <summary>Tells a node that it may fetch the log.</summary>
-    public MembershipNotice NoticeFor(NodeId id) => new(Configuration, Find(id)?.Journal) { IsVoter = IsVoter(id) };
+    /// <summary>Tells a node that it may fetch the log, or that it was removed.</summary>
+    public MembershipNotice NoticeFor(NodeId id) =>
+        new(Configuration, Find(id)?.Journal) { IsVoter = IsVoter(id), IsRetired = Retired.Contains(id) };
 
     /// <summary>The quorums of this configuration.</summary>
     public Quorum ToQuorum() => Quorum.Majority(Voters, Configuration);

@@ -11,6 +11,11 @@ namespace Akka.Consensus.Core.Members;
 //
 //   following      any member --MembershipNotice--> acceptor that lags or does not vote --MemberReport--> proposer
 //   handing over   leader --GetReadiness--> roles of registers and transactions --Ready--> leader
+//
+// Nodes with names bootstrap a group together.
+//
+//   pledging       proposer --StorePledge--> its acceptor --VotingStatus--> proposer --Hello (pledge)--> every node
+//   all pledged    proposer --CommitPledge--> its acceptor
 
 /// <summary>
 /// The identity and the length of an acceptor's journal. They show whether a journal was replaced, or has lost events, since it voted.
@@ -35,6 +40,9 @@ internal sealed record VotingStatus(bool IsAdmitted) : IMessage
 {
     /// <summary>The membership, which is durable on this node.</summary>
     public Membership Membership { get; init; } = Membership.Unknown;
+
+    /// <summary>Null if the membership is known.</summary>
+    public NewJournal? NewJournal { get; init; }
 }
 
 /// <summary>Asks the acceptor of the node's log whether the node's journals may vote.</summary>
@@ -47,6 +55,9 @@ internal sealed record MembershipNotice(long Configuration, long? Journal) : IMe
 {
     /// <summary>Whether the receiver is a voter of that configuration.</summary>
     public bool IsVoter { get; init; }
+
+    /// <summary>Whether the group has removed the receiver.</summary>
+    public bool IsRetired { get; init; }
 }
 
 /// <summary>How much of the log is durable on a node.</summary>
@@ -71,12 +82,40 @@ internal sealed record Ready(long Configuration) : IMessage;
 /// <summary>Nodes with a name find each other by this: see <see cref="Roster"/>.</summary>
 /// <param name="Voters">How many voters the sender's configuration wants; 0 if it does not say.</param>
 /// <param name="IsMember">Whether the sender is, or was, a member of a group.</param>
-/// <param name="Founder">The node that may found a group; null if the sender waits for one that exists.</param>
+/// <param name="Founder">
+/// Null if the sender waits for a group that exists. A node of format 3 bootstraps alone when the others name it here, so later formats
+/// name the sender.
+/// </param>
 /// <param name="IsReply">Whether it needs no answer.</param>
-internal sealed record Hello(int Voters, bool IsMember, NodeId? Founder, bool IsReply) : IMessage;
+internal sealed record Hello(int Voters, bool IsMember, NodeId? Founder, bool IsReply) : IMessage
+{
+    /// <summary>The incarnation of the sender's journal, if it may be a first voter of a new group.</summary>
+    public long? Journal { get; init; }
 
-/// <summary>To the acceptor on this node: begin a group with one voter. The acceptor sends it to itself when that is durable.</summary>
-internal sealed record FoundGroup : IMessage;
+    /// <summary>The sender's durable pledge: see <see cref="Bootstrap"/>.</summary>
+    public Membership? Pledge { get; init; }
+
+    /// <summary>The sender's group, if it is a member; 0 from format 3.</summary>
+    public long Group { get; init; }
+}
+
+/// <summary>The journal of a node that does not know its group.</summary>
+/// <param name="Incarnation">The number drawn when the journal was started.</param>
+/// <param name="Pledge">The first entry of a new group, which is not known to be chosen.</param>
+/// <param name="HasEntries">Whether it has fetched a part of an existing group's log.</param>
+internal sealed record NewJournal(long Incarnation, Membership? Pledge, bool HasEntries);
+
+/// <summary>From the proposer to the acceptor of its node. A pledge is named by its group.</summary>
+internal abstract record PledgeRequest : IMessage;
+
+/// <summary>Store a pledge, in place of a void one or of none.</summary>
+internal sealed record StorePledge(Membership First, long? Replaces) : PledgeRequest;
+
+/// <summary>All voters of the pledge have stored it.</summary>
+internal sealed record CommitPledge(long Group) : PledgeRequest;
+
+/// <summary>The pledge is void, so the node may follow a group that adds it.</summary>
+internal sealed record ReleasePledge(long Group) : PledgeRequest;
 
 /// <summary>The sender hears another process with the receiver's id, and takes no message from the receiver.</summary>
 /// <param name="Location">Where that process runs.</param>

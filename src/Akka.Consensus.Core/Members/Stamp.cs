@@ -20,6 +20,9 @@ internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
             Lineage = membership.Lineage,
         };
 
+    /// <summary>Whether this stamp's group was restored or recovered from another's. Format 2 has no lineage to compare.</summary>
+    public bool Succeeds(Stamp other) => Epoch > other.Epoch && (Lineage == other.Lineage || Lineage == 0 || other.Lineage == 0);
+
     /// <summary>Why a node with this stamp refuses another's message, and what to do; null if it takes the message.</summary>
     public string? FindRefusal(Stamp sender, RoleAddress from)
     {

@@ -21,6 +21,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     private readonly EntryTransfer _transfer = new();
     private readonly ChosenFeed _feed = new(self, settings);
     private readonly LogFollower _follower = new(self, state);
+    private readonly PledgeKeeper _pledge = new(state);
     private readonly Turn _turn = new(settings);
     private LogIndex _snapshotted;
     private TimeSpan _now;
@@ -60,6 +61,9 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
 
     /// <summary>The membership at the commit index.</summary>
     public Membership Membership => state.Membership;
+
+    /// <summary>Whether the group has removed this node. A node that was removed before it had read its own entry is told so.</summary>
+    public bool IsRemoved => Membership.IsKnown ? Membership.Find(self) is null : _follower.IsRetired;
 
     /// <summary>The entry at an index after <see cref="LogStart"/> and up to <see cref="Last"/>.</summary>
     public Command this[LogIndex index] => Log[index];
@@ -130,7 +134,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
             case Fetched fetched when fetched.Ballot == Promised && _transfer.Ballot == Promised:
                 OnFetched(fetched, effects);
                 break;
-            case MembershipNotice notice when !IsFounding:
+            case MembershipNotice notice when !_pledge.IsBound:
                 _follower.Receive(from, notice, IsFull, effects);
                 break;
             case Chosen when IsFull:
@@ -157,13 +161,8 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
             case JournalRegistered introduced when state.Register(from.Node, introduced, effects):
                 SendVotingStatus(effects);
                 break;
-            case FoundGroup when from == RoleAddress.Proposer(self) && !Membership.IsKnown && Last == LogIndex.Zero && !_follower.IsActive:
-                var first = new Reconfigure(Membership.FoundedBy(self, state.Mark.Incarnation), IsStopSign: true);
-                state.Store(Accepted, Last, [first], committed: Last.Next, effects);
-                effects.SendWhenDurable(RoleAddress.Acceptor(self), message);
-                break;
-            case FoundGroup when from == RoleAddress.Acceptor(self) && IsFounding:
-                state.Commit(Last);
+            case PledgeRequest request when from == RoleAddress.Proposer(self) && !_follower.IsActive:
+                _pledge.Receive(request, effects);
                 break;
             case GetVotingStatus:
                 effects.SendWhenDurable(from, Status(MayOthersVote));
@@ -199,9 +198,6 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
     /// </summary>
     protected virtual LogIndex TrimPoint(LogIndex ofQuorum, LogIndex own) => IsTooLong ? ofQuorum : LogIndex.Min(ofQuorum, own);
 
-    /// <summary>Whether it has written the first entry of a group of its own. That entry is chosen when it is durable.</summary>
-    private bool IsFounding => !Membership.IsKnown && Last > Committed;
-
     private bool IsTooLong => Membership.Members.Length > 1 && Log.BytesBetween(Log.Start, Last) > settings.MaxLogBytes;
 
     /// <summary>
@@ -221,7 +217,7 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
 
     private void SendVotingStatus(Effects effects) => effects.SendWhenDurable(RoleAddress.Proposer(self), Status(MayVote));
 
-    private VotingStatus Status(bool isAdmitted) => new(isAdmitted) { Membership = Membership };
+    private VotingStatus Status(bool isAdmitted) => new(isAdmitted) { Membership = Membership, NewJournal = _pledge.Journal };
 
     private void NotifyLocalRoles(Effects effects)
     {

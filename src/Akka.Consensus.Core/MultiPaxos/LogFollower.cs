@@ -27,6 +27,9 @@ internal sealed class LogFollower(NodeId self, AcceptorState state)
     /// <summary>Whether a stop-sign that this node still lacks has made it a voter.</summary>
     public bool IsAwaited => _votesIn > Membership.Configuration;
 
+    /// <summary>Whether a member has said that this node was removed.</summary>
+    public bool IsRetired { get; private set; }
+
     /// <summary>What the learner on this node has applied. A node that cannot apply the log must not count as caught up.</summary>
     public LogIndex Applied { get; set; }
 
@@ -36,6 +39,7 @@ internal sealed class LogFollower(NodeId self, AcceptorState state)
     /// <exception cref="AmnesiaException">The log names another journal for this node, and this one has voted.</exception>
     public void Receive(RoleAddress from, MembershipNotice notice, bool isFull, Effects effects)
     {
+        IsRetired |= notice.IsRetired;
         if (notice.Journal is { } journal && !state.IsOwn(journal))
         {
             if (IsOutvoted(from.Node))

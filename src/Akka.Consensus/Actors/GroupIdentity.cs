@@ -30,6 +30,9 @@ internal sealed class GroupIdentity(Func<ILoggingAdapter> log)
     /// <summary>The stamp of this node's messages; null until its journal is read, and in a process that is only a client.</summary>
     public Stamp? Stamp => _stamp;
 
+    /// <summary>The members of other groups that this node has met.</summary>
+    public ForeignMembers Foreign { get; } = new();
+
     /// <summary>Whether a node is, or was, a member.</summary>
     public bool Knows(NodeId node) => _membership.Find(node) is not null || _membership.Retired.Contains(node);
 

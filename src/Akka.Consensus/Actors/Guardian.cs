@@ -26,6 +26,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     private readonly IActorRef _inlets = ActorRefs.Nobody;
     private IActorRef _group = ActorRefs.Nobody;
     private bool _isStopping;
+    private TimeSpan _outsidersAt;
 
     public Guardian(Consensus consensus, bool isVoter)
     {
@@ -37,7 +38,8 @@ internal sealed class Guardian : UntypedActor, IWithTimers
         consensus.Peers.Add(consensus.Settings.NodeId, _cluster.SelfAddress);
         _router = new Router(consensus.Settings.NodeId, consensus.Peers, JournalExtension.Get(Context.System).Store.Hold);
         _book = new AddressBook(consensus.Settings.DataDirectory, _log);
-        consensus.Peers.Seeds = [.. _cluster.Settings.SeedNodes, .. _book.Addresses];
+        consensus.Peers.Seeds = [.. _cluster.Settings.SeedNodes, .. _book.Addresses.Values];
+        consensus.Peers.Remembered = _book.Addresses;
         StartGroup();
         _inlets = Context.Watch(Context.ActorOf(Inlet.OfGroup(consensus, _router), consensus.Settings.Group));
         if (consensus.Settings.Group != LockClientSettings.UsualGroup)
@@ -195,16 +197,18 @@ internal sealed class Guardian : UntypedActor, IWithTimers
 
     /// <summary>
     /// While a voter's address is unknown, announces this node wherever one may run. Voters must find each other even if the cluster
-    /// cannot admit new members, for example because too many are unreachable. A voter that answers becomes known.
+    /// cannot admit new members, for example because too many are unreachable. A voter that answers becomes known. Otherwise it does so
+    /// now and then at the peers that are no members, so that two groups notice each other.
     /// </summary>
     private void SeekVoters()
     {
         var (peers, self) = (_consensus.Peers, _consensus.Settings.NodeId);
         if (peers.Identity.Membership is { IsKnown: true } membership && !_isStopping)
             _book!.Update(membership.Members.Select(m => m.Id).Where(id => id != self), peers.Find);
-        if (!peers.IsSeeking)
-            return;
-        foreach (var address in peers.Candidates)
+        var isDue = Clock.Now >= _outsidersAt;
+        if (isDue)
+            _outsidersAt = Clock.Now + ForeignMembers.SearchInterval;
+        foreach (var address in peers.IsSeeking ? peers.Candidates : isDue ? peers.Outsiders : [])
             _group.Tell(new NodeAnnouncement(address));
     }
 

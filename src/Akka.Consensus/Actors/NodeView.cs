@@ -57,6 +57,9 @@ internal sealed class NodeView(ConsensusSettings settings)
     /// <summary>Returns when this node's certificate expires; null without <c>akka.consensus.tls</c>.</summary>
     public Func<DateTime>? CertificateExpiry { get; init; }
 
+    /// <summary>The members of other groups that this node has met.</summary>
+    public ForeignMembers? Foreign { get; init; }
+
     /// <summary>What a node with a name last waited for, before it was in a group; null for other nodes.</summary>
     public string? Waits { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

@@ -38,7 +38,12 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
             [new SessionMonitor(), new DelayMonitor(), installer, machines],
             new HandOver(_limits), new ReadIndexQueue(_limits));
         var voters = settings.Name.Length > 0 ? settings.Voters : 0;
-        var roster = new Roster(self, voters, _limits.ElectionTimeout) { MayFound = !settings.Join };
+        var bootstrap = new Bootstrap(self, voters, _limits.ElectionTimeout)
+        {
+            IsAllowed = !settings.Join,
+            Names = settings.BootstrapNodes,
+        };
+        var roster = new Roster(self, bootstrap, _limits.ElectionTimeout);
         var reconfigurer = new Reconfigurer(self, role, _limits)
         {
             Autopilot = roster.Voters > 0 ? new Autopilot(roster, _limits.ElectionTimeout) : null,

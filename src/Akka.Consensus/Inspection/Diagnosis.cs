@@ -17,12 +17,14 @@ internal static class Diagnosis
                     + "If a majority has lost its data, see akka-consensus recover --help."
                 : "If this lasts for more than a few seconds, the nodes' logs say why.";
             return new GroupSummary(IsHealthy: false,
-                $"No quorum answers: no lock is granted until {voters / 2 + 1} of the {voters} voters vote.", [remedy], status, contention);
+                $"No quorum answers: no lock is granted until {voters / 2 + 1} of the {voters} voters vote.",
+                [.. SecondGroup.Problems(status.ForeignMembers), remedy], status, contention);
         }
 
         var sick = status.Members.Where(m => m.Health is not (MemberHealth.Healthy or MemberHealth.Unknown) || !m.Reachable).ToList();
         List<string> problems =
         [
+            .. SecondGroup.Problems(status.ForeignMembers),
             .. sick.Select(m => m.Reachable
                 ? $"{m.Id} is not healthy; {HealthReading.Fault(m.Health)}."
                 : $"{m.Id} does not answer: start it, or replace it if its disk is lost."),

@@ -1,3 +1,4 @@
+using Akka.Consensus.Client;
 using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Inspection;
@@ -20,6 +21,7 @@ internal static class GroupLines
         $"Count: {status.Members.Count} nodes",
         $"Level: {status.Level}",
         HealthWords.Tolerance(status.ToleratedFailures),
+        .. SecondGroup.Problems(status.ForeignMembers),
         .. WithProblems(status) is [_, ..] names
             ? [$"State machines with problems: {string.Join(", ", names)}; see akka-consensus state-machines"]
             : Array.Empty<string>(),

@@ -114,6 +114,12 @@ public sealed record GroupStatus(string Group, string? Leader, string? Ballot, s
     /// </summary>
     public IReadOnlyList<StateMachineStatus> StateMachines { get; init; } = [];
 
+    /// <summary>
+    /// The peers of the answering node that are members of a different group, each with its id and address. Locks of two groups do not
+    /// exclude each other, so this should be empty.
+    /// </summary>
+    public IReadOnlyList<string> ForeignMembers { get; init; } = [];
+
     /// <summary>How many more voters may fail while a majority stays healthy. 0 if no leader is known.</summary>
     public int ToleratedFailures => HealthMonitor.ToleratedFailures([.. Members.Select(m => m.Health)]);
 }

@@ -174,6 +174,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
             [.. members])
         {
             Level = status.Level,
+            ForeignMembers = status.ForeignMembers,
             StateMachines = [.. status.Machines.OrderBy(r => r.Name, StringComparer.Ordinal).ThenBy(r => r.Node).Select(StatusMapping.Of)],
         };
     }

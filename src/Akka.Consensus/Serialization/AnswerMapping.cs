@@ -65,6 +65,7 @@ internal static class AnswerMapping
                     Machines = { status.Machines.Select(StateMachineMapping.ToProto) },
                     CannotSnapshot = status.CannotSnapshot,
                     Group = status.Group,
+                    ForeignMembers = { status.ForeignMembers },
                 };
                 to.StatusAnswer.Voters.AddRange(status.Voters.Select(ToProto));
                 if (status.Health is { } health)
@@ -115,6 +116,7 @@ internal static class AnswerMapping
             Health = from.StatusAnswer.HasHealth ? HealthMapping.FromProto(from.StatusAnswer.Health) : null,
             Machines = [.. from.StatusAnswer.Machines.Select(StateMachineMapping.FromProto)],
             CannotSnapshot = from.StatusAnswer.CannotSnapshot,
+            ForeignMembers = [.. from.StatusAnswer.ForeignMembers],
             Group = from.StatusAnswer.Group,
         },
         Body.StateMachineQueryAnswer => new StateMachineQueryAnswer(from.StateMachineQueryAnswer.Id,

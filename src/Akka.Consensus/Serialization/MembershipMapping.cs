@@ -34,6 +34,7 @@ internal static class MembershipMapping
         Body.Notice => new MembershipNotice(from.Notice.Configuration, from.Notice.HasJournal ? (long)from.Notice.Journal : null)
         {
             IsVoter = from.Notice.IsVoter,
+            IsRetired = from.Notice.IsRetired,
         },
         Body.Report => new MemberReport((long)from.Report.Journal, new LogIndex(from.Report.Applied), from.Report.IsMember)
         {
@@ -41,7 +42,12 @@ internal static class MembershipMapping
             IsFull = from.Report.IsFull,
         },
         Body.Hello => new Hello(from.Hello.Voters, from.Hello.IsMember, from.Hello.HasFounder ? new NodeId(from.Hello.Founder) : null,
-            from.Hello.IsReply),
+            from.Hello.IsReply)
+        {
+            Journal = from.Hello.HasJournal ? (long)from.Hello.Journal : null,
+            Pledge = from.Hello.Pledge is { } pledge ? FromProto(pledge) : null,
+            Group = (long)from.Hello.Group,
+        },
         Body.RunsElsewhere =>
             new RunsElsewhere(from.RunsElsewhere.Location, new TimeSpan(from.RunsElsewhere.HeardForTicks), from.RunsElsewhere.WinsTies),
         Body.GetReadiness => new GetReadiness(from.GetReadiness),
@@ -117,9 +123,19 @@ internal static class MembershipMapping
 
     private static Proto.Hello ToProto(Hello hello)
     {
-        var proto = new Proto.Hello { Voters = hello.Voters, IsMember = hello.IsMember, IsReply = hello.IsReply };
+        var proto = new Proto.Hello
+        {
+            Voters = hello.Voters,
+            IsMember = hello.IsMember,
+            IsReply = hello.IsReply,
+            Group = (ulong)hello.Group,
+        };
         if (hello.Founder is { } founder)
             proto.Founder = founder.Value;
+        if (hello.Journal is { } journal)
+            proto.Journal = (ulong)journal;
+        if (hello.Pledge is { } pledge)
+            proto.Pledge = ToProto(pledge);
         return proto;
     }
 
@@ -134,7 +150,12 @@ internal static class MembershipMapping
 
     private static Proto.MembershipNotice ToProto(MembershipNotice notice)
     {
-        var proto = new Proto.MembershipNotice { Configuration = notice.Configuration, IsVoter = notice.IsVoter };
+        var proto = new Proto.MembershipNotice
+        {
+            Configuration = notice.Configuration,
+            IsVoter = notice.IsVoter,
+            IsRetired = notice.IsRetired,
+        };
         if (notice.Journal is { } journal)
             proto.Journal = (ulong)journal;
         return proto;

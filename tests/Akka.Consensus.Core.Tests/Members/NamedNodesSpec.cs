@@ -1,4 +1,7 @@
+using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Tests.Leader;
 using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Members;
@@ -10,22 +13,17 @@ public sealed class NamedNodesSpec
     private static readonly NodeId Self = NodeName.Incarnation("pod-2", 1);
     private static readonly NodeId[] Voters = [Self, new("b"), new("c")];
 
-    [Theory]
-    [InlineData(nameof(Search.Complete), true, 3)]
-    [InlineData(nameof(Search.Incomplete), true, 30)]
-    [InlineData(nameof(Search.NotBegun), true, null)]
-    [InlineData(nameof(Search.Complete), false, null)]
-    public void A_node_should_found_only_if_it_may_and_later_if_an_address_is_silent(string search, bool mayFound, int? afterSeconds)
+    [Fact]
+    public void The_silence_of_a_learner_should_count_from_its_addition()
     {
-        var roster = new Roster(Self, voters: 1, Second) { MayFound = mayFound, Search = Enum.Parse<Search>(search) };
-        roster.Observe(Membership.Unknown);
+        var leader = new LeaderRoleOfThree();
+        var monitor = new MemberMonitor(leader.Role, new GroupSettings(), electedAt: TimeSpan.Zero);
+        var added = ChangingGroup.At(Versions.Current, "d");
 
-        Assert.Equal(afterSeconds, Enumerable.Range(0, 100).Cast<int?>().FirstOrDefault(second =>
-        {
-            var effects = new Effects();
-            roster.Tick(second!.Value * Second, leads: false, effects);
-            return effects.Items.Any(effect => effect.Message is FoundGroup);
-        }));
+        monitor.Tick(TimeSpan.Zero, ChangingGroup.At(Versions.Current), new Effects());
+        monitor.Tick(1000 * Second, added, new Effects());
+
+        Assert.Equal(2 * Second, monitor.SilenceOf(1002 * Second, added.Find(new NodeId("d"))!));
     }
 
     [Fact]

@@ -68,7 +68,7 @@ public sealed class FastestQuorumSpec
         Vote(upTo: 2, "a", "b");
         _effects.Clear();
 
-        Propose(new Reconfigure(Membership.FoundedBy(Members[0], 1), IsStopSign: true));
+        Propose(new Reconfigure(Membership.Founded([Members[0]]), IsStopSign: true));
 
         Assert.Equal("a:1 b:1 c:2", TakeSent());
     }

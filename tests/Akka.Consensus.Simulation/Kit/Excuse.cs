@@ -98,6 +98,12 @@ internal enum Excuse
 
     /// <summary>Liveness: a commit is remembered for a participant that is permanently lost.</summary>
     CommitAwaitsALostParticipant,
+
+    /// <summary>R10: there is a second group. All its voters may bootstrap, were empty, and had reached no member of the first.</summary>
+    EmptyNodesReachNoMember,
+
+    /// <summary>R10: a node gives up a pledge that all voters have stored, because one of them is back with an empty volume.</summary>
+    VolumeWasLostDuringTheBootstrap,
 }
 
 /// <summary>Counts the uses of each <see cref="Excuse"/>, beside the probes of the run.</summary>

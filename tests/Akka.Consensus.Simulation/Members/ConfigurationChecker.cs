@@ -56,7 +56,7 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
         _configurations[Membership.Configuration] = (Last, Membership.Voters);
     }
 
-    /// <summary>A node with a name has stored the first entry of the log.</summary>
+    /// <summary>Nodes with names have chosen the first entry of the log.</summary>
     public void Found(Reconfigure first)
     {
         _chosen.Add(first);

@@ -30,6 +30,9 @@ internal sealed class MembersCluster : Observer
             AddRoles(node, founders.Members.Contains(node.Id) ? founders : Quorum.None);
     }
 
+    /// <summary>Raised before the checker of the log sees the step.</summary>
+    public event Action<Node, Acceptor>? AcceptorStepped;
+
     public World World { get; }
 
     public MembersPlan Plan { get; }
@@ -44,8 +47,8 @@ internal sealed class MembersCluster : Observer
     /// <summary>The nodes that are, were, or may become members of the present group.</summary>
     public List<Node> Nodes { get; }
 
-    /// <summary>The number of voters in the configuration of each node that has a name. It is read at the node's start.</summary>
-    public Dictionary<Node, int> Voters { get; } = [];
+    /// <summary>The configuration of each node that has a name. It is read at the node's start.</summary>
+    public Dictionary<Node, Template> Templates { get; } = [];
 
     /// <summary>The chosen log.</summary>
     public ConfigurationChecker Log { get; }
@@ -102,8 +105,10 @@ internal sealed class MembersCluster : Observer
 
     public override void Stepped(RoleHost role)
     {
-        if (role.Core is Acceptor acceptor)
-            role.Node.Stamp = Stamp.Of(acceptor.Membership);
+        if (role.Core is not Acceptor acceptor)
+            return;
+        role.Node.Stamp = Stamp.Of(acceptor.Membership);
+        AcceptorStepped?.Invoke(role.Node, acceptor);
     }
 
     private void AddRoles(Node node, Quorum quorum)
@@ -114,10 +119,10 @@ internal sealed class MembersCluster : Observer
         {
             var leader = Cores.NewLeaderRole(id, quorum, settings, Cores.NewProposer(id, quorum, settings),
                 [new StateMachineInstaller(Deployment?.RegisteredOn(node) ?? []), Cores.NewSupervisor(id, settings)]);
-            if (!Voters.TryGetValue(node, out var voters))
+            if (!Templates.TryGetValue(node, out var template))
                 return new AdministeredLeader(id, settings, leader, Cores.NewReconfigurer(id, leader, settings));
-            var roster = Cores.NewRoster(id, voters, settings.ElectionTimeout);
-            roster.Search = Search.Complete;
+            var roster = new Roster(id, Cores.NewBootstrap(id, template, settings.ElectionTimeout), settings.ElectionTimeout);
+            roster.Bootstrap.Search = Search.Complete;
             var reconfigurer = new Reconfigurer(id, leader, settings) { Autopilot = Cores.NewAutopilot(roster, settings.ElectionTimeout) };
             return new AdministeredLeader(id, settings, leader, reconfigurer) { Roster = roster };
         });

@@ -15,7 +15,8 @@ internal class MembersCores : LogCores
 {
     public virtual Reconfigurer NewReconfigurer(NodeId self, LeaderRole leader, GroupSettings settings) => new(self, leader, settings);
 
-    public virtual Roster NewRoster(NodeId self, int voters, TimeSpan timeout) => new(self, voters, timeout);
+    public virtual Bootstrap NewBootstrap(NodeId self, Template template, TimeSpan timeout) =>
+        new(self, template.Voters, timeout) { Names = template.BootstrapNodes };
 
     public virtual Autopilot NewAutopilot(Roster roster, TimeSpan timeout) => new(roster, timeout);
 

@@ -25,6 +25,8 @@ internal enum MembersProbe
     VoterBecameALearner,
     FormerVoterVotedAgain,
     ClientsMetAnotherGroup,
+    PledgeWasGivenUp,
+    NewcomerWasToldOfItsRemoval,
 }
 
 /// <summary>Counts the probes that the nodes and the log show.</summary>

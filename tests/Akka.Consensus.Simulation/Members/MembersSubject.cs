@@ -43,8 +43,12 @@ internal sealed class MembersSubject : Subject
         New("restored group keeps the old epoch", new OldEpochKept(), 50, "R7"),
         new("old voter taken back after a recovery", r => Run(r with { Shell = new OldVoterTakenBack() }, new MembersCores()), 50, "R7"),
         Named("client changes to a foreign group", new OnlyEpochsCompared(), "R9"),
-        Named("group founded beside a member", new FoundsBesideAMember(), "R10"),
-        Named("group founded by one node of three", new FoundsAlone(), "R10"),
+        Named("group bootstrapped beside a member", new WrongBootstrap(WrongBootstrap.Flaw.MembersIgnored), "R10"),
+        Named("group bootstrapped by nodes that may not", new WrongBootstrap(WrongBootstrap.Flaw.ListIgnored), "R10"),
+        Named("group begun before all have pledged", new WrongBootstrap(WrongBootstrap.Flaw.CompleteAlone), "R10"),
+        Named("pledge given up for any higher one", new WrongBootstrap(WrongBootstrap.Flaw.VoidForAnyHigherPledge), "R10"),
+        Named("void pledge kept", new WrongBootstrap(WrongBootstrap.Flaw.NeverVoid), Liveness.Rule(TemplateRun.Settles)),
+        Named("removed newcomer not told", new RemovalNotTold(), Liveness.Rule(TemplateRun.Settles)),
         Named("any learner takes a silent voter's place", new NamesIgnored(succeeds: true), "R11"),
         Named("successor never takes its place", new NamesIgnored(succeeds: false), Liveness.Rule(TemplateRun.Settles)),
         Named("number of the leader counts", new LeadersNumberCounts(), "R11"),
@@ -76,7 +80,7 @@ internal sealed class MembersSubject : Subject
         request.Seed % 8 == 7 ? new TemplateRun(request, new MembersCores()).Run(request.Seed) : Run(request, new MembersCores());
 
     private static Mutant Named(string name, MembersCores cores, string oracle) =>
-        new(name, r => new TemplateRun(r, cores).Run(r.Seed), Seeds: 200, oracle);
+        new(name, r => new TemplateRun(r, cores).Run(r.Seed), Seeds: 400, oracle);
 
     private static Mutant New(string name, MembersCores cores, int seeds, string oracle) => new(name, r => Run(r, cores), seeds, oracle);
 

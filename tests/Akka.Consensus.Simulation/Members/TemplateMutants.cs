@@ -2,6 +2,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.MultiPaxos;
 
 namespace Akka.Consensus.Simulation.Members;
 
@@ -16,25 +17,47 @@ internal sealed class OnlyEpochsCompared : MembersCores
     }
 }
 
-/// <summary>Empty nodes take no notice of a member's answer.</summary>
-internal sealed class FoundsBesideAMember : MembersCores
+/// <summary>A <see cref="Bootstrap"/> with one of its rules broken.</summary>
+internal sealed class WrongBootstrap(WrongBootstrap.Flaw flaw) : MembersCores
 {
-    public override Roster NewRoster(NodeId self, int voters, TimeSpan timeout) => new Wrong(self, voters, timeout);
-
-    private sealed class Wrong(NodeId self, int voters, TimeSpan timeout) : Roster(self, voters, timeout)
+    public enum Flaw
     {
-        protected override bool HasMetMember => false;
+        MembersIgnored,
+        ListIgnored,
+        CompleteAlone,
+        VoidForAnyHigherPledge,
+        NeverVoid,
+    }
+
+    public override Bootstrap NewBootstrap(NodeId self, Template template, TimeSpan timeout) =>
+        new Wrong(self, template.Voters, timeout, flaw) { Names = flaw == Flaw.ListIgnored ? [] : template.BootstrapNodes };
+
+    private sealed class Wrong(NodeId self, int voters, TimeSpan timeout, Flaw flaw) : Bootstrap(self, voters, timeout)
+    {
+        protected override bool HasMetMember => flaw != Flaw.MembersIgnored && base.HasMetMember;
+
+        protected override bool IsComplete(Membership pledge, IReadOnlyList<Greeting> heard) =>
+            flaw == Flaw.CompleteAlone || base.IsComplete(pledge, heard);
+
+        protected override bool IsVoid(Membership pledge, IReadOnlyList<Greeting> heard) => flaw switch
+        {
+            Flaw.NeverVoid => false,
+            Flaw.VoidForAnyHigherPledge => base.IsVoid(pledge, heard) || heard.Any(g => g.Hello.Pledge?.Revision > pledge.Revision),
+            _ => base.IsVoid(pledge, heard),
+        };
     }
 }
 
-/// <summary>A node founds a group without waiting for the others.</summary>
-internal sealed class FoundsAlone : MembersCores
+/// <summary>A newcomer that was removed is not told so.</summary>
+internal sealed class RemovalNotTold : MembersCores
 {
-    public override Roster NewRoster(NodeId self, int voters, TimeSpan timeout) => new Wrong(self, voters, timeout);
+    public override Acceptor NewAcceptor(NodeId self, Quorum quorum, GroupSettings settings, long incarnation) =>
+        new Wrong(self, settings, new AcceptorState(self, quorum, incarnation));
 
-    private sealed class Wrong(NodeId self, int voters, TimeSpan timeout) : Roster(self, voters, timeout)
+    private sealed class Wrong(NodeId self, GroupSettings settings, AcceptorState state) : Acceptor(self, settings, state)
     {
-        protected override int Needed => 1;
+        protected override void Handle(RoleAddress from, IMessage message, Effects effects) =>
+            base.Handle(from, message is MembershipNotice notice ? notice with { IsRetired = false } : message, effects);
     }
 }
 

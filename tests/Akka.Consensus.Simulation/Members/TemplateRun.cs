@@ -5,8 +5,8 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Members;
 
 /// <summary>
-/// One run without an operator. Nodes with names found a group, lose their volumes and get other numbers of voters, under faults, while
-/// clients use a lock, registers and transactions. At the end all volumes but one are lost, and then that one too.
+/// One run of nodes with names. They bootstrap a group, lose their volumes and get other numbers of voters, under faults, while clients use
+/// a lock, registers and transactions. At the end a rollout stalls, or empty nodes start before the intact ones, or all volumes are lost.
 /// </summary>
 internal sealed class TemplateRun
 {
@@ -14,14 +14,14 @@ internal sealed class TemplateRun
 
     private const long Second = Schedule.Second;
     private const long Limit = 40 * Second;
-    private const int MaxNodes = 32;
+    private const int MaxNodes = 64;
 
     private readonly Observations _seen = new();
     private readonly World _world;
     private readonly MembersCluster _cluster;
+    private readonly Pods _pods;
     private readonly TemplateChecker _checker;
-    private readonly List<Node> _pods = [];
-    private int _voters;
+    private readonly TemplateFaults _faults;
 
     public TemplateRun(RunRequest request, MembersCores cores)
     {
@@ -29,21 +29,30 @@ internal sealed class TemplateRun
         plan = plan with { Founders = 0, Group = plan.Group with { AutoReplaceAfter = null } };
         _world = new World(request, plan.Faults, MaxNodes);
         _cluster = new MembersCluster(_world, plan, cores);
+        _pods = new Pods(_cluster, voters: Random.Pick([3, 3, 5]), listsBootstrapNodes: Random.Percent(50));
         _checker = new TemplateChecker(_cluster);
-        _cluster.Group.Observers.Add(_checker);
+        _faults = new TemplateFaults(_cluster, _pods);
+        _cluster.Group.Observers.AddRange([_checker, _faults]);
+        _cluster.AcceptorStepped += _checker.AcceptorStepped;
         _cluster.Log.Changed += _checker.Changed;
+        _cluster.Log.Changed += _faults.Changed;
         string[] participants = [_cluster.AddParticipant(_seen), _cluster.AddParticipant(_seen)];
         _cluster.AddClient(node => new TransactionUser(_cluster, node, _seen, participants));
         _cluster.AddClient(node => new RegisterUser(_cluster, node, _seen));
         _cluster.AddClient(node => new LockUser(_cluster, node, _seen));
         _cluster.AddClient(node => new LockUser(_cluster, node, _seen));
+        _cluster.AddClient(node => new Remover(_cluster, node, () => _faults.Unwanted));
     }
 
     private Membership Membership => _cluster.Membership;
 
     private Prng Random => _world.Random;
 
-    private bool IsWhole => !Membership.IsChanging && Membership.Members.All(m => _pods.Contains(_cluster.NodeOf(m.Id)));
+    // The other oracles are about one group, so the run ends with an excused second one.
+    private bool HasTwoGroups => _checker.Groups > 1;
+
+    private bool IsSettled => !Membership.IsChanging && Membership.Members.Select(m => m.Id).SequenceEqual(_pods.All.Select(p => p.Id))
+        && Membership.Voters.SequenceEqual(_pods.All.Take(_pods.Voters).Select(pod => pod.Id));
 
     public RunResult Run(ulong seed) => RunResult.Of(seed, _world, _cluster.Plan.Describe(), Play, () => _cluster.Log.Configurations);
 
@@ -51,92 +60,81 @@ internal sealed class TemplateRun
     {
         var injector = new FaultInjector(_world, new MemberFaults(_cluster));
         injector.Start();
-        _voters = Random.Pick([3, 3, 5]);
-        for (var i = _voters + Random.Below(2); i > 0; i--)
-            _world.Schedule.After(Random.Between(1, Random.Pick([Second / 10, 5 * Second])), AddPod().Start);
+        for (var i = _pods.Voters + Random.Pick([0, 1, 1, 2, 3]); i > 0; i--)
+            _world.Schedule.After(Random.Between(1, Random.Pick([Second / 10, 5 * Second, 10 * Second])), _pods.Add().Start);
 
-        // Half of the groups are founded under faults. Those may split the nodes, so that two groups are no mistake.
-        _checker.MayFoundAgain = Random.Percent(50);
-        if (!_checker.MayFoundAgain)
+        // Half of the groups are bootstrapped under the faults of the network too.
+        if (Random.Percent(50))
             Demand(Settles, () => Membership.IsKnown);
+        else
+            _world.Pass(Random.Between(1, 8 * Second));
         injector.Begin();
         var end = _world.Schedule.Now + _world.Plan.FaultyTime + 5 * Second;
         for (var i = 0; i < 4; i++)
-            _world.Schedule.At(Random.Between(_world.Schedule.Now + 1, end), Random.Percent(60) ? LoseVolume : Resize);
+            _world.Schedule.At(Random.Between(_world.Schedule.Now + 1, end), Random.Percent(60) ? LoseVolumes : Resize);
         _world.PassUntil(end);
         injector.Heal();
         DemandSettled();
-        if (_checker.Foundings > 1)
-            return;
-        _checker.MayFoundAgain = false;
-        (Random.Percent(50) ? (Action)Dispute : LoseAll)();
+        if (!HasTwoGroups)
+            Random.Pick<Action>([Dispute, StartEmptyNodesFirst, LoseAll])();
     }
 
-    private Node AddPod(int? index = null)
+    private void LoseVolumes()
     {
-        var node = _cluster.AddNode(NodeName.Incarnation($"pod-{index ?? _pods.Count}", (uint)Random.Next()));
-        _cluster.Voters[node] = _voters;
-        if (index is { } place)
-            _pods[place] = node;
-        else
-            _pods.Add(node);
-        return node;
-    }
-
-    /// <summary>One at a time, because a group that loses a majority of its volumes needs an operator.</summary>
-    private void LoseVolume()
-    {
-        if (IsWhole && Membership.Voters.Length >= 3)
-            _world.Schedule.After(Random.Between(1, Second), Wipe((int)Random.Below(_pods.Count)).Start);
-    }
-
-    private Node Wipe(int index)
-    {
-        _pods[index].Lose();
-        _world.Faults.Note(Fault.WipedDisk, _pods[index].Name, "comes back with an empty volume");
-        return AddPod(index);
+        foreach (var successor in HasTwoGroups ? [] : _faults.LoseVolumes(percent: 35))
+            _world.Schedule.After(Random.Between(1, Second), successor.Start);
     }
 
     private void Resize()
     {
-        _voters = _voters == 3 ? 5 : 3;
-        while (_pods.Count < _voters)
-            AddPod().Start();
-        foreach (var index in Enumerable.Range(0, _pods.Count))
-            _world.Schedule.After((index + 1) * Second / 2, () => Restart(_pods[index], _voters));
-    }
-
-    private void Restart(Node pod, int voters)
-    {
-        _cluster.Voters[pod] = voters;
-        pod.Crash();
-        pod.Start();
+        if (HasTwoGroups)
+            return;
+        _pods.Voters = _pods.Voters == 3 ? 5 : 3;
+        while (_pods.All.Count < _pods.Voters)
+            _pods.Add().Start();
+        foreach (var index in Enumerable.Range(0, _pods.All.Count))
+            _world.Schedule.After((index + 1) * Second / 2, () => _pods.Restart(_pods.All[index], _pods.Voters));
     }
 
     /// <summary>A rollout of another number has stalled at the last node.</summary>
     private void Dispute()
     {
         _checker.IsDisputed = true;
-        foreach (var pod in _pods.Skip(1))
-            Restart(pod, _voters - 2);
+        foreach (var pod in _pods.All.Skip(1))
+            _pods.Restart(pod, _pods.Voters - 2);
         _world.Pass(4 * Second);
+    }
+
+    /// <summary>All pods stop. A majority of the voters is intact, and starts long after the others.</summary>
+    private void StartEmptyNodesFirst()
+    {
+        foreach (var pod in _pods.All)
+            pod.Crash();
+        _world.Pass(Second);
+        foreach (var successor in _faults.LoseVolumes(percent: 100))
+            successor.Start();
+        _world.Pass(6 * Second);
+        foreach (var pod in _pods.All)
+            pod.Start();
+        DemandSettled();
     }
 
     private void LoseAll()
     {
-        var survivor = (int)Random.Below(_pods.Count);
-        foreach (var index in Enumerable.Range(0, _pods.Count).Where(index => index != survivor))
-            Wipe(index).Start();
-        AddPod().Start();
+        var survivor = Random.Pick(_pods.All);
+        _checker.IsMemberReachable = true;
+        foreach (var pod in _pods.All.Where(pod => pod != survivor).ToList())
+            _pods.Wipe(pod).Start();
+        _pods.Add().Start();
         _world.Pass(5 * Second);
-        _checker.MayFoundAgain = true;
-        Wipe(survivor);
+        _checker.IsMemberReachable = false;
+        _pods.Wipe(survivor);
 
-        // A node that gets its last greeting after the restart has met a member, and rightly founds nothing.
+        // A node that gets its last greeting after the restart has met a member, and rightly bootstraps nothing.
         _world.Pass(Second);
-        foreach (var pod in _pods)
-            Restart(pod, _voters);
-        Demand("nodes that have met no member found a group", () => _checker.Foundings == 2);
+        foreach (var pod in _pods.All)
+            _pods.Restart(pod, _pods.Voters);
+        Demand("nodes that have met no member bootstrap a group", () => HasTwoGroups);
         _world.Probes.Hit(MembersProbe.ClientsMetAnotherGroup);
         _world.Pass(3 * Second);
     }
@@ -144,18 +142,17 @@ internal sealed class TemplateRun
     private void DemandSettled()
     {
         // The last rollout must be over.
-        _world.Pass((_pods.Count + 1) * Second / 2);
-        Demand(Settles, () => _checker.Foundings > 1 || (IsWhole && Membership.Members.Length == _pods.Count
-            && Membership.Voters.SequenceEqual(_pods.Take(_voters).Select(pod => pod.Id))));
+        _world.Pass((_pods.All.Count + 1) * Second / 2);
+        Demand(Settles, () => HasTwoGroups || IsSettled);
         var (token, registers, commits, last) = (_seen.Token, _seen.Registers.Count, _seen.Commits, _cluster.Log.Last);
-        Demand(MembersRun.Serves, () => _checker.Foundings > 1
+        Demand(MembersRun.Serves, () => HasTwoGroups
             || (_seen.Token > token && _seen.Registers.Count > registers && _seen.Commits > commits && _cluster.HaveAllApplied(last)));
     }
 
     private void Demand(string what, Func<bool> condition)
     {
-        _world.Liveness.Demand(what, Limit, condition, missing: () => $"{_voters} of {string.Join(", ", _pods.Select(p => p.Name))}; "
-            + $"{Membership}; former [{string.Join(", ", Membership.Former)}]");
+        _world.Liveness.Demand(what, Limit, condition, missing: () => $"{_pods.Voters} of "
+            + $"{string.Join(", ", _pods.All.Select(p => p.Name))}; {Membership}; former [{string.Join(", ", Membership.Former)}]");
         _world.RunUntilLive();
     }
 }

@@ -29,6 +29,15 @@ public sealed class MachineHealthSpec
     }
 
     [Fact]
+    public void A_node_that_has_met_a_second_group_should_say_so_and_stay_in_service()
+    {
+        var result = QuorumHealthCheck.Judge(Status() with { ForeignMembers = ["pod-4 at there"] });
+
+        Assert.Equal(HealthStatus.Degraded, result.Status);
+        Assert.Contains("pod-4 at there", result.Description, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Voters_that_each_lack_another_state_machine_should_stay_in_service() => Assert.Equal(HealthStatus.Degraded,
         QuorumHealthCheck.Judge(Status([.. Enumerable.Range(0, 3).Select(i => Report(i, Missing) with { Name = $"m{i}" })])).Status);
 

@@ -59,13 +59,14 @@ spec:
             - node
             - --name=$(POD_NAME)
             - --voters={{ $voters }}
+            - --bootstrap-nodes={{ range $i := until $voters }}{{ if $i }},{{ end }}{{ include "name" $ }}-{{ $i }}{{ end }}
             - --peers={{ include "peers" . }}:4053
             - --listen=0.0.0.0:4053
             - --advertise=$(POD_NAME).{{ include "peers" . }}
             - --http=0.0.0.0:8080
             - --data=/var/lib/akka-consensus/node
             - --config=/run/akka-consensus/config/node.conf
-            {{- if not .Values.mayFound }}
+            {{- if or (not .Values.mayFound) (and .Release.IsUpgrade (not .Values.bootstrapOnUpgrade)) }}
             - --join
             {{- end }}
           env:

@@ -36,6 +36,9 @@ internal sealed class Disk(RoleHost role)
     /// <summary>Called once when the next write begins, with its duration.</summary>
     public Action<long>? OnNextWrite { get; set; }
 
+    /// <summary>How long the next write takes; null for a random time.</summary>
+    public long? NextWriteTakes { get; set; }
+
     /// <summary>All events that were stored and not rolled back, including those deleted since.</summary>
     public IReadOnlyList<IEvent> Durable => _rows.All;
 
@@ -158,7 +161,8 @@ internal sealed class Disk(RoleHost role)
                 $"the journal plugin of {_node.Name} is called with nothing to write: it fails, though its disk has not");
         }
 
-        var (time, isGivenUp) = Draw();
+        var (time, isGivenUp) = NextWriteTakes is { } wanted ? (wanted, false) : Draw();
+        NextWriteTakes = null;
         OnNextWrite?.Invoke(time);
         OnNextWrite = null;
         _world.Schedule.At(_world.Schedule.Now + time, new DiskWrite(_node, () =>

@@ -1,4 +1,6 @@
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.Configuration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Journal;
 using Akka.Event;
@@ -9,19 +11,36 @@ namespace Akka.Consensus.Actors.Hooks;
 internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, ILoggingAdapter log) : RoleHooks
 {
     private readonly AdmissionWatch _admission = new(consensus.Settings, log);
+    private bool _isSuperseded;
+    private bool _isRemoved;
+    private bool _hasWarnedOfBootstrap;
 
-    public override void Started() => Publish();
+    /// <summary>A node that publishes no membership has no stamp, and so exchanges no message with other nodes.</summary>
+    public override void Started()
+    {
+        if (SupersededMark.Read(consensus.Settings.DataDirectory, acceptor.Membership.Group) is not { } reason)
+        {
+            Publish();
+            return;
+        }
+
+        _isSuperseded = true;
+        log.Error("{0}", reason);
+        consensus.Fail(reason);
+    }
 
     public override void AfterStep()
     {
         consensus.View.Committed = acceptor.Committed.Value;
-        if (!ReferenceEquals(consensus.Peers.Identity.Membership, acceptor.Membership))
+        var hasChanged = !ReferenceEquals(consensus.Peers.Identity.Membership, acceptor.Membership)
+            || (!acceptor.Membership.IsKnown && acceptor.IsRemoved != _isRemoved);
+        if (hasChanged && !_isSuperseded)
             Publish();
     }
 
     public override void Ticked(TimeSpan now)
     {
-        if (consensus.Settings.Name.Length == 0)
+        if (consensus.Settings.Name.Length == 0 && !_isRemoved)
             _admission.Watch(acceptor.Admission, now);
     }
 
@@ -34,12 +53,28 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, ILog
         var maps = consensus.Settings.FounderMaps;
         if (maps.HoldersAmong(before.Voters.Except(after.Voters), before) is [_, ..] holders)
             log.Warning("a founder is removed: {0}", maps.DescribeLoss(holders));
-        if (consensus.Settings.Name.Length > 0 && after.IsKnown && after.Find(self) is null)
+        WarnOfBootstrap(after);
+        _isRemoved = acceptor.IsRemoved;
+        if (_isRemoved && consensus.Settings.Name.Length > 0)
             GiveUpId();
-        else if (after.Retired.Contains(self))
+        else if (_isRemoved)
             log.Warning("{0} was removed from the group, and may be stopped. Its id cannot be used again", self);
         else if (after.Find(self)?.Role == MemberRole.Learner && before.Find(self)?.Role != MemberRole.Learner)
             log.Info("this node is a learner: it keeps a copy of the log, and does not vote");
+    }
+
+    /// <summary>With more nodes than voters, some of them can bootstrap a group while the members with the data are unreachable.</summary>
+    private void WarnOfBootstrap(Membership membership)
+    {
+        var settings = consensus.Settings;
+        var names = membership.Members.Select(m => NodeName.Of(m.Id)).Distinct().ToList();
+        var allowed = names.FindAll(name => settings.BootstrapNodes.IsEmpty || settings.BootstrapNodes.Contains(name));
+        if (_hasWarnedOfBootstrap || settings.Join || !allowed.Contains(settings.Name) || allowed.Count <= settings.Voters)
+            return;
+        _hasWarnedOfBootstrap = true;
+        log.Warning("{0} nodes may bootstrap a group of {1} voters. If {1} of them start with empty data directories while the others are "
+            + "unreachable, they create a second group. Set akka.consensus.bootstrap-nodes (--bootstrap-nodes) to {2}.", allowed.Count,
+            settings.Voters, string.Join(",", allowed.Select(name => new NodeId(name)).Order(NodeName.Order).Take(settings.Voters)));
     }
 
     /// <summary>The id is a part of the cluster's roles, so a new one needs a new ActorSystem.</summary>

@@ -3,7 +3,6 @@ using Akka.Consensus.Actors.Metrics;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
-using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Serialization;
@@ -20,6 +19,7 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
 {
     private readonly RoleMeter _meter = new(consensus.Settings, Peers.NameOf(Role.Proposer));
     private readonly WaitLog _wait = new(log);
+    private readonly OtherGroupWatch _otherGroups = new(consensus, router, log);
     private Ballot _leader = Ballot.Zero;
     private (Ballot Leader, bool IsServing) _reported;
     private IActorRef? _leaving;
@@ -42,24 +42,7 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
         }
     }
 
-    /// <summary>A recovered node answers the heartbeats of its old group, whose nodes then stop: they might be a majority.</summary>
-    public override void Refused(Packet packet, IActorRef sender)
-    {
-        var (peers, self, other) = (consensus.Peers, consensus.Settings.NodeId, packet.From.Node);
-        var isAuthentic = consensus.Settings.HasGroupKey ? packet.IsSealed : peers.Find(other) == sender.Path.Address;
-        if (packet is not { Message: Heartbeat, Stamp.Epoch: var epoch } || !isAuthentic || !peers.Identity.Knows(other))
-            return;
-        if (epoch < peers.Identity.Membership.Epoch)
-        {
-            var answer = new Packet(RoleAddress.Proposer(self), new Heartbeat()) { Stamp = peers.Identity.Stamp };
-            sender.Tell(answer.Local().For(packet.From), router.Local(Role.Proposer));
-        }
-        else if (epoch > peers.Identity.Membership.Epoch)
-        {
-            consensus.Fail($"{self} is refused: {other} was recovered as a new group, in epoch {epoch}. To use this machine again, start "
-                + "it with --join, a new id and an empty folder");
-        }
-    }
+    public override void Refused(Packet packet, IActorRef sender) => _otherGroups.Refused(packet, sender);
 
     public override void AfterStep()
     {
@@ -92,7 +75,7 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
 
         if (roster.Voters > 0 && !proposer.Membership.IsKnown)
         {
-            roster.Search = consensus.Peers.Search;
+            roster.Bootstrap.Search = consensus.Peers.Search;
             _wait.Watch(now, consensus.View.Waits = roster.DescribeWait(now));
         }
 

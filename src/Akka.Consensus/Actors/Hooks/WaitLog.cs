@@ -15,6 +15,6 @@ internal sealed class WaitLog(ILoggingAdapter log)
         if (reason != _present.Reason)
             _present = (reason, now);
         else if (reason is not null && reason != _said && now - _present.Since >= Patience)
-            log.Info("this node is in no group yet: {0}", _said = reason);
+            log.Info("This node is in no group yet. {0}", _said = reason);
     }
 }

@@ -19,6 +19,8 @@ internal static class NodeInstruments
             "How many more voters may fail. Only the leader reports it.");
         CreateGauge("akka.consensus.certificate.remaining", n => (long?)(n.CertificateExpiry?.Invoke() - DateTime.Now)?.TotalSeconds, "s",
             "The time until the node's certificate expires.");
+        CreateGauge("akka.consensus.foreign_members", n => n.Foreign?.Recent.Count, "{node}",
+            "Peers of the node that are members of a different group.");
         CreateMachineGauge("size", r => r.Bytes, "By", "The size of the state machine's last saved state.");
         CreateMachineGauge("limit", r => r.Limit, "By", "How large the state machine's saved state may be.");
         CreateMachineGauge("backlog", r => r.Backlog, "By", "The commands that the node keeps because no saved state includes them.");

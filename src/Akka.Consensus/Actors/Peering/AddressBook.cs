@@ -28,8 +28,8 @@ internal sealed class AddressBook
         });
     }
 
-    /// <summary>The remembered addresses.</summary>
-    public IEnumerable<NodeAddress> Addresses => _known.Values;
+    /// <summary>The remembered addresses. A later update does not change the result.</summary>
+    public IReadOnlyDictionary<NodeId, NodeAddress> Addresses => _known;
 
     /// <summary>Stores the addresses of the members, if they have changed. One that is unknown now stays as it was.</summary>
     public void Update(IEnumerable<NodeId> members, Func<NodeId, NodeAddress?> find)

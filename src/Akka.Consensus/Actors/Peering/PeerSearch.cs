@@ -8,7 +8,8 @@ namespace Akka.Consensus.Actors.Peering;
 
 /// <summary>
 /// Finds the nodes behind <c>akka.consensus.peers</c>. Akka needs the exact address by which a node calls itself, so this asks each IP
-/// address of each name for it. It runs on a thread of its own, because resolving blocks, and only while the node seeks others.
+/// address of each name for it. It runs on a thread of its own, because resolving blocks. A node that knows all its voters
+/// searches only now and then, for the nodes of another group.
 /// </summary>
 internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostAndPort> names, Peers peers)
 {
@@ -35,10 +36,13 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
 
     private void Run()
     {
+        var dueAt = TimeSpan.MinValue;
         do
         {
-            if (peers.IsSeeking && !peers.IsSilent)
-                peers.Found = Look();
+            if (peers.IsSilent || !(peers.IsSeeking || Clock.Now >= dueAt))
+                continue;
+            peers.Found = Look();
+            dueAt = Clock.Now + ForeignMembers.SearchInterval;
         }
         while (Task.WaitAny([system.WhenTerminated], Pause) < 0);
     }
@@ -47,7 +51,7 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
     {
         var resolved = names.Select(Resolve).ToList();
         var places = resolved.SelectMany(addresses => addresses).Distinct().ToList();
-        _known = _known.Where(k => places.Contains(k.Key) && Clock.Now - k.Value.At < Memory).ToDictionary();
+        _known = _known.Where(k => places.Contains(k.Key) && IsCurrent(k.Value.Announced, k.Value.At)).ToDictionary();
         var asked = places.Except(_known.Keys).ToDictionary(place => place, Ask);
         Task.WaitAll([.. asked.Values.Select(association => association.Announced)], Patience);
         foreach (var (place, association) in asked)
@@ -62,6 +66,9 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
         return new FoundPeers([.. _known.Values.Select(k => k.Announced).Distinct()],
             places.Count == 0 ? Search.NotBegun : isComplete ? Search.Complete : Search.Incomplete);
     }
+
+    private bool IsCurrent(NodeAddress announced, TimeSpan at) =>
+        Clock.Now - at < Memory || (!peers.IsSeeking && peers.IsOfMember(announced));
 
     /// <summary>Only an address is learned here. The connection to that address checks the certificate's name.</summary>
     private Association Ask(NodeAddress place)

@@ -61,12 +61,19 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     /// <summary>The addresses of the seed nodes, and those that this node remembers.</summary>
     public ImmutableArray<NodeAddress> Seeds { get; set; } = [];
 
+    /// <summary>Where the members ran before this node started.</summary>
+    public IReadOnlyDictionary<NodeId, NodeAddress> Remembered { get; set; } = ImmutableDictionary<NodeId, NodeAddress>.Empty;
+
     /// <summary>The nodes that have answered under <c>akka.consensus.peers</c>, and how far that search has got.</summary>
     public FoundPeers Found { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = new([], Search.NotBegun);
 
     /// <summary>The addresses at which other members may run.</summary>
     public IEnumerable<NodeAddress> Candidates => Seeds.Concat(Found.Addresses).Concat(Places).Distinct()
         .Where(address => address != system.Provider.DefaultAddress && address.Protocol == system.Provider.DefaultAddress.Protocol);
+
+    /// <summary>The addresses of nodes that have this group's settings and are not its members. They may be members of another.</summary>
+    public IEnumerable<NodeAddress> Outsiders => Found.Addresses.Concat(_joined.Keys.Select(Find).OfType<NodeAddress>().Intersect(Members))
+        .Distinct().Where(address => !IsOfMember(address));
 
     /// <summary>Whether a member may run at an address that this node has not reached. Members without the role do not count.</summary>
     public Search Search => Found.Search == Search.NotBegun && Seeds.IsEmpty && !Members.Any() ? Search.NotBegun
@@ -99,6 +106,13 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
 
     /// <summary>Call this before Akka.Remote stops. The roles outlive it, and Akka would log an error for each later message.</summary>
     public void FallSilent() => _isSilent = true;
+
+    /// <summary>Whether this node or another member of its group runs at an address.</summary>
+    public bool IsOfMember(NodeAddress address) =>
+        address == system.Provider.DefaultAddress || Identity.Membership.Members.Any(member => Find(member.Id) == address);
+
+    /// <summary>Whether a node is heard at another address than this one.</summary>
+    public bool IsHeardElsewhere(NodeId node, NodeAddress address) => _presence.IsElsewhere(node, address);
 
     /// <summary>Records that a node is not a founder.</summary>
     public void AddJoined(NodeId node) => _joined[node] = true;

@@ -154,6 +154,10 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
 
     private bool IsOwn(RoleAddress to) => to.Role is not (Role.Client or Role.Participant) && to.Node == self;
 
-    private StatusAnswer Locate(StatusAnswer status) =>
-        status with { Voters = [.. status.Voters.Select(peers.Describe)], Group = peers.Group };
+    private StatusAnswer Locate(StatusAnswer status) => status with
+    {
+        Voters = [.. status.Voters.Select(peers.Describe)],
+        Group = peers.Group,
+        ForeignMembers = peers.Identity.Foreign.Recent,
+    };
 }

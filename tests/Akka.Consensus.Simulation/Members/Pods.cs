@@ -1,0 +1,79 @@
+using System.Collections.Immutable;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Members;
+
+/// <summary>The settings that nodes with names share.</summary>
+internal sealed record Template(int Voters, ImmutableArray<string> BootstrapNodes);
+
+/// <summary>Runs nodes with names as a StatefulSet does. A pod that loses its volume, or is removed, comes back with a new id.</summary>
+internal sealed class Pods
+{
+    private readonly MembersCluster _cluster;
+    private readonly bool _listsBootstrapNodes;
+    private readonly List<Node> _pods = [];
+
+    public Pods(MembersCluster cluster, int voters, bool listsBootstrapNodes)
+    {
+        (_cluster, Voters, _listsBootstrapNodes) = (cluster, voters, listsBootstrapNodes);
+        cluster.AcceptorStepped += RejoinIfRemoved;
+    }
+
+    /// <summary>The number of voters in the template.</summary>
+    public int Voters { get; set; }
+
+    /// <summary>The present incarnation of each pod.</summary>
+    public IReadOnlyList<Node> All => _pods;
+
+    private World World => _cluster.World;
+
+    /// <summary>Adds a stopped pod.</summary>
+    public Node Add()
+    {
+        _pods.Add(NewIncarnation(_pods.Count));
+        return _pods[^1];
+    }
+
+    /// <summary>Stops a pod and empties its volume. Returns the stopped successor.</summary>
+    public Node Wipe(Node pod)
+    {
+        var index = _pods.IndexOf(pod);
+        pod.Lose();
+        World.Faults.Note(Fault.WipedDisk, pod.Name, "comes back with an empty volume");
+        return _pods[index] = NewIncarnation(index);
+    }
+
+    public void Restart(Node pod, int voters)
+    {
+        _cluster.Templates[pod] = TemplateOf(voters);
+        pod.Crash();
+        pod.Start();
+    }
+
+    private Template TemplateOf(int voters) =>
+        new(voters, _listsBootstrapNodes ? [.. Enumerable.Range(0, voters).Select(index => $"pod-{index}")] : []);
+
+    private Node NewIncarnation(int index)
+    {
+        var node = _cluster.AddNode(NodeName.Incarnation($"pod-{index}", (uint)World.Random.Next()));
+        _cluster.Templates[node] = TemplateOf(Voters);
+        return node;
+    }
+
+    private void RejoinIfRemoved(Node node, Acceptor acceptor)
+    {
+        if (!acceptor.IsRemoved || !_pods.Contains(node))
+            return;
+        var isNewcomer = !acceptor.Membership.IsKnown;
+        World.Schedule.After(1, () =>
+        {
+            if (!_pods.Contains(node))
+                return;
+            if (isNewcomer)
+                World.Probes.Hit(MembersProbe.NewcomerWasToldOfItsRemoval);
+            Wipe(node).Start();
+        });
+    }
+}

@@ -1,0 +1,113 @@
+using Akka.Consensus.Administration;
+using Akka.Consensus.Client;
+using Akka.Consensus.Hosting;
+using Akka.Consensus.Inspection;
+using Akka.Consensus.Journal;
+using Akka.Consensus.Locks;
+using Akka.Hosting;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Hosting;
+
+/// <summary>Nodes with names, and a second group among their peers.</summary>
+[Trait("Tier", "gate")]
+public sealed class OtherGroupSpec : IAsyncLifetime
+{
+    private const int Voters = 3;
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
+    private readonly int _firstPort = FreePorts.Take(Voters + 1);
+    private readonly Dictionary<int, LoggedHost> _hosts = [];
+
+    public async Task InitializeAsync()
+    {
+        for (var pod = 0; pod < Voters; pod++)
+            await StartAsync(pod, $"pod-{pod}");
+        await Voting.EachVoterVotesAsync(_hosts[0].System);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await StopAsync([.. _hosts.Keys]);
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    [Fact]
+    public async Task A_restored_group_should_stop_the_old_one_only_when_it_takes_the_place_of_a_member()
+    {
+        var backup = await Backup.TakeAsync(new OperatorClient(Requests.Get(_hosts[1].System), Patience), _ => { }, default);
+        await StopAsync(0);
+        await using (var offline = new OfflineNode(TestHost.ConfigurationOf(akka => Configure(akka, "pod-0", "restored"))))
+            await offline.RestoreAsync(backup, epoch: 1);
+
+        await StartAsync(Voters, "pod-0", "restored", seed: Voters);
+        var (production, trial) = (await UntilForeignAsync(1), await UntilForeignAsync(Voters));
+
+        Assert.StartsWith("pod-0~", Assert.Single(production.ForeignMembers), StringComparison.Ordinal);
+        Assert.Contains(trial.ForeignMembers, member => member.StartsWith("pod-", StringComparison.Ordinal));
+        Assert.Contains(production.ForeignMembers[0], Diagnosis.Of(production, hasQuorum: true, null).Problems[0],
+            StringComparison.Ordinal);
+        await (await ReplicatedLocks.Get(_hosts[1].System).Get("a").AcquireAsync(Patience)).DisposeAsync();
+        Assert.False(Consensus.Get(_hosts[1].System).Failed.IsCompleted);
+
+        await StopAsync(Voters);
+        await StartAsync(0, "pod-0", "restored");
+        await UntilOldNodesStopAsync();
+
+        await StopAsync(0, 1, 2);
+        await StartAsync(1, "pod-1", seed: 1);
+        await StartAsync(2, "pod-2", seed: 1);
+        await UntilOldNodesStopAsync();
+    }
+
+    [Fact]
+    public async Task A_group_with_more_nodes_than_voters_should_warn_unless_its_bootstrap_nodes_are_named()
+    {
+        const string Advice = "(--bootstrap-nodes) to pod-0,pod-1,pod-2";
+        Assert.DoesNotContain(_hosts[0].Warnings, warning => warning.Contains(Advice, StringComparison.Ordinal));
+
+        await StartAsync(Voters, "pod-3", bootstrapNodes: ["pod-0", "pod-1", "pod-2"]);
+
+        await UntilAsync(() => _hosts[0].Warnings.Any(warning => warning.Contains(Advice, StringComparison.Ordinal)));
+        await UntilAsync(() => Consensus.Get(_hosts[Voters].System).Peers.OwnLearner is not null);
+        Assert.DoesNotContain(_hosts[Voters].Warnings, warning => warning.Contains(Advice, StringComparison.Ordinal));
+    }
+
+    private async Task UntilOldNodesStopAsync()
+    {
+        foreach (var pod in new[] { 1, 2 })
+        {
+            Assert.Contains(SupersededMark.PathIn(Path.Combine(_folder, $"pod-{pod}")),
+                await Consensus.Get(_hosts[pod].System).Failed.WaitAsync(Patience), StringComparison.Ordinal);
+        }
+    }
+
+    private async Task<GroupStatus> UntilForeignAsync(int place)
+    {
+        var locks = ReplicatedLocks.Get(_hosts[place].System);
+        GroupStatus? status = null;
+        await UntilAsync(async () => (status = await locks.GetStatusAsync(Patience)).ForeignMembers.Count > 0);
+        return status!;
+    }
+
+    private async Task StartAsync(int place, string name, string? folder = null, int seed = 0, string[]? bootstrapNodes = null) =>
+        _hosts[place] = await LoggedHost.StartAsync(_firstPort + place, _firstPort + seed, akka => Configure(akka
+            .AddHocon("akka.cluster.downing-provider-class = \"\"", HoconAddMode.Prepend), name, folder ?? name, bootstrapNodes));
+
+    private async Task StopAsync(params int[] places)
+    {
+        await Task.WhenAll(places.Select(place => _hosts[place].DisposeAsync().AsTask()));
+        foreach (var place in places)
+            _hosts.Remove(place);
+    }
+
+    private void Configure(AkkaConfigurationBuilder akka, string name, string folder, string[]? bootstrapNodes = null) =>
+        akka.WithConsensus(options =>
+        {
+            options.Name = name;
+            options.BootstrapNodes = bootstrapNodes;
+            options.Peers = [.. Enumerable.Range(_firstPort, Voters).Select(port => $"127.0.0.1:{port}")];
+            options.DataDirectory = Path.Combine(_folder, folder);
+            options.GroupKey = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
+        });
+}
