@@ -46,6 +46,21 @@ internal sealed class MachineChecker : Observer
 
     public MapHistory History { get; }
 
+    /// <summary>False for the nodes of another group.</summary>
+    public Func<Node, bool> IsChecked { get; init; } = _ => true;
+
+    /// <summary>A restored group continues a part of the log. Results after that part are lost, as the manual says.</summary>
+    public void Restart(AcceptorCheckpoint log)
+    {
+        History.TruncateAfter(log.Start);
+        _sent.Clear();
+        _skipped.Clear();
+        _owed.Clear();
+        _queriedUpTo = LogIndex.Zero;
+        foreach (var entry in log.Entries)
+            Chosen(entry);
+    }
+
     /// <summary>Takes the next chosen entry.</summary>
     public void Chosen(Command entry)
     {
@@ -68,7 +83,7 @@ internal sealed class MachineChecker : Observer
 
     public override void Received(RoleHost to, RoleAddress from, IMessage message)
     {
-        switch (message)
+        switch (IsChecked(to.Node) ? message : null)
         {
             case AnswerClient { Asked: StateMachineQuery query } when MachineAddress.Parse(query.StateMachine).Name == MapRequests.Name:
                 _questions[(query.Client, query.Id)] = query.Question;
@@ -97,7 +112,7 @@ internal sealed class MachineChecker : Observer
 
     public override void Sent(RoleHost from, RoleAddress to, IMessage message)
     {
-        switch (message)
+        switch (IsChecked(from.Node) ? message : null)
         {
             case SessionAnswers answers:
                 foreach (var answer in answers.Items)

@@ -49,6 +49,16 @@ internal sealed class MapHistory
             Apply(new LogIndex(_states.Count), _log[_states.Count - 1]);
     }
 
+    /// <summary>A restored group keeps the log up to an index.</summary>
+    public void TruncateAfter(LogIndex index)
+    {
+        var kept = _log[..(int)index.Value];
+        _log.Clear();
+        _skipped.Clear();
+        _table = Begin();
+        kept.ForEach(Add);
+    }
+
     private SessionTable Begin()
     {
         _states.Clear();

@@ -48,7 +48,7 @@ internal sealed record ReferenceMap(long Position, ImmutableSortedDictionary<str
 
     /// <summary>Removes the keys of sessions that have ended, one version for each.</summary>
     public ReferenceMap Without(Func<long, bool> hasEnded, MachineTerms terms) => Entries.Values
-        .Where(e => e.HasSession && hasEnded(e.Session))
+        .Where(e => e.HasSession && hasEnded(e.Session)).OrderByDescending(e => e.Session)
         .Aggregate(this, (map, gone) => map.With([new Entry { Key = gone.Key, Version = map.Position + 1, IsRemoved = true }], terms));
 
     public MapAnswer Answer(MapQuery query)

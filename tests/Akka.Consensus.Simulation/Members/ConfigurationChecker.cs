@@ -29,6 +29,9 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
     /// <summary>Raised when an entry is chosen.</summary>
     public event Action<Command>? Chose;
 
+    /// <summary>Raised when a new group continues a part of the log.</summary>
+    public event Action<AcceptorCheckpoint>? Restarted;
+
     /// <summary>The membership at the end of the chosen log.</summary>
     public Membership Membership { get; private set; } = founded;
 
@@ -53,6 +56,7 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
         _chosen.RemoveRange((int)log.Start.Value, _chosen.Count - (int)log.Start.Value);
         _chosen.AddRange(log.Entries);
         (Membership, Applied) = (log.Membership!, 0);
+        Restarted?.Invoke(log);
         _configurations[Membership.Configuration] = (Last, Membership.Voters);
     }
 
@@ -60,12 +64,16 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
     public void Found(Reconfigure first)
     {
         _chosen.Add(first);
+        Chose?.Invoke(first);
         Membership = first.Next;
         _configurations[Membership.Configuration] = (Last, Membership.Voters);
     }
 
     /// <summary>These nodes belong to another group, and are not checked.</summary>
     public void Ignore(IEnumerable<Node> nodes) => _ofOldGroup.UnionWith(nodes.Select(n => n.Id));
+
+    /// <summary>Whether a node belongs to the group that is checked.</summary>
+    public bool IsChecked(Node node) => !_ofOldGroup.Contains(node.Id);
 
     public override void Reverted(RoleHost role) => _announced.Remove(role.Node.Id);
 

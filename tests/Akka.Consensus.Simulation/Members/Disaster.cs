@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
@@ -18,33 +19,37 @@ internal sealed class Disaster(MembersCluster cluster, Observations seen)
 
     private World World => cluster.World;
 
-    public void Restore()
+    /// <summary>Ends the group as the plan says.</summary>
+    /// <param name="newNode">Provides the stopped, empty node on which a backup is restored.</param>
+    /// <returns>The only voter of the new group.</returns>
+    public Node Strike(Func<Node> newNode) => cluster.Plan.Ending == Ending.Restore ? Restore(newNode) : Recover();
+
+    private Node Restore(Func<Node> newNode)
     {
         var decided = seen.Registers.Keys.ToList();
-        var replica = (ReplicaRole)cluster.RoleOf(_source, Role.Learner).Core!;
-        var effects = new Effects();
-        replica.Receive(_source.Now, default, new FetchBackup(new ClientId("c"), 1, _source.Id, default, new(default, 0)), effects);
-        var chunk = ((BackupChunk)effects.Items[0].Message!).Chunk;
-        var snapshot = new Snapshot(chunk.Index, chunk.Log, chunk.Bytes, chunk.Whole);
-        var node = cluster.AddNode();
+        Snapshot? snapshot = null;
+        cluster.AddClient(client => new BackupTaker(cluster, client, _source.Id, taken => snapshot = taken)).Start();
+        World.Liveness.Demand("a backup can be taken", 30 * Schedule.Second, () => snapshot is not null, missing: () => _source.Name);
+        World.RunUntilLive();
+        var node = newNode();
         cluster.RoleOf(node, Role.Learner).Snapshots.Durable = snapshot;
         World.Probes.Hit(MembersProbe.BackupWasRestored);
-        Replace(node, _epoch.Restore(node.Id, incarnation: 1, snapshot, cluster.Membership),
+        return Replace(node, _epoch.Restore(node.Id, incarnation: 1, snapshot!, cluster.Membership),
             [.. decided.Select(name => new SinglePaxos.Proposal(new(name), seen.Registers[name]))]);
     }
 
-    public void Recover()
+    private Node Recover()
     {
         _source.Crash();
         var log = new AcceptorState(_source.Id, Quorum.None, incarnation: 0);
         foreach (var stored in cluster.RoleOf(_source, Role.Acceptor).Disk.Durable)
             log.Recover(stored);
         World.Probes.Hit(MembersProbe.SurvivorWasRecovered);
-        Replace(_source, _epoch.Recover(log, cluster.RoleOf(_source, Role.Learner).Snapshots.Durable)!,
+        return Replace(_source, _epoch.Recover(log, cluster.RoleOf(_source, Role.Learner).Snapshots.Durable)!,
             [.. cluster.RoleOf(_source, Role.RegisterLearner).Disk.Durable.Cast<SinglePaxos.Learned>().SelectMany(l => l.Values)]);
     }
 
-    private void Replace(Node first, AcceptorCheckpoint log, IReadOnlyList<SinglePaxos.Proposal> registers)
+    private Node Replace(Node first, AcceptorCheckpoint log, IReadOnlyList<SinglePaxos.Proposal> registers)
     {
         World.Pass(2 * Schedule.Second);
         foreach (var client in World.Clients)
@@ -57,5 +62,29 @@ internal sealed class Disaster(MembersCluster cluster, Observations seen)
         foreach (var lost in seen.Registers.Keys.Except(registers.Select(r => r.Instance.Name)).ToList())
             World.IsExcused(Excuse.RegisterIsNewerThanTheRestoredState, seen.Registers.Remove(lost));
         first.Start();
+        return first;
+    }
+
+    /// <summary>Fetches a snapshot piece by piece, as the command <c>backup</c> does.</summary>
+    private sealed class BackupTaker(MembersCluster cluster, Node node, NodeId source, Action<Snapshot> taken) : Requester(cluster, node)
+    {
+        private readonly SnapshotTransfer _transfer = new();
+        private bool _isDone;
+
+        protected override RequestTarget? Next()
+        {
+            if (_isDone)
+                return null;
+            _transfer.FetchFrom(source, new Effects());
+            return new RequestTarget(RoleAddress.Learner(source), new FetchBackup(Id, ++Number, source, default, _transfer.Next));
+        }
+
+        protected override void Answered(IReply reply)
+        {
+            if (reply is not BackupChunk piece || _transfer.Take(piece.Chunk, new Effects()) is not { } snapshot)
+                return;
+            _isDone = true;
+            taken(snapshot);
+        }
     }
 }

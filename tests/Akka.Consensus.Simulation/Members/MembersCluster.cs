@@ -75,11 +75,12 @@ internal sealed class MembersCluster : Observer
     }
 
     /// <summary>Adds a stopped client.</summary>
-    public void AddClient(Func<Node, IRole> create)
+    public Node AddClient(Func<Node, IRole> create)
     {
         var node = World.AddClient($"c{World.Clients.Count}");
         node.NewKnownGroup = Cores.NewKnownGroup;
         Group.Add(node, new RoleAddress(Role.Client, node.Name), () => create(node), hasJournal: false);
+        return node;
     }
 
     /// <summary>Adds a participant of transactions that always votes yes.</summary>

@@ -31,9 +31,13 @@ internal sealed class MembersMachines
     public MembersMachines(MembersCluster cluster, Deployment deployment)
     {
         (_cluster, _deployment) = (cluster, deployment);
-        _checker = new MachineChecker(cluster.Group, deployment, cluster.Plan.Group, TableLimits.Standard);
+        _checker = new MachineChecker(cluster.Group, deployment, cluster.Plan.Group, TableLimits.Standard)
+        {
+            IsChecked = cluster.Log.IsChecked,
+        };
         _hasPoison = Plan.Trouble is Trouble.PoisonFails or Trouble.PoisonHangs;
         cluster.Log.Chose += _checker.Chosen;
+        cluster.Log.Restarted += _checker.Restart;
         deployment.Begin(PickVictim, (nodes, change) => Redeploy(nodes, change));
     }
 
@@ -45,6 +49,14 @@ internal sealed class MembersMachines
     public int Results { get; set; }
 
     private World World => _cluster.World;
+
+    /// <summary>Adds two stopped applications, and an operator.</summary>
+    public void AddClients()
+    {
+        _cluster.AddClient(node => new MapUser(_cluster, node, this, isFickle: false));
+        _cluster.AddClient(node => new MapUser(_cluster, node, this, isFickle: true));
+        _cluster.AddClient(node => new MachineOperator(_cluster, node, this));
+    }
 
     /// <summary>The command that no node can apply, once, or a heavy one now and then; null if none is due.</summary>
     public ApplyCommand? TakePoison()
@@ -110,8 +122,8 @@ internal sealed class MembersMachines
         World.RunUntilLive();
     }
 
-    private Node PickVictim() =>
-        (World.Random.Percent(50) ? _cluster.Leader : null) ?? _cluster.NodeOf(World.Random.Pick(Members()));
+    private Node PickVictim() => (World.Random.Percent(50) ? _cluster.Leader : null)
+        ?? (_cluster.Membership.IsKnown ? _cluster.NodeOf(World.Random.Pick(Members())) : World.Random.Pick(_cluster.Nodes));
 
     private List<NodeId> Members() => [.. _cluster.Membership.Members.Where(m => m.Role != MemberRole.Leaving).Select(m => m.Id)];
 

@@ -36,8 +36,9 @@ internal sealed record MembersPlan(FaultPlan Faults, int Founders, bool LosesDis
     /// <summary>The map of the applications; null if they have none.</summary>
     public MachinePlan? Machines { get; init; }
 
-    public static MembersPlan Draw(Prng random, PlanChanges changes)
+    public static MembersPlan Of(RunRequest request)
     {
+        var (random, changes) = (new Prng(request.Seed, RandomStream.Plan), request.Changes);
         var faults = FaultPlan.Draw(random);
         var rates = Excluded.Aggregate(faults.Rates, (left, fault) => left.Without(fault)).Scaled(random.Pick([30, 70, 100, 100]));
         var founders = random.Pick([1, 3, 3, 3, 3, 5]);
@@ -65,7 +66,7 @@ internal sealed record MembersPlan(FaultPlan Faults, int Founders, bool LosesDis
             return this;
         var (random, troubles) = (new Prng(seed, RandomStream.Machines), Enum.GetValues<Trouble>());
         var machines = MachinePlan.Draw(random, calm ?? troubles[seed / OneIn % (ulong)troubles.Length]);
-        var plan = this with { Machines = machines, Group = machines.Limit(Group), Ending = Ending.None };
+        var plan = this with { Machines = machines, Group = machines.Limit(Group) };
 
         // With other faults the map may still be in format 2 when its code goes, and then nobody can retire it.
         if (calm is null && machines.Trouble != Trouble.Abandoned && random.Percent(60))
@@ -76,8 +77,17 @@ internal sealed record MembersPlan(FaultPlan Faults, int Founders, bool LosesDis
             Faults = FaultPlan.None with { FaultyTime = machines.CalmTime },
             Founders = 3,
             LosesDisks = false,
+            Ending = Ending.None,
         };
     }
+
+    /// <summary>The same plan for nodes with names. The bootstrap takes some seconds, so the map's trouble begins later.</summary>
+    public MembersPlan WithNames() => this with
+    {
+        Founders = 0,
+        Group = Group with { AutoReplaceAfter = null },
+        Machines = Machines is null ? null : Machines with { From = Machines.From + 11 * Schedule.Second },
+    };
 
     public IEnumerable<string> Describe() =>
         [.. Faults.Describe(), $"{Founders} founders, disks are lost: {LosesDisks}, pages of {PageSize}, ending: {Ending}", $"{Group}",

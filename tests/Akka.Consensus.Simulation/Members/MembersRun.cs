@@ -25,8 +25,7 @@ internal sealed class MembersRun
 
     public MembersRun(RunRequest request, MembersCores cores, Trouble? calm = null)
     {
-        var plan = MembersPlan.Draw(new Prng(request.Seed, RandomStream.Plan), request.Changes)
-            .WithMap(request.Seed, calm);
+        var plan = MembersPlan.Of(request).WithMap(request.Seed, calm);
         _world = new World(request, plan.Faults);
         _cluster = new MembersCluster(_world, plan, cores);
         _faults = new MemberFaults(_cluster);
@@ -67,11 +66,11 @@ internal sealed class MembersRun
         _machines?.Demand(isExcused: () => _faults.MayHaveLostMajority);
         if (_cluster.Plan.Ending == Ending.None || _faults.MayHaveLostMajority)
             return;
-        var disaster = new Disaster(_cluster, _seen);
-        (_cluster.Plan.Ending == Ending.Restore ? disaster.Restore : (Action)disaster.Recover)();
+        new Disaster(_cluster, _seen).Strike(() => _cluster.AddNode());
         foreach (var client in AddClients())
             client.Start();
         Replace(Membership.Voters[0]);
+        _machines?.Demand(isExcused: () => false);
     }
 
     private void Replace(NodeId old)
@@ -102,13 +101,7 @@ internal sealed class MembersRun
     private List<Node> AddClients()
     {
         var first = _world.Clients.Count;
-        if (_machines is { } machines)
-        {
-            _cluster.AddClient(node => new MapUser(_cluster, node, machines, isFickle: false));
-            _cluster.AddClient(node => new MapUser(_cluster, node, machines, isFickle: true));
-            _cluster.AddClient(node => new MachineOperator(_cluster, node, machines));
-        }
-
+        _machines?.AddClients();
         if (!IsCalm)
             _cluster.AddClient(node => new TransactionUser(_cluster, node, _seen, _participants));
         for (var i = 0; i < 2 && !IsCalm; i++)

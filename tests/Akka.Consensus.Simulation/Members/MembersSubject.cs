@@ -75,12 +75,15 @@ internal sealed class MembersSubject : Subject
         New("retirement ignored", new OperatorIgnored(), Trouble.Abandoned, Liveness.Rule(MembersMachines.Equal)),
     ];
 
-    /// <summary>In every eighth run the nodes have names, and no operator.</summary>
-    public override RunResult Run(RunRequest request) =>
-        request.Seed % 8 == 7 ? new TemplateRun(request, new MembersCores()).Run(request.Seed) : Run(request, new MembersCores());
+    /// <summary>In every fifth run the nodes have names, whatever its map and its ending are, unless it is calm.</summary>
+    public override RunResult Run(RunRequest request) => request.Seed % 5 == 2 && PlanOf(request) is { Machines: not { IsCalm: true } } plan
+        ? new TemplateRun(request, plan, new MembersCores()).Run(request.Seed)
+        : Run(request, new MembersCores());
+
+    private static MembersPlan PlanOf(RunRequest request) => MembersPlan.Of(request).WithMap(request.Seed, calm: null);
 
     private static Mutant Named(string name, MembersCores cores, string oracle) =>
-        new(name, r => new TemplateRun(r, cores).Run(r.Seed), Seeds: 400, oracle);
+        new(name, r => new TemplateRun(r, MembersPlan.Of(r), cores).Run(r.Seed), Seeds: 400, oracle);
 
     private static Mutant New(string name, MembersCores cores, int seeds, string oracle) => new(name, r => Run(r, cores), seeds, oracle);
 

@@ -93,9 +93,9 @@ internal sealed class TemplateChecker(MembersCluster cluster) : Observer
         // Only members send these, so the sender had its group already.
         if (to.Address.Role != Role.Client || message is not (SessionAnswers or ReplicaAnswer))
             return;
-        var (client, group) = ((to.Node, to.Node.Incarnation), cluster.NodeOf(from.Node).Stamp?.Group);
+        var (client, group) = ((to.Node, to.Node.Incarnation), cluster.NodeOf(from.Node).Stamp?.Lineage);
         if (!_met.TryAdd(client, group) && _met[client] != group)
-            World.Violate("R9", $"{to.Name} takes {TraceFormat.Of(message)} from {from}, which is of another group than it has met");
+            World.Violate("R9", $"{to.Name} takes {TraceFormat.Of(message)} from {from}, which is of another lineage than it has met");
     }
 
     /// <summary>Each voter of the later group was empty and had met no member, which <see cref="Sent"/> has checked.</summary>

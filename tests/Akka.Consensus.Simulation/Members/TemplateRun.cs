@@ -6,7 +6,8 @@ namespace Akka.Consensus.Simulation.Members;
 
 /// <summary>
 /// One run of nodes with names. They bootstrap a group, lose their volumes and get other numbers of voters, under faults, while clients use
-/// a lock, registers and transactions. At the end a rollout stalls, or empty nodes start before the intact ones, or all volumes are lost.
+/// a lock, registers, transactions and perhaps a map. At the end the group is restored or recovered, or a rollout stalls, or empty nodes
+/// start before the intact ones, or all volumes are lost.
 /// </summary>
 internal sealed class TemplateRun
 {
@@ -22,13 +23,12 @@ internal sealed class TemplateRun
     private readonly Pods _pods;
     private readonly TemplateChecker _checker;
     private readonly TemplateFaults _faults;
+    private readonly MembersMachines? _machines;
 
-    public TemplateRun(RunRequest request, MembersCores cores)
+    public TemplateRun(RunRequest request, MembersPlan plan, MembersCores cores)
     {
-        var plan = MembersPlan.Draw(new Prng(request.Seed, RandomStream.Plan), request.Changes);
-        plan = plan with { Founders = 0, Group = plan.Group with { AutoReplaceAfter = null } };
         _world = new World(request, plan.Faults, MaxNodes);
-        _cluster = new MembersCluster(_world, plan, cores);
+        _cluster = new MembersCluster(_world, plan.WithNames(), cores);
         _pods = new Pods(_cluster, voters: Random.Pick([3, 3, 5]), listsBootstrapNodes: Random.Percent(50));
         _checker = new TemplateChecker(_cluster);
         _faults = new TemplateFaults(_cluster, _pods);
@@ -36,6 +36,8 @@ internal sealed class TemplateRun
         _cluster.AcceptorStepped += _checker.AcceptorStepped;
         _cluster.Log.Changed += _checker.Changed;
         _cluster.Log.Changed += _faults.Changed;
+        _machines = _cluster.Deployment is { } deployment ? new MembersMachines(_cluster, deployment) : null;
+        _machines?.AddClients();
         string[] participants = [_cluster.AddParticipant(_seen), _cluster.AddParticipant(_seen)];
         _cluster.AddClient(node => new TransactionUser(_cluster, node, _seen, participants));
         _cluster.AddClient(node => new RegisterUser(_cluster, node, _seen));
@@ -74,9 +76,23 @@ internal sealed class TemplateRun
             _world.Schedule.At(Random.Between(_world.Schedule.Now + 1, end), Random.Percent(60) ? LoseVolumes : Resize);
         _world.PassUntil(end);
         injector.Heal();
+        _machines?.Cure();
         DemandSettled();
-        if (!HasTwoGroups)
+        if (!HasTwoGroups && _cluster.Plan.Ending != Ending.None)
+            ReplaceGroup();
+        else if (!HasTwoGroups)
             Random.Pick<Action>([Dispute, StartEmptyNodesFirst, LoseAll])();
+    }
+
+    /// <summary>One pod is restored or recovered, and the others start with empty volumes, as the manual says.</summary>
+    private void ReplaceGroup()
+    {
+        var clients = _world.Clients.Cast<Node>().ToList();
+        var first = new Disaster(_cluster, _seen).Strike(() => _pods.Wipe(_pods.All[0]));
+        foreach (var pod in _pods.All.Where(pod => pod != first).ToList())
+            _pods.Wipe(pod).Start();
+        clients.ForEach(client => client.Start());
+        DemandSettled();
     }
 
     private void LoseVolumes()
@@ -147,6 +163,7 @@ internal sealed class TemplateRun
         var (token, registers, commits, last) = (_seen.Token, _seen.Registers.Count, _seen.Commits, _cluster.Log.Last);
         Demand(MembersRun.Serves, () => HasTwoGroups
             || (_seen.Token > token && _seen.Registers.Count > registers && _seen.Commits > commits && _cluster.HaveAllApplied(last)));
+        _machines?.Demand(isExcused: () => HasTwoGroups);
     }
 
     private void Demand(string what, Func<bool> condition)
