@@ -198,8 +198,13 @@ internal sealed class Transfers(Bank bank)
     private IEnumerable<string> Open() =>
         bank.Clients.SelectMany(c => ((TransactionClient)c.Core!).Pending).Select(p => $"nobody has answered {TraceFormat.Of(p)}");
 
-    private bool IsAllForgotten() =>
-        !Remains().Any() || World.IsExcused(Excuse.BrokenNodeDelaysForgetting, _healthy.Count < World.Nodes.Count(n => !n.IsLost));
+    /// <summary>A broken node delays only the forgetting. Every healthy ledger must still carry out its decisions.</summary>
+    private bool IsAllForgotten()
+    {
+        if (bank.Ledgers.Any(l => _healthy.Contains(l.Role.Node) && l.Reserved.Any()))
+            return false;
+        return !Remains().Any() || World.IsExcused(Excuse.BrokenNodeDelaysForgetting, _healthy.Count < World.Nodes.Count(n => !n.IsLost));
+    }
 
     /// <summary>Describes the leftover state. Only commits that the lost participant has not acknowledged may remain.</summary>
     private IEnumerable<string> Remains()
