@@ -23,13 +23,13 @@ public sealed partial class StackOverflowSpec
         var session = ((ReplicatedLocks)ReplicatedLocks.Get(client.System)).Client;
         await UntilAsync(async () => (await session.StatusAsync(Patience, default)).Machines.Count(m => m.NewInstance == 0) == 3);
 
-        // As a supervisor does, until each has given the command up.
+        // As a supervisor does, until each has given the command up. A slow overflow is reported as stalled before that.
         var fatal = tree.ApplyAsync((2, 1), TimeSpan.FromSeconds(3));
         await UntilAsync(() =>
         {
             foreach (var node in cluster.Nodes.Where(node => FolderProcesses.On(cluster.FolderOf(node)).Count == 0))
                 cluster.Restart(node);
-            return cluster.Nodes.All(node => cluster.LogOf(node).Contains("state-machines skip tree", StringComparison.Ordinal));
+            return cluster.Nodes.All(node => cluster.LogOf(node).Contains("ended the process twice", StringComparison.Ordinal));
         }, () => string.Join('\n', cluster.Nodes.Select(cluster.LogOf)));
         await Assert.ThrowsAsync<OutcomeUnknownException>(() => fatal);
         await cluster.EachVoterVotesAsync();
