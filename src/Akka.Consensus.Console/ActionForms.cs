@@ -42,17 +42,17 @@ internal sealed class ActionForms(IServiceProvider services, Func<HttpContext, T
     private async Task<Html> ShowOrRunAsync(HttpContext context, Func<ActorSystem, IQueryCollection, Task<Plan>> makePlan)
     {
         var user = await operatorOf(context).ConfigureAwait(false) ?? throw new UnauthorizedAccessException(
-            "you may look, but not act: that needs the actionPolicy which the application passes to MapConsensusConsole");
+            "You have read-only access. Actions require the actionPolicy that the application passes to MapConsensusConsole.");
         var system = services.GetRequiredService<ActorSystem>();
         var secret = Consensus.Get(system).Settings.Client.OperatorSecret;
         if (!HttpMethods.IsPost(context.Request.Method))
             return Form(await makePlan(system, context.Request.Query).ConfigureAwait(false), _antiforgery.Value.GetAndStoreTokens(context),
                 secret);
         var form = await ReadValidFormAsync(context).ConfigureAwait(false) ?? throw new BadHttpRequestException(
-            "the form has expired, or is from elsewhere: open it again. Behind a load balancer, the application must call AddAntiforgery "
-            + "and share its data protection keys");
+            "The form has expired, or came from another site. Open it again. "
+            + "Behind a load balancer, the application must call AddAntiforgery and share its data protection keys.");
         if (!secret.IsNone && !secret.Matches(ClientSecret.Of(form["secret"].ToString())))
-            throw new UnauthorizedAccessException("that is not the operator secret. Nothing was done");
+            throw new UnauthorizedAccessException("The operator secret is wrong. Nothing was changed.");
         var plan = await makePlan(system, context.Request.Query).ConfigureAwait(false);
         var by = PlainText.Shorten($"{user} in the console", Request.MaxTextLength);
         return Outcome("Done", "good", await plan.RunAsync(by).ConfigureAwait(false));

@@ -17,7 +17,7 @@ internal sealed record Plan(string Title, IReadOnlyList<string> Effects, Func<st
 /// <summary>What operators can do. The address of an action names what was shown: a token, a client, or the leader's ballot.</summary>
 internal static class Actions
 {
-    private const string Fencing = "Its process goes on until it hears of that. Meanwhile only fencing tokens protect what it works on.";
+    private const string Fencing = "Its process keeps running until it is notified. Until then, only fencing tokens protect the resource.";
 
     /// <summary>Each throws <see cref="OperationRefusedException"/> if what was shown no longer holds.</summary>
     public static IReadOnlyList<(string Route, Func<ActorSystem, IQueryCollection, Task<Plan>> Plan)> All { get; } =
@@ -26,37 +26,38 @@ internal static class Actions
     public static long Number(IQueryCollection query, string key, long? absent = null) =>
         long.TryParse(query[key], NumberStyles.None, CultureInfo.InvariantCulture, out var number) && Command.IsInRange(number) ? number
             : absent is { } usual && !query.ContainsKey(key) ? usual
-            : throw new BadHttpRequestException($"'{key}' must be the number of a session");
+            : throw new BadHttpRequestException($"'{key}' must be the number of a session.");
 
     private static string Text(IQueryCollection query, string key) =>
-        query[key].ToString() is [_, ..] text ? text : throw new BadHttpRequestException($"the address lacks its '{key}'");
+        query[key].ToString() is [_, ..] text ? text : throw new BadHttpRequestException($"The URL lacks the parameter '{key}'.");
 
     private static async Task<Plan> TakeAwayAsync(ActorSystem system, IQueryCollection query)
     {
         var (locks, name, shown) = (ReplicatedLocks.Get(system), Text(query, "name"), Text(query, "token"));
         if (!ResourceName.IsValid(name))
-            throw new BadHttpRequestException("a lock's name has 1 to 512 bytes");
+            throw new BadHttpRequestException("The name of a lock must have 1 to 512 bytes.");
         var details = await locks.DescribeAsync(name).ConfigureAwait(false);
         var changed =
-            new OperationRefusedException($"the holder has changed: '{name}' is no longer held with token {shown}. Nothing was done");
+            new OperationRefusedException($"The holder has changed. '{name}' is no longer held with token {shown}. Nothing was changed.");
         var holder = details.Holders.FirstOrDefault(h => $"{h.Token}" == shown) ?? throw changed;
-        return new Plan("Take away",
+        return new Plan("Force-release",
         [
             $"{Words.Who(holder)} loses '{name}', which it has held for {Words.Of(holder.Age)} with token {shown}. It also loses the locks "
                 + "that it got together with this one, and its owner's places in queues.",
             Fencing,
             details.Waiters is [var next, ..]
-                ? $"Next, of {Words.Count(details.Waiting, "waiter")}, is {Words.Who(next)}. A lock delay, if set, comes first."
-                : "Nobody waits for it.",
+                ? $"{Words.Who(next)} is next, of {Words.Count(details.Waiting, "waiter")}. A lock delay, if set, applies first."
+                : "No requests are waiting for the lock.",
         ], async by => await locks.ForceReleaseAsync(name, holder.Token!.Value, by).ConfigureAwait(false)
-            ? $"'{name}' was taken away from {Words.Who(holder)}."
+            ? $"'{name}' was force-released from {Words.Who(holder)}."
             : throw changed);
     }
 
     private static async Task<Plan> EndSessionAsync(ActorSystem system, IQueryCollection query)
     {
         var (locks, number) = (ReplicatedLocks.Get(system), Number(query, "session"));
-        var ended = new OperationRefusedException($"session {number} of that client has ended already. Nothing was done");
+        var ended = new OperationRefusedException(
+            $"Session {number} of that client has already expired or been closed. Nothing was changed.");
 
         // After a restore, another client's session may have the same number.
         var session = (await locks.ListSessionsAsync().ConfigureAwait(false))
@@ -67,7 +68,7 @@ internal static class Actions
                 + $"places in queues: {session.Requests} at present.",
             Fencing,
             "Its next request opens a new session.",
-        ], async by => await EndAsync(by).ConfigureAwait(false) ? $"Session {number} has ended." : throw ended);
+        ], async by => await EndAsync(by).ConfigureAwait(false) ? $"Session {number} was closed." : throw ended);
 
         async Task<bool> EndAsync(string by)
         {
@@ -89,7 +90,7 @@ internal static class Actions
     {
         var (node, status) = await NodeAsync(system, query).ConfigureAwait(false);
         return new Plan("Make leader",
-            [$"{status.Leader} hands the leadership over to {node}.", "Requests pause briefly. No lock is lost."],
+            [$"{status.Leader} transfers the leadership to {node}.", "Requests pause briefly. No lock is lost."],
             async _ =>
             {
                 await ConsensusMembers.Get(system).TransferLeadershipAsync(node).ConfigureAwait(false);
@@ -104,11 +105,11 @@ internal static class Actions
         [
             $"{node} {(node == status.Leader ? "hands over its leadership, and " : "")}avoids leading until it restarts.",
             "It still votes, and no lock is lost.",
-            $"Afterwards you may stop it. At present {HealthReading.Tolerance(status.ToleratedFailures)}.",
+            $"You can then stop it. {HealthReading.ToleranceSentence(status.ToleratedFailures)}",
         ], async _ =>
         {
             await ConsensusMembers.Get(system).DrainAsync(node).ConfigureAwait(false);
-            return $"{node} is drained, and may be stopped.";
+            return $"{node} is drained, and can be stopped safely.";
         });
     }
 
@@ -116,9 +117,9 @@ internal static class Actions
     {
         var status = await ReplicatedLocks.Get(system).GetStatusAsync().ConfigureAwait(false);
         if (status.Ballot != Text(query, "ballot"))
-            throw new OperationRefusedException("the leader has changed since that page was shown. Nothing was done");
+            throw new OperationRefusedException("The leader has changed since that page was shown. Nothing was changed.");
         var members = (await ConsensusMembers.Get(system).ListAsync().ConfigureAwait(false)).Members;
-        return (members.FirstOrDefault(m => m.Id == query["node"])?.Id ?? throw new OperationRefusedException("that node is not a member"),
+        return (members.FirstOrDefault(m => m.Id == query["node"])?.Id ?? throw new OperationRefusedException("That node is not a member."),
             status);
     }
 }

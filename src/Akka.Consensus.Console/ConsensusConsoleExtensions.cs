@@ -31,7 +31,7 @@ public static partial class ConsensusConsoleExtensions
         var isDevelopment = services.GetRequiredService<IHostEnvironment>().IsDevelopment();
         if (actionPolicy is not null
             && services.GetService<IAuthorizationPolicyProvider>()?.GetPolicyAsync(actionPolicy).GetAwaiter().GetResult() is null)
-            throw new ArgumentException($"there is no policy '{actionPolicy}': add it with AddAuthorization", nameof(actionPolicy));
+            throw new ArgumentException($"There is no policy '{actionPolicy}'. Add it with AddAuthorization.", nameof(actionPolicy));
         var routes = ConsoleRoutes.Map(endpoints, prefix, context => actionPolicy is null
             ? Task.FromResult(isDevelopment ? NameOfUser(context) : null)
             : FindOperatorAsync(context, actionPolicy));
@@ -80,8 +80,8 @@ public static partial class ConsensusConsoleExtensions
         {
             if (!endpoint.Metadata.Any(item => item is IAuthorizeData or AuthorizationPolicy or IAllowAnonymous))
             {
-                throw new ConsensusConfigurationException("the console would show the names and values of locks to everybody: call "
-                    + "MapConsensusConsole().RequireAuthorization(\"policy\"), or AllowAnonymous() if something else guards it");
+                throw new ConsensusConfigurationException("The console would show the names and values of locks to everyone. "
+                    + "Call MapConsensusConsole().RequireAuthorization(\"policy\"), or AllowAnonymous() if something else protects it.");
             }
         });
         if (endpoints is IApplicationBuilder application)
@@ -111,6 +111,6 @@ public static partial class ConsensusConsoleExtensions
         });
     }
 
-    [LoggerMessage(LogLevel.Critical, "The application stops: {Reason}")]
+    [LoggerMessage(LogLevel.Critical, "The application is stopping. {Reason}")]
     private static partial void LogRefusal(ILogger log, string reason);
 }

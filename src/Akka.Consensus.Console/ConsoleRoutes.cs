@@ -105,7 +105,7 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
     {
         var lists = await TransactionLists.AskAsync(System, TransactionWait, Consensus.Get(System).Settings.RequestTimeout)
             .ConfigureAwait(false);
-        return lists.Count == 0 ? throw new ConsensusUnavailableException("no node has listed its transactions") :
+        return lists.Count == 0 ? throw new ConsensusUnavailableException("No node responded with its transactions.") :
         [
             .. lists.SelectMany(list => list.Items).OrderByDescending(t => t.State == ListPages.InDoubt).ThenByDescending(t => t.Age)
                 .Take(MaxTransactions)

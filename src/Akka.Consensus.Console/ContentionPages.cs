@@ -39,7 +39,7 @@ internal static class ContentionPages
     {
         var prefixes = reading.Value.Prefixes;
         return $"""
-            <p class="quiet">The last {Words.Of(reading.Value.Window)}. A wait or a hold counts when it has ended.</p>
+            <p class="quiet">The last {Words.Of(reading.Value.Window)}. Waits and holds are counted when they complete.</p>
             {Table("Prefixes", "Prefix|Acquires#|Waits#|Mean wait#|Time waited#|Share|Time held#|Losses#", prefixes, p =>
             [
                 p.Prefix.Length > 0 ? Of($"""<a class="name" href="{Url("locks", ("prefix", p.Prefix))}">{p.Prefix}</a>""") : "all others",
@@ -79,6 +79,6 @@ internal static class ContentionPages
                 {Button("Drain", Url("drain", ("node", m.Id), ("ballot", ballot)))}
                 {(m.IsVoter && m.Id != status.Leader ? Button("Make leader", Url("transfer", ("node", m.Id), ("ballot", ballot))) : None)}
                 """),
-        ], "This node knows no group yet.");
+        ], "This node is in no group yet.");
     }
 }

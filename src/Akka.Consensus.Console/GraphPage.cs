@@ -18,7 +18,7 @@ internal static class GraphPage
         foreach (var root in contention.Blockers.Select(b => contention.Locks.First(l => l.Name == b.Name)).Concat(contention.Locks))
             Place(root, depth: 0);
         if (placed.Count == 0)
-            return $"""<p class="empty">Nobody waits for a lock.</p>""";
+            return $"""<p class="empty">No requests are waiting for a lock.</p>""";
         return $"""
             <p class="quiet">Root blockers are on the left. An arrow leads from a lock to the one for which its holder waits.
             {contention.Locks.Count} of {Words.Count(contention.Count, "lock")} with waiters are shown.</p>
@@ -51,7 +51,7 @@ internal static class GraphPage
     private static Html Box(ContendedLock named, int x, int y)
     {
         var first = named.BlockedBy.Count > 0 ? named.BlockedBy[0] : null;
-        var holder = first is null ? "kept back by a lock delay"
+        var holder = first is null ? "lock delay in effect"
             : (first.Claim.Token is null ? "next: " : named.Holding > 1 ? $"{named.Holding} holders: " : "held by ")
             + Words.Who(first.Claim);
         var waiters = $"{named.Waiting} waiting: {Words.Who(named.FirstWaiter)}";

@@ -23,7 +23,7 @@ internal static class ListPages
         {Table("Locks", "Lock|Holder|Mode|Holders#|Waiting#|Token", page.Items,
             l => [LockLink(l.Name), Words.Process(l.Holder), Words.Of(l.Mode, l.Permits), l.Holders, l.Waiting, l.Token],
             prefix.Length > 0 ? "No such lock is held." : "No lock is held.")}
-        {(prefix.Length > 0 && page.Items.Count == 0 ? Of($"<p>See the past of {LockLink(prefix)}.</p>") : None)}
+        {(prefix.Length > 0 && page.Items.Count == 0 ? Of($"<p>See the history of {LockLink(prefix)}.</p>") : None)}
         {More(page.Next, "locks", ("prefix", prefix))}
         """;
 

@@ -60,13 +60,13 @@ internal static class LockPage
             <h2>Holders ({details.Holding})</h2>
             {Table("Holders", WithActions("Holder|Mode|Token|Held for#|Value", mayAct), details.Holders,
                 c => [Caller(c), Words.ModeOf(c, permits), c.Token, Words.Of(c.Age), Prose(c.Value), TakeAway(name, c)],
-                "Nobody holds it.")}
+                "The lock is not held.")}
             {Join(details.KeptBack, kept => Notice("warn",
-                $"It is kept back for {Words.Of(kept.Delay)} after {Words.Process(kept.Client)} has lost it, with token {kept.Token}."))}
+                $"A lock delay of {Words.Of(kept.Delay)} is in effect, because {Words.Process(kept.Client)} lost token {kept.Token}."))}
             <h2>Queue ({details.Waiting})</h2>
             {Table("Queue", "Place#|Waiter|Mode|Waits for#|Value", details.Waiters.Index().ToList(),
                 c => [c.Index + 1, Caller(c.Item), Words.ModeOf(c.Item, permits), Words.Of(c.Item.Age), Prose(c.Item.Value)],
-                "Nobody waits.")}
+                "No requests are waiting.")}
             <h2>Timeline</h2>
             {Timeline(reading.Value, reading.ReadAt)}
             """;
@@ -79,7 +79,7 @@ internal static class LockPage
     private static Html Timeline(LockView view, DateTimeOffset now)
     {
         if (view.Timeline.Count == 0)
-            return $"""<p class="empty">The answering node knows the time of no use of it.</p>""";
+            return $"""<p class="empty">The responding node has no timed history of this lock.</p>""";
         var start = Begin(view.Timeline[0])!.Value;
         var changes = view.LeaderChanges.Where(change => change.Time >= start).ToList();
         return $"""

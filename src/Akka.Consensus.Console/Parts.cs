@@ -74,7 +74,7 @@ internal static class Parts
         """;
 
     public static Html TakeAway(string name, ClaimStatus? holder) =>
-        holder?.Token is { } token ? Button("Take away", Url("take-away", ("name", name), ("token", token))) : None;
+        holder?.Token is { } token ? Button("Force-release", Url("take-away", ("name", name), ("token", token))) : None;
 
     public static Html More(string? next, string route, params (string, object?)[] query) =>
         next is null ? None : $"<p>{Button("Next page", Url(route, [.. query, ("after", next)]))}</p>";

@@ -23,7 +23,7 @@ function show(html) {
 function tell() {
   const seconds = Math.floor((performance.now() - shownAt) / 1000);
   age.textContent = seconds < 2 ? "live" : `${seconds} s old${isHeld() ? ", paused while text is selected" : ""}`;
-  const warning = seconds >= staleSeconds && !isHeld() ? `This view is out of date. ${failure || "Waiting for an answer."}` : "";
+  const warning = seconds >= staleSeconds && !isHeld() ? `This view is out of date. ${failure || "Waiting for a response."}` : "";
   if (stale.textContent !== warning) stale.textContent = warning;
   stale.hidden = !warning;
 }
@@ -35,7 +35,7 @@ function connect() {
   events = new EventSource(location.href);
   events.addEventListener("view", event => show(JSON.parse(event.data)));
   events.addEventListener("failed", event => failure = JSON.parse(event.data));
-  events.addEventListener("error", () => failure = "The console's server does not answer, or you have been signed out.");
+  events.addEventListener("error", () => failure = "The console's server does not respond, or you have been signed out.");
 }
 
 if (live) {

@@ -28,8 +28,8 @@ internal static class Blocking
         if (Actor is { } actor)
         {
             throw new InvalidOperationException(
-                $"{method} would block the thread on which '{actor.Self.Path}' processes a message, possibly forever: it may be "
-                + $"waiting for an actor that needs this thread; await {method}Async, in a ReceiveAsync or with PipeTo");
+                $"{method} would block the thread on which '{actor.Self.Path}' processes a message, which can deadlock. "
+                + $"Await {method}Async instead, in a ReceiveAsync or with PipeTo.");
         }
 
         return BlockingCall.Run(call);

@@ -27,7 +27,7 @@ public static class ConsensusDistributedSynchronizationHandles
     {
         ArgumentNullException.ThrowIfNull(handle);
         return handle as Handle
-            ?? throw new ArgumentException($"a {handle.GetType().Name} is not a handle of a "
-                + $"{nameof(ConsensusDistributedSynchronizationProvider)}", nameof(handle));
+            ?? throw new ArgumentException(
+                $"A {handle.GetType().Name} is not a handle of a {nameof(ConsensusDistributedSynchronizationProvider)}.", nameof(handle));
     }
 }

@@ -146,6 +146,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
     private List<string> NamesOf(IReadOnlyList<string> names)
     {
         ArgumentNullException.ThrowIfNull(names);
-        return names.Contains(null!) ? throw new ArgumentException("a name is null", nameof(names)) : [.. names.Select(NameOf)];
+        return names.Contains(null!) ? throw new ArgumentException(
+            "The names must not contain null.", nameof(names)) : [.. names.Select(NameOf)];
     }
 }

@@ -45,8 +45,8 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
         _locks = locks;
         _options = options ?? new ConsensusDistributedSynchronizationOptions();
         if (_options.Hold is not { Owner: null, Mode: LockMode.Exclusive })
-            throw new ArgumentException("each acquire has its own owner, and the called method sets the mode: omit both from the "
-                + "options", nameof(options));
+            throw new ArgumentException("The options must not set an owner or a mode. "
+                + "Each acquire has its own owner, and the called method sets the mode.", nameof(options));
     }
 
     /// <summary>

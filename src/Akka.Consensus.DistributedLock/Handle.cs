@@ -96,6 +96,7 @@ internal sealed class UpgradeableHandle(UpgradeableHolding holding) : Handle(hol
 
         async ValueTask<bool> OrThrowAsync() => await upgrading.ConfigureAwait(false)
             ? true
-            : throw new TimeoutException($"'{Current.Name}' was still read by others after {Durations.Text(timeout ?? TimeSpan.Zero)}");
+            : throw new TimeoutException(
+                $"'{Current.Name}' was still held by other readers after {Durations.Text(timeout ?? TimeSpan.Zero)}.");
     }
 }

@@ -13,7 +13,7 @@ internal static class Timeouts
         if (timeout is { } given && given != Timeout.InfiniteTimeSpan && (given < TimeSpan.Zero || given > Longest))
         {
             throw new ArgumentOutOfRangeException(nameof(timeout), given,
-                $"a timeout must be from 0 to {int.MaxValue} ms, or {nameof(Timeout)}.{nameof(Timeout.InfiniteTimeSpan)}");
+                $"A timeout must be from 0 to {int.MaxValue} ms, or {nameof(Timeout)}.{nameof(Timeout.InfiniteTimeSpan)}.");
         }
     }
 }

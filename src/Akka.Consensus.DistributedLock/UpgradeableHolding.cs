@@ -91,8 +91,8 @@ internal sealed class UpgradeableHolding : Holding
             {
                 Stage.Reading => Stage.Upgrading,
                 Stage.Released => throw Ended(),
-                Stage.Writing => throw new InvalidOperationException($"'{_read.Name}' has been upgraded to a write lock already"),
-                _ => throw new InvalidOperationException($"'{_read.Name}' is being upgraded to a write lock already"),
+                Stage.Writing => throw new InvalidOperationException($"'{_read.Name}' has been upgraded to a write lock already."),
+                _ => throw new InvalidOperationException($"'{_read.Name}' is being upgraded to a write lock already."),
             };
         }
     }
@@ -144,7 +144,7 @@ internal sealed class UpgradeableHolding : Holding
         {
             return _stage == Stage.Released
                 ? new ObjectDisposedException(nameof(Medallion.Threading.IDistributedLockUpgradeableHandle),
-                $"'{_read.Name}' has been released")
+                $"'{_read.Name}' has been released.")
                 : new LockLostException($"'{_read.Name}' is lost");
         }
     }

@@ -97,13 +97,13 @@ public static class ConsensusHostingExtensions
             return;
         UnreadSecrets.Check(system);
         if (!system.Settings.HasCluster)
-            throw new ConsensusConfigurationException($"'{settings.NodeId}' is configured as a voter, but this ActorSystem is not a "
-                + "member of a cluster: call WithClustering");
+            throw new ConsensusConfigurationException(
+                $"'{settings.NodeId}' is configured as a voter, but this ActorSystem is not a member of a cluster. Call WithClustering.");
         if (!Cluster.Cluster.Get(system).SelfRoles.Contains(settings.Role))
         {
             throw new ConsensusConfigurationException(
-                $"'{settings.NodeId}' is configured as a voter, but lacks the cluster role '{settings.Role}': call WithConsensus after "
-                    + "WithClustering, which sets the roles");
+                $"'{settings.NodeId}' is configured as a voter, but lacks the cluster role '{settings.Role}'. "
+                + "Call WithConsensus after WithClustering, which sets the roles.");
         }
     }
 }

@@ -55,7 +55,7 @@ public static class DevelopmentExtensions
         if (system.Settings.Config.GetString($"{Tcp}.hostname") is var host && host != Loopback)
         {
             throw new ConsensusConfigurationException($"{Tcp}.hostname is '{host}', but WithConsensusForDevelopment listens only on "
-                + $"{Loopback}: remove the later WithRemoting, or call WithConsensus instead");
+                + $"{Loopback}. Remove the later WithRemoting, or call WithConsensus instead.");
         }
     }
 

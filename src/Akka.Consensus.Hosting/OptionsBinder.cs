@@ -14,7 +14,7 @@ internal static class OptionsBinder
         if (!section.GetChildren().Any())
         {
             throw new ConsensusConfigurationException(
-                $"the configuration section '{(section as IConfigurationSection)?.Path}' is missing or empty: check its name");
+                $"The configuration section '{(section as IConfigurationSection)?.Path}' is missing or empty. Check its name.");
         }
 
         return Fill(new ConsensusOptions(), section);
@@ -26,7 +26,7 @@ internal static class OptionsBinder
         foreach (var entry in section.GetChildren())
         {
             var property = known.Find(p => p.Name.Equals(entry.Key, StringComparison.OrdinalIgnoreCase))
-                ?? throw Refuse(entry, $"is not an option; the options are {string.Join(", ", known.Select(p => p.Name))}");
+                ?? throw Refuse(entry, $"is not an option. The options are {string.Join(", ", known.Select(p => p.Name))}");
             property.SetValue(options, ValueOf(entry, property));
         }
 
@@ -69,18 +69,19 @@ internal static class OptionsBinder
 
         // The two forms come from different sources, and a section does not say which source takes precedence.
         if (!string.IsNullOrEmpty(entry.Value))
-            throw Refuse(entry, "is set both as a text and as an array: use one form in all sources");
+            throw Refuse(entry, "is set both as a string and as an array. Use the same form in all sources");
         return [.. items.Select(item => TextOf(item) is { Length: > 0 } text ? text : throw Refuse(item, "must not be empty"))];
     }
 
     private static bool SwitchOf(IConfigurationSection entry, string text) =>
-        SettingValues.ParseSwitch(text) ?? throw Refuse(entry, $"is '{text}': write true or false");
+        SettingValues.ParseSwitch(text) ?? throw Refuse(entry, $"is '{text}', but must be true or false");
 
     private static int NumberOf(IConfigurationSection entry, string text) =>
-        int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : throw Refuse(entry, $"is '{text}': write a number");
+        int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : throw Refuse(entry,
+            $"is '{text}', but must be a number");
 
     private static TimeSpan DurationOf(IConfigurationSection entry, string text) =>
-        SettingValues.ParseDuration(text) ?? throw Refuse(entry, $"is '{text}', which is not a duration: {SettingValues.DurationHint}");
+        SettingValues.ParseDuration(text) ?? throw Refuse(entry, $"is '{text}', which is not a duration; {SettingValues.DurationHint}");
 
-    private static ConsensusConfigurationException Refuse(IConfigurationSection entry, string problem) => new($"{entry.Path} {problem}");
+    private static ConsensusConfigurationException Refuse(IConfigurationSection entry, string problem) => new($"{entry.Path} {problem}.");
 }

@@ -46,7 +46,7 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
         }
         catch (Exception missing) when (missing is ConsensusUnavailableException or ConsensusOverloadedException or ObjectDisposedException)
         {
-            return Result(context.Registration.FailureStatus, $"no quorum of the voters answered: {missing.Message}", tolerated: 0);
+            return Result(context.Registration.FailureStatus, $"No quorum of the voters responded. {missing.Message}", tolerated: 0);
         }
     }
 
@@ -57,7 +57,7 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
 
         // A rollout that went on now could leave no voter that serves this state machine.
         if (health == MemberHealth.Healthy && status.FindCatchingUp() is { } behind)
-            return Result(HealthStatus.Unhealthy, $"a quorum of the voters answers, but {behind}", tolerated);
+            return Result(HealthStatus.Unhealthy, $"A quorum is available, but this node is not ready. {behind}", tolerated);
         List<string> findings = [.. status.Problems(), .. status.Warnings(), .. SecondGroup.Problems(status.ForeignMembers)];
         if (health != MemberHealth.Healthy || findings.Count == 0)
             return Answered(health == MemberHealth.Healthy ? null : HealthReading.Fault(health), tolerated);
@@ -65,7 +65,7 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
         // A rollout must stop at a voter that its new code has made worse. But a problem that all voters have must not take them all out
         // of service, and the locks with them.
         return Result(status.IsWorseThanAVoter() ? HealthStatus.Unhealthy : HealthStatus.Degraded,
-            $"a quorum of the voters answers, but on this node: {string.Join("; ", findings)}", tolerated);
+            $"A quorum is available, but this node has problems. {string.Join(' ', findings)}", tolerated);
     }
 
     /// <summary>A verdict needs a heartbeat to arrive. So a node that has just started, or has a new leader, is asked again.</summary>
@@ -82,14 +82,15 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
             await Task.Delay(Pause, cancellation).ConfigureAwait(false);
         }
 
-        return Answered("its own voter does not answer: its log says why", tolerated: 0);
+        return Answered("The voter on this node does not respond. See its log.", tolerated: 0);
     }
 
     // Not degraded, which ASP.NET Core answers with 200: a rollout would go on to the next voter, and take the majority away.
     private static HealthCheckResult Answered(string? fault, int tolerated) => fault is null
-        ? Result(HealthStatus.Healthy, "a quorum of the voters answers", tolerated)
-        : Result(HealthStatus.Unhealthy, $"a quorum of the voters answers, without this node: {fault}", tolerated);
+        ? Result(HealthStatus.Healthy, "A quorum is available.", tolerated)
+        : Result(HealthStatus.Unhealthy, $"A quorum is available, but this node is not part of it. {fault}", tolerated);
 
     private static HealthCheckResult Result(HealthStatus status, string description, int tolerated) => new(status,
-        $"{description}; {HealthReading.Tolerance(tolerated)}", data: new Dictionary<string, object> { ["toleratedFailures"] = tolerated });
+        $"{description} {HealthReading.ToleranceSentence(tolerated)}",
+        data: new Dictionary<string, object> { ["toleratedFailures"] = tolerated });
 }

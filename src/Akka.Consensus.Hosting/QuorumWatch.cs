@@ -24,7 +24,7 @@ internal static class QuorumWatch
             try
             {
                 await locks.ListAsync(QuorumProbe.Lock, timeout: Step).ConfigureAwait(false);
-                system.Log.Info("a quorum of the voters answers: leases can be granted");
+                system.Log.Info("A quorum is available. Leases can be granted.");
                 return;
             }
             catch (Exception missing)
@@ -37,9 +37,9 @@ internal static class QuorumWatch
 
         if (!system.WhenTerminated.IsCompleted)
         {
-            system.Log.Error("no quorum of the voters has answered within {0:0.#} s of the start: no lease can be granted, and what needs "
-                + "one (singletons, "
-                + "shards, lease-majority) waits. Start a majority of {1}, and check that this node can reach them", limit?.TotalSeconds,
+            system.Log.Error("No quorum of the voters has responded within {0:0.#} s of the start. No lease can be granted, so singletons, "
+                + "shards and lease-majority are blocked. "
+                + "Start a majority of {1}, and check that this node can reach them.", limit?.TotalSeconds,
                     Voters(system));
         }
     }

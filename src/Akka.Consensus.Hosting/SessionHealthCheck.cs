@@ -25,10 +25,11 @@ public sealed class SessionHealthCheck : IAkkaHealthCheck
         var data = new Dictionary<string, object> { ["session"] = state.ToString() };
         return state switch
         {
-            SessionState.Held => HealthCheckResult.Healthy("the session is held", data),
-            SessionState.None => HealthCheckResult.Healthy("there is no session: nothing is held", data),
+            SessionState.Held => HealthCheckResult.Healthy("The session is active.", data),
+            SessionState.None => HealthCheckResult.Healthy("There is no session, and no lock is held.", data),
             _ =>
-                HealthCheckResult.Degraded("the session is suspended: the cluster does not answer, and the locks will be lost", data: data),
+                HealthCheckResult.Degraded("The session is suspended, because the cluster does not respond. "
+                    + "Its locks will be lost unless it is renewed in time.", data: data),
         };
     }
 }

@@ -18,10 +18,11 @@ internal sealed class WorkerService(string name, Func<Func<CancellationToken, Ta
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(30);
 
     private static readonly Action<ILogger, string, Exception?> Failed =
-        LoggerMessage.Define<string>(LogLevel.Error, new EventId(1, "WorkerFailed"), "The worker of '{Name}' failed, and will queue again");
+        LoggerMessage.Define<string>(LogLevel.Error, new EventId(1, "WorkerFailed"),
+            "The worker for '{Name}' failed, and will request the lock again.");
 
     private static readonly Action<ILogger, string, Exception?> Late = LoggerMessage.Define<string>(LogLevel.Warning,
-        new EventId(2, "WorkerLate"), "The worker of '{Name}' did not end within the host's shutdown timeout");
+        new EventId(2, "WorkerLate"), "The worker for '{Name}' did not stop within the host's shutdown timeout.");
 
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;

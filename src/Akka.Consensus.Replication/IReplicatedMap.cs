@@ -225,5 +225,5 @@ public interface IReplicatedMap
     /// <exception cref="ConsensusUnavailableException">No copy answered in time.</exception>
     Task<IReadOnlyList<DiscardedWrite>> ListDiscardedAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
-    private NotSupportedException Lacks(string member) => new($"{GetType()} does not implement {member}");
+    private NotSupportedException Lacks(string member) => new($"{GetType()} does not implement {member}.");
 }

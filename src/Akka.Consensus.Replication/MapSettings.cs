@@ -31,26 +31,26 @@ internal sealed record MapSettings(string Name, string Strategy, string ReadFrom
     {
         var path = $"akka.consensus.maps.{name}";
         if (name.Length > MaxNameLength || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
-            throw new ConsensusConfigurationException($"{path}: the name of a map must have 1 to {MaxNameLength} letters, digits, '-' or "
-                + "'_'");
+            throw new ConsensusConfigurationException(
+                $"The name of the map {path} must have 1 to {MaxNameLength} letters, digits, '-' or '_'.");
         if (!maps.Root.GetObject().GetKey(name).IsObject())
-            throw new ConsensusConfigurationException($"{path} must be a section, such as {name} {{ strategy = {Strategies.Paxos} }}");
+            throw new ConsensusConfigurationException($"{path} must be a section, such as {name} {{ strategy = {Strategies.Paxos} }}.");
         var own = maps.GetConfig(name);
         foreach (var (key, _) in own.AsEnumerable())
         {
             if (!Defaults.HasPath(key))
                 throw new ConsensusConfigurationException(
-                    $"{path}.{key} is not a setting: the settings are {string.Join(", ", Defaults.AsEnumerable().Select(d => d.Key))}");
+                    $"{path}.{key} is not a setting. The settings are {string.Join(", ", Defaults.AsEnumerable().Select(d => d.Key))}.");
         }
 
         own = own.WithFallback(Defaults);
         var strategy = own.GetString("strategy");
         if (!Strategies.All.Contains(strategy))
-            throw new ConsensusConfigurationException($"{path}.strategy must be one of {string.Join(", ", Strategies.All)}, and not "
-                + $"'{strategy}'");
+            throw new ConsensusConfigurationException(
+                $"{path}.strategy must be one of {string.Join(", ", Strategies.All)}, and not '{strategy}'.");
         var from = own.GetString("read-from");
         if (from.Length > 0 && !consensus.MayVote(new NodeId(from)))
-            throw new ConsensusConfigurationException($"{path}.read-from must be one of akka.consensus.members, and not '{from}'");
+            throw new ConsensusConfigurationException($"{path}.read-from must be one of akka.consensus.members, and not '{from}'.");
         return new MapSettings(name, strategy, from, IntervalOf(own, path));
     }
 
@@ -69,6 +69,6 @@ internal sealed record MapSettings(string Name, string Strategy, string ReadFrom
             // the same as a value out of range
         }
 
-        throw new ConsensusConfigurationException($"{path}.backup-interval must be a time such as 10s, up to a day");
+        throw new ConsensusConfigurationException($"{path}.backup-interval must be a time such as 10s, up to a day.");
     }
 }

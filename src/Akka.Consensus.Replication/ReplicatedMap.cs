@@ -98,7 +98,7 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
         ArgumentNullException.ThrowIfNull(writes);
         ArgumentNullException.ThrowIfNull(removals);
         if (reads.Count + writes.Count + removals.Count == 0)
-            throw new ArgumentException("a transaction must read or write at least one key", nameof(writes));
+            throw new ArgumentException("A transaction must read or write at least one key.", nameof(writes));
         RequireTransactions();
         return TryRunAsync(reads, writes.Select(PutOf).Concat(removals.Select(RemovalOf)), timeout, cancellationToken);
     }
@@ -126,15 +126,15 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
 
     /// <inheritdoc/>
     public virtual Task<IReadOnlyList<MapCopy>> ListCopiesAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        throw Unsupported("no copy that serves alone: all are equal");
+        throw Unsupported("no primary, because all copies are equal");
 
     /// <inheritdoc/>
     public virtual Task PromoteAsync(string node, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        throw Unsupported("nothing to promote: all copies are equal");
+        throw Unsupported("nothing to promote, because all copies are equal");
 
     /// <inheritdoc/>
     public virtual Task<IReadOnlyList<DiscardedWrite>> ListDiscardedAsync(TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default) => throw Unsupported("nothing to list: it discards no acknowledged write");
+        CancellationToken cancellationToken = default) => throw Unsupported("no discarded writes to list");
 
     /// <summary>Reads a value.</summary>
     /// <param name="key">The key.</param>
@@ -152,7 +152,7 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
 
     /// <summary>The exception for what the strategy cannot do.</summary>
     protected NotSupportedException Unsupported(string what) =>
-        new($"the map '{Name}' has the strategy {guarantees.Strategy}, and so {what}");
+        new($"The map '{Name}' uses the strategy {guarantees.Strategy}, so it has {what}.");
 
     /// <summary>A write of a value. It copies the bytes, which the caller may change before they are sent.</summary>
     protected static MapWrite PutOf(KeyValue write) => new() { Key = write.Key ?? "", Value = Bytes.Wrap(write.Value.ToArray()) };
@@ -180,10 +180,10 @@ internal abstract class ReplicatedMap(MapSettings settings, TimeSpan usual, Guar
 
     private static MapWrite RemovalOf(string key) => new() { Key = key ?? "", Kind = MapWrite.Types.Kind.Remove };
 
-    private NotSupportedException OnlyPaxos(string what) => Unsupported($"{what}: only the strategy {Strategies.Paxos} has them");
+    private NotSupportedException OnlyPaxos(string what) => Unsupported($"{what}. Use the strategy {Strategies.Paxos}");
 
     private void RequireTransactions() =>
-        Require(guarantees.HasTransactions, "no transactions, and cannot compare: two masters may write at the same time");
+        Require(guarantees.HasTransactions, "no transactions or compare-and-set, because two masters can write at the same time");
 
     private void Require(bool isOffered, string otherwise)
     {

@@ -32,7 +32,8 @@ public sealed class ReplicatedMaps : IExtension
         if (!system.Settings.HasCluster)
         {
             foreach (var map in _maps.Values.Where(m => m.Guarantees.Strategy != Strategies.Paxos))
-                map.Unusable = $"the map '{map.Name}' can only be used by members of the cluster: only Paxos maps are available outside it";
+                map.Unusable = $"The map '{map.Name}' can only be used by members of the cluster. "
+                    + "Only Paxos maps are available outside it.";
             return;
         }
 
@@ -53,8 +54,8 @@ public sealed class ReplicatedMaps : IExtension
     public IReplicatedMap Get(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return _maps.GetValueOrDefault(name) ?? throw new ArgumentException($"akka.consensus.maps has no '{name}': there "
-            + (_maps.IsEmpty ? "is none" : $"are {string.Join(", ", _maps.Keys)}"), nameof(name));
+        return _maps.GetValueOrDefault(name) ?? throw new ArgumentException($"akka.consensus.maps has no map '{name}'. "
+            + (_maps.IsEmpty ? "No maps are configured." : $"The maps are {string.Join(", ", _maps.Keys)}."), nameof(name));
     }
 
     internal static Config DefaultConfig() =>

@@ -16,7 +16,7 @@ public abstract class ConsensusSpec(ITestOutputHelper output, TestClusterOptions
 
     /// <summary>The nodes.</summary>
     /// <exception cref="InvalidOperationException">It is used in a constructor, before they have started.</exception>
-    protected ConsensusTestCluster Cluster => _cluster ?? throw new InvalidOperationException("the nodes start after the constructor");
+    protected ConsensusTestCluster Cluster => _cluster ?? throw new InvalidOperationException("The nodes have not started yet.");
 
     /// <inheritdoc cref="ConsensusTestCluster.Roles"/>
     protected IReadOnlyList<RoleName> Roles => Cluster.Roles;

@@ -52,7 +52,7 @@ public sealed class ConsensusSimulation
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         if (!Core.Support.PlainText.IsValid(name, MostNameLength))
-            throw new ArgumentException($"the name of a process may have {MostNameLength} characters of valid UTF-16", nameof(name));
+            throw new ArgumentException($"The name of a process may have {MostNameLength} characters of valid UTF-16.", nameof(name));
         if (_processes.TryGetValue(name, out var known))
             return known;
         _run.Processes.Add(new AppProcess(_run, name, _run.World.NewClock(name)));
@@ -103,7 +103,8 @@ public sealed class ConsensusSimulation
     /// <summary>Crashes the voter that leads. It stays down until <see cref="Heal"/>.</summary>
     /// <exception cref="InvalidOperationException">None leads now.</exception>
     public void CrashLeader() =>
-        _nemesis.Crash([_run.Voters.Leader ?? throw new InvalidOperationException("no voter leads now: let some seconds pass first")]);
+        _nemesis.Crash([_run.Voters.Leader ?? throw new InvalidOperationException(
+            "No voter is the leader now. Let a few seconds of simulated time pass first.")]);
 
     /// <summary>Crashes the leader, and as many other voters as leave no majority. They stay down until <see cref="Heal"/>.</summary>
     public void LoseQuorum() => _nemesis.Crash(_run.Voters.Indispensable);

@@ -35,7 +35,7 @@ public sealed class ConsensusTestCluster : IAsyncDisposable
     /// <summary>A node.</summary>
     /// <exception cref="ArgumentException">There is none of that name.</exception>
     public TestNode this[RoleName role] => _nodes.Find(node => node.Role == role)
-        ?? throw new ArgumentException($"there is no node '{role}': there are {string.Join(", ", Roles)}", nameof(role));
+        ?? throw new ArgumentException($"There is no node '{role}'. The nodes are {string.Join(", ", Roles)}.", nameof(role));
 
     /// <summary>Starts the nodes, and waits until all are members of one cluster and the voters agree on a leader.</summary>
     /// <param name="options">The nodes; null for three voters with nothing else.</param>
@@ -99,7 +99,7 @@ public sealed class ConsensusTestCluster : IAsyncDisposable
     /// <summary>Waits until each voter that still has its disk has voted for a new entry. A majority hides a silent voter.</summary>
     /// <exception cref="TimeoutException">One has not.</exception>
     public Task EachVoterVotesAsync() => Voting.EachVoterVotesAsync(
-        (RunningVoters.FirstOrDefault() ?? throw new InvalidOperationException("no voter runs")).System,
+        (RunningVoters.FirstOrDefault() ?? throw new InvalidOperationException("No voter is running.")).System,
         [.. _nodes.Where(node => node.HasLostDisk).Select(node => node.Role.Name)]);
 
     /// <summary>Ends the nodes, and deletes their folders.</summary>

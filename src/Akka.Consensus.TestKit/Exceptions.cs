@@ -17,7 +17,7 @@ public sealed class SimulationFailedException : Exception
 public sealed class NotReplayableException : Exception
 {
     internal NotReplayableException(string reason)
-        : base($"this test cannot be replayed, and so has no verdict: {reason}")
+        : base($"This test cannot be replayed, so it has no verdict: {reason.TrimEnd('.')}.")
     {
     }
 }

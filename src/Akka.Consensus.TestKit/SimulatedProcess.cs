@@ -125,5 +125,5 @@ public sealed class SimulatedProcess
     private static extern Task Execute(BackgroundService service, CancellationToken stoppingToken);
 
     private SessionLease RequireSession() => Life.Clients.Locks.Client.Current.Lease
-        ?? throw new InvalidOperationException($"{Name} has no session yet: first wait until it holds a lock");
+        ?? throw new InvalidOperationException($"{Name} has no session yet. Wait until it holds a lock.");
 }

@@ -43,7 +43,7 @@ public sealed class TestConductor
     public Task ThrottleAsync(RoleName node, RoleName target, Direction direction, double rateMBit)
     {
         if (!double.IsFinite(rateMBit) || rateMBit <= 0)
-            throw new ArgumentOutOfRangeException(nameof(rateMBit), rateMBit, "the rate must be above 0");
+            throw new ArgumentOutOfRangeException(nameof(rateMBit), rateMBit, "The rate must be above 0.");
         return SetAsync(node, target, direction, new TokenBucket(BucketBytes, rateMBit * BytesInMegabit, 0, 0));
     }
 

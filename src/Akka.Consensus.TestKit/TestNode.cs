@@ -36,7 +36,7 @@ public sealed class TestNode
     /// <summary>Whether its folder was emptied. A voter never votes again then.</summary>
     internal bool HasLostDisk { get; set; }
 
-    private (IHost Host, ActorSystem System) Running => _running ?? throw new InvalidOperationException($"{Role} has exited: restart it");
+    private (IHost Host, ActorSystem System) Running => _running ?? throw new InvalidOperationException($"{Role} has exited. Restart it.");
 
     /// <summary>Whether it is one of these.</summary>
     public bool IsNode(params RoleName[] roles) => roles.Contains(Role);
@@ -44,7 +44,7 @@ public sealed class TestNode
     /// <summary>Waits until all nodes of the same <see cref="ConsensusTestCluster.RunOnAsync"/> have entered this barrier.</summary>
     /// <exception cref="InvalidOperationException">One of them has ended, entered another barrier, or not come in 90 seconds.</exception>
     public Task EnterBarrierAsync(string name) =>
-        (Barriers.Current.Value ?? throw new InvalidOperationException("a barrier can only be entered within RunOnAsync"))
+        (Barriers.Current.Value ?? throw new InvalidOperationException("A barrier can only be entered within RunOnAsync."))
             .EnterAsync(Role, name);
 
     internal async Task StartAsync()

@@ -53,8 +53,8 @@ public sealed class Consensus : IExtension
                 system.Log.Warning("{0}", warning);
             UntrustedMode.Check(system, Settings);
             if (!Association.IsAnswered(system))
-                system.Log.Warning("akka.remote.use-passive-connections is off, so this voter cannot answer most commands of the tool, "
-                    + "nor a client outside the cluster whose port it cannot reach: turn it on");
+                system.Log.Warning("akka.remote.use-passive-connections is off, so this voter cannot respond to most CLI commands, or to "
+                    + "clients outside the cluster whose ports it cannot reach. Turn the setting on.");
             var store = JournalExtension.Get(system).Store;
             store.RequireRows(Enum.GetValues<Core.Role>().Where(role => role is not (Core.Role.Client or Core.Role.Participant))
                 .Select(role => RoleActor.PersistenceOf(Settings.Group, role).Id));
@@ -131,8 +131,8 @@ public sealed class Consensus : IExtension
 
     private void GiveUp(ActorSystem system, JournalException taken)
     {
-        system.Log.Error("this voter stops permanently: {0}", taken.Message);
-        Fail($"this voter stops permanently: {taken.Message}");
+        system.Log.Error("This voter has stopped permanently. {0}", taken.Message);
+        Fail($"This voter has stopped permanently. {taken.Message}");
     }
 
     private void Show(ExtendedActorSystem system)
@@ -157,8 +157,8 @@ public sealed class Consensus : IExtension
     private static void RequireRole(Cluster.Cluster cluster, string role)
     {
         if (!cluster.SelfRoles.Contains(role))
-            throw new ConsensusConfigurationException($"add \"{role}\" to akka.cluster.roles: the other voters find this node by that "
-                + "role");
+            throw new ConsensusConfigurationException(
+                $"Add \"{role}\" to akka.cluster.roles. The other voters find this node by that role.");
     }
 }
 

@@ -46,7 +46,7 @@ public sealed class ConsensusSettings
         Role = Required(config, "role");
         DataDirectory = config.GetString("data-dir", "") is { Length: > 0 } folder
             ? DataDirectoryPath.Expand(folder)
-            : throw new ConsensusConfigurationException("akka.consensus.data-dir must not be empty");
+            : throw new ConsensusConfigurationException("akka.consensus.data-dir must not be empty.");
         HasGroupKey = hasGroupKey;
         Journal = JournalSettings.Create(config);
         HeartbeatInterval = Positive(config, "heartbeat-interval");
@@ -65,7 +65,7 @@ public sealed class ConsensusSettings
                 : Positive(config, "auto-replace-after"),
             MaxBatchBytes = Bytes(config, "max-batch-bytes"),
             MaxInFlightBytes = Bytes(config, "max-in-flight-bytes"),
-            MaxSendDelay = config.GetDuration("max-send-delay", "akka.consensus: the value of "),
+            MaxSendDelay = config.GetDuration("max-send-delay", Section),
             MaxPendingEntries = AtLeastOne(config, "max-pending"),
             MaxPendingBytes = Bytes(config, "max-pending-bytes"),
             MaxQuestions = AtLeastOne(config, "max-questions"),
@@ -74,32 +74,30 @@ public sealed class ConsensusSettings
             TailEntries = Read("log-tail", () => config.GetInt("log-tail")),
             TrimInterval = AtLeastOne(config, "trim-interval"),
         };
-        var client = config.GetConfig("client");
-        ContactPoints = [.. client.GetStringList("contact-points", [])];
-        RequestTimeout = Positive(client, "request-timeout");
-        LeaveTimeout = Positive(client, "leave-timeout");
-        ObserveInterval = Positive(client, "observe-interval");
-        ClientTick = Positive(client, "tick-interval");
+        ContactPoints = [.. config.GetStringList("client.contact-points", [])];
+        RequestTimeout = Positive(config, "client.request-timeout");
+        LeaveTimeout = Positive(config, "client.leave-timeout");
+        ObserveInterval = Positive(config, "client.observe-interval");
+        ClientTick = Positive(config, "client.tick-interval");
         Client = new ClientSettings
         {
-            SessionTimeToLive = Positive(client, "session-ttl"),
-            ClockDrift = Read("clock-drift", () => client.GetDouble("clock-drift")),
-            RetryInterval = Positive(client, "retry-interval"),
-            MaxKeepAliveInterval = Positive(client, "max-keep-alive-interval"),
-            MinBackoff = Positive(client, "min-backoff"),
-            MaxBackoff = Positive(client, "max-backoff"),
-            MaxOperations = AtLeastOne(client, "max-operations"),
-            MaxQueries = AtLeastOne(client, "max-queries"),
+            SessionTimeToLive = Positive(config, "client.session-ttl"),
+            ClockDrift = Read("client.clock-drift", () => config.GetDouble("client.clock-drift")),
+            RetryInterval = Positive(config, "client.retry-interval"),
+            MaxKeepAliveInterval = Positive(config, "client.max-keep-alive-interval"),
+            MinBackoff = Positive(config, "client.min-backoff"),
+            MaxBackoff = Positive(config, "client.max-backoff"),
+            MaxOperations = AtLeastOne(config, "client.max-operations"),
+            MaxQueries = AtLeastOne(config, "client.max-queries"),
             OperatorSecret = OperatorSecret(config),
         };
-        var transactions = config.GetConfig("transactions");
         Commit = new CommitSettings
         {
-            RetryInterval = Positive(transactions, "retry-interval"),
-            SuspicionTimeout = Positive(transactions, "suspicion-timeout"),
-            MaxActive = AtLeastOne(transactions, "max-active"),
+            RetryInterval = Positive(config, "transactions.retry-interval"),
+            SuspicionTimeout = Positive(config, "transactions.suspicion-timeout"),
+            MaxActive = AtLeastOne(config, "transactions.max-active"),
         };
-        ParticipantSnapshotInterval = AtLeastOne(transactions, "snapshot-interval");
+        ParticipantSnapshotInterval = AtLeastOne(config, "transactions.snapshot-interval");
         Check();
     }
 
@@ -238,15 +236,14 @@ public sealed class ConsensusSettings
         var frame = Math.Min(system.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size", null) ?? StandardFrame, MaxPiece);
         if (frame < StandardFrame)
         {
-            throw new ConsensusConfigurationException($"akka.remote.dot-netty.tcp.maximum-frame-size must be at least {StandardFrame}b, "
-                + $"Akka's default, but is {frame}b: the largest messages could never be delivered");
+            throw new ConsensusConfigurationException($"akka.remote.dot-netty.tcp.maximum-frame-size is {frame}b, but must be at least "
+                + $"{StandardFrame}b (Akka's default). Otherwise the largest messages cannot be delivered.");
         }
 
         if (settings.Limits.MaxBatchBytes > frame - Headroom)
         {
-            throw new ConsensusConfigurationException($"akka.consensus.max-batch-bytes must be at least {Headroom} bytes less than a "
-                + $"remote frame, which has {frame}: "
-                + "a batch that does not fit into one could never be delivered");
+            throw new ConsensusConfigurationException($"akka.consensus.max-batch-bytes must be at least {Headroom} bytes less than the "
+                + $"maximum frame size of {frame} bytes. Otherwise a batch cannot be delivered.");
         }
 
         return settings;
@@ -258,25 +255,26 @@ public sealed class ConsensusSettings
     {
         if (Name.Length > 0 && NodeName.Of(NodeId) != Name)
         {
-            throw new ConsensusConfigurationException("akka.consensus.name is set, so this node's id is in its folder: set no node-id, and "
-                + "create the ActorSystem with Consensus.Identify(config), or call WithConsensus after the name is configured");
+            throw new ConsensusConfigurationException("akka.consensus.name is set, so this node's id comes from its data directory. Do not "
+                + "set akka.consensus.node-id. "
+                + "Create the ActorSystem with Consensus.Identify(config), or call WithConsensus after the name is configured.");
         }
 
         if (NodeId.Value.Length == 0)
-            throw new ConsensusConfigurationException($"a node with the cluster role '{Role}' votes: set akka.consensus.node-id");
+            throw new ConsensusConfigurationException($"A node with the cluster role '{Role}' votes. Set akka.consensus.node-id.");
         if (!Members.Contains(NodeId) && !StartsOutside)
         {
             throw new ConsensusConfigurationException(
-                $"'{NodeId}' is not one of akka.consensus.members ({string.Join(", ", Members)}): correct node-id or members, "
-                + "or set akka.consensus.join = on (node --join) to add this node to a running group");
+                $"'{NodeId}' is not one of akka.consensus.members ({string.Join(", ", Members)}). "
+                + "Correct node-id or members, or set akka.consensus.join = on (node --join) to add this node to a running group.");
         }
     }
 
     private void Check()
     {
         if (Members.Append(NodeId).FirstOrDefault(m => m.Value.Length > 0 && !m.IsSound) is { Value: { } id })
-            throw new ConsensusConfigurationException($"akka.consensus: the id of a voter must have at most {NodeId.MaxLength} "
-                + $"characters of valid UTF-16: {id}");
+            throw new ConsensusConfigurationException($"The id '{id}' in akka.consensus.node-id or akka.consensus.members must have at "
+                + $"most {NodeId.MaxLength} characters of valid UTF-16.");
         if (Name.Length > 0)
             CheckNamed();
         if (BootstrapNodes.FirstOrDefault(name => name.Any(c => c == NodeName.Separator || char.IsWhiteSpace(c))) is { } notAName)
@@ -286,28 +284,29 @@ public sealed class ConsensusSettings
         }
 
         if (Members.Distinct().Count() != Members.Length)
-            throw new ConsensusConfigurationException("akka.consensus.members lists a node twice: every voter needs a unique id");
+            throw new ConsensusConfigurationException("akka.consensus.members lists a node twice. Every voter needs a unique id.");
         if (Limits.ElectionTimeout < HeartbeatInterval * 3)
-            throw new ConsensusConfigurationException("akka.consensus.election-timeout must be at least three times heartbeat-interval");
+            throw new ConsensusConfigurationException("akka.consensus.election-timeout must be at least three times heartbeat-interval.");
         if (Limits.MaxSendDelay < TimeSpan.Zero || Limits.MaxSendDelay > TimeSpan.FromMilliseconds(100))
-            throw new ConsensusConfigurationException("akka.consensus.max-send-delay must be from 0ms to 100ms");
+            throw new ConsensusConfigurationException("akka.consensus.max-send-delay must be from 0ms to 100ms.");
         if (Limits.AutoReplaceAfter < Limits.ElectionTimeout * 3)
-            throw new ConsensusConfigurationException("akka.consensus.auto-replace-after must be at least three times election-timeout");
+            throw new ConsensusConfigurationException("akka.consensus.auto-replace-after must be at least three times election-timeout.");
         if (Client.SessionTimeToLive < SessionTable.MinTimeToLive || Client.SessionTimeToLive > SessionTable.MaxTimeToLive)
-            throw new ConsensusConfigurationException("akka.consensus.client.session-ttl must be between 500ms and 1 day");
+            throw new ConsensusConfigurationException("akka.consensus.client.session-ttl must be between 500ms and 1 day.");
         if (Limits.TailEntries < 0)
-            throw new ConsensusConfigurationException("akka.consensus.log-tail must not be negative");
+            throw new ConsensusConfigurationException("akka.consensus.log-tail must not be negative.");
         if (Client.MaxBackoff < Client.MinBackoff)
-            throw new ConsensusConfigurationException("akka.consensus.client.max-backoff must not be shorter than min-backoff");
+            throw new ConsensusConfigurationException(
+                "akka.consensus.client.max-backoff must not be shorter than akka.consensus.client.min-backoff.");
         if (Client.ClockDrift is not (>= 0 and <= 0.25))
-            throw new ConsensusConfigurationException("akka.consensus.client.clock-drift must be between 0 and 0.25");
+            throw new ConsensusConfigurationException("akka.consensus.client.clock-drift must be between 0 and 0.25.");
         foreach (var contact in ContactPoints)
         {
             if (!Akka.Actor.Address.TryParse(contact, out var address) || !address.HasGlobalScope)
             {
                 throw new ConsensusConfigurationException(
-                    $"akka.consensus.client.contact-points: '{contact}' is not an address; write one such as "
-                        + "akka.tcp://consensus@127.0.0.1:4053");
+                    $"akka.consensus.client.contact-points contains '{contact}', which is not an address such as "
+                    + "akka.tcp://consensus@127.0.0.1:4053.");
             }
         }
     }
@@ -315,13 +314,14 @@ public sealed class ConsensusSettings
     private void CheckNamed()
     {
         if (!Members.IsEmpty)
-            throw new ConsensusConfigurationException("akka.consensus.members must be empty if name is set: set voters to their number");
+            throw new ConsensusConfigurationException("akka.consensus.members must be empty if akka.consensus.name is set. "
+                + "Set akka.consensus.voters to the number of voters instead.");
         if (Voters > Membership.MaxMembers / 2)
-            throw new ConsensusConfigurationException($"akka.consensus.voters must be at most {Membership.MaxMembers / 2}");
+            throw new ConsensusConfigurationException($"akka.consensus.voters must be at most {Membership.MaxMembers / 2}.");
         if (FounderMaps.Names is [var map, ..])
         {
-            throw new ConsensusConfigurationException($"akka.consensus.maps.{map} keeps its copies on fixed founders, and nodes with "
-                + "akka.consensus.name have none: use the strategy paxos, or node-id and members");
+            throw new ConsensusConfigurationException($"akka.consensus.maps.{map} keeps its copies on a fixed list of voters, which nodes "
+                + "with akka.consensus.name do not have. Use the strategy paxos, or configure node-id and members.");
         }
     }
 
@@ -336,26 +336,26 @@ public sealed class ConsensusSettings
     {
         var value = config.GetString(key, "");
         if (!PlainText.IsValid(value, NodeId.MaxLength))
-            throw new ConsensusConfigurationException($"akka.consensus.{key} must have at most {NodeId.MaxLength} characters of valid "
-                + "UTF-16");
-        return value.Length > 0 ? value : throw new ConsensusConfigurationException($"akka.consensus.{key} must not be empty");
+            throw new ConsensusConfigurationException(
+                $"akka.consensus.{key} must have at most {NodeId.MaxLength} characters of valid UTF-16.");
+        return value.Length > 0 ? value : throw new ConsensusConfigurationException($"akka.consensus.{key} must not be empty.");
     }
 
     private static ClientSecret OperatorSecret(Config config) => LockClientSettings.OperatorSecretOf(config.GetString("operator-secret"));
 
     private static TimeSpan Positive(Config config, string key)
     {
-        var value = config.GetDuration(key, "akka.consensus: the value of ");
+        var value = config.GetDuration(key, Section);
         if (value <= TimeSpan.Zero)
-            throw new ConsensusConfigurationException($"akka.consensus: {key} must be greater than zero");
+            throw new ConsensusConfigurationException($"{Section}{key} must be greater than zero.");
         return value <= Durations.Day
-            ? value : throw new ConsensusConfigurationException($"akka.consensus: {key} must not be longer than a day");
+            ? value : throw new ConsensusConfigurationException($"{Section}{key} must not be longer than a day.");
     }
 
     private static int AtLeastOne(Config config, string key)
     {
         var value = Read(key, () => config.GetInt(key));
-        return value >= 1 ? value : throw new ConsensusConfigurationException($"akka.consensus: {key} must be at least 1");
+        return value >= 1 ? value : throw new ConsensusConfigurationException($"{Section}{key} must be at least 1.");
     }
 
     private static int Bytes(Config config, string key)
@@ -363,7 +363,7 @@ public sealed class ConsensusSettings
         var value = Read(key, () => config.GetByteSize(key, null)) ?? 0;
         return value is > 0 and <= MaxBytes
             ? (int)value
-            : throw new ConsensusConfigurationException($"akka.consensus.{key} must be a size such as 64k, and at most 1g");
+            : throw new ConsensusConfigurationException($"akka.consensus.{key} must be a size such as 64k, and at most 1g.");
     }
 
     private static T Read<T>(string key, Func<T> read)
@@ -374,7 +374,7 @@ public sealed class ConsensusSettings
         }
         catch (Exception unreadable) when (unreadable is FormatException or OverflowException or ConfigurationException)
         {
-            throw new ConsensusConfigurationException($"akka.consensus: the value of {key} cannot be read: {unreadable.Message}");
+            throw new ConsensusConfigurationException($"{Section}{key} cannot be read: {unreadable.Message}");
         }
     }
 }

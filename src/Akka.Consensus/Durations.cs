@@ -21,7 +21,7 @@ internal static class Durations
         { } endless when endless == Timeout.InfiniteTimeSpan || endless > Endless => null,
         { } negative when negative < TimeSpan.Zero =>
             throw new ArgumentOutOfRangeException(parameter, negative,
-                "a timeout must not be negative; use Timeout.InfiniteTimeSpan for no limit"),
+                "A timeout must not be negative. Use Timeout.InfiniteTimeSpan for no limit."),
         _ => given,
     };
 

@@ -12,7 +12,7 @@ public sealed class ConsensusUnavailableException(string message) : TimeoutExcep
 public sealed class ConsensusOverloadedException(string message) : Exception(message)
 {
     internal static ConsensusOverloadedException OfQuestions(int most) => new(
-        $"{most} queries of this process are unanswered; wait for some to complete, or raise akka.consensus.client.max-queries");
+        $"{most} queries of this process are unanswered. Wait for some to complete, or raise akka.consensus.client.max-queries.");
 }
 
 /// <summary>No answer arrived before the session ended or the timeout passed, so the outcome of the request is unknown.</summary>

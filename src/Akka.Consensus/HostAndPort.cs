@@ -35,7 +35,7 @@ internal readonly record struct HostAndPort(string Host, int Port)
     public static ImmutableArray<HostAndPort> ListOf(Config config, string key) =>
     [
         .. config.GetItems(key)
-            .Select(text => Parse(text) ?? throw new FormatException($"'{text}' is not a host and a port; write it like node-1:4053")),
+            .Select(text => Parse(text) ?? throw new FormatException($"'{text}' is not a host and port, such as node-1:4053.")),
     ];
 
     /// <inheritdoc/>

@@ -37,7 +37,7 @@ internal static class UnknownKeys
         {
             if (keys.Contains(key) || Unchecked.Any(f => key == f || key.StartsWith(f + ".", StringComparison.Ordinal)))
                 continue;
-            throw new ConsensusConfigurationException($"akka.consensus.{key} is not a setting{Suggestion(key, keys)}");
+            throw new ConsensusConfigurationException($"akka.consensus.{key} is not a setting. {Suggestion(key, keys)}");
         }
     }
 
@@ -49,8 +49,8 @@ internal static class UnknownKeys
     {
         var nearest = known.Order(StringComparer.Ordinal).MaxBy(k => Alike(key, k))!;
         return Alike(key, nearest) > key.LastIndexOf('.') + 1
-            ? $"; did you mean akka.consensus.{nearest}?"
-            : "; all settings are in the library's reference.conf";
+            ? $"Did you mean akka.consensus.{nearest}?"
+            : "The library's reference.conf lists all settings.";
     }
 
     private static int Alike(string left, string right) => left.Zip(right).TakeWhile(pair => pair.Item1 == pair.Item2).Count();

@@ -256,7 +256,7 @@ public sealed class RealCluster : IAsyncDisposable
         }
 
         Restart(node, "--join");
-        await UntilLoggedAsync(node, "waits to be added");
+        await UntilLoggedAsync(node, "akka-consensus members add");
         await UntilLoggedAsync(node, "Welcome from");
         return node;
     }

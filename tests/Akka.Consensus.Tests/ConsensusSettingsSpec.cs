@@ -30,26 +30,33 @@ public sealed partial class ConsensusSettingsSpec
     [InlineData("max-send-delay = 1s", "max-send-delay")]
     [InlineData("election-timeout = soon", "election-timeout")]
     [InlineData("data-dir = \"\"", "data-dir")]
-    [InlineData("client.session-ttl = 10ms", "session-ttl")]
-    [InlineData("client.clock-drift = 2", "clock-drift")]
-    [InlineData("client.contact-points = [\"127.0.0.1:4053\"]", "contact-points")]
+    [InlineData("client.session-ttl = 10ms", "client.session-ttl")]
+    [InlineData("client.clock-drift = 2", "client.clock-drift")]
+    [InlineData("client.contact-points = [\"127.0.0.1:4053\"]", "client.contact-points")]
     [InlineData("max-batch-bytes = 0", "max-batch-bytes")]
     [InlineData("max-pending = 0", "max-pending")]
     [InlineData("hand-over-timeout = 0s", "hand-over-timeout")]
-    [InlineData("client.max-operations = 0", "max-operations")]
-    [InlineData("client.max-backoff = 1ms", "max-backoff")]
-    [InlineData("client.request-timeout = 2d", "request-timeout")]
-    [InlineData("restart.max-backoff = 25h", "max-backoff")]
+    [InlineData("client.max-operations = 0", "client.max-operations")]
+    [InlineData("client.max-backoff = 1ms", "client.max-backoff")]
+    [InlineData("client.min-backoff = 0", "client.min-backoff")]
+    [InlineData("client.tick-interval = soon", "client.tick-interval")]
+    [InlineData("client.clock-drift = much", "client.clock-drift")]
+    [InlineData("transactions.retry-interval = 0", "transactions.retry-interval")]
+    [InlineData("transactions.snapshot-interval = 0", "transactions.snapshot-interval")]
+    [InlineData("restart.min-backoff = 0", "restart.min-backoff")]
+    [InlineData("journal.store = tape", "journal.store")]
+    [InlineData("client.request-timeout = 2d", "client.request-timeout")]
+    [InlineData("restart.max-backoff = 25h", "restart.max-backoff")]
     [InlineData("election-timeout = 106751991167300d", "election-timeout")]
     [InlineData("max-batch-bytes = 2g", "max-batch-bytes")]
     [InlineData("max-pending = 99999999999", "max-pending")]
     [InlineData("log-tail = 99999999999", "log-tail")]
-    [InlineData("client.clock-drift = NaN", "clock-drift")]
+    [InlineData("client.clock-drift = NaN", "client.clock-drift")]
     public void A_mistake_should_be_refused(string mistake, string key)
     {
         var refusal = Assert.Throws<ConsensusConfigurationException>(() => Create(mistake));
 
-        Assert.Contains(key, refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"akka.consensus.{key}", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -61,7 +68,7 @@ public sealed partial class ConsensusSettingsSpec
         var refusal = Assert.Throws<ConsensusConfigurationException>(
             () => ConsensusSettings.Create(small.WithFallback(Consensus.DefaultConfig())));
 
-        Assert.Contains("maximum-frame-size must be at least 128000b", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("at least 128000b", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -99,7 +106,7 @@ public sealed partial class ConsensusSettingsSpec
     {
         var refusal = Assert.Throws<ConsensusConfigurationException>(() => Create($"{key} = 10000d"));
 
-        Assert.Contains(key[(key.LastIndexOf('.') + 1)..], refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"akka.consensus.{key} ", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "The list of tested keys should contain known keys and have a plausible size")]
@@ -112,9 +119,9 @@ public sealed partial class ConsensusSettingsSpec
     }
 
     [Theory(DisplayName = "The error for a misspelled key should suggest the intended key")]
-    [InlineData("election-time = 2s", "did you mean akka.consensus.election-timeout?")]
-    [InlineData("client.sesion-ttl = 2s", "did you mean akka.consensus.client.session-ttl?")]
-    [InlineData("journal.stor = sqlite", "did you mean akka.consensus.journal.store?")]
+    [InlineData("election-time = 2s", "akka.consensus.election-timeout?")]
+    [InlineData("client.sesion-ttl = 2s", "akka.consensus.client.session-ttl?")]
+    [InlineData("journal.stor = sqlite", "akka.consensus.journal.store?")]
     [InlineData("zzz = 1", "reference.conf")]
     public void A_mistake_in_a_key_should_be_answered_with_the_key_that_was_meant(string mistake, string answer)
     {

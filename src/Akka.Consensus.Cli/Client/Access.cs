@@ -20,7 +20,7 @@ internal sealed record Access(IReadOnlyList<Address> Contacts, Config Tls)
         var remedy = contacts.Exists(c => c.Problem is null)
             ? "Check that a majority of the nodes runs"
             : "Other nodes can be named with --contact";
-        return $"asked {string.Join(", ", contacts.Select(c => $"{c.Contact} ({c.Problem ?? "it answers"})"))}. {remedy}.";
+        return $"{string.Join(' ', contacts.Select(c => $"Tried {c.Contact}: {c.Problem ?? "The node responds."}"))} {remedy}.";
     }
 
     /// <summary>Access to a cluster on this machine, without TLS.</summary>

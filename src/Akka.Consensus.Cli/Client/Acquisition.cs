@@ -29,7 +29,7 @@ internal sealed class Acquisition(IReplicatedLocks locks, IReplicatedLock wanted
         catch (Exception refused) when (refused is TimeoutException or InvalidOperationException and not ObjectDisposedException)
         {
             // The name is in use for something else, or the lock was revoked before this process had it.
-            throw new CliException($"lock {wanted.Name}: {refused.Message}.", ExitCodes.NotAcquired);
+            throw new CliException($"lock {wanted.Name}: {refused.Message}", ExitCodes.NotAcquired);
         }
         finally
         {
@@ -49,9 +49,9 @@ internal sealed class Acquisition(IReplicatedLocks locks, IReplicatedLock wanted
         }
         catch (ConsensusUnavailableException)
         {
-            Failures.Warn($"lock {wanted.Name}: the cluster does not answer; waiting for it, {wait} in all; {explain()}");
+            Failures.Warn($"lock {wanted.Name}: the cluster does not answer; waiting for it, {wait} in all. {explain()}");
         }
     }
 
-    private CliException NoAnswer(string what) => new($"lock {wanted.Name}: {what.TrimEnd('.')}; {explain()}", ExitCodes.Unavailable);
+    private CliException NoAnswer(string what) => new($"lock {wanted.Name}: {what.TrimEnd('.')}. {explain()}", ExitCodes.Unavailable);
 }

@@ -55,7 +55,7 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
             return found ?? new NodeHealth(contact, null, null,
-                $"{contact}: no voter answers there: {gateway.Problem ?? "it is slow"}. Other nodes can be named with --contact.",
+                $"{contact}: No voter responds. {gateway.Problem ?? "The node is slow."} Other nodes can be named with --contact.",
                 ExitCodes.Unavailable);
         }
     }
@@ -73,12 +73,12 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         var heard = status.Voters.Where(v => v.IsHeard).Select(v => v.Node).ToList();
         if (heard.Count * 2 <= status.Voters.Count)
         {
-            return Ill($"it hears no majority: of {string.Join(", ", status.Voters.Select(v => v.Node))} only {string.Join(", ", heard)}; "
-                + "start the others, or see that it reaches them");
+            return Ill($"The node cannot reach a majority. Of {string.Join(", ", status.Voters.Select(v => v.Node))}, it reaches only "
+                + $"{string.Join(", ", heard)}. Start the others, or check the network.");
         }
 
         if (leader is null)
-            return Ill("it hears a majority, and of no leader; if that lasts, the nodes' logs say why");
+            return Ill("The node can reach a majority, but no leader is elected. If this persists, see the nodes' logs.");
         if (health != MemberHealth.Healthy)
             return Ill(HealthReading.Fault(health));
 
@@ -86,14 +86,15 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         var read = await gateway.TryAskAsync<LockQueryAnswer>(
             (client, id) => new LockQuery(client, id, Probe, After: "", IsLinearizable: true), Step, stop);
         if (read is null)
-            return Ill($"it hears a majority, led by {leader}, but no quorum confirmed a read; if that lasts, the nodes' logs say why");
+            return Ill(
+                $"The node can reach a majority, led by {leader}, but no quorum confirmed a read. If this persists, see the nodes' logs.");
 
         var does = status.Voters.Any(v => v.Node == status.Node) ? "votes" : "learns";
         if (status.FindCatchingUp() is { } behind)
-            return Ill($"it {does} and serves locks, but {behind}");
+            return Ill($"The node {does} and serves locks, but is not ready. {behind}");
         if (status.Problems() is [_, ..] problems)
         {
-            return Ill($"it {does} and serves locks, but {string.Join("; ", problems)}", ExitCodes.Failure) with
+            return Ill($"The node {does} and serves locks. {string.Join(' ', problems)}", ExitCodes.Failure) with
             {
                 IsDegraded = !status.IsWorseThanAVoter(),
             };
@@ -101,16 +102,16 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
 
         // The node stays ready: a stray node must not take a working group out of service.
         if (status.ForeignMembers.Count > 0)
-            return Ill($"it {does} and serves locks", ExitCodes.Failure) with { IsDegraded = true };
+            return Ill($"The node {does} and serves locks.", ExitCodes.Failure) with { IsDegraded = true };
 
         var doubt = status.Health is null ? " (unconfirmed: its release does not check whose votes arrive; ask an upgraded node)" : "";
-        return Found($"{node} {does} and reaches a quorum; {(leader == node ? "it" : leader)} leads", doubt, ExitCodes.Success);
+        return Found($"{node} {does} and reaches a quorum; {(leader == node ? "it" : leader)} leads{doubt}.", ExitCodes.Success);
 
-        NodeHealth Ill(string why, int exitCode = ExitCodes.Unavailable) => Found($"{node} at {contact}: {why}", ".", exitCode);
+        NodeHealth Ill(string why, int exitCode = ExitCodes.Unavailable) => Found($"{node} at {contact}: {why}", exitCode);
 
-        NodeHealth Found(string says, string end, int exitCode) =>
+        NodeHealth Found(string says, int exitCode) =>
             new(contact, node, leader, string.Join(' ',
-                [$"{says}; {HealthReading.Tolerance(tolerated)}{end}", .. SecondGroup.Problems(status.ForeignMembers)]), exitCode)
+                [says, HealthReading.ToleranceSentence(tolerated), .. SecondGroup.Problems(status.ForeignMembers)]), exitCode)
             {
                 ToleratedFailures = tolerated,
                 Warnings = status.Warnings(),

@@ -35,11 +35,11 @@ internal static class ClusterQuery
         }
         catch (ConsensusUnavailableException unavailable)
         {
-            throw new CliException($"{unavailable.Message.TrimEnd('.')}; {access.Explain(connection.FindProblem)}", ExitCodes.Unavailable);
+            throw new CliException($"{unavailable.Message.TrimEnd('.')}. {access.Explain(connection.FindProblem)}", ExitCodes.Unavailable);
         }
         catch (UnauthorizedAccessException refused)
         {
-            throw new CliException($"{refused.Message}.", ExitCodes.Failure);
+            throw new CliException(refused.Message, ExitCodes.Failure);
         }
         catch (OperationCanceledException) when (interruption.Signal != 0)
         {

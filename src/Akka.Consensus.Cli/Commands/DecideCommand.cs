@@ -45,7 +45,7 @@ internal static class DecideCommand
         }
         catch (ArgumentException wrong)
         {
-            throw new CliException($"{wrong.Message.Split(" (Parameter", 2)[0]}.", ExitCodes.Usage);
+            throw new CliException(wrong.Message.Split(" (Parameter", 2)[0], ExitCodes.Usage);
         }
     }
 }

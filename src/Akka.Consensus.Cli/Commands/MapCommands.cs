@@ -63,7 +63,8 @@ internal static class MapCommands
                 var reply = await admin.Ask<AdminReply>(request, Patience, stop);
                 return reply.Error.Length == 0
                     ? reply
-                    : throw new CliException($"{reply.Error}.", reply.IsUnavailable ? ExitCodes.Unavailable : ExitCodes.Failure);
+                    : throw new CliException($"{reply.Error.TrimEnd('.')}.",
+                        reply.IsUnavailable ? ExitCodes.Unavailable : ExitCodes.Failure);
             }
             catch (AskTimeoutException)
             {

@@ -95,15 +95,15 @@ internal static class MapKeyCommands
             }
             catch (ArgumentException wrong)
             {
-                throw new CliException($"{wrong.Message.Split(" (Parameter", 2)[0]}.", ExitCodes.Usage);
+                throw new CliException(wrong.Message.Split(" (Parameter", 2)[0], ExitCodes.Usage);
             }
             catch (OutcomeUnknownException unknown)
             {
-                throw new CliException($"{unknown.Message}.", ExitCodes.Unavailable);
+                throw new CliException(unknown.Message, ExitCodes.Unavailable);
             }
             catch (Exception refused) when (refused is MapFullException or ConsensusConfigurationException)
             {
-                throw new CliException($"{refused.Message}.", ExitCodes.Failure);
+                throw new CliException(refused.Message, ExitCodes.Failure);
             }
         }));
         return command;

@@ -91,7 +91,7 @@ internal static class MembersCommand
             }
             catch (ArgumentException wrong)
             {
-                throw new CliException($"{wrong.Message}.", ExitCodes.Usage);
+                throw new CliException(wrong.Message.Split(" (Parameter", 2)[0], ExitCodes.Usage);
             }
         });
 

@@ -99,7 +99,7 @@ internal static class StateMachinesCommand
             }
             catch (ArgumentException wrong)
             {
-                throw new CliException($"{wrong.Message}.", ExitCodes.Usage);
+                throw new CliException(wrong.Message.Split(" (Parameter", 2)[0], ExitCodes.Usage);
             }
         }));
         return command;

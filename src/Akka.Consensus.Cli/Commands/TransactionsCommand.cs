@@ -8,9 +8,6 @@ namespace Akka.Consensus.Cli;
 /// <summary><c>transactions</c>: lists the transactions in progress, and what each waits for.</summary>
 internal static class TransactionsCommand
 {
-    // The nodes of one cluster answer at about the same time.
-    private static readonly TimeSpan Wait = TimeSpan.FromMilliseconds(700);
-
     public static Command Create()
     {
         var json = ClusterQuery.JsonOption();
@@ -35,23 +32,14 @@ internal static class TransactionsCommand
             return ExitCodes.Success;
         }
 
-        TextTable.Write(Terminal.Out,
-        [
-            ["TRANSACTION", "PROTOCOL", "STATE", "FOR", "AT", "WAITS FOR"],
-            .. items.Select(i => new[]
-            {
-                i.Transaction.Id.Value, Words.Of(i.Transaction.Protocol), i.Transaction.State, Words.Of(i.Transaction.Age),
-                    i.Transaction.Place,
-                i.Transaction.Awaited,
-            }),
-        ]);
-        Terminal.Out.Line($"Count: {items.Count} in {lists.Count} processes");
+        foreach (var line in TransactionLines.Of(lists))
+            Terminal.Out.Line(line);
         return ExitCodes.Success;
     }
 
     private static async Task<IReadOnlyList<TransactionList>> AskAsync(ActorSystem system)
     {
-        var lists = await TransactionLists.AskAsync(system, Wait, ClusterQuery.Patience);
-        return lists.Count > 0 ? lists : throw new ConsensusUnavailableException("no node answered within 5 s");
+        var lists = await TransactionLists.AskAsync(system, TransactionLines.Wait, ClusterQuery.Patience);
+        return lists.Count > 0 ? lists : throw new ConsensusUnavailableException("No node responded within 5 s.");
     }
 }

@@ -150,7 +150,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
         if (!leader.IsServing)
             return;
         Invariant.Require(request is ChangeMembers { Change.IsEmpty: true } || request.IsPermittedBy(settings.OperatorSecret),
-            "Only a request with the operator secret changes the group.");
+            "Changing the group requires the operator secret.");
         if (request is ManageMachine manage)
         {
             if (leader.Machines?.Manage(now, manage, leader.Requests.Propose) is { } reply)
@@ -169,7 +169,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
     private string? Transfer(TimeSpan now, NodeId to, Effects effects)
     {
         if (!leader.Membership.IsVoter(to))
-            return $"{to} is not a voter; the voters are {string.Join(", ", leader.Membership.Voters)}";
+            return $"{to} is not a voter. The voters are {string.Join(", ", leader.Membership.Voters)}.";
         if (leader.Machines?.FindObjection(now, to) is { } objection)
             return objection;
         if (to != self && leader.Election.Hears(now, to))
@@ -186,8 +186,8 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
         if (others <= voters.Length / 2 && voters.Contains(self))
         {
             election.IsDrained = _mayStop;
-            return new RequestRefused(number, $"without {self}, only {others} of {voters.Length} voters answer and are not drained: "
-                + "restart the drained ones, or start or add others first");
+            return new RequestRefused(number, $"Without {self}, only {others} of {voters.Length} voters are reachable and not drained. "
+                + "Restart the drained voters, or start or add others first.");
         }
 
         if (!election.IsDrained)

@@ -61,8 +61,8 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         var (monitor, present) = (Monitor(now), Membership);
         if (change.Voters.Where(id => present.Target.Contains(id) && monitor.StaysFull(now, id)).ToList() is [var full, ..])
         {
-            return $"{full} cannot catch up, and does not vote: it stores no snapshots, so its log is full; its own log says why. "
-                + $"Repair its disk and the change goes on, or remove {full} to cancel the change";
+            return $"{full} cannot catch up or vote, because it cannot store snapshots and its log is full. See that node's log. "
+                + $"Repair its disk to let the change continue, or remove {full} to cancel the change.";
         }
 
         if (change.IsBegun(present) || !MayPropose)
@@ -70,15 +70,17 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         if ((FindRefusal(change) ?? Maps.FindRefusal(change, present)) is { } refusal)
             return refusal;
         if (IsSoleFounder && !change.Voters.IsEmpty)
-            return $"{self} would found a second group if it lost its disk: restart it with `node --join` (akka.consensus.join = on) first";
+            return $"{self} would bootstrap a second group if it lost its disk. "
+                + "Restart it with `node --join` (akka.consensus.join = on) first.";
 
         // A node that is too old for the level refuses the probe, so it is silent. Its report may be from before the level was raised.
         var missing = change.NewTo(present)
             .Where(id => monitor.ReportOf(now, id) is not { IsMember: false } report || report.Version < present.Level).ToList();
         if (missing.FindAll(id => !monitor.Probe(now, id, effects)) is [var silent, ..])
         {
-            return $"no new node {silent} answers: start it first, with an empty folder and `node --join` (akka.consensus.join = on). "
-                + $"If it runs, see its log: the group is at level {present.Level}, and refuses a version with an older format";
+            return $"The new node {silent} does not respond. Start it first, with an empty data directory and `node --join` "
+                + "(akka.consensus.join = on). "
+                + $"If it is running, see its log, and check that it supports the group's format {present.Level}.";
         }
 
         if (missing.Count > 0)
@@ -187,10 +189,10 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     {
         var silent = next.Target.Where(id => !Monitor(now).ProgressOf(now, next.Find(id)!).IsHeard).ToList();
         if (silent.FindAll(id => !next.IsVoter(id)) is [var learner, ..])
-            return $"the learner {learner} does not answer: start it; if it has lost its journal, remove it";
+            return $"The learner {learner} does not respond. Start it, or remove it if it has lost its journal.";
         return silent.Count > 0 && 2 * silent.Count >= next.Target.Length
-            ? $"the group would lose its quorum: of {next.Target.Length} voters, {string.Join(", ", silent)} would not answer; "
-                + "start, replace or remove the silent ones first"
+            ? $"The group would lose its quorum, because {string.Join(", ", silent)} of its {next.Target.Length} voters cannot be reached. "
+              + "Start, replace or remove the unreachable voters first."
             : null;
     }
 

@@ -29,7 +29,7 @@ public readonly record struct FencingToken(long Value) : IComparable<FencingToke
     {
         ArgumentNullException.ThrowIfNull(s);
         return TryParse(s, provider, out var token)
-            ? token : throw new FormatException("a fencing token must be a decimal number of at most 63 bits, without a sign");
+            ? token : throw new FormatException("A fencing token must be a decimal number of at most 63 bits, without a sign.");
     }
 
     /// <summary>Reads what <see cref="ToString"/> wrote. False if the text is not a token.</summary>

@@ -29,7 +29,8 @@ internal sealed class Admission(NodeId self, Quorum quorum)
     public void Recover(Genesis genesis)
     {
         if (genesis.Node != self)
-            throw new ForeignJournalException($"the journal belongs to node '{genesis.Node}', this is node '{self}'");
+            throw new ForeignJournalException(
+                $"The journal belongs to node '{genesis.Node}', but this node is '{self}'. Correct the node id or the data directory.");
         _genesis = genesis;
     }
 
@@ -38,8 +39,8 @@ internal sealed class Admission(NodeId self, Quorum quorum)
     {
         if (Founders.Count > 0 && !quorum.Members.IsEmpty && !Founders.Order().SequenceEqual(quorum.Members))
         {
-            throw new ForeignJournalException($"the journal belongs to a group of {string.Join(", ", Founders)}; "
-                + $"configured are {string.Join(", ", quorum.Members)}");
+            throw new ForeignJournalException($"The journal belongs to a group that was bootstrapped by {string.Join(", ", Founders)}, but "
+                + $"the configured members are {string.Join(", ", quorum.Members)}. Correct akka.consensus.members or the data directory.");
         }
     }
 
@@ -80,11 +81,10 @@ internal sealed class Admission(NodeId self, Quorum quorum)
         if (!IsAdmitted)
             return;
         throw new AmnesiaException(known.Incarnation == _genesis?.Incarnation
-            ? $"the journal of '{self}' holds {position} events, and '{from}' has counted votes from it when it held {known.Position}: it "
-                + "was set back, "
-                + "and has forgotten what it promised. Stop this voter, and put back the journal that it had last; if that is lost, "
-                + "replace it: akka-consensus members replace --help"
-            : $"'{from}' knows '{self}' with another journal: this one is not the one that voted. Stop this voter, and put back its own "
-                + "journal; if that is lost, replace it: akka-consensus members replace --help");
+            ? $"The journal of '{self}' was rolled back, because it has {position} events, and '{from}' counted its votes when it had "
+              + $"{known.Position}. Stop this voter and restore its latest journal. "
+              + "If that journal is lost, replace the voter (see `akka-consensus members replace --help`)."
+            : $"The journal of '{self}' is not the one that '{from}' has on record for this voter. Stop this voter and restore its own "
+              + "journal. If that journal is lost, replace the voter (see `akka-consensus members replace --help`).");
     }
 }

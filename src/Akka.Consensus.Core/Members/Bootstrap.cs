@@ -32,6 +32,10 @@ internal enum Search
 /// <param name="timeout">The election timeout.</param>
 internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
 {
+    /// <summary>What <see cref="DescribeWait"/> returns once the node has met a member.</summary>
+    public const string WaitsToBeAdded = "A group exists, and this node is waiting to be added to it. That requires a majority of the "
+        + "group's voters, and no other running node with this name.";
+
     // In election timeouts: how long a node looks for an existing group before it pledges.
     private const int TimeoutsToSettle = 3;
     private const int TimeoutsForSilentAddresses = 30;
@@ -177,10 +181,7 @@ internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
     private string? FindObjection(IReadOnlyList<Greeting> heard)
     {
         if (HasMetMember)
-        {
-            return "A group exists, and this node waits to be added to it. That needs a majority of the group's voters, and no other "
-                + "running node with this name. If the majority is permanently lost, see `akka-consensus recover --help`.";
-        }
+            return WaitsToBeAdded;
 
         if (!IsAllowed)
         {

@@ -23,12 +23,12 @@ internal sealed record FounderMaps(ImmutableArray<string> Names, ImmutableArray<
     /// <summary>Why a change must be forced; null if it need not be, is, or is begun.</summary>
     public string? FindRefusal(MembershipChange change, Membership present) =>
         !change.IsForced && !change.IsBegun(present) && HoldersAmong(change.Removed, present) is [_, ..] holders
-            ? $"{DescribeLoss(holders)}. Move the data to Paxos maps first, or use --force (MemberChange.Force)"
+            ? $"{DescribeLoss(holders)} Move the data to Paxos maps first, or use --force (MemberChange.Force)."
             : null;
 
     /// <summary>Tells an operator what is lost with some founders.</summary>
     public string DescribeLoss(IEnumerable<NodeId> holders) =>
-        $"with {string.Join(", ", holders)} these maps lose a copy for good: {string.Join(", ", Names.Take(NamesInText))}"
+        $"Without {string.Join(", ", holders)}, these maps permanently lose a copy: {string.Join(", ", Names.Take(NamesInText))}"
         + (Names.Length > NamesInText ? $" and {Names.Length - NamesInText} more" : "")
-        + ". Only Paxos maps follow the members, and a map that needs all its copies, or has lost its master, takes no write";
+        + ". Only Paxos maps move to new members. A map that needs all its copies, or has lost its master, rejects writes.";
 }

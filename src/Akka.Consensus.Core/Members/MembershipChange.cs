@@ -53,18 +53,19 @@ internal sealed record MembershipChange(ImmutableArray<NodeId> Voters, Immutable
         if (present.IsChanging && !Ids.All(id => Removed.Contains(id) && IsLearner(present, id) && !present.Former.Contains(id)))
         {
             return present.Target.Except(present.Voters).ToList() is [var awaited, ..]
-                ? $"another change is under way: wait until {awaited} has caught up and votes, or remove {awaited} to cancel that change"
-                : $"another change is under way, and needs a majority of {string.Join(", ", present.Former)}: ask again in a moment; "
-                    + "if that majority is lost for good, see `recover --help`";
+                ? "Another membership change is under way. "
+                  + $"Wait until {awaited} has caught up and votes, or remove {awaited} to cancel that change."
+                : $"Another membership change is under way, and needs a majority of {string.Join(", ", present.Former)}. "
+                  + "Try again shortly. If that majority is permanently lost, see `akka-consensus recover --help`.";
         }
 
         if (VotersAfter(present).IsEmpty)
-            return "a group needs a voter: add another before the last one is removed";
+            return "A group needs at least one voter. Add another voter before you remove the last one.";
         var next = Begin(present, LogIndex.Zero, _ => 0);
         if (next.Members.Length > Membership.MaxMembers)
-            return $"a group has at most {Membership.MaxMembers} members: remove some first";
+            return $"A group can have at most {Membership.MaxMembers} members. Remove some first.";
         return next.Size > Membership.MaxBytes && NewTo(present).Count > 0
-            ? "the group has used as many ids as it can remember, and cannot add members any more"
+            ? "The group has reached its limit on current and former node ids, and cannot add more members."
             : null;
     }
 
@@ -92,12 +93,14 @@ internal sealed record MembershipChange(ImmutableArray<NodeId> Voters, Immutable
         if (Removed.Contains(id))
         {
             return role is null && !present.Retired.Contains(id)
-                ? $"{id} is not a member; the members are {string.Join(", ", present.Members.Select(m => m.Id))}"
+                ? $"{id} is not a member. The members are {string.Join(", ", present.Members.Select(m => m.Id))}."
                 : null;
         }
 
         if (role == MemberRole.Leaving || present.Retired.Contains(id))
-            return $"{id} was removed, and an id is used only once: start the node with a new id and an empty folder";
-        return role == MemberRole.Voter && Learners.Contains(id) ? $"{id} votes, and cannot become a learner: use a new id" : null;
+            return $"{id} was removed, and an id cannot be reused. Start the node with a new id and an empty data directory.";
+        return role == MemberRole.Voter && Learners.Contains(id)
+            ? $"{id} is a voter, and cannot become a learner. Add the node under a new id."
+            : null;
     }
 }

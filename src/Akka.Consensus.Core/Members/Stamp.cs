@@ -29,18 +29,21 @@ internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
         if (sender.Level > Version)
             return Versions.TooOld(sender.Level);
         if (Math.Abs(sender.Version - Version) > 1)
-            return $"it has version {sender.Version}, and this node {Version}: upgrade all nodes by one version at a time";
+            return $"That node supports format {sender.Version}, and this node format {Version}. Upgrade all nodes one format at a time.";
         if (sender.Version < Level)
-            return $"it has version {sender.Version}, and the group is at level {Level}: start it with version {Level}";
+            return $"The group uses format {Level}, but that node supports only format {sender.Version}. Upgrade that node.";
         if (Group is null)
-            return from.Role is Role.Proposer or Role.Acceptor or Role.Learner ? null : "this node has not been added to a group yet";
+            return from.Role is Role.Proposer or Role.Acceptor or Role.Learner ? null : "This node has not been added to a group yet.";
         if (sender.Group is null || sender.Group == Group)
             return null;
         return (sender.Epoch - Epoch) switch
         {
-            < 0 => $"its group was replaced in epoch {Epoch}: stop it, and join its machine with a new id and an empty folder",
-            > 0 => $"it was recovered or restored into epoch {sender.Epoch}: if that group replaces this one, stop this node for good",
-            _ => "it belongs to another group: founders need the same akka.consensus.members, later nodes akka.consensus.join",
+            < 0 => $"That node's group was replaced in epoch {Epoch}. "
+                + "Stop that node, and let it join with a new id and an empty data directory.",
+            > 0 => $"That node was recovered or restored into epoch {sender.Epoch}. "
+                + "If its group replaces this one, stop this node permanently.",
+            _ => "That node belongs to a different group. "
+                + "The initial voters need the same akka.consensus.members, and nodes that are added later need akka.consensus.join.",
         };
     }
 }

@@ -24,8 +24,9 @@ internal sealed class TwinWatch(NodeId self, TimeSpan timeout, TimeSpan startedA
         if (report.HeardFor > now - startedAt || 2 * _reports.Keys.Count(membership.IsVoter) > membership.Voters.Length
             || (report.WinsTies && now - first > TimeoutsToBreakTie * timeout))
         {
-            throw new ForeignJournalException($"{self} already runs at {report.Location}, says {from}: this folder is a copy of that "
-                + "node's. Never start a copy. To add this machine, start it with an empty folder, under another name or a new id");
+            throw new ForeignJournalException($"{from} reports that {self} is already running at {report.Location}, so this data directory "
+                + "is a copy of that node's. Never start a node on a copy. "
+                + "To add this host, start it with an empty data directory and a new name or id.");
         }
     }
 }

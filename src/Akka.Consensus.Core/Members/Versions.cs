@@ -29,5 +29,5 @@ internal static class Versions
 
     /// <summary>Tells an operator that this build is older than the group's level.</summary>
     public static string TooOld(int level) =>
-        $"the group is at level {level}, and this node has version {Current}: a level is never lowered, so start it with version {level}";
+        $"The group uses format {level}, but this node supports only format {Current}. Upgrade this node.";
 }

@@ -229,7 +229,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         }
 
         Invariant.Require(from != self || quorum.Members is not [var only] || only != self,
-            $"the journal is trimmed up to {gone.Start}, and the snapshot that replaces it is missing or damaged");
+            $"The journal is trimmed up to log index {gone.Start}, and the snapshot that replaces those entries is missing or damaged.");
         if (transfer.Source is null)
             FetchSnapshotOf(from, effects);
         return false;
@@ -303,7 +303,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         state.Write(writer);
         return writer.Length <= MaxSnapshotBytes
             ? writer
-            : throw new NotSavedException($"a snapshot would have {writer.Length} bytes, and the limit is {MaxSnapshotBytes}");
+            : throw new NotSavedException($"The snapshot would have {writer.Length} bytes, but the limit is {MaxSnapshotBytes}.");
     }
 
     private void Retry(TimeSpan now, Effects effects)

@@ -49,7 +49,7 @@ internal sealed class BackupSource(NodeId self, GroupSettings settings, Learner 
     {
         _askedAt = now;
         if (machines?.FindDiffering() is { } name)
-            return new RequestRefused(fetch.Number, $"the state machine '{name}' on {self} differs from the majority's: repair it first");
+            return new RequestRefused(fetch.Number, $"The state machine '{name}' on {self} differs from the majority's. Repair it first.");
         try
         {
             if (!_isAssembling && (_snapshot is null || _snapshot.Index < fetch.AtLeast))
@@ -68,7 +68,7 @@ internal sealed class BackupSource(NodeId self, GroupSettings settings, Learner 
         }
         catch (NotSavedException)
         {
-            return new RequestRefused(fetch.Number, $"a state machine on {self} cannot write its snapshot: see that node's log");
+            return new RequestRefused(fetch.Number, $"A state machine on {self} cannot write its snapshot. See that node's log.");
         }
     }
 }

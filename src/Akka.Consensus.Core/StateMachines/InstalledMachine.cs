@@ -43,9 +43,9 @@ internal sealed class InstalledMachine(string name, string kind, RegisteredState
     public long Handled { get; set; }
 
     /// <summary>What this node lacks.</summary>
-    public string Lack => $"the log has commands for the state machine '{name}', which is a {kind}, and this node "
-        + (known is null ? "has none of that name" : $"has a {known.Kind} of that name")
-        + $": register {kind} as '{name}' (a map needs the strategy paxos), as on the other voters, and start the node again";
+    public string Lack => $"The log has commands for the state machine '{name}' of the kind {kind}, but this node "
+        + (known is null ? "has no state machine with that name" : $"has registered a {known.Kind} under that name")
+        + $". Register {kind} as '{name}', as on the other voters (a map needs the strategy paxos), and restart the node.";
 
     /// <summary>How it is, and what to do about it.</summary>
     public (StateMachineCondition Condition, string Problem) ConditionAt(TimeSpan now)
@@ -59,16 +59,18 @@ internal sealed class InstalledMachine(string name, string kind, RegisteredState
         if (Registered is null && Lane.Copy.IsUnused)
             return (StateMachineCondition.Missing, "");
         if (Registered is null)
-            return (StateMachineCondition.Missing, $"{Lack}; or drop its data with `akka-consensus state-machines retire {name}`");
+            return (StateMachineCondition.Missing,
+                $"{Lack} To delete its data instead, run `akka-consensus state-machines retire {name}`.");
         return Lane.FindObstacle(now) ?? (Verdict, Lane.Saver.Failure) switch
         {
-            (StateMachineCondition.Differs, _) => (Verdict, $"the state machine '{name}' has another state on this node than on a majority "
-                + $"of the voters, so this node does not answer for it: `akka-consensus state-machines repair {name}` takes their state"),
-            (StateMachineCondition.Disputed, _) => (Verdict, $"the state machine '{name}' has different states on the voters, and no "
-                + "majority has the same: make it deterministic, and choose one with "
-                + $"`akka-consensus state-machines repair {name} --from`"),
+            (StateMachineCondition.Differs, _) => (Verdict, $"The state machine '{name}' is unavailable on this node, because its state "
+                + $"differs from that of a majority of the voters. Run `akka-consensus state-machines repair {name}` to copy their state."),
+            (StateMachineCondition.Disputed, _) => (Verdict, $"The state machine '{name}' has different states on the voters, and no "
+                + "majority agrees. "
+                + $"Make it deterministic, then choose a state with `akka-consensus state-machines repair {name} --from`."),
             (_, { } failure) => (StateMachineCondition.NotSaved, $"{PlainText.Shorten(failure, MachineReport.MaxProblemLength / 2)} Its "
-                + "commands are kept until it can be saved, and refused when they are too many: correct the state, or its serializer"),
+                + "commands are kept until it can be saved, and new ones are refused when there are too many. "
+                + "Fix the state or its serializer."),
             _ => (StateMachineCondition.Running, ""),
         };
     }

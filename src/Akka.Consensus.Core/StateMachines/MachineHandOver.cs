@@ -36,6 +36,6 @@ internal sealed class MachineHandOver(NodeId self, GroupSettings settings)
             return null;
         var stopped = machines.SelectMany(machine => machine.RecentReports(now))
             .FirstOrDefault(r => r.Node == voter && r is { IsServing: false, Problem.Length: > 0 });
-        return stopped is null ? null : $"{voter} would hand the leadership back: {stopped.Problem}";
+        return stopped is null ? null : $"{voter} cannot become the leader while a state machine is unavailable there. {stopped.Problem}";
     }
 }

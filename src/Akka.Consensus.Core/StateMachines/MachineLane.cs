@@ -124,8 +124,8 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
     {
         if (Terms.Version > version)
         {
-            return (StateMachineCondition.Outdated, $"version {Terms.Version} of the state machine '{name}' is in effect, and this node "
-                + $"has version {version}: a version is never lowered, so deploy the newer code");
+            return (StateMachineCondition.Outdated, $"Version {Terms.Version} of the state machine '{name}' is in effect, but this node "
+                + $"has version {version}. Deploy the newer code to this node.");
         }
 
         if (_failures.Count > 0)
@@ -287,10 +287,10 @@ internal sealed class MachineLane(string name, MachineCopy copy, Func<MachineRun
         var command = failure is ProcessFailure ? Copy.Steps[_done].Index : LogIndex.Zero;
         var count = command == _failures.Command ? _failures.Count + 1 : 1;
         var text = failure is ProcessFailure { InnerException.Message: var cause }
-            ? $"the command at log index {command} for the state machine '{name}' cannot be applied in this process: "
-                + $"{PlainText.Shorten(cause, MachineReport.MaxProblemLength / 2)}{SkipAdvice(command)}"
-            : $"{PlainText.Shorten(failure.Message, MachineReport.MaxProblemLength / 2)} Deploy code that can, or take another voter's "
-                + $"state with `akka-consensus state-machines repair {name}`";
+            ? $"The command at log index {command} for the state machine '{name}' cannot be applied in this process: "
+              + $"{PlainText.Shorten(cause, MachineReport.MaxProblemLength / 2)}{SkipAdvice(command)}"
+            : $"{PlainText.Shorten(failure.Message, MachineReport.MaxProblemLength / 2)} Deploy code that fixes this, or copy another "
+              + $"voter's state with `akka-consensus state-machines repair {name}`.";
         _failures = (count, now + (count == 1 ? 1 : TimeoutsToRetry) * settings.ElectionTimeout, command, text);
         Rewind();
     }

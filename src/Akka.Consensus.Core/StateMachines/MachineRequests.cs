@@ -13,7 +13,7 @@ internal static class MachineRequests
             return new MachineManaged(request.Number, IsDone: false);
         if (term.Refused is var (refused, reason) && refused == request.Request)
             return new RequestRefused(request.Number, reason);
-        return isRetired ? new RequestRefused(request.Number, $"the state machine '{request.Name}' is retired") : null;
+        return isRetired ? new RequestRefused(request.Number, $"The state machine '{request.Name}' is retired.") : null;
     }
 
     /// <summary>Proposes a retirement or a repair.</summary>
@@ -23,8 +23,9 @@ internal static class MachineRequests
         if (command is null)
         {
             return new RequestRefused(request.Number, request.Source is null
-                ? $"no majority of the voters has reported the same state of '{request.Name}': name the voter to trust with --from"
-                : $"{request.Source} is not a member that has saved '{request.Name}': `akka-consensus state-machines` shows which are");
+                ? $"No majority of the voters has reported the same state for '{request.Name}'. Choose the voter to copy from with --from."
+                : $"{request.Source} is not a member with a saved state of '{request.Name}'. "
+                  + "Run `akka-consensus state-machines` to list them.");
         }
 
         if (propose(command with { Request = request.Request }))

@@ -22,7 +22,7 @@ internal sealed class MachineRunner(RegisteredStateMachine registered, Action<st
     /// <summary>The <see cref="IApplicationStateMachine.CompletedAtMost"/> at the start of this instance.</summary>
     public LogIndex? CompletedBefore { get; private set; }
 
-    private IApplicationStateMachine Machine => _machine ?? throw new InvalidOperationException("the state machine is not started");
+    private IApplicationStateMachine Machine => _machine ?? throw new InvalidOperationException("The state machine is not started.");
 
     /// <summary>Creates the state machine, and restores a saved state if there is one.</summary>
     /// <exception cref="CannotApplyException">It threw.</exception>
@@ -40,7 +40,7 @@ internal sealed class MachineRunner(RegisteredStateMachine registered, Action<st
         catch (Exception thrown)
         {
             report(registered.Name, thrown);
-            throw new CannotApplyException($"the state machine '{registered.Name}' {failure}: {thrown.Message}");
+            throw new CannotApplyException($"The state machine '{registered.Name}' {failure}: {thrown.Message}");
         }
     }
 
@@ -71,7 +71,7 @@ internal sealed class MachineRunner(RegisteredStateMachine registered, Action<st
     public ReadOnlyMemory<byte> Save(long room) => Saving(() =>
         Machine.Within(new CallContext(MachineTerms.None), Machine.Save) is var saved && saved.Length <= room
             ? saved
-            : throw TooLarge(saved.Length, $"all together may take {StateMachineLimits.MaxSavedBytes}"));
+            : throw TooLarge(saved.Length, $"all state machines together are limited to {StateMachineLimits.MaxSavedBytes}"));
 
     /// <summary>Captures the state. The result saves it on any thread, or throws a <see cref="NotSavedException"/>.</summary>
     public Func<SavedState> Freeze(MachineTerms terms, long room)
@@ -89,7 +89,7 @@ internal sealed class MachineRunner(RegisteredStateMachine registered, Action<st
         }
     }
 
-    private static InvalidOperationException TooLarge(int bytes, string limit) => new($"it takes {bytes} bytes in a snapshot, and {limit}");
+    private static InvalidOperationException TooLarge(int bytes, string limit) => new($"Its snapshot has {bytes} bytes, but {limit}.");
 
     private static void Call(IApplicationStateMachine machine, CallContext context, Action call) => machine.Within(context, () =>
     {
@@ -106,7 +106,7 @@ internal sealed class MachineRunner(RegisteredStateMachine registered, Action<st
         catch (Exception thrown)
         {
             report(registered.Name, thrown);
-            throw new NotSavedException($"the state machine '{registered.Name}' could not be saved: {thrown.Message}");
+            throw new NotSavedException($"The state machine '{registered.Name}' could not be saved: {thrown.Message}");
         }
     }
 
@@ -118,7 +118,7 @@ internal sealed class MachineRunner(RegisteredStateMachine registered, Action<st
             if (answer.Length <= StateMachineLimits.MaxBytes)
                 return new CommandResult(new Value(answer.Span));
             report(registered.Name, new InvalidOperationException(
-                $"it answered {answer.Length} bytes, and {StateMachineLimits.MaxBytes} are the most"));
+                $"The result has {answer.Length} bytes, but the limit is {StateMachineLimits.MaxBytes}."));
         }
         catch (Exception thrown) when (!mustAgree || !ProcessFailure.Is(thrown))
         {

@@ -117,9 +117,9 @@ internal class MachineSupervisor(NodeId self, GroupSettings settings, string loc
     {
         var (name, number) = (request.Name, request.Number);
         if (!HasThirdFormat)
-            return new RequestRefused(number, "the group does not have format 3 yet: upgrade and start every member");
+            return new RequestRefused(number, "The group does not use format 3 yet. Upgrade and start every member.");
         if (!_machines.TryGetValue(name, out var machine) || machine.Recent(now, Membership) is not { } reports)
-            return new RequestRefused(number, $"there is no state machine '{name}': `akka-consensus state-machines` lists them");
+            return new RequestRefused(number, $"There is no state machine '{name}'. Run `akka-consensus state-machines` to list them.");
         return MachineRequests.FindProgress(request, machine.Term, reports.Own) ?? (request.Action == MachineAction.Skip
             ? Skips.Begin(now, request, machine.Term, reports, Membership, _applied, propose)
             : MachineRequests.Begin(request, machine.Term, reports, propose));

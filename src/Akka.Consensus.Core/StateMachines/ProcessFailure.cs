@@ -5,9 +5,9 @@ namespace Akka.Consensus.Core.StateMachines;
 /// answer: the command may succeed on other replicas, and their states would differ.
 /// </summary>
 internal sealed class ProcessFailure(LogIndex index, string name, Exception cause) : Exception(
-    $"the command at log index {index} for the state machine '{name}' cannot be applied in this process: {cause.Message} If every "
-        + $"voter logs this for {index}, set akka.consensus.skip-commands = [{index}] on all of them, and start them again: "
-        + "the command then counts as failed", cause)
+    $"The command at log index {index} for the state machine '{name}' cannot be applied in this process: {cause.Message} If every voter "
+    + $"logs this for index {index}, set akka.consensus.skip-commands = [{index}] on all of them and restart them. "
+    + "The command then counts as failed.", cause)
 {
     /// <summary>Whether an exception, or one that caused it, tells of the process and not of the command.</summary>
     public static bool Is(Exception? thrown) => thrown switch

@@ -101,7 +101,7 @@ internal partial class StateMachineTable
     public void Write(StateWriter writer)
     {
         if (_installed.Values.FirstOrDefault(m => m.Lane is { IsUnsaved: true }) is { } unsaved)
-            throw new NotSavedException($"the state machine '{unsaved.Name}' has not been saved since the group reached format 3");
+            throw new NotSavedException($"The state machine '{unsaved.Name}' has not been saved since the group reached format 3.");
         inner.Write(writer);
         var start = writer.Length;
         if (_hasLanes)

@@ -40,10 +40,9 @@ internal static class PlainText
         if (text is null)
             return;
         if (text.Length > maxLength)
-            throw new ArgumentException($"a text of {text.Length} characters is too long: the limit is {maxLength}", parameter);
+            throw new ArgumentException($"The text has {text.Length} characters, but the limit is {maxLength}.", parameter);
         if (FirstLoneSurrogate(text) is >= 0 and var at)
-            throw new ArgumentException($"the text is not valid UTF-16: the character at {at} is half of a surrogate pair; cut texts "
-                + "between characters", parameter);
+            throw new ArgumentException($"The text is not valid UTF-16. The character at index {at} is an unpaired surrogate.", parameter);
     }
 
     private static int FirstLoneSurrogate(string text)

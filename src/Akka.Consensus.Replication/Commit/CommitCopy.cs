@@ -126,7 +126,7 @@ internal sealed class CommitCopy : TransactionalActor<MapState>
         if (hasJournal)
             AskOthers();
         else
-            _log.Error("{0} has a snapshot, but its journal was lost or set back: this copy answers nothing", PersistenceId);
+            _log.Error("{0} has a snapshot, but its journal was lost or rolled back. This copy serves no requests.", PersistenceId);
     }
 
     private void AskOthers()

@@ -25,8 +25,8 @@ internal sealed class CommitMap(ActorSystem system, MapSettings settings, Consen
     protected override async Task<MapAnswer> ReadAsync(string key, Consistency consistency, TimeSpan limit,
         CancellationToken cancellationToken) =>
         await FindAsync(key, consistency != Consistency.Eventual, limit, cancellationToken).ConfigureAwait(false)
-            ?? throw new ConsensusUnavailableException($"no copy of '{Name}' answered within {Durations.Text(limit)}, or '{key}' is "
-                + "held by a transaction that is undecided");
+            ?? throw new ConsensusUnavailableException(
+                $"No copy of '{Name}' responded within {Durations.Text(limit)}, or '{key}' is locked by an undecided transaction.");
 
     protected override async Task<MapResult> WriteAsync(MapCommand command, TimeSpan limit, CancellationToken cancellationToken)
     {
@@ -49,8 +49,8 @@ internal sealed class CommitMap(ActorSystem system, MapSettings settings, Consen
                         reason = aborted.Reason;
                         break;
                     default:
-                        throw new OutcomeUnknownException($"the write to '{Name}' is not decided yet, or its outcome is no longer "
-                            + "known", null);
+                        throw new OutcomeUnknownException(
+                            $"The write to '{Name}' is not decided yet, or its outcome is no longer known.", null);
                 }
             }
 
@@ -58,8 +58,8 @@ internal sealed class CommitMap(ActorSystem system, MapSettings settings, Consen
             await Task.Delay(Random.Shared.Next(pause) + 1, cancellationToken).ConfigureAwait(false);
         }
 
-        throw new ConsensusUnavailableException($"nothing was written to '{Name}' within {Durations.Text(limit)}, for which all "
-            + $"{places.Nodes.Length} copies are needed: {reason}");
+        throw new ConsensusUnavailableException(
+            $"Nothing was written to '{Name}' within {Durations.Text(limit)} ({reason}). A write needs all {places.Nodes.Length} copies.");
     }
 
     private static Guarantees OfferedBy(string strategy) => new()

@@ -35,7 +35,7 @@ internal static class DiscardedPages
     {
         var lists = await Task.WhenAll(places.Nodes.Select(n => ReadAsync(client, n, limit, cancellationToken))).ConfigureAwait(false);
         if (lists.All(l => l is null))
-            throw new ConsensusUnavailableException($"no copy of '{map}' answered within {Durations.Text(limit)}");
+            throw new ConsensusUnavailableException($"No copy of '{map}' responded within {Durations.Text(limit)}.");
 
         // Several copies may have had the same write.
         return [.. lists.SelectMany(l => l ?? []).DistinctBy(d => (d.Key, d.Version)).OrderBy(d => d.Key, StringComparer.Ordinal)

@@ -38,8 +38,9 @@ internal sealed class RemovalGate(Func<TimeSpan, CancellationToken, Task<int>> l
 
             if (Clock.Now - begun >= limit)
             {
-                throw new ConsensusConfigurationException($"nothing was removed from '{map}': that needs format level {LevelWithRemovals}, "
-                    + $"and the group has level {present}; the leader raises it when every voter is upgraded and running");
+                throw new ConsensusConfigurationException($"Nothing was removed from '{map}'. Removing keys needs format "
+                    + $"{LevelWithRemovals}, but the group uses format {present}. "
+                    + "The leader raises the format when every voter is upgraded and running.");
             }
 
             await Task.Delay(Pause, cancellationToken).ConfigureAwait(false);

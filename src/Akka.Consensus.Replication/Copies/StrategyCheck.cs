@@ -66,7 +66,7 @@ internal sealed class StrategyCheck : UntypedActor, IWithTimers
                 _different.Remove((map.Name, node));
             }
             else if (_different.TryAdd((map.Name, node), $"akka.consensus.maps.{map.Name}.strategy is {map.Guarantees.Strategy} here, and "
-                + $"{theirs} at {node}: it must be the same on every node"))
+                + $"{theirs} at {node}. It must be the same on every node."))
             {
                 _log.Error(_different[(map.Name, node)]);
             }

@@ -81,7 +81,7 @@ internal sealed class MasterCopy : UntypedPersistentActor
                     _ = _resending.SendAllAsync(node);
                 break;
             case Status.Failure failure:
-                throw new InvalidOperationException($"the map {_map} cannot be read or stored", failure.Cause);
+                throw new InvalidOperationException($"The map {_map} cannot be read or stored.", failure.Cause);
             case MapMessage when !_isLoaded:
                 Stash.Stash();
                 break;

@@ -32,7 +32,7 @@ internal sealed class MultiMasterMap(MapSettings settings, ConsensusSettings con
         CancellationToken cancellationToken) =>
         (await _client.AskAnyAsync(_near, new MapMessage { Get = new GetRequest { Key = key } }, limit, cancellationToken)
             .ConfigureAwait(false))?.Answer
-            ?? throw new ConsensusUnavailableException($"no copy of '{Name}' answered within {Durations.Text(limit)}");
+            ?? throw new ConsensusUnavailableException($"No copy of '{Name}' responded within {Durations.Text(limit)}.");
 
     /// <summary>
     /// Asks one copy, once: a second one would write the value again, perhaps over a later one. If it is silent, the next call asks
@@ -43,7 +43,7 @@ internal sealed class MultiMasterMap(MapSettings settings, ConsensusSettings con
         places.Termination.ThrowIfTerminated();
         var nodes = places.Nodes.Where(n => places.Find(n) is not null).ToList();
         if (nodes.Count == 0)
-            throw new ConsensusUnavailableException($"the address of a copy of '{Name}' is not known yet");
+            throw new ConsensusUnavailableException($"The address of a copy of '{Name}' is not known yet.");
         var isOwn = _near == consensus.NodeId.Value && nodes.Contains(_near); // a node that has joined later has no copy
         var silences = isOwn ? 0 : Volatile.Read(ref _silences);
         var node = nodes[(Math.Max(0, nodes.IndexOf(_near ?? "")) + silences) % nodes.Count];
@@ -51,7 +51,7 @@ internal sealed class MultiMasterMap(MapSettings settings, ConsensusSettings con
         if (answer?.Result is { } result)
             return result;
         Interlocked.CompareExchange(ref _silences, (silences + 1) % nodes.Count, silences);
-        throw new OutcomeUnknownException($"{node} did not answer within {Durations.Text(limit)}: the value may be written, or may still "
-            + "be", null);
+        throw new OutcomeUnknownException(
+            $"{node} did not respond within {Durations.Text(limit)}. The value may have been written, or may be written later.", null);
     }
 }

@@ -87,10 +87,10 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
         {
             MapResult.Types.Failure.None => result,
             MapResult.Types.Failure.NotANumber => throw new InvalidOperationException(
-                $"'{command.Writes[0].Key}' cannot be incremented: its value is not a 64-bit integer in decimal text"),
+                $"'{command.Writes[0].Key}' cannot be incremented. Its value is not a 64-bit integer in decimal text."),
             MapResult.Types.Failure.Overflow => throw new OverflowException(
-                $"'{command.Writes[0].Key}' cannot be incremented by {command.Writes[0].Amount}: the sum does not fit into 64 bits"),
-            _ => throw new MapFullException($"the map '{Name}' is full, and nothing was written: remove keys, or write smaller values"),
+                $"'{command.Writes[0].Key}' cannot be incremented by {command.Writes[0].Amount}. The sum does not fit into 64 bits."),
+            _ => throw new MapFullException($"The map '{Name}' is full, and nothing was written. Remove keys, or write smaller values."),
         };
     }
 
@@ -154,11 +154,11 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
         }
         catch (StateMachineException failed) when (failed.IsStopped)
         {
-            throw new ConsensusUnavailableException($"the map '{Name}' is unavailable: {failed.Message}");
+            throw new ConsensusUnavailableException($"The map '{Name}' is unavailable. {failed.Message}");
         }
         catch (StateMachineException failed)
         {
-            throw new ConsensusConfigurationException($"the map '{Name}' cannot serve this call: {failed.Message}");
+            throw new ConsensusConfigurationException($"The map '{Name}' cannot serve this call. {failed.Message}");
         }
     }
 }

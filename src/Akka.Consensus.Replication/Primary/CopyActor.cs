@@ -50,7 +50,7 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
     public void Send(string node, MapMessage payload) => _places.Send(node, payload, Self);
 
     /// <inheritdoc/>
-    public void Warn(string text) => _log.Warning("the map {0}: {1}", _map, text);
+    public void Warn(string text) => _log.Warning("Map {0}: {1}", _map, text);
 
     protected override void OnRecover(object message)
     {
@@ -74,7 +74,8 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
                 _role.Tick(Clock.Now);
                 break;
             case MapMessage payload when !_places.Accepts(payload, Sender):
-                _log.Warning("the map {0}: a message in the name of {1} came from {2}, or is for another copy: it was refused", _map,
+                _log.Warning(
+                    "The map {0} refused a message on behalf of {1} from {2}. It has the wrong sender, or is for another copy.", _map,
                     payload.From.Length == 0 ? "a member" : payload.From, Sender.Path.Address);
                 break;
             case MapMessage { From: "" } payload:
@@ -86,7 +87,7 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
             case DeleteMessagesSuccess:
                 break;
             case DeleteMessagesFailure failure:
-                _log.Warning("the map {0}: old events could not be deleted; this will be retried: {1}", _map, failure.Cause.Message);
+                _log.Warning("The map {0} could not delete old events, and will retry: {1}", _map, failure.Cause.Message);
                 break;
         }
 

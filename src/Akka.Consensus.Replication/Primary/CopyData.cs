@@ -38,7 +38,8 @@ internal sealed record CopyData
         MapEvent.ContentOneofCase.Lineage => this with { Epochs = [.. stored.Lineage.Epochs], Latest = stored.Lineage.Epochs[^1] },
         MapEvent.ContentOneofCase.Seen => this with { Latest = stored.Seen },
         MapEvent.ContentOneofCase.Piece => Add(stored.Piece),
-        _ => throw new InvalidOperationException("the journal has an event that a newer version of Akka.Consensus.Replication has written"),
+        _ => throw new InvalidOperationException(
+            "The journal has an event that a newer version of Akka.Consensus.Replication has written."),
     };
 
     // A copy whose last part was never stored does not count, whatever follows it.

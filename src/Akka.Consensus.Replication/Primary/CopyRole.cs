@@ -209,7 +209,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         if (epochs[^1].Number > _next.Latest.Number)
         {
             if (IsServer)
-                shell.Warn($"{node} serves from now on");
+                shell.Warn($"{node} is now the primary.");
             Store(new MapEvent { Seen = epochs[^1] });
         }
 
@@ -249,7 +249,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
                 Store(new MapEvent { Piece = part });
             _incoming.Clear();
             if (_next.Discarded.Count - discarded is var further and > 0)
-                shell.Warn($"{further} keys had writes here that {message.From} does not have: they are set aside");
+                shell.Warn($"{further} keys had writes here that {message.From} does not have. Those writes were discarded.");
         }
 
         shell.WhenDurable(() => Answer(message));
@@ -277,7 +277,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
             (follower.IsAsked, follower.Position) = (false, have.Position);
         if (have.IsFormed && have.Latest.Number > _next.Latest.Number)
         {
-            shell.Warn($"{have.Latest.Server} serves from now on");
+            shell.Warn($"{have.Latest.Server} is now the primary.");
             Store(new MapEvent { Seen = have.Latest });
         }
         else if (!_next.IsFormed)
@@ -287,7 +287,8 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         else if (IsServer && !Data.Contains(have.Position) && Positions.EpochOf(have.Position) == _next.Latest.Number)
         {
             _ahead = from;
-            shell.Warn($"{from} has later writes than this node, which has served them: its disk was lost or set back. Promote a copy");
+            shell.Warn($"{from} has later writes than this node, which was the primary. This node's disk was lost or rolled back. "
+                + "Promote a copy.");
         }
         else if (Ships && isLast)
         {
@@ -301,7 +302,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
         if (have.IsFormed)
         {
             if (_ahead != from)
-                shell.Warn($"{from} has a copy, and this node, which served at first, has none: its disk was lost. Promote a copy");
+                shell.Warn($"{from} has a copy, but this node, the initial primary, has none. This node's disk was lost. Promote a copy.");
             _ahead = from;
         }
         else if (_ahead is null && self == nodes[0] && HaveAllAnswered)

@@ -61,12 +61,13 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
             _server = null;
             if (answer is null)
             {
-                throw new OutcomeUnknownException($"{server}, which serves the map '{Name}', did not answer in time: the write may have "
-                    + "happened, or may still", null);
+                throw new OutcomeUnknownException($"{server}, the primary of the map '{Name}', did not respond in time. "
+                    + "The write may have been applied, or may be applied later.", null);
             }
 
             if (answer.Refusal?.Reason == Refusal.Types.Reason.Overloaded)
-                throw new ConsensusOverloadedException($"{server}, which serves '{Name}', has too many pending writes: try again later");
+                throw new ConsensusOverloadedException(
+                    $"{server}, the primary of the map '{Name}', has too many pending writes. Try again later.");
         }
     }
 
@@ -98,14 +99,15 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
     {
         ArgumentNullException.ThrowIfNull(node);
         if (!places.Nodes.Contains(node))
-            throw new ArgumentException($"'{node}' has no copy: there are {string.Join(", ", places.Nodes)}", nameof(node));
+            throw new ArgumentException(
+                $"'{node}' has no copy of the map. The copies are on {string.Join(", ", places.Nodes)}.", nameof(node));
         var limit = LimitOf(timeout);
         var answer = await _client.AskAsync(node, new MapMessage { Promote = new PromoteRequest() }, limit, cancellationToken)
             .ConfigureAwait(false);
         if (answer is null)
-            throw new ConsensusUnavailableException($"{node} did not answer within {Durations.Text(limit)}");
+            throw new ConsensusUnavailableException($"{node} did not respond within {Durations.Text(limit)}.");
         if (answer.Refusal is not null)
-            throw new InvalidOperationException($"{node} has no copy of '{Name}' yet: promote another one");
+            throw new InvalidOperationException($"{node} has no copy of '{Name}' yet. Promote another one.");
         _server = node;
     }
 
@@ -143,8 +145,8 @@ internal sealed class PrimaryMap(MapSettings settings, ConsensusSettings consens
     }
 
     private ConsensusUnavailableException Unavailable(TimeSpan limit) => new(
-        $"no copy of '{Name}' that may serve the request answered within {Durations.Text(limit)}: if the node that served is lost, "
-        + "promote another one; if it has restarted while a copy is away, promote it again");
+        $"No copy of '{Name}' that can serve the request responded within {Durations.Text(limit)}. "
+        + "If the primary is lost, promote another node. If it restarted while a copy was unreachable, promote it again.");
 
     private static TimeSpan Left(TimeSpan begun, TimeSpan limit) => limit == TimeSpan.MaxValue ? limit : limit - (Clock.Now - begun);
 }

@@ -66,8 +66,7 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
                 MessageManifest when key is null => MapMessage.Parser.ParseFrom(bytes),
                 SealedMessageManifest when key?.Open(bytes) is { } opened => MapMessage.Parser.ParseFrom(opened),
                 MessageManifest or SealedMessageManifest => throw new SerializationException(
-                    "a message for a map was not sealed with the akka.consensus.group-key of this process: every member needs the same "
-                        + "key"),
+                    "A message for a map was not encrypted with this node's akka.consensus.group-key. Give every member the same key."),
                 Event => MapEvent.Parser.ParseFrom(bytes),
                 Command => MapCommand.Parser.ParseFrom(bytes),
                 State => MapState.Restore(SavedMap.Parser.ParseFrom(bytes)),
@@ -79,10 +78,10 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
         }
         catch (InvalidProtocolBufferException damaged)
         {
-            throw new SerializationException($"a message for a map, '{manifest}', cannot be read: {damaged.Message}", damaged);
+            throw new SerializationException($"A message for a map, '{manifest}', cannot be read: {damaged.Message}", damaged);
         }
     }
 
     private static SerializationException Unknown(string what) =>
-        new($"'{what}' is unknown to this version of Akka.Consensus.Replication");
+        new($"'{what}' is unknown to this version of Akka.Consensus.Replication.");
 }

@@ -25,7 +25,7 @@ internal static class MapLimits
     {
         ArgumentNullException.ThrowIfNull(key, parameter);
         if (key.Length == 0)
-            throw new ArgumentException("a key must not be empty", parameter);
+            throw new ArgumentException("A key must not be empty.", parameter);
         PlainText.Require(key, MaxKeyLength, parameter);
     }
 
@@ -42,7 +42,7 @@ internal static class MapLimits
     public static void CheckValue(ReadOnlyMemory<byte> value, string parameter)
     {
         if (value.Length > MaxValueBytes)
-            throw new ArgumentException($"a value of {value.Length} bytes is too large: the limit is {MaxValueBytes}", parameter);
+            throw new ArgumentException($"A value of {value.Length} bytes is too large. The limit is {MaxValueBytes}.", parameter);
     }
 
     /// <summary>Throws if a command is invalid. Each copy checks it again, because anything can send a command.</summary>
@@ -56,9 +56,9 @@ internal static class MapLimits
         {
             CheckKey(part.Key, nameof(reads));
             if (part.Version < 0)
-                throw new ArgumentException($"the version of '{part.Key}' must not be negative: {part.Version}", nameof(reads));
+                throw new ArgumentException($"The version of '{part.Key}' must not be negative: {part.Version}.", nameof(reads));
             if (!read.Add(part.Key))
-                throw new ArgumentException($"'{part.Key}' is read twice", nameof(reads));
+                throw new ArgumentException($"'{part.Key}' is read twice.", nameof(reads));
             size += Encoding.UTF8.GetByteCount(part.Key) + Overhead;
         }
 
@@ -67,11 +67,11 @@ internal static class MapLimits
             CheckKey(part.Key, nameof(writes));
             CheckValue(part.Value.Memory, nameof(writes));
             if (!written.Add(part.Key))
-                throw new ArgumentException($"'{part.Key}' is written twice", nameof(writes));
+                throw new ArgumentException($"'{part.Key}' is written twice.", nameof(writes));
             size += Encoding.UTF8.GetByteCount(part.Key) + part.Value.Length + Overhead;
         }
 
         if (size > MaxCommandBytes)
-            throw new ArgumentException($"the transaction takes {size} bytes; the limit is {MaxCommandBytes}", nameof(writes));
+            throw new ArgumentException($"The transaction takes {size} bytes. The limit is {MaxCommandBytes}.", nameof(writes));
     }
 }

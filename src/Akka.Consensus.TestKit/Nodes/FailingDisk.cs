@@ -23,7 +23,7 @@ internal sealed class FailingDisk : ExtensionIdProvider<FailingDisk>, IExtension
     private void Check()
     {
         if (_isFailing)
-            throw new IOException("the test has made the disk fail");
+            throw new IOException("The test has injected a disk failure.");
     }
 
     private sealed class Plugin() : ConsensusJournal(Of(Context.System).Check);

@@ -29,7 +29,7 @@ internal static class FreePorts
             }
         }
 
-        throw new InvalidOperationException("no free ports");
+        throw new InvalidOperationException("No free ports were found.");
     }
 
     private static bool IsFree(int port)

@@ -88,7 +88,7 @@ internal sealed class LocalGroup(string name, int nodes, bool canBeCut)
         {
             var heard = await Task.WhenAll(voters.Select(LeaderOfAsync));
             return (agreed = heard.FirstOrDefault(ballot => ballot is not null && heard.Count(b => b == ballot) >= needed)) is not null;
-        }, () => $"fewer than {needed} voters hear the same leader");
+        }, () => $"fewer than {needed} voters follow the same leader");
         return agreed!.Value;
     }
 
@@ -109,7 +109,7 @@ internal sealed class LocalGroup(string name, int nodes, bool canBeCut)
     {
         var transport = ((IRemoteActorRefProvider)((ExtendedActorSystem)process).Provider).Transport;
         if (!await transport.ManagementCommand(new SetThrottle(Address.Parse(ContactOf(node)), direction, mode)))
-            throw new InvalidOperationException("the transport has no throttle");
+            throw new InvalidOperationException("The transport has no throttle adapter.");
     }
 
     /// <summary>Ends an ActorSystem without telling the others. Leaving the cluster in order takes seconds.</summary>

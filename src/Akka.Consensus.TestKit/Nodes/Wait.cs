@@ -18,7 +18,7 @@ internal static class Wait
         while (!await condition())
         {
             if (patience.IsCancellationRequested)
-                throw new TimeoutException($"the condition never became true; seen: {seen?.Invoke()}");
+                throw new TimeoutException($"The condition was not met in time. Last seen: {seen?.Invoke()}.");
             await Task.Delay(PollInterval, CancellationToken.None);
         }
     }

@@ -45,6 +45,7 @@ internal sealed class Clients
     /// <exception cref="ArgumentException">No map of that name has the strategy paxos.</exception>
     public IReplicatedMap Map(string name) => _run.Settings.Maps.FirstOrDefault(m => m.Name == name) is { Strategy: Strategies.Paxos } map
         ? new PaxosMap(StateMachines, map, _run.Settings.Consensus)
-        : throw new ArgumentException($"add \"akka.consensus.maps.{name}.strategy = paxos\" to {nameof(SimulationOptions)}."
-            + $"{nameof(SimulationOptions.Hocon)}; the other strategies need a {nameof(ConsensusTestCluster)}", nameof(name));
+        : throw new ArgumentException($"Add \"akka.consensus.maps.{name}.strategy = paxos\" to "
+            + $"{nameof(SimulationOptions)}.{nameof(SimulationOptions.Hocon)}. "
+            + $"The other strategies need a {nameof(ConsensusTestCluster)}.", nameof(name));
 }

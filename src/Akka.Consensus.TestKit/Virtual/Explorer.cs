@@ -45,7 +45,7 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
     private static void RequireGoals(Dictionary<string, bool> goals, string where)
     {
         if (goals.Where(goal => !goal.Value).Select(goal => goal.Key).FirstOrDefault() is { } missed)
-            throw new SimulationFailedException($"'{missed}' has never happened {where}, so the test does not show what it should", "", "");
+            throw new SimulationFailedException($"'{missed}' never happened {where}, so the test does not cover what it should.", "", "");
     }
 
     private static SimulationFailedException Report(SimulationRun run, string where, string advice = "")

@@ -17,7 +17,8 @@ internal sealed record Script(int Seed, IReadOnlyList<int>? Kept = null)
 
         int Number(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw new ArgumentException($"'{replay}' is not a seed, or what a failure has printed, such as 17:2,5", nameof(replay));
+            : throw new ArgumentException(
+                $"'{replay}' is neither a seed nor the replay string of a failure, such as 17:2,5.", nameof(replay));
     }
 
     public override string ToString() => Kept is null ? $"{Seed}" : $"{Seed}:{string.Join(',', Kept)}";

@@ -184,7 +184,7 @@ internal sealed class SimulationRun
             try
             {
                 if (!World.Schedule.Step(Math.Max(_silentFrom, _lastTimer) + LongestSilence))
-                    Fail(new Failure("the test has awaited something for ten minutes, perhaps of a process that is paused or down"));
+                    Fail(new Failure("the test waited for ten simulated minutes, possibly for a process that is paused or down"));
             }
             catch (Exception thrown)
             {

@@ -26,7 +26,7 @@ internal sealed class SimulationThread
     {
         if (IsCurrent)
             return true;
-        Escape("code has run on another thread: one that it started, or after real I/O");
+        Escape("code ran on another thread, either one that it started or after real I/O");
         return false;
     }
 

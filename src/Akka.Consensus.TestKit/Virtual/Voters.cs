@@ -24,7 +24,7 @@ internal sealed class Voters
             Add(Role.Acceptor, cores.NewAcceptor);
             Add(Role.Proposer, cores.NewProposer);
             Add(Role.Learner, () => cores.NewLearner(
-                (name, thrown) => log.Error("the state machine '{0}' failed: {1}", name, thrown.Message),
+                (name, thrown) => log.Error("The state machine '{0}' failed: {1}", name, thrown.Message),
                 report => Actors.Hooks.ReplicaHooks.Log(report, log)).Role);
             Add(Role.RegisterAcceptor, cores.NewRegisterAcceptor);
             Add(Role.RegisterProposer, cores.NewRegisterProposer);

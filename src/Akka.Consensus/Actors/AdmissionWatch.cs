@@ -16,16 +16,15 @@ internal sealed class AdmissionWatch(ConsensusSettings settings, ILoggingAdapter
     {
         _since ??= now;
         if (admission.IsAdmitted && _said is not null)
-            Say(settings.Join ? "this node was added to the group" : "every voter knows this node's journal: it votes");
+            Say(settings.Join ? "This node was added to the group." : "Every voter has recorded this node's journal. This node now votes.");
         else if (!admission.IsAdmitted && admission.MismatchReportedBy is { } by)
-            LogProblem($"{settings.NodeId} does not vote: its journal in {settings.DataDirectory} is new, and {by} knows it with another "
-                + "one. The promises in the old journal are lost. If the old journal still exists, stop this node and put it back. If "
-                + "not, start a "
-                + $"node with --join, a new id and an empty folder, then run: akka-consensus members replace {settings.NodeId} --with ID");
+            LogProblem($"{settings.NodeId} does not vote, because the journal in {settings.DataDirectory} is not the one that {by} has on "
+                + "record for this voter. If the original journal still exists, stop this node and restore it. Otherwise start a node with "
+                + $"--join, a new id and an empty data directory, then run `akka-consensus members replace {settings.NodeId} --with ID`.");
         else if (!admission.IsAdmitted && !admission.Missing.Any())
-            Say($"this node waits to be added to the group: akka-consensus members add {settings.NodeId}");
+            Say($"This node is waiting to be added to the group. Run `akka-consensus members add {settings.NodeId}`.");
         else if (!admission.IsAdmitted && now - _since > Patience)
-            Say($"a new group votes when each of its voters has been started once; still waiting for: {Names(admission.Missing)}");
+            Say($"A new group starts after each of its voters has been started once. Still waiting for: {Names(admission.Missing)}.");
     }
 
     private static string Names(IEnumerable<NodeId> nodes) => string.Join(", ", nodes);

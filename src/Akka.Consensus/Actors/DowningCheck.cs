@@ -34,9 +34,9 @@ internal sealed class DowningCheck(Config config, string role, ILoggingAdapter l
         };
         if (_hasWarned)
         {
-            log.Warning("in a network partition, the downing strategy {0} can shut down the side with the majority of the voters, and "
-                + "then no lock is granted: call WithConsensusDowning() on every member, or set {1}.active-strategy = lease-majority "
-                + "with the lease akka.coordination.lease.consensus", strategy, Resolver);
+            log.Warning("In a network partition, the downing strategy {0} can shut down the side that has the majority of the voters, "
+                + "after which no lock is granted. Call WithConsensusDowning() on every member, or set {1}.active-strategy = "
+                + "lease-majority with the lease akka.coordination.lease.consensus.", strategy, Resolver);
         }
     }
 }

@@ -77,7 +77,7 @@ internal sealed class Group : UntypedActor
             case Terminated gone when _children.Remove(gone.ActorRef, out var startAgain):
                 if (Watchdog.IsShuttingDown(Context.System) || _consensus.Failed.IsCompleted)
                     break;
-                _log.Error("the actor {0} was stopped and is being restarted: find out who stopped it",
+                _log.Error("The actor {0} was stopped unexpectedly and is being restarted. Check what stopped it.",
                     gone.ActorRef.Path.ToStringWithoutAddress());
                 startAgain();
                 break;
@@ -104,7 +104,7 @@ internal sealed class Group : UntypedActor
     {
         var applications = Logging.GetLogger(Context.System, typeof(IReplicatedStateMachine));
         var (learner, keeper, locks) = _cores.NewLearner(
-            (name, thrown) => applications.Error(thrown, "the state machine '{0}' of the application failed: {1}", name, thrown.Message),
+            (name, thrown) => applications.Error(thrown, "The state machine '{0}' failed: {1}", name, thrown.Message),
             report => ReplicaHooks.Log(report, log));
         return new RoleIncarnation(learner, new ReplicaHooks(learner, keeper, locks.History, _consensus.View, log));
     }

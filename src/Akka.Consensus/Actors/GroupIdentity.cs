@@ -52,7 +52,7 @@ internal sealed class GroupIdentity(Func<ILoggingAdapter> log)
         if (Interlocked.Exchange(ref _interval, interval) != interval)
             _logged.Clear();
         if (_logged.Count < Membership.MaxMembers && _logged.TryAdd(packet.From.Name, true))
-            log().Warning("{0} is refused: {1}", Printable.Text(packet.From.Name), refusal);
+            log().Warning("{0} is refused. {1}", Printable.Text(packet.From.Name), refusal);
         return false;
     }
 }

@@ -143,7 +143,8 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     {
         if (_isStopping || Watchdog.IsShuttingDown(Context.System))
             return;
-        _log.Error("the actor {0} was stopped and is being restarted: find out who stopped it", _group.Path.ToStringWithoutAddress());
+        _log.Error(
+            "The actor {0} was stopped unexpectedly and is being restarted. Check what stopped it.", _group.Path.ToStringWithoutAddress());
         StartGroup();
     }
 

@@ -20,12 +20,11 @@ internal sealed class RefusalLog(ILoggingAdapter log)
         if (_saidAt is { } before && now - before < Interval)
             return;
         if (packet.Message is Unreadable)
-            log.Warning("{0} messages were refused; the last came from {1}, sealed with an akka.consensus.group-key that this process "
-                + "does not have: "
-                + "every member of the cluster needs the same key", _unsaid, sender.Path.Address);
+            log.Warning("{0} messages were refused. The last one came from {1}, and was encrypted with another akka.consensus.group-key. "
+                + "Give every member of the cluster the same key.", _unsaid, sender.Path.Address);
         else
-            log.Warning("{0} messages were refused; the last was a {1} that came from {2} in the name of a {3} that is not at that "
-                + "address, or is not allowed to send it",
+            log.Warning("{0} messages were refused. "
+                + "The last one was a {1} from {2}, on behalf of a {3} that is not at that address or is not allowed to send it.",
                 _unsaid, packet.Message.GetType().Name, sender.Path.Address, packet.From.Role);
         (_saidAt, _unsaid) = (now, 0);
     }

@@ -129,7 +129,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         catch (Exception broken)
         {
             // Stop instead of restarting at once: the supervisor restarts the actor after a back-off.
-            _log.Error(broken, "the {0} failed and starts again: {1}", _self.Role, broken.Message);
+            _log.Error(broken, "The {0} failed and is restarting: {1}", _self.Role, broken.Message);
             _effects.Clear();
             Context.Stop(Self);
         }
@@ -166,7 +166,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         if (_journal.AsFatalFailure(cause) is { } refusal)
             GiveUp(refusal);
         else
-            _log.Error("the {0} could not write its journal and starts again: {1}", _self.Role, cause.Message);
+            _log.Error("The {0} could not write to its journal and is restarting: {1}", _self.Role, cause.Message);
     }
 
     /// <summary>By default Akka only logs a rejected event, and the role would continue with a gap in its journal.</summary>
@@ -217,14 +217,15 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
                 Saved(now, isDurable: true);
                 break;
             case SaveSnapshotFailure failure:
-                _log.Warning("the {0} could not store a snapshot; the previous one remains valid: {1}", _self.Role, failure.Cause.Message);
+                _log.Warning(
+                    "The {0} could not store a snapshot, so the previous one stays in use: {1}", _self.Role, failure.Cause.Message);
                 Saved(now, isDurable: false);
                 break;
             case DeleteMessagesSuccess:
                 _sweeper.Swept();
                 break;
             case DeleteMessagesFailure failure:
-                _log.Warning("the {0} could not drop old rows of its journal, and tries again with the next ones: {1}", _self.Role,
+                _log.Warning("The {0} could not delete old rows from its journal, and will retry later: {1}", _self.Role,
                     failure.Cause.Message);
                 _sweeper.Failed();
                 break;
@@ -328,8 +329,8 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
 
     private void GiveUp(Exception reason)
     {
-        _log.Error(reason is JournalException ? null : reason, "the {0} stops for good: {1}", _self.Role, reason.Message);
-        _consensus.Fail($"the {Peers.NameOf(_self.Role)} stops for good: {reason.Message}");
+        _log.Error(reason is JournalException ? null : reason, "The {0} has stopped permanently. {1}", _self.Role, reason.Message);
+        _consensus.Fail($"The {Peers.NameOf(_self.Role)} has stopped permanently. {reason.Message}");
         Context.Stop(Self);
     }
 }

@@ -29,8 +29,8 @@ internal sealed class Watchdog : UntypedActor
     {
         if (IsShuttingDown(Context.System))
             return;
-        var reason = $"the actor {gone.Path.ToStringWithoutAddress()} was stopped while the node runs: start the node again, and "
-            + "find out who stopped it";
+        var reason = $"The actor {gone.Path.ToStringWithoutAddress()} was stopped while the node was running. "
+            + "Restart the node, and check what stopped the actor.";
         Context.GetLogger().Error("{0}", reason);
         if (isVoter)
             consensus.Fail(reason);

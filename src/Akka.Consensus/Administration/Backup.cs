@@ -26,7 +26,7 @@ internal sealed record Backup(Membership Membership, Snapshot Snapshot, IReadOnl
         var snapshot = await FetchSnapshotAsync(client, sources, committed, progress, cancellation).ConfigureAwait(false);
 
         // As in phase 1: if a value is chosen, the highest vote of any majority has it.
-        progress($"reading the registers from {string.Join(", ", sources)}");
+        progress($"Reading the registers from {string.Join(", ", sources)}.");
         var highest = new Core.SinglePaxos.AcceptorState();
         foreach (var source in sources)
             await CopyVotesAsync(client, source, membership.Configuration, highest, cancellation).ConfigureAwait(false);
@@ -41,7 +41,7 @@ internal sealed record Backup(Membership Membership, Snapshot Snapshot, IReadOnl
     private static async Task<Snapshot> FetchSnapshotAsync(OperatorClient client, List<NodeId> sources, LogIndex atLeast,
         Action<string> progress, CancellationToken cancellation)
     {
-        progress($"reading the state from {sources[0]}");
+        progress($"Reading the state from {sources[0]}.");
         try
         {
             return await FetchSnapshotAsync(client, sources[0], atLeast, cancellation).ConfigureAwait(false);

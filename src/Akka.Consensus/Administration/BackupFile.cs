@@ -70,13 +70,14 @@ internal static class BackupFile
     public static Backup Read(Stream from, string path)
     {
         if (!HasHeader(from))
-            throw new InvalidDataException($"{path} is not a backup, or its beginning is damaged: use a file that `backup` has written");
+            throw new InvalidDataException(
+                $"{path} is not a backup, or its header is damaged. Use a file that `akka-consensus backup` has written.");
         using var rest = new MemoryStream(from.CanSeek ? (int)Math.Clamp(from.Length, 0, Array.MaxLength) : 0);
         from.CopyTo(rest);
         var bytes = rest.GetBuffer().AsSpan(0, (int)rest.Length);
         var content = bytes[..Math.Max(0, bytes.Length - SHA256.HashSizeInBytes)];
         if (!bytes[content.Length..].SequenceEqual(SHA256.HashData(content)))
-            throw new InvalidDataException($"{path} is cut off or damaged, its checksum is wrong: use another copy, or an earlier backup");
+            throw new InvalidDataException($"{path} is truncated or damaged (checksum mismatch). Use another copy or an earlier backup.");
         var proto = Proto.Backup.Parser.ParseFrom(content);
         if (proto.Version > Versions.Current)
             throw new InvalidDataException($"The backup {path} has format {proto.Version}, but this program supports only formats up to "

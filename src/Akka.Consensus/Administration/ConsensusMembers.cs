@@ -99,7 +99,7 @@ public sealed class ConsensusMembers : IConsensusMembers
         var id = MemberChange.IdOf(node);
         id = (await _client.ListAsync(cancellationToken).ConfigureAwait(false)).Membership.Resolve(id);
         await RepeatAsync(() => _client.AskLeaderAsync((client, number) => new TransferLeadership(client, number, id), cancellationToken),
-            answer => answer.Leader == id, $"{id} does not take over: start it, or restart it if it was drained", cancellationToken)
+            answer => answer.Leader == id, $"{id} did not become the leader. Start it, or restart it if it was drained.", cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -110,22 +110,25 @@ public sealed class ConsensusMembers : IConsensusMembers
         var present = (await _client.ListAsync(cancellationToken).ConfigureAwait(false)).Membership;
         (id, var members) = (present.Resolve(id), present.Members.Select(m => m.Id).ToList());
         if (!members.Contains(id))
-            throw new OperationRefusedException($"{id} is not a member; the members are {string.Join(", ", members)}");
+            throw new OperationRefusedException($"{id} is not a member. The members are {string.Join(", ", members)}.");
         await RepeatAsync(
             () => _client.AskAsync<DrainAnswer>(RoleAddress.Proposer(id), (client, n) => new Drain(client, n, id), cancellationToken),
-            answer => answer.MayStop, $"{id} cannot be spared yet: a change of members is under way, or no other voter takes over",
+            answer => answer.MayStop,
+                $"{id} cannot be stopped safely yet. A membership change is under way, or no other voter has become the leader.",
             cancellationToken).ConfigureAwait(false);
 
         // A voter answers heartbeats even while it cannot vote, for example with a full disk.
         var needed = (await _client.ListAsync(cancellationToken).ConfigureAwait(false)).Committed;
         await RepeatAsync(() => _client.ListAsync(cancellationToken), answer => answer.HasMajorityWithout(id, needed),
-            $"{id} cannot be spared: too few of the other voters keep up with the log; `members` shows which, and their logs say why",
+            $"{id} cannot be stopped safely, because too few of the other voters are up to date. "
+            + "Run `akka-consensus members` to see which are behind, and check their logs.",
             cancellationToken).ConfigureAwait(false);
     }
 
-    private static string WhyNotVoting(MemberProgress voter) => $"{voter.Id} is one of the voters, but does not vote: " + (voter.IsHeard
-        ? "it answers, but does not store the log. Its own log says why: repair it, or replace it by a node with a new id"
-        : "it is silent, or has lost its journal. Start it on its own folder; if that is lost, replace it by a node with a new id");
+    private static string WhyNotVoting(MemberProgress voter) => $"{voter.Id} is a voter, but does not vote. " + (voter.IsHeard
+        ? "The node is reachable, but does not store new entries. See its log, then repair it or replace it with a node that has a new id."
+        : "The node is unreachable, or has lost its journal. Start it with its own data directory. "
+          + "If that is lost, replace it with a node that has a new id.");
 
     private static GroupMembers Describe(MembersAnswer answer) => new(answer.Membership.Configuration, answer.Leader.Value,
         answer.Membership.IsChanging,

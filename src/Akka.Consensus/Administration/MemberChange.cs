@@ -36,12 +36,12 @@ public sealed record MemberChange
 
     internal static NodeId IdOf(string? id) => id is not null && new NodeId(id) is { IsSound: true } node
         ? node
-        : throw new ArgumentException($"the id of a node must have 1 to {NodeId.MaxLength} characters of valid UTF-16");
+        : throw new ArgumentException($"A node id must have 1 to {NodeId.MaxLength} characters of valid UTF-16.");
 
     internal MembershipChange ToCore() => new MembershipChange(IdsOf(Voters), IdsOf(Learners), IdsOf(Removed)) is { IsSound: true } change
         ? change with { IsForced = Force }
-        : throw new ArgumentException($"a change must name each node only once, and at most {Membership.MaxMembers} nodes; a replacement "
-            + "needs a new id");
+        : throw new ArgumentException(
+            $"A change can name at most {Membership.MaxMembers} nodes, each only once. A replacement needs a new id.");
 
     private static ImmutableArray<NodeId> IdsOf(IReadOnlyList<string> ids) => [.. ids.Select(IdOf)];
 }
@@ -59,7 +59,7 @@ public sealed record MemberChangePlan(IReadOnlyList<string> Voters, IReadOnlyLis
 
     /// <summary>One sentence for an operator.</summary>
     public override string ToString() =>
-        $"after this the group tolerates the loss of {ToleratedFailures} of {Voters.Count} voters ({string.Join(", ", Voters)})"
-        + (Silent.Count > 0 ? $"; not answering now: {string.Join(", ", Silent)}" : "")
-        + (MapsLosingCopies.Count > 0 ? $"; these maps lose a copy for good: {string.Join(", ", MapsLosingCopies)}" : "");
+        $"After this change, the group can tolerate the loss of {ToleratedFailures} of {Voters.Count} voters ({string.Join(", ", Voters)})."
+        + (Silent.Count > 0 ? $" Currently unreachable: {string.Join(", ", Silent)}." : "")
+        + (MapsLosingCopies.Count > 0 ? $" These maps permanently lose a copy: {string.Join(", ", MapsLosingCopies)}." : "");
 }

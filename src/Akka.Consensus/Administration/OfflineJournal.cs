@@ -41,7 +41,7 @@ internal sealed class OfflineJournal : UntypedPersistentActor
         try
         {
             if (message is SaveSnapshotFailure failure)
-                throw new JournalException($"the snapshot could not be stored: {failure.Cause.Message}", failure.Cause);
+                throw new JournalException($"The snapshot could not be stored: {failure.Cause.Message}", failure.Cause);
             if (message is Done)
                 _journal.Complete(LastSequenceNr);
             WriteNext();

@@ -56,7 +56,8 @@ internal sealed class OfflineNode : IAsyncDisposable
     public async Task RestoreAsync(Backup backup, int epoch)
     {
         if ((await ReadAsync().ConfigureAwait(false)).Acceptor.Admission.Genesis is not null)
-            throw new OperationRefusedException($"{_settings.DataDirectory} has a journal already: restore into an empty folder");
+            throw new OperationRefusedException(
+                $"{_settings.DataDirectory} already contains a journal. Restore into an empty data directory.");
         var next = Begin(epoch);
         await AppendAsync(Role.Learner, [backup.Snapshot]).ConfigureAwait(false);
 
@@ -73,7 +74,7 @@ internal sealed class OfflineNode : IAsyncDisposable
     {
         var next = Begin(epoch);
         var log = next.Recover(survivor.Acceptor, survivor.Snapshot) ?? throw new OperationRefusedException(
-            $"the snapshot of {_settings.NodeId} is missing or damaged: recover another survivor, or restore a backup");
+            $"The snapshot of {_settings.NodeId} is missing or damaged. Recover from another surviving node, or restore a backup.");
         await AppendAsync(Role.RegisterAcceptor, next.CarryOverRegisters(survivor.Decided)).ConfigureAwait(false);
         await AppendAsync(Role.Acceptor, [log]).ConfigureAwait(false);
     }

@@ -33,10 +33,10 @@ internal sealed class OperatorClient(Requests requests, TimeSpan timeout)
 
     /// <summary>Asks a role of one node.</summary>
     public Task<T> AskAsync<T>(RoleAddress role, Func<ClientId, long, OperatorRequest> request, CancellationToken cancellation) =>
-        AskAsync<T>([role], $"no node {role.Node}", request, cancellation);
+        AskAsync<T>([role], $"No node {role.Node}", request, cancellation);
 
     private Task<T> AskLeaderAsync<T>(Func<ClientId, long, OperatorRequest> request, CancellationToken cancellation) => AskAsync<T>(
-        [new(Role.Proposer, _leader), RoleAddress.Proposer(LockClient.AnyNode)], "no leader with a quorum", request, cancellation);
+        [new(Role.Proposer, _leader), RoleAddress.Proposer(LockClient.AnyNode)], "No leader with a quorum", request, cancellation);
 
     private async Task<T> AskAsync<T>(RoleAddress[] targets, string nobody, Func<ClientId, long, OperatorRequest> request,
         CancellationToken cancellation)
@@ -50,8 +50,9 @@ internal sealed class OperatorClient(Requests requests, TimeSpan timeout)
             T answer => answer,
             RequestRefused refused => throw new OperationRefusedException(refused.Reason),
             Forbidden => throw new UnauthorizedAccessException(
-                "only operators may do this: set AKKA_CONSENSUS_OPERATOR_SECRET to the voters' akka.consensus.operator-secret"),
-            _ => throw new ConsensusUnavailableException($"{nobody} answered within {Durations.Text(timeout)}; it is safe to ask again"),
+                "This operation requires the operator secret. "
+                + "Set AKKA_CONSENSUS_OPERATOR_SECRET to the voters' akka.consensus.operator-secret."),
+            _ => throw new ConsensusUnavailableException($"{nobody} responded within {Durations.Text(timeout)}. It is safe to retry."),
         };
     }
 }

@@ -46,7 +46,7 @@ public sealed class StateMachineAdmin
     public Task SkipAsync(string name, long index, CancellationToken cancellationToken = default) =>
         index > 0 && Command.IsInRange(index)
             ? ManageAsync(Request(name, MachineAction.Skip) with { Index = new LogIndex(index) }, cancellationToken)
-            : throw new ArgumentOutOfRangeException(nameof(index), $"a log index must be from 1 to {Command.MaxNumber}");
+            : throw new ArgumentOutOfRangeException(nameof(index), $"A log index must be from 1 to {Command.MaxNumber}.");
 
     /// <summary>Drops the state for good, on every node. The name is free again when no voter has it registered any more.</summary>
     /// <param name="name">The state machine.</param>
@@ -85,7 +85,7 @@ public sealed class StateMachineAdmin
         return StateMachineLimits.IsName(name)
             ? new ManageMachine(default, 0, Random.Shared.NextInt64(1, Command.MaxNumber), name, action)
             : throw new ArgumentException(
-                $"the name of a state machine must have 1 to {StateMachineLimits.MaxNameLength} characters of valid UTF-16");
+                $"The name of a state machine must have 1 to {StateMachineLimits.MaxNameLength} characters of valid UTF-16.");
     }
 
     private async Task ManageAsync(ManageMachine request, CancellationToken cancellation)
@@ -96,7 +96,7 @@ public sealed class StateMachineAdmin
             if (Clock.Now - (acceptedAt ??= Clock.Now) >= _client.Timeout)
             {
                 throw new ConsensusUnavailableException(
-                    $"the leader has not carried out the request within {Durations.Text(_client.Timeout)}; it is safe to ask again");
+                    $"The leader did not complete the request within {Durations.Text(_client.Timeout)}. It is safe to retry.");
             }
 
             await Task.Delay(PollInterval, cancellation).ConfigureAwait(false);

@@ -82,7 +82,8 @@ internal sealed class ClientTransports : IExtension
                 return system.Settings.HasCluster
                     ? new ClientTransports(new MemberTransport(consensus.Peers, text => system.Log.Error("{0}", text)))
                     : throw new ConsensusConfigurationException(
-                        "this ActorSystem is not a member of a cluster: set akka.consensus.client.contact-points to some voters of one");
+                        "This ActorSystem is not a member of a cluster. "
+                        + "Set akka.consensus.client.contact-points to the addresses of some voters.");
             }
 
             var transport = new OutsideTransport(system, settings);

@@ -27,18 +27,22 @@ internal static class HealthReading
     /// <summary>A clause that says how many more voters may fail.</summary>
     public static string Tolerance(int failures) => failures switch
     {
-        0 => "the group bears no further failure",
-        1 => "the group bears 1 more failure",
-        _ => $"the group bears {failures} more failures",
+        0 => "the group cannot tolerate another failure",
+        1 => "the group can tolerate 1 more failure",
+        _ => $"the group can tolerate {failures} more failures",
     };
 
-    /// <summary>A clause that says why a node that answers is not healthy, and what to do.</summary>
+    /// <summary>The same as a sentence.</summary>
+    public static string ToleranceSentence(int failures) => $"T{Tolerance(failures)[1..]}.";
+
+    /// <summary>Sentences that say why a node that answers is not healthy, and what to do.</summary>
     public static string Fault(MemberHealth health) => health switch
     {
-        MemberHealth.NotAdmitted => "it answers, and does not vote: its log says for whom it waits, or why it may not",
-        MemberHealth.NotVoting => "it answers, and does not vote: it is still catching up, or its journal fails and its log says why",
-        MemberHealth.NotApplying => "it answers, and does not apply the log: it is still catching up, or its log says what it lacks",
-        MemberHealth.Silent => "the leader does not hear it: check that the leader can connect to its address",
-        _ => "no leader has confirmed that it takes part; if that lasts, the nodes' logs say why",
+        MemberHealth.NotAdmitted => "The node is reachable, but is not admitted as a voter. See its log.",
+        MemberHealth.NotVoting =>
+            "The node is reachable, but does not vote. It is still catching up, or its journal is failing. See its log.",
+        MemberHealth.NotApplying => "The node is reachable, but does not apply new entries. If it is not just catching up, see its log.",
+        MemberHealth.Silent => "The leader cannot reach the node. Check that the leader can connect to the node's address.",
+        _ => "No leader has confirmed that the node participates. If this persists, see the nodes' logs.",
     };
 }

@@ -3,13 +3,13 @@ using Akka.Consensus.Security;
 
 namespace Akka.Consensus.Client;
 
-/// <summary>Reads from a node's status how the state machines are. The texts are clauses about that node, and printable.</summary>
+/// <summary>Reads from a node's status how the state machines are. The texts are sentences about that node, and printable.</summary>
 internal static class MachineReading
 {
     private const int PercentToWarn = 80;
 
     private const string NoSnapshots =
-        "it cannot take snapshots, so its log grows and backups fail: correct the cause that its log names";
+        "The node cannot take snapshots, so its journal grows and backups fail. See its log for the cause.";
 
     /// <summary>What is wrong on the answering node, and what to do.</summary>
     public static List<string> Problems(this StatusAnswer status) =>
@@ -21,14 +21,14 @@ internal static class MachineReading
     /// <summary>Why the answering node is not ready, if a state machine has not caught up since the node's start; else null.</summary>
     public static string? FindCatchingUp(this StatusAnswer status) =>
         status.Of(status.Node).FirstOrDefault(r => r.IsCatchingUp) is { } behind
-            ? $"the state machine '{Printable.Text(behind.Name)}' is still applying the commands from before this node started"
+            ? $"The state machine '{Printable.Text(behind.Name)}' is still catching up after the node's start."
             : null;
 
-    /// <summary>One clause for each state machine that is near its limit on the answering node.</summary>
+    /// <summary>A warning for each state machine that is near its limit on the answering node.</summary>
     public static List<string> Warnings(this StatusAnswer status) =>
     [
         .. status.Of(status.Node).Where(r => r.Bytes > 0 && 100.0 * r.Bytes >= PercentToWarn * (double)r.Limit).Select(r =>
-            $"the state machine '{Printable.Text(r.Name)}' takes {r.Bytes} of the {r.Limit} bytes that it may: remove data from it"),
+            $"The state machine '{Printable.Text(r.Name)}' uses {r.Bytes} of its {r.Limit} bytes. Remove data from it."),
     ];
 
     /// <summary>

@@ -34,8 +34,9 @@ internal sealed class OutsideTransport : IClientTransport
         }
         else if (own.Host is "0.0.0.0" or "[::]" or "localhost" && system.Settings.Config.GetInt("akka.remote.dot-netty.tcp.port") != 0)
         {
-            system.Log.Warning("this client calls itself {0}. A copy of it on another machine would take its connections, and it would "
-                + "lose its locks: set akka.remote.dot-netty.tcp.public-hostname to this machine's name", own);
+            system.Log.Warning("This client uses the address {0}. A client with the same address on another host would take over its "
+                + "connections, and this one would lose its locks. "
+                + "Set akka.remote.dot-netty.tcp.public-hostname to this host's name.", own);
         }
     }
 

@@ -42,9 +42,9 @@ internal sealed class OwnGroup(Action<string> complain)
             _complainedAt = Clock.Now;
         }
 
-        complain($"{Prefix}{packet.From.Name} at {from} is not of the group that this process has used so far, and its answers "
-            + "are ignored: its locks would exclude none of the former holders, and its tokens may be lower. Start the former nodes; or, "
-            + "if that group replaces them, reset the fencing guards and restart this process");
+        complain($"{Prefix}{packet.From.Name} at {from} belongs to a different group, so its responses are ignored. Its locks do not "
+            + "protect against holders in the original group, and its fencing tokens may be lower. Start the original nodes. "
+            + "If the new group replaces them, reset the fencing guards and restart this process.");
         return Kinship.Foreign;
     }
 }

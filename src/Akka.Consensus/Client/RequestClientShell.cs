@@ -109,7 +109,7 @@ internal sealed class RequestClientShell(ClientSettings settings, ClientRuntime 
             }
             catch (Exception broken) when (broken is not InvariantException)
             {
-                log.Error(broken, "{0} could not be carried out: {1}", effect, broken.Message);
+                log.Error(broken, "{0} could not be executed: {1}", effect, broken.Message);
             }
         }
 
@@ -133,7 +133,7 @@ internal sealed class RequestClientShell(ClientSettings settings, ClientRuntime 
         else if (outcome is NotReplied none)
         {
             if (none.WasOverloaded && _results.TryGetValue(none.Number, out var result))
-                result.TrySetException(new ConsensusOverloadedException("the voters are overloaded: try again later"));
+                result.TrySetException(new ConsensusOverloadedException("The voters are overloaded. Try again later."));
             Finish(none.Number, null);
         }
     }

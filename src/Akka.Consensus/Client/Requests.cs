@@ -58,9 +58,8 @@ internal sealed class Requests : IExtension
         cancellation.ThrowIfCancellationRequested();
         if (!_limit.TryEnter())
         {
-            throw new ConsensusOverloadedException($"{Settings.Client.MaxOperations} requests of this process wait for their answer; let "
-                + "some end first, "
-                + "or raise akka.consensus.client.max-operations");
+            throw new ConsensusOverloadedException($"{Settings.Client.MaxOperations} requests of this process are waiting for a response. "
+                + "Wait for some to complete, or raise akka.consensus.client.max-operations.");
         }
 
         var number = Interlocked.Increment(ref _last);

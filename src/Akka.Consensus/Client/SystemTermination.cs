@@ -24,11 +24,11 @@ internal sealed class SystemTermination
 
     /// <summary>Thrown to callers after the termination.</summary>
     public static ObjectDisposedException Failure =>
-        new(nameof(IReplicatedLocks), "the client has been closed, or its ActorSystem has ended");
+        new(nameof(IReplicatedLocks), "The client has been closed, or its ActorSystem has terminated.");
 
     /// <summary>Thrown to callers whose requests were lost when the client's actor failed and restarted.</summary>
     public static ConsensusUnavailableException Restart =>
-        new("the client of this process failed and restarted: the request may have been carried out; try again");
+        new("The client of this process failed and restarted. The request may have been executed. Try again.");
 
     /// <summary>For callers that would otherwise try again without end.</summary>
     /// <exception cref="ObjectDisposedException">The ActorSystem has terminated.</exception>

@@ -109,7 +109,7 @@ public static class WhileHeldExtensions
         catch (Exception failure) when (held.State == LockState.Lost || failure is StaleTokenException)
         {
             // The resource can know of a newer holder before this process does.
-            held.Log.Warning("The work under '{0}' failed after it lost the lock or its token was refused: {1}", held.Name,
+            held.Log.Warning("The work under '{0}' failed after its lock was lost or its token was refused: {1}", held.Name,
                 failure.Message);
             return false;
         }

@@ -34,8 +34,8 @@ public sealed class FencingGuards
             if (_guards.TryGetValue(resource, out var guard))
                 return guard;
             if (_guards.Count == _capacity)
-                throw new InvalidOperationException($"{_capacity} resources are guarded already, and none may be forgotten: raise the "
-                    + "capacity");
+                throw new InvalidOperationException(
+                    $"The limit of {_capacity} guarded resources is reached, and none can be evicted safely. Raise the capacity.");
             guard = new FencingGuard(resource);
             _guards.Add(resource, guard);
             return guard;

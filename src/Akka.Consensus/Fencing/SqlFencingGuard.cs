@@ -43,7 +43,7 @@ public sealed class SqlFencingGuard
         if (!IsTable(table))
         {
             throw new ArgumentException(
-                $"'{table}' is not a valid table name: use letters, digits and underscores, and do not begin with a digit",
+                $"'{table}' is not a valid table name. Use letters, digits and underscores, and do not begin with a digit.",
                     nameof(table));
         }
 
@@ -105,7 +105,7 @@ public sealed class SqlFencingGuard
             return;
         var newest = await FindNewestAsync(transaction, resource, cancellationToken).ConfigureAwait(false);
         throw new StaleTokenException(resource, token, newest ?? throw new InvalidOperationException(
-            $"the database refused the token {token} of '{resource}' and knows no newer one: has somebody deleted the row?"));
+            $"The database refused the token {token} for '{resource}', but has no newer one. Check whether its row was deleted."));
     }
 
     /// <summary>Returns the newest token of a resource, as the transaction sees it; null if there is none.</summary>
@@ -123,7 +123,7 @@ public sealed class SqlFencingGuard
         ArgumentNullException.ThrowIfNull(transaction);
         ArgumentException.ThrowIfNullOrEmpty(resource);
         var connection = transaction.Connection
-            ?? throw new InvalidOperationException("the transaction has ended: no token can be accepted in it");
+            ?? throw new InvalidOperationException("The database transaction has already completed, so no token can be accepted in it.");
         var command = connection.CreateCommand();
         command.CommandText = text;
         command.Transaction = transaction;

@@ -9,8 +9,8 @@ namespace Akka.Consensus.Fencing;
 public sealed class StaleTokenException : Exception
 {
     internal StaleTokenException(string? resource, FencingToken token, FencingToken newest)
-        : base($"the fencing token {token} is stale{(resource is null ? "" : $" for '{resource}'")}: {newest} was already accepted. "
-            + "The lock was lost; acquire it again")
+        : base($"The fencing token {token} is stale{(resource is null ? "" : $" for '{resource}'")}, because {newest} was already "
+            + "accepted. The lock was lost. Acquire it again.")
     {
         Resource = resource;
         Token = token;

@@ -12,6 +12,7 @@ internal static class TokenChecks
     public static void MustBeGranted(this FencingToken token)
     {
         if (!token.IsGranted())
-            throw new ArgumentOutOfRangeException(nameof(token), token, "no grant has this token: use the token of a LockHandle");
+            throw new ArgumentOutOfRangeException(nameof(token), token,
+                "This is not a valid fencing token. Use the token of a LockHandle.");
     }
 }

@@ -122,7 +122,7 @@ internal static partial class OwnFile
         _ => new IOException($"{path}: {Marshal.GetPInvokeErrorMessage(error)}", error),
     };
 
-    private static IOException Linked(string path) => new($"{path} is a link, which is not followed: remove it");
+    private static IOException Linked(string path) => new($"{path} is a link, and links are not followed. Remove it.");
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int OpenExisting(string path, int flags);

@@ -1,10 +1,12 @@
+using Akka.Consensus.Locks;
 using Akka.Consensus.Security;
+using Akka.Consensus.Transactions;
 
 namespace Akka.Consensus.Inspection;
 
 /// <summary>
 /// Runs the read-only commands of <c>akka-consensus</c> inside an application, such as in a palette of Petabridge.Cmd, and returns the
-/// lines that the tool prints. Thread-safe.
+/// lines that the CLI prints. Thread-safe.
 /// </summary>
 /// <param name="locks">The locks of an ActorSystem, or of the TestKit.</param>
 public sealed class ConsensusCommands(IReplicatedLocks locks)
@@ -15,7 +17,22 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
 
     /// <summary>The names of the commands. <c>history</c> takes the name of a lock, and <c>locks</c> may.</summary>
     public static IReadOnlyList<string> Names { get; } =
-        ["status", "blockers", "top", "locks", "sessions", "log", "history", "cluster", "state-machines"];
+        ["status", "blockers", "top", "locks", "sessions", "log", "history", "cluster", "state-machines", "transactions"];
+
+    /// <summary>A one-sentence description of each of the <see cref="Names"/>, for the help text of a command palette.</summary>
+    public static IReadOnlyDictionary<string, string> Descriptions { get; } = new Dictionary<string, string>
+    {
+        ["status"] = "Show the group's health and recommended actions.",
+        ["blockers"] = "List the lock holders that cause the most waiting.",
+        ["top"] = "Show recent lock activity by name prefix.",
+        ["locks"] = "List the held locks, or show the holders and waiters of the named lock.",
+        ["sessions"] = "List the open client sessions.",
+        ["log"] = "Show the most recent lock events.",
+        ["history"] = "Show the most recent events of the named lock.",
+        ["cluster"] = "List the voters, with their addresses, health and roles.",
+        ["state-machines"] = "List the replicated state machines and their condition on each node.",
+        ["transactions"] = "List the active transactions, with their state and what they are waiting for.",
+    }.AsReadOnly();
 
     /// <summary>Runs a command.</summary>
     /// <param name="name">One of <see cref="Names"/>.</param>
@@ -24,7 +41,7 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
     /// <returns>Its lines, without control characters.</returns>
     /// <exception cref="ArgumentException">There is no such command, or its arguments are wrong.</exception>
     /// <exception cref="ConsensusUnavailableException">No answer arrived in time.</exception>
-    /// <exception cref="OperationRefusedException">A voter has a release that does not know the command.</exception>
+    /// <exception cref="OperationRefusedException">A voter runs a version that does not support the command.</exception>
     public async Task<IReadOnlyList<string>> RunAsync(string name, IReadOnlyList<string>? arguments = null,
         CancellationToken cancellationToken = default)
     {
@@ -41,15 +58,27 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
             ("history", [var one]) => await EventsAsync(one, stop).ConfigureAwait(false),
             ("cluster", [] or ["show"]) => GroupLines.OfMembers(await locks.GetStatusAsync(cancellationToken: stop).ConfigureAwait(false)),
             ("state-machines", []) => GroupLines.OfStateMachines(await locks.GetStatusAsync(cancellationToken: stop).ConfigureAwait(false)),
-            _ => throw new ArgumentException(
-                "the commands are: status, blockers, top, locks [NAME], sessions, log, history NAME, cluster, state-machines",
-                    nameof(name)),
+            ("transactions", []) => await TransactionsAsync(stop).ConfigureAwait(false),
+            _ => throw new ArgumentException($"The command '{name}' is unknown, or has the wrong arguments. The commands are status, "
+                + "blockers, top, locks [NAME], sessions, log, history NAME, cluster, state-machines and transactions.", nameof(name)),
         };
         return [.. lines.Select(Printable.Text)];
     }
 
     internal static IEnumerable<string> Marked<T>(Reading<T> reading, Func<T, IEnumerable<string>> lines) =>
         Diagnosis.Caveat(reading) is { } caveat ? lines(reading.Value).Append(caveat) : lines(reading.Value);
+
+    private async Task<IEnumerable<string>> TransactionsAsync(CancellationToken stop)
+    {
+        // Transactions need actors, so a simulation has none.
+        if (locks is not ReplicatedLocks { System: { } system })
+            return TransactionLines.Of([]);
+        var patience = Consensus.Get(system).Settings.RequestTimeout;
+        var lists = await TransactionLists.AskAsync(system, TransactionLines.Wait, patience).WaitAsync(stop).ConfigureAwait(false);
+        return lists.Count > 0
+            ? TransactionLines.Of(lists)
+            : throw new ConsensusUnavailableException($"No node responded within {Durations.Text(patience)}.");
+    }
 
     private async Task<IEnumerable<string>> EventsAsync(string? name, CancellationToken stop)
     {

@@ -19,7 +19,8 @@ public sealed class ConsensusInspector
     /// <summary>Inspects the group of these locks.</summary>
     /// <param name="locks">The locks of an ActorSystem, or of the TestKit.</param>
     public ConsensusInspector(IReplicatedLocks locks) => _locks = locks as ReplicatedLocks
-        ?? throw new ArgumentException("these are not the library's own locks: pass ReplicatedLocks.Get(system)", nameof(locks));
+        ?? throw new ArgumentException(
+            "The locks must be this library's own implementation. Pass ReplicatedLocks.Get(system).", nameof(locks));
 
     /// <summary>The health of the group in a few sentences, and its contention.</summary>
     public Task<Reading<GroupSummary>> GetSummaryAsync(CancellationToken cancellationToken = default) =>
@@ -74,8 +75,8 @@ public sealed class ConsensusInspector
 
         if (source.Status.Members.Count == 0)
         {
-            throw new ConsensusUnavailableException($"the node that answered, {source.Status.AnsweredBy}, is in no group: ask one that "
-                + "has its folder. If a majority has lost theirs, see akka-consensus recover --help");
+            throw new ConsensusUnavailableException(
+                $"The node that responded, {source.Status.AnsweredBy}, is in no group yet. See its log for the reason, or query a member.");
         }
 
         source = source with { Only = new NodeId(source.Status.AnsweredBy) };
@@ -100,7 +101,7 @@ public sealed class ConsensusInspector
     }
 
     private static OperationRefusedException TooOld() =>
-        new("the group has not reached format 3: upgrade all members, or wait a moment if they have just started");
+        new("The group does not use format 3 yet. Upgrade all members, or wait a moment if they have just started.");
 
     /// <summary>Where the queries of one reading go.</summary>
     internal sealed record Source(ReplicatedLocks Locks, GroupStatus Status, CancellationToken Cancellation)

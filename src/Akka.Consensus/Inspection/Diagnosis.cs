@@ -13,11 +13,11 @@ internal static class Diagnosis
         {
             var silent = status.Members.Where(m => !m.Reachable).Select(m => m.Id).ToList();
             var remedy = silent.Count > 0
-                ? $"{status.AnsweredBy} does not hear {string.Join(", ", silent)}: start what is down, or mend the network. "
-                    + "If a majority has lost its data, see akka-consensus recover --help."
-                : "If this lasts for more than a few seconds, the nodes' logs say why.";
+                ? $"{status.AnsweredBy} cannot reach {string.Join(", ", silent)}. Start the nodes that are down, or fix the network. "
+                  + "If a majority has lost its data, see akka-consensus recover --help."
+                : "If this persists for more than a few seconds, see the nodes' logs.";
             return new GroupSummary(IsHealthy: false,
-                $"No quorum answers: no lock is granted until {voters / 2 + 1} of the {voters} voters vote.",
+                $"The group has no quorum. No lock is granted until {voters / 2 + 1} of the {voters} voters are available.",
                 [.. SecondGroup.Problems(status.ForeignMembers), remedy], status, contention);
         }
 
@@ -26,23 +26,24 @@ internal static class Diagnosis
         [
             .. SecondGroup.Problems(status.ForeignMembers),
             .. sick.Select(m => m.Reachable
-                ? $"{m.Id} is not healthy; {HealthReading.Fault(m.Health)}."
-                : $"{m.Id} does not answer: start it, or replace it if its disk is lost."),
+                ? $"{m.Id} is not healthy. {HealthReading.Fault(m.Health)}"
+                : $"{m.Id} is unreachable. Start it, or replace it if its disk is lost."),
             .. status.StateMachines.Where(m => m.Problem is not null).GroupBy(m => m.Problem!, m => m.Node)
                 .Select(nodes => $"On {string.Join(", ", nodes)}: {nodes.Key.TrimEnd('.')}."),
         ];
         return new GroupSummary(problems.Count == 0,
-            $"Locks are served by {voters - sick.Count} of {Words.Count(voters, "voter")}; "
-                + $"{HealthReading.Tolerance(status.ToleratedFailures)}.",
+            $"Locks are served by {voters - sick.Count} of {Words.Count(voters, "voter")}. "
+            + $"{HealthReading.ToleranceSentence(status.ToleratedFailures)}",
             problems, status, contention);
     }
 
     public static string Of(Contention? contention) => contention switch
     {
-        null => "Who waits for whom is known once all voters have this release.",
-        { Blockers: [var worst, ..] } => $"Requests wait for {Words.Count(contention.Count, "lock")}. The most waiting is behind "
-            + $"{Who(worst)} at '{worst.Name}': {Words.Count(worst.Waiting, "request")}, {Words.Of(worst.Waited)} in all.",
-        _ => "Nobody waits for a lock.",
+        null => "Lock contention is shown after all voters are upgraded.",
+        { Blockers: [var worst, ..] } => $"Requests are waiting for {Words.Count(contention.Count, "lock")}. The top blocker is "
+            + $"{Who(worst)} at '{worst.Name}', with {Words.Count(worst.Waiting, "request")} waiting for {Words.Of(worst.Waited)} in "
+            + "total.",
+        _ => "No requests are waiting for a lock.",
     };
 
     public static string Who(RootBlocker blocker) => blocker.Holder is { } holder
@@ -51,5 +52,6 @@ internal static class Diagnosis
 
     /// <summary>A warning if no quorum has confirmed a reading; else null.</summary>
     public static string? Caveat<T>(Reading<T> reading) =>
-        reading.IsConfirmed ? null : $"No quorum has confirmed this. It is what {reading.AnsweredBy} knew last, and may be out of date.";
+        reading.IsConfirmed ? null : "No quorum has confirmed this. "
+            + $"It is the last state known to {reading.AnsweredBy}, and may be out of date.";
 }

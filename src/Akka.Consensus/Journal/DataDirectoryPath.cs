@@ -23,6 +23,6 @@ internal static class DataDirectoryPath
             return path;
         return home.Length > 0
             ? Path.Join(home, path.AsSpan(1))
-            : throw new ConsensusConfigurationException($"akka.consensus.data-dir is '{path}', but this user has no home folder");
+            : throw new ConsensusConfigurationException($"akka.consensus.data-dir is '{path}', but this user has no home directory.");
     }
 }

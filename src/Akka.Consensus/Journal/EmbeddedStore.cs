@@ -48,7 +48,7 @@ internal sealed class EmbeddedStore : ISqlSnapshots, IJournalRows
 
     /// <inheritdoc />
     public string? Notice => _snapshots.PutAside is { } aside
-        ? $"the snapshots were damaged and are now in {aside}; this node gets them from another one"
+        ? $"The snapshots were damaged and have been moved to {aside}. This node will fetch a snapshot from another node."
         : null;
 
     /// <inheritdoc />
@@ -82,7 +82,7 @@ internal sealed class EmbeddedStore : ISqlSnapshots, IJournalRows
         return (Path.Exists(log), Path.Exists(database) || Path.Exists(database + "-wal")) switch
         {
             (true, true) => throw new JournalException(
-                $"The data directory has two journals, '{log}' and '{database}': move away the one that this node has not used last."),
+                $"The data directory has two journals, '{log}' and '{database}'. Move away the one that this node did not use last."),
             (false, false) => store == JournalSettings.Sqlite,
             (_, var hasDatabase) => hasDatabase,
         };
@@ -98,8 +98,8 @@ internal sealed class EmbeddedStore : ISqlSnapshots, IJournalRows
         if (files.FirstOrDefault(OwnFile.IsLink) is { } link)
         {
             throw new JournalException(
-                $"{link} is a link, which is not followed: put the file itself there, or name the folder where it is in "
-                    + "akka.consensus.data-dir");
+                $"{link} is a link, and links are not followed. "
+                + "Put the file itself there, or set akka.consensus.data-dir to the directory that contains it.");
         }
     }
 

@@ -84,9 +84,9 @@ internal sealed class JournalDirectory : IDisposable
 
     /// <summary>Tells an operator why a directory could not be locked or written to.</summary>
     public static JournalException Unusable(string path, Exception failure) => failure is IOException io && OwnFile.IsLocked(io)
-        ? new($"The data directory '{path}' is in use by another process: every node needs its own directory.", failure)
-        : new($"The data directory '{path}' cannot be written to ({failure.Message.TrimEnd('.')}): "
-            + "make it writable for this process, or name another one in akka.consensus.data-dir.", failure);
+        ? new($"The data directory '{path}' is in use by another process. Every node needs its own directory.", failure)
+        : new($"The data directory '{path}' cannot be written to ({failure.Message.TrimEnd('.')}). "
+            + "Make it writable for this process, or name another one in akka.consensus.data-dir.", failure);
 
     /// <summary>Opens the directory's high-water mark.</summary>
     /// <param name="journal">The journal that the mark belongs to: its file or database.</param>
@@ -185,6 +185,6 @@ internal sealed class JournalDirectory : IDisposable
     }
 
     private static JournalException Lost(string file) =>
-        new($"The lock file '{file}' was deleted or replaced: another process may have locked its successor. "
-        + "Do not change the files in a data directory. Restart this node.");
+        new($"The lock file '{file}' was deleted or replaced, so another process may be using the data directory. "
+            + "Do not change the files in a data directory. Restart this node.");
 }

@@ -70,8 +70,8 @@ internal sealed class JournalExtension : IExtension
         var directory = Path.GetFullPath(settings.DataDirectory);
         if (settings.Store != JournalSettings.Plugin && File.Exists(Path.Combine(directory, PluginStore.OwnerFile)))
         {
-            throw new JournalException($"The voter of '{directory}' keeps its journal in an Akka.Persistence plugin: set "
-                + "akka.consensus.journal.store = plugin, and give that plugin's settings.");
+            throw new JournalException($"The voter of '{directory}' keeps its journal in an Akka.Persistence plugin. "
+                + "Set akka.consensus.journal.store = plugin, and give that plugin's settings.");
         }
 
         WaitForTerminated(directory);

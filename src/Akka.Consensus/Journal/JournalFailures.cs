@@ -13,10 +13,10 @@ internal static class JournalFailures
     /// <param name="found">What was found.</param>
     /// <param name="cause">The database's error; null if there is none.</param>
     public static JournalCorruptException Damaged(string journal, string found, Exception? cause = null) => new(
-        $"The journal '{journal}' is damaged: {found}. This node must not vote, and the others go on while they are a majority. Do not "
-        + "delete it, repair it, or replace it with an older copy: the node would have forgotten what it promised. Keep it as it is for a "
-        + "diagnosis, and leave this node stopped. Start a node with --join, a new id and an empty folder, then run: "
-        + "akka-consensus members replace OLD-ID --with NEW-ID", cause);
+        $"The journal '{journal}' is damaged: {found}. This node must not vote. The group stays available while a majority of its voters "
+        + "runs. Do not delete or repair the journal, or replace it with an older copy, because the node would lose its votes. Keep it for "
+        + "diagnosis, and leave this node stopped. Start a node with --join, a new id and an empty data directory, then run "
+        + "`akka-consensus members replace OLD-ID --with NEW-ID`.", cause);
 
     /// <summary>The journal ends earlier than it did before.</summary>
     /// <param name="journal">The journal's file or database.</param>
@@ -26,8 +26,8 @@ internal static class JournalFailures
     /// <param name="marked">The number of the row that was on disk.</param>
     public static JournalCorruptException Truncated(string journal, string mark, string persistenceId, long last, long marked) =>
         Damaged(journal,
-        $"it ends with row {last} of '{persistenceId}', but by '{mark}' row {marked} was on the disk (its end is lost, or it is an older "
-            + "copy)");
+        $"it ends with row {last} of '{persistenceId}', but '{mark}' records that row {marked} was on disk (the journal is truncated, or "
+        + "is an older copy)");
 
     /// <summary>The journal is intact, but was written by a version of this library whose format this one cannot read.</summary>
     /// <param name="journal">The journal's file or database.</param>

@@ -40,27 +40,27 @@ internal sealed record JournalSettings(string Store, string ConnectionString, st
             SnapshotPluginId = consensus.GetString("journal.snapshot-plugin-id", ""),
         };
         if (settings.Store is not (File or Sqlite or PostgreSql or Plugin))
-            throw new ConsensusConfigurationException($"akka.consensus.journal.store is '{settings.Store}': write {File}, {Sqlite}, "
-                + $"{PostgreSql} or {Plugin}");
+            throw new ConsensusConfigurationException(
+                $"akka.consensus.journal.store is '{settings.Store}', but must be {File}, {Sqlite}, {PostgreSql} or {Plugin}.");
         if (settings.Store == PostgreSql && settings.ConnectionString.Length == 0)
         {
             throw new ConsensusConfigurationException(
-                "akka.consensus.journal.connection-string is empty: a journal on PostgreSQL needs it, as in "
-                    + "\"Host=10.0.0.1;Database=voter1;Username=voter1\"");
+                "akka.consensus.journal.connection-string is empty. "
+                + "A PostgreSQL journal needs one, such as \"Host=10.0.0.1;Database=voter1;Username=voter1\".");
         }
 
         if (settings.Store != PostgreSql && settings.ConnectionString.Length > 0)
         {
             throw new ConsensusConfigurationException(
-                "akka.consensus.journal.connection-string is for PostgreSQL: set akka.consensus.journal.store = postgresql, or leave it "
-                    + "empty");
+                "akka.consensus.journal.connection-string applies only to PostgreSQL. "
+                + "Set akka.consensus.journal.store = postgresql, or leave the connection string empty.");
         }
 
         if (settings.Store != Plugin && (settings.JournalPluginId.Length > 0 || settings.SnapshotPluginId.Length > 0))
         {
             throw new ConsensusConfigurationException(
-                "akka.consensus.journal.journal-plugin-id and snapshot-plugin-id are for a journal in a plugin: set "
-                    + "akka.consensus.journal.store = plugin, or leave them empty");
+                "akka.consensus.journal.journal-plugin-id and snapshot-plugin-id are for a journal in a plugin. "
+                + "Set akka.consensus.journal.store = plugin, or leave them empty.");
         }
 
         return settings;

@@ -16,7 +16,7 @@ internal static class MarkedRows
             if (!roles.TryGetValue(key, out var role))
             {
                 throw JournalFailures.Damaged(journal,
-                    $"all rows of one role are missing, but by '{mark.Path}' row {marked.Number} was on the disk");
+                    $"all rows of one role are missing, but '{mark.Path}' records that row {marked.Number} was on disk");
             }
 
             if (role.Number < marked.Number)

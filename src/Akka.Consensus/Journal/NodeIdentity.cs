@@ -25,7 +25,7 @@ internal static class NodeIdentity
         if (!PlainText.IsValid(name, NodeName.MaxLength) || name.Any(c => c == NodeName.Separator || char.IsWhiteSpace(c) || c < ' '))
         {
             throw new ConsensusConfigurationException(
-                $"akka.consensus.name must have at most {NodeName.MaxLength} characters, without spaces and '{NodeName.Separator}'");
+                $"akka.consensus.name must have at most {NodeName.MaxLength} characters, without spaces and '{NodeName.Separator}'.");
         }
 
         try
@@ -57,8 +57,8 @@ internal static class NodeIdentity
 
     private static NodeId Require(NodeId id, string name, string folder) => NodeName.Of(id) == name
         ? id
-        : throw new ConsensusConfigurationException($"the folder '{Path.GetFullPath(folder)}' belongs to the node '{NodeName.Of(id)}', and "
-            + $"akka.consensus.name is '{name}': give this node its own folder, or an empty one");
+        : throw new ConsensusConfigurationException($"The data directory '{Path.GetFullPath(folder)}' belongs to the node "
+            + $"'{NodeName.Of(id)}', but akka.consensus.name is '{name}'. Give this node its own data directory, or an empty one.");
 
     /// <summary>The last journal is kept, because a transaction in doubt may still need it.</summary>
     private static void SetAside(string folder, NodeId id)

@@ -40,7 +40,7 @@ internal sealed class RoleJournal
         if (number == _mark.Last.Number && _chain.Last != _mark.Last)
         {
             throw JournalFailures.Damaged(_rows.Name,
-                $"row {number} of '{_persistenceId}' is not the one that was on the disk by '{_rows.Mark.Path}'");
+                $"row {number} of '{_persistenceId}' is not the one that '{_rows.Mark.Path}' has on record");
         }
 
         return change;
@@ -54,14 +54,14 @@ internal sealed class RoleJournal
         _chain.Complete();
         var last = _chain.Last;
         if (last.Number < highest)
-            throw JournalFailures.Damaged(_rows.Name, $"row {highest} of '{_persistenceId}' is there and cannot be read");
+            throw JournalFailures.Damaged(_rows.Name, $"row {highest} of '{_persistenceId}' exists, but cannot be read");
         if (last.Number < _mark.Last.Number)
             throw JournalFailures.Truncated(_rows.Name, _rows.Mark.Path, _persistenceId, last.Number, _mark.Last.Number);
         if (last == _mark.Last)
             return;
         if (_mark.Last.Number == 0 && _rows.Mark.WasMissing)
         {
-            _log.Warning("'{0}' was missing: this start cannot detect whether the end of the journal '{1}' was lost",
+            _log.Warning("'{0}' was missing, so this start cannot detect whether the journal '{1}' was truncated.",
                 _rows.Mark.Path, _rows.Name);
         }
 

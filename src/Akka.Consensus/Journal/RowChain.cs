@@ -66,13 +66,13 @@ internal sealed class RowChain(string journal, string persistenceId, SerializerW
         var row = Parse(bytes, number);
         var checksum = ChecksumOf(row);
         if (row.Number != number)
-            throw Corrupt(number, $"says that it is row {row.Number}");
+            throw Corrupt(number, $"is numbered {row.Number}");
         if (!row.Checksum.Span.SequenceEqual(ToBytes(checksum).Span))
             throw Corrupt(number, "has a wrong checksum");
 
         var change = Deserialize(row);
         if (number <= Last.Number)
-            throw Corrupt(number, $"stands where row {Last.Number + 1} should be");
+            throw Corrupt(number, $"is where row {Last.Number + 1} should be");
         if (number == Last.Number + 1)
             RequireFollows(row, number);
         (_last, Count) = (new(new RowStamp(number, checksum)), number);
@@ -84,7 +84,7 @@ internal sealed class RowChain(string journal, string persistenceId, SerializerW
     public void Complete()
     {
         if (_replay.Missing is { } missing)
-            throw Corrupt(_replay.FoundInstead, $"stands where row {missing} should be, and no later row replaces what is missing");
+            throw Corrupt(_replay.FoundInstead, $"is where row {missing} should be, and no later row replaces the missing ones");
     }
 
     private RowStamp Seal(IEvent change, RowStamp previous, out byte[] bytes)

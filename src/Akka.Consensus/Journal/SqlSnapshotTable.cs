@@ -110,8 +110,9 @@ internal sealed class SqlSnapshotTable(ExtendedActorSystem system, ISqlSnapshots
     {
         _database.Disconnect();
         if (store.PutSnapshotsAside() is { } aside)
-            log.Warning("the snapshots were damaged ({0}) and are now in {1}; this node gets them from another one", found, aside);
+            log.Warning("The snapshots were damaged ({0}) and have been moved to {1}. "
+                + "This node will fetch a snapshot from another node.", found, aside);
         else
-            log.Warning("the snapshot is damaged ({0}) and will be replaced; this node gets one from another", found);
+            log.Warning("The snapshot is damaged ({0}). This node will fetch a replacement from another node.", found);
     }
 }

@@ -22,7 +22,7 @@ internal static class SupersededMark
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            log.Warning("{0} cannot be written, so keep this node stopped: {1}", PathIn(folder), failure.Message);
+            log.Warning("{0} cannot be written ({1}). Do not start this node again.", PathIn(folder), failure.Message);
         }
     }
 

@@ -46,17 +46,16 @@ public sealed class ConsensusLease : Coordination.Lease
         if (settings.TimeoutSettings.OperationTimeout <= TimeSpan.Zero || settings.TimeoutSettings.OperationTimeout > Durations.Day)
         {
             throw new ConsensusConfigurationException(
-                $"the lease '{settings.LeaseName}' has a lease-operation-timeout of {settings.TimeoutSettings.OperationTimeout}: it must "
-                    + "be greater than zero and at most one day");
+                $"The lease '{settings.LeaseName}' has a lease-operation-timeout of {settings.TimeoutSettings.OperationTimeout}. "
+                + "It must be greater than zero and at most one day.");
         }
 
         if (settings.TimeoutSettings.HeartbeatTimeout < timeToLive)
         {
             throw new ConsensusConfigurationException(
-                $"the lease '{settings.LeaseName}' has a heartbeat-timeout of "
-                    + $"{Durations.Text(settings.TimeoutSettings.HeartbeatTimeout)}, but the lease of a "
-                + $"crashed node is held for {Durations.Text(timeToLive)}: lower akka.consensus.client.session-ttl, or raise "
-                    + "heartbeat-timeout");
+                $"The lease '{settings.LeaseName}' has a heartbeat-timeout of {Durations.Text(settings.TimeoutSettings.HeartbeatTimeout)}, "
+                + $"but the lease of a crashed node is held for {Durations.Text(timeToLive)}. "
+                + "Lower akka.consensus.client.session-ttl, or raise heartbeat-timeout.");
         }
     }
 
@@ -145,7 +144,7 @@ public sealed class ConsensusLease : Coordination.Lease
     private async Task WatchAsync(LeaseGrant grant)
     {
         grant.Watch(new LeaseTimeoutException(Lost),
-            failure => _system.Log.Error(failure, "The callback for the loss of {0} failed", _lockName));
+            failure => _system.Log.Error(failure, "The callback for the loss of {0} failed.", _lockName));
 
         // Each wait ends with a turn in the pool's queue. There are several because a pause of the process may use up one.
         for (var i = 0; i < 3; i++)
@@ -170,8 +169,8 @@ public sealed class ConsensusLease : Coordination.Lease
     }
 
     private string Lost =>
-        $"the lease '{Settings.LeaseName}' is lost: the cluster has ended the client's session, or not confirmed it within its "
-        + "time to live, and may give the lease to another";
+        $"The lease '{Settings.LeaseName}' was lost, and may be granted to another owner. "
+        + "The client's session was closed, or was not renewed within its time to live.";
 
     private async Task<bool> ConfirmAsync(Task ending)
     {

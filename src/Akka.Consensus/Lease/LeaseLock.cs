@@ -36,7 +36,7 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
             var why = _lastFailure is { } failure ? $" (last: {failure})" : "";
-            throw new LeaseTimeoutException($"the cluster did not say within {Durations.Text(limit)} whether '{name}' is free{why}");
+            throw new LeaseTimeoutException($"The cluster did not confirm within {Durations.Text(limit)} whether '{name}' is free{why}.");
         }
         catch (Exception failure) when (failure is not LeaseException)
         {
@@ -65,7 +65,8 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
                     _isUnanswered = false;
                     return null;
                 case { Failure.Reason: AcquireFailure.Closed }:
-                    throw new LeaseException($"'{name}' cannot be acquired: the client has been closed, or its ActorSystem has ended");
+                    throw new LeaseException(
+                        $"'{name}' cannot be acquired, because the client has been closed or its ActorSystem has terminated.");
             }
 
             _lastFailure = answer.Failure?.Reason ?? AcquireFailure.SessionLost;

@@ -15,34 +15,36 @@ internal static class AcquireFailures
         failure.Reason switch
         {
             AcquireFailure.Unavailable => new ConsensusUnavailableException(
-                $"'{name}' was not acquired: the cluster did not answer, or has no quorum"),
+                $"'{name}' was not acquired. The cluster did not respond, or has no quorum."),
             AcquireFailure.Overloaded => new ConsensusUnavailableException(
-                $"'{name}' was not acquired: the cluster is overloaded; wait longer, or reduce the number of concurrent clients"),
+                $"'{name}' was not acquired, because the cluster is overloaded. Use a longer timeout, or fewer concurrent clients."),
             AcquireFailure.TooManyHere => new ConsensusOverloadedException(
-                $"'{name}' was not requested: {maxOperations} acquires are pending or held in this process; "
-                + "wait for some to finish, or raise akka.consensus.client.max-operations"),
-            AcquireFailure.TooManyInGroup => new ConsensusOverloadedException($"'{name}' was refused: {LimitTexts.Of(failure.Limit)}"),
+                $"'{name}' was not requested: {maxOperations} acquires are pending or held in this process. "
+                + "Wait for some to finish, or raise akka.consensus.client.max-operations."),
+            AcquireFailure.TooManyInGroup => new ConsensusOverloadedException($"'{name}' was refused. {LimitTexts.Of(failure.Limit)}"),
             AcquireFailure.TooManySessions =>
-                new ConsensusOverloadedException($"'{name}' was not acquired: {LimitTexts.Of(failure.Limit)}"),
+                new ConsensusOverloadedException($"'{name}' was not acquired. {LimitTexts.Of(failure.Limit)}"),
             AcquireFailure.TooManyReentries => new ConsensusOverloadedException(
-                $"'{name}' was refused: its owner has '{failure.Detail}' {TableLimits.Standard.Reentries} times already; release some "
-                    + "first"),
+                $"'{name}' was refused, because its owner already holds '{failure.Detail}' {TableLimits.Standard.Reentries} times. "
+                + "Release some of those handles first."),
             AcquireFailure.SessionLost => new OutcomeUnknownException(
                 failure.Detail is { } by
-                    ? $"'{name}' was not acquired: the client's session was ended by {by}"
-                    : $"'{name}' was not acquired: the client's session ended while it waited; what it held will be free within the time "
-                        + "to live",
+                    ? $"'{name}' was not acquired, because the client's session was closed by {by}."
+                    : $"'{name}' was not acquired, because the client's session expired while it was waiting. "
+                      + "The session's locks will be released within its time to live.",
                 failure.Unresolved),
             AcquireFailure.Closed => SystemTermination.Failure,
             AcquireFailure.Cancelled => new OperationCanceledException(cancellationToken),
-            AcquireFailure.BadName => new ArgumentException($"the cluster refuses the name '{name}'"),
-            AcquireFailure.Deadlock => new DeadlockException($"'{name}' was refused because waiting for it would deadlock: "
-                + $"{failure.Detail}", failure.Detail ?? ""),
+            AcquireFailure.BadName => new ArgumentException($"The cluster refuses the name '{name}'."),
+            AcquireFailure.Deadlock => new DeadlockException(
+                $"'{name}' was refused, because waiting for it would deadlock: {failure.Detail}.", failure.Detail ?? ""),
             AcquireFailure.Mismatch => new InvalidOperationException(
-                $"'{name}' was refused: {failure.Detail}, and is in use; request it as that kind, or use another name"),
-            AcquireFailure.Revoked => new TimeoutException($"'{name}' was taken away by {failure.Detail} before the caller received it"),
-            AcquireFailure.OwnerLost => new LockLostException($"'{name}' was not acquired: its owner has lost a lock; create a new owner"),
+                $"'{name}' was refused, because {failure.Detail} and is in use. Request it as that kind, or use another name."),
+            AcquireFailure.Revoked => new TimeoutException(
+                $"'{name}' was force-released by {failure.Detail} before the caller received it."),
+            AcquireFailure.OwnerLost => new LockLostException(
+                $"'{name}' was not acquired, because its owner has lost a lock. Create a new owner."),
             _ => new TimeoutException(timeout is { Ticks: > 0 } waited
-                ? $"'{name}' was held by another owner for {Durations.Text(waited)}" : $"'{name}' is held by another owner"),
+                ? $"'{name}' was held by another owner for {Durations.Text(waited)}." : $"'{name}' is held by another owner."),
         };
 }

@@ -73,7 +73,7 @@ internal sealed class BrokerActor(IReplicatedLocks locks, int maxOperations) : U
             claim.Abandon();
             claim.Owner.Tell(claim.Handle is { } held
                 ? new LockBroker.Lost(claim.Name, held.Token, held.Loss ?? new Loss(Core.Client.LossReason.SessionEnded, null))
-                : new LockBroker.Failed(claim.Name, "the lock broker has stopped"));
+                : new LockBroker.Failed(claim.Name, "The lock broker has stopped."));
         }
     }
 
@@ -89,8 +89,8 @@ internal sealed class BrokerActor(IReplicatedLocks locks, int maxOperations) : U
         }
         else if (!acquire.Demands.SequenceEqual(claim.Request.Demands))
         {
-            Sender.Tell(new LockBroker.Failed(acquire.Name, $"this actor already holds or awaits '{acquire.Name}' on different terms: "
-                + "release it first"));
+            Sender.Tell(new LockBroker.Failed(acquire.Name,
+                $"This actor already holds or is waiting for '{acquire.Name}' with different options. Release it first."));
         }
         else if (claim.Handle is { State: LockState.Lost })
         {
@@ -179,8 +179,8 @@ internal sealed class BrokerActor(IReplicatedLocks locks, int maxOperations) : U
         else if (release.Message is { } text && !Core.Support.PlainText.IsValid(text, Core.Locks.LockRequest.MaxTextLength))
         {
             Sender.Tell(new LockBroker.Failed(release.Name,
-                $"the message is too long or not valid UTF-16 (at most {Core.Locks.LockRequest.MaxTextLength} characters): "
-                + $"'{release.Name}' was not released"));
+                $"'{release.Name}' was not released. "
+                + $"The message must have at most {Core.Locks.LockRequest.MaxTextLength} characters of valid UTF-16."));
         }
         else if (claim.Handle is null)
         {
@@ -213,14 +213,14 @@ internal sealed class BrokerActor(IReplicatedLocks locks, int maxOperations) : U
     {
         var reason = Sender switch
         {
-            IInternalActorRef { IsLocal: false } => "only actors of this ActorSystem can own locks here: use the broker of your own "
-                + "ActorSystem",
+            IInternalActorRef { IsLocal: false } =>
+                "Only local actors can own locks through this broker. Use the broker of your own ActorSystem.",
             { Path.Elements: ["temp", ..] } =>
-                "an Ask cannot own a lock, because it ends with the first answer: send the message from the actor itself",
+                "An Ask cannot own a lock, because its temporary actor stops after the first reply. Use Tell from the owning actor.",
             _ => null,
         };
         if (Sender.Equals(Context.System.DeadLetters))
-            _log.Warning("'{0}' was requested without a sender: send the message from an actor", name);
+            _log.Warning("'{0}' was requested without a sender. Send the message from an actor.", name);
         else if (reason is not null)
             Sender.Tell(new LockBroker.Failed(name, reason));
         return reason is null && !Sender.Equals(Context.System.DeadLetters);

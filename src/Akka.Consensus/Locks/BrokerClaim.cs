@@ -50,7 +50,7 @@ internal sealed class BrokerClaim(IActorRef owner, LockBroker.Acquire request)
             return result switch
             {
                 { Handle: { State: LockState.Lost } lost } =>
-                    (null, new LockBroker.Failed(Name, $"'{Name}' was granted, and lost at once: {lost.Loss!.Reason}")),
+                    (null, new LockBroker.Failed(Name, $"'{Name}' was granted, but was lost immediately ({lost.Loss!.Reason}).")),
                 { Handle: { } held } => (held, null),
                 { Failure: { } failure } when AcquireFailures.IsHeldByAnother(failure) =>
                     (null, new LockBroker.Denied(Name, failure.Detail is "" ? null : failure.Detail)),

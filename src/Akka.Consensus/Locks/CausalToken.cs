@@ -26,8 +26,8 @@ public readonly record struct CausalToken
     public static CausalToken Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return TryParse(text, out var token) ? token : throw new FormatException($"'{text}' is not a causal token: a token looks like "
-            + $"'{Prefix}42'");
+        return TryParse(text, out var token) ? token : throw new FormatException(
+            $"'{text}' is not a causal token. A token looks like '{Prefix}42'.");
     }
 
     /// <summary>Reads the text form. Returns false if the text is not exactly what <see cref="ToString"/> returns for some token.</summary>

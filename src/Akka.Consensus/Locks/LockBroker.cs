@@ -39,7 +39,7 @@ public static class LockBroker
             Demands = [.. demands];
             Options = options ?? LockOptions.Default;
             if (Demands.Count == 0 || Demands.Any(d => d.Name is null))
-                throw new ArgumentException("at least one lock is required, and every lock needs a name", nameof(demands));
+                throw new ArgumentException("At least one lock is required, and every lock needs a name.", nameof(demands));
         }
 
         /// <summary>The lock's name. Several locks are released by the first name.</summary>

@@ -46,11 +46,11 @@ public sealed record LockOptions
     internal LockOptions Checked()
     {
         if (Delay < TimeSpan.Zero || Delay > Acquire.MaxDelay)
-            throw new ArgumentOutOfRangeException(nameof(Delay), Delay, "the delay of a lock must be between zero and one day");
+            throw new ArgumentOutOfRangeException(nameof(Delay), Delay, "The delay of a lock must be between zero and one day.");
         if (MaxHold <= TimeSpan.Zero && MaxHold != Timeout.InfiniteTimeSpan)
-            throw new ArgumentOutOfRangeException(nameof(MaxHold), MaxHold, "the maximum hold time must be greater than zero");
+            throw new ArgumentOutOfRangeException(nameof(MaxHold), MaxHold, "The maximum hold time must be greater than zero.");
         if (!Enum.IsDefined(Mode) || Mode == LockMode.Permits)
-            throw new ArgumentOutOfRangeException(nameof(Mode), Mode, "permits apply only to a semaphore: use GetSemaphore");
+            throw new ArgumentOutOfRangeException(nameof(Mode), Mode, "Permits apply only to a semaphore. Use GetSemaphore.");
         CheckText(Value, nameof(Value));
         var label = string.IsNullOrEmpty(Label) ? null : PlainText.Shorten(Label, Caller.MaxLabelLength);
         return this with { MaxHold = Durations.Wait(MaxHold, nameof(MaxHold)), Label = label };

@@ -15,6 +15,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 {
     internal ReplicatedLocks(ExtendedActorSystem system)
     {
+        System = system;
         Client = SessionClient.Start(system, ClientTransports.Get(system).Transport, "consensus-client");
         Broker = system.SystemActorOf(
             Props.Create(() => new BrokerActor(this, Client.MaxOperations)).WithDispatcher("akka.consensus.dispatcher"), "consensus-locks");
@@ -23,6 +24,9 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 
     /// <summary>The locks of a session. In a process without an ActorSystem, the broker is <c>Nobody</c>.</summary>
     internal ReplicatedLocks(SessionClient client, IActorRef broker) => (Client, Broker) = (client, broker);
+
+    /// <summary>The ActorSystem whose extension this is. Null in a simulation, and in a process that has none.</summary>
+    internal ActorSystem? System { get; }
 
     /// <summary>The session that carries all requests.</summary>
     internal SessionClient Client { get; }
@@ -87,7 +91,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
         LockNames.CheckQuestion(name, nameof(name));
         CheckNumber(token.Value, nameof(token));
         return Client.RevokeAsync(by, () => new ForceRelease(name, token, by),
-            limit => $"no answer came {limit}: '{name}' may or may not have been taken away",
+            limit => $"No response arrived {limit}. '{name}' may or may not have been force-released.",
             timeout, cancellationToken);
     }
 
@@ -96,7 +100,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     {
         CheckNumber(session, nameof(session));
         return Client.RevokeAsync(by, () => new EndSession(new SessionId(session), by),
-            limit => $"no answer came {limit}: session {session} may or may not have ended",
+            limit => $"No response arrived {limit}. Session {session} may or may not have been closed.",
             timeout, cancellationToken);
     }
 
@@ -196,7 +200,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     private static void CheckNumber(long number, string name)
     {
         if (!Command.IsInRange(number))
-            throw new ArgumentOutOfRangeException(name, number, "no token or session has this number: it is negative, or above 2^60");
+            throw new ArgumentOutOfRangeException(name, number, "A token or session number must be between 0 and 2^60.");
     }
 }
 

@@ -20,8 +20,8 @@ internal static class ElectionName
         if (election.Length > 0 && ResourceName.IsValid(name))
             return name;
         throw new ArgumentException(
-            $"the name of an election must have 1 to {ResourceName.MaxBytes - Prefix.Length} bytes of UTF-8; this one cannot be used: "
-                + $"'{election}'", nameof(election));
+            $"The election name '{election}' is invalid. "
+            + $"It must have 1 to {ResourceName.MaxBytes - Prefix.Length} bytes of UTF-8.", nameof(election));
     }
 
     /// <summary>Whether a lock of this name belongs to an election and not to the application.</summary>

@@ -16,8 +16,8 @@ internal static class LeaseName
         if (lease.Length > 0 && ResourceName.IsValid(name))
             return name;
         throw new ArgumentException(
-            $"the name of a lease must have 1 to {ResourceName.MaxBytes - Prefix.Length} bytes of UTF-8; "
-            + $"this one cannot be used: '{lease}'", nameof(lease));
+            $"The lease name '{lease}' is invalid. "
+            + $"It must have 1 to {ResourceName.MaxBytes - Prefix.Length} bytes of UTF-8.", nameof(lease));
     }
 
     /// <summary>Whether a lock of this name belongs to a lease and not to the application.</summary>

@@ -12,11 +12,11 @@ internal static class LockNames
     {
         ArgumentNullException.ThrowIfNull(name, parameter);
         if (!ResourceName.IsValid(name))
-            throw new ArgumentException($"the name of a lock must have 1 to {ResourceName.MaxBytes} bytes of UTF-8", parameter);
+            throw new ArgumentException($"The name of a lock must have 1 to {ResourceName.MaxBytes} bytes of UTF-8.", parameter);
         if (LeaseName.IsReserved(name))
-            throw new ArgumentException($"'{name}' is the lock of an Akka.Coordination lease: use the lease", parameter);
+            throw new ArgumentException($"'{name}' is the lock of an Akka.Coordination lease. Use the lease.", parameter);
         if (ElectionName.IsReserved(name))
-            throw new ArgumentException($"'{name}' is the lock of an election: use GetElection", parameter);
+            throw new ArgumentException($"'{name}' is the lock of an election. Use GetElection.", parameter);
     }
 
     /// <summary>Whether the name is that of a lease or an election, which <see cref="Check"/> refuses.</summary>
@@ -32,14 +32,14 @@ internal static class LockNames
         {
             Check(demand.Name, parameter);
             if (!demand.IsSound)
-                throw new ArgumentException($"the request for '{demand.Name}' is invalid: {demand.Mode}, {demand.Count} of "
-                    + $"{demand.Permits} permits", parameter);
+                throw new ArgumentException(
+                    $"The request for '{demand.Name}' is invalid: {demand.Mode}, {demand.Count} of {demand.Permits} permits.", parameter);
         }
 
         return all.Length is >= 1 and <= Acquire.MaxDemands && all.Select(d => d.Name).Distinct(StringComparer.Ordinal)
             .Count() == all.Length
             ? all
-            : throw new ArgumentException($"1 to {Acquire.MaxDemands} locks can be taken at once, each of them named once", parameter);
+            : throw new ArgumentException($"A request must name 1 to {Acquire.MaxDemands} locks, each only once.", parameter);
     }
 
     /// <summary>Checks the name in a query. It may be reserved, but must be valid text of a valid length.</summary>
@@ -47,6 +47,6 @@ internal static class LockNames
     public static void CheckQuestion(string? name, string parameter)
     {
         if (name is not null && !ResourceName.IsBounded(name))
-            throw new ArgumentException($"the name of a lock must have 1 to {ResourceName.MaxBytes} bytes of UTF-8", parameter);
+            throw new ArgumentException($"The name of a lock must have 1 to {ResourceName.MaxBytes} bytes of UTF-8.", parameter);
     }
 }

@@ -47,8 +47,8 @@ public sealed class ConsensusRegister : IConsensusRegister, IExtension
         CheckName(name);
         if (value.Length > RegisterLimits.MaxValueBytes)
         {
-            throw new ArgumentException($"the value has {value.Length} bytes and a register keeps at most {RegisterLimits.MaxValueBytes}: "
-                + "decide on a reference to it instead, such as a hash", nameof(value));
+            throw new ArgumentException($"The value has {value.Length} bytes, but a register holds at most {RegisterLimits.MaxValueBytes}. "
+                + "Propose a reference to it instead, such as a hash.", nameof(value));
         }
 
         var reply = await AskAsync(name, (client, number) => new Decide(client, number, name, value), cancellationToken)
@@ -69,12 +69,11 @@ public sealed class ConsensusRegister : IConsensusRegister, IExtension
         return await _requests.AskAsync(AnyLearner, request, timeout, cancellationToken).ConfigureAwait(false) switch
         {
             NoMoreRegisters => throw new RegistersFullException(
-                $"the limit on decided registers is reached ({RegisterLimits.Standard.Registers}, or "
-                    + $"{RegisterLimits.Standard.Bytes >> 20} MiB of them): "
-                + $"'{name}' has no value, and cannot get one"),
+                $"The register '{name}' cannot be decided, because the limit of {RegisterLimits.Standard.Registers} registers or "
+                + $"{RegisterLimits.Standard.Bytes >> 20} MiB is reached."),
             null => throw new ConsensusUnavailableException(
-                $"no majority of the voters answered within {Durations.Text(timeout)} about the register '{name}'; it may have been "
-                    + "decided anyway"),
+                $"No majority of the voters responded within {Durations.Text(timeout)}. "
+                + $"The register '{name}' may have been decided anyway."),
             var reply => reply,
         };
     }
@@ -83,7 +82,7 @@ public sealed class ConsensusRegister : IConsensusRegister, IExtension
     {
         ArgumentNullException.ThrowIfNull(name);
         if (!RegisterLimits.IsName(name))
-            throw new ArgumentException("a register's name has 1 to 512 bytes of UTF-8", nameof(name));
+            throw new ArgumentException("The name of a register must have 1 to 512 bytes of UTF-8.", nameof(name));
     }
 }
 

@@ -46,7 +46,7 @@ internal sealed class FrameReader(int maxFrameSize, bool isBigEndian = false)
             return false;
         var length = isBigEndian ? BinaryPrimitives.ReadInt32BigEndian(there) : BinaryPrimitives.ReadInt32LittleEndian(there);
         if (length < 0 || length > maxFrameSize)
-            throw new InvalidDataException($"a frame of {length} bytes; at most {maxFrameSize} are allowed");
+            throw new InvalidDataException($"The frame has {length} bytes, but the limit is {maxFrameSize}.");
         if (there.Length < OutBuffer.HeaderSize + length)
             return false;
         frame = ByteString.CopyFrom(there.Slice(OutBuffer.HeaderSize, length));

@@ -177,7 +177,7 @@ internal sealed class TcpConnection : AssociationHandle
         _fullSince ??= Stopwatch.GetTimestamp();
         if (Stopwatch.GetElapsedTime(_fullSince.Value) > TcpSettings.SilenceTimeout)
         {
-            _transport.Log.Warning("a connection of {0} was closed: it reads too slowly", RemoteAddress);
+            _transport.Log.Warning("The connection to {0} was closed, because the peer reads too slowly.", RemoteAddress);
             End();
         }
 

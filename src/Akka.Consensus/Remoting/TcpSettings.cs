@@ -52,12 +52,14 @@ internal sealed record TcpSettings(string Hostname, int Port, string PublicHostn
     public static TcpSettings Create(Config config)
     {
         if (config.GetString("transport-protocol", "tcp") is var protocol && !protocol.Equals("tcp", StringComparison.OrdinalIgnoreCase))
-            throw new ConfigurationException($"transport-protocol must be tcp with the transport of Akka.Consensus: {protocol}");
+            throw new ConfigurationException(
+                $"akka.remote.dot-netty.tcp.transport-protocol is '{protocol}', but the transport of Akka.Consensus supports only tcp.");
         var host = config.GetString("hostname", "") is { Length: > 0 } given ? given : IPAddress.Any.ToString();
         var publicPort = config.GetInt("public-port", 0);
         var frame = config.GetByteSize("maximum-frame-size", 128_000) ?? 128_000;
         if (frame is < 32_000 or > 64 * 1024 * 1024)
-            throw new ConfigurationException($"maximum-frame-size must be from 32000b to 64MiB: {frame}");
+            throw new ConfigurationException(
+                $"akka.remote.dot-netty.tcp.maximum-frame-size is {frame}b, but must be from 32000b to 64MiB.");
         return new TcpSettings(host, config.GetInt("port", 0), config.GetString("public-hostname", "") is { Length: > 0 } known
             ? known : host,
             publicPort > 0 ? publicPort : null, (int)frame, config.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15)),
@@ -171,11 +173,13 @@ internal sealed record TcpSettings(string Hostname, int Port, string PublicHostn
         if (order.Equals("little-endian", StringComparison.OrdinalIgnoreCase))
             return false;
         if (!order.Equals("big-endian", StringComparison.OrdinalIgnoreCase))
-            throw new ConfigurationException($"byte-order must be little-endian or big-endian: {order}");
+            throw new ConfigurationException(
+                $"akka.remote.dot-netty.tcp.byte-order is '{order}', but must be little-endian or big-endian.");
 
         // In that mode Akka writes little-endian lengths, whatever it reads. With the default order it changes no byte.
         if (config.GetBoolean("enable-backwards-compatibility", false))
-            throw new ConfigurationException("enable-backwards-compatibility must be off if byte-order is big-endian");
+            throw new ConfigurationException(
+                "akka.remote.dot-netty.tcp.enable-backwards-compatibility must be off if byte-order is big-endian.");
         return true;
     }
 }

@@ -52,17 +52,17 @@ internal sealed class TcpTransport : Transport
         Config = config;
         Log = Logging.GetLogger(system, "TCP");
         if (config.GetBoolean("enable-ssl", false))
-            throw new ConsensusConfigurationException("enable-ssl is on, which is the TLS of Akka's own transport: set akka.consensus.tls "
-                + "instead, or "
-                + "akka.remote.dot-netty.tcp.transport-class = \"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\"");
+            throw new ConsensusConfigurationException("akka.remote.dot-netty.tcp.enable-ssl is on, but applies only to Akka's own "
+                + "transport. Set akka.consensus.tls instead, or set akka.remote.dot-netty.tcp.transport-class = "
+                + "\"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\".");
         _settings = TcpSettings.Create(config);
-        Alarm = new TimerThread("akka.remote.alarm", failure => Log.Error(failure, "closing a connection failed"));
+        Alarm = new TimerThread("akka.remote.alarm", failure => Log.Error(failure, "Closing a connection failed."));
         var tlsLog = Logging.GetLogger(system, "TLS");
         _tls = TlsHandshake.Create(system.Settings.Config, text => tlsLog.Warning("{0}", text), Alarm,
             inform: text => tlsLog.Info("{0}", text));
         if (_tls is not null)
             Handshakes.AddOrUpdate(system, _tls);
-        Strangers = new RefusalLog(text => Log.Warning("{0}", text), "a connection was closed:");
+        Strangers = new RefusalLog(text => Log.Warning("{0}", text), "Closed the connection from");
         _inbound = new PendingConnections(Alarm, _settings.ConnectTimeout, MaxPending);
         _outbound = new PendingConnections(Alarm, _settings.ConnectTimeout, MaxPending);
         SchemeIdentifier = _tls is null ? "tcp" : "ssl.tcp";
@@ -111,7 +111,7 @@ internal sealed class TcpTransport : Transport
     {
         var result = new TaskCompletionSource<AssociationHandle>(TaskCreationOptions.RunContinuationsAsynchronously);
         if (!TryStartReader(() => Connect(remoteAddress, result)))
-            result.SetException(new InvalidAssociationException($"no thread for a connection to {remoteAddress}"));
+            result.SetException(new InvalidAssociationException($"No thread could be started for a connection to {remoteAddress}."));
         return result.Task;
     }
 
@@ -178,7 +178,7 @@ internal sealed class TcpTransport : Transport
         catch (SocketException failure) when (!IsOver)
         {
             // For example when the process has too many open files. This usually passes.
-            Log.Warning("a connection could not be accepted: {0}", failure.Message);
+            Log.Warning("A connection could not be accepted: {0}", failure.Message);
             Thread.Sleep(AcceptPause);
         }
     }
@@ -196,7 +196,8 @@ internal sealed class TcpTransport : Transport
     {
         if (Interlocked.Increment(ref _accepted) <= MaxConnections && TryStartReader(ServeAndCount))
             return;
-        Log.Warning("refused a connection of {0}: {1} are open already", socket.RemoteEndPoint, Interlocked.Decrement(ref _accepted));
+        Log.Warning("A connection from {0} was refused, because {1} are already "
+            + "open.", socket.RemoteEndPoint, Interlocked.Decrement(ref _accepted));
         socket.Dispose();
 
         void ServeAndCount()
@@ -243,14 +244,15 @@ internal sealed class TcpTransport : Transport
     {
         try
         {
-            var port = remote.Port ?? throw new InvalidAssociationException($"{remote} has no port");
+            var port = remote.Port ?? throw new InvalidAssociationException($"{remote} has no port.");
             using var socket = _settings.Connect(remote.Host!, port, _outbound.Add);
             var tls = _tls?.Connect(socket, remote);
             if (_tls is not null && tls is null)
-                throw new InvalidAssociationException($"no TLS with {remote}");
+                throw new InvalidAssociationException($"The TLS handshake with {remote} failed.");
             var connection = new TcpConnection(socket, tls, _local!, remote, this);
             if (!_outbound.Remove(socket) || !Keep(connection))
-                throw new InvalidAssociationException($"no connection to {remote} within {_settings.ConnectTimeout.TotalSeconds} s");
+                throw new InvalidAssociationException(
+                    $"No connection to {remote} was established within {_settings.ConnectTimeout.TotalSeconds} s.");
             result.SetResult(connection);
             connection.Read();
         }

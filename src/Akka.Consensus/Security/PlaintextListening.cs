@@ -37,19 +37,18 @@ public static class PlaintextListening
             if (!hasTls && !TransportCheck.HasAkkasMutualTls(system, transport, setup))
             {
                 throw new ConsensusConfigurationException(
-                    $"{transport}.hostname is '{host}', and without mutual TLS whoever reaches that port can vote and take locks. Set "
-                        + "akka.consensus.tls (or Akka's enable-ssl with require-mutual-authentication, and without suppress-validation), "
-                    + $"with a certificate for each node, or listen on 127.0.0.1; on a network that is private, {AllowKey} = on allows it "
-                        + "as it is");
+                    $"{transport}.hostname is '{host}', and without mutual TLS anyone who can reach that port can vote and acquire locks. "
+                    + "Set akka.consensus.tls (or Akka's enable-ssl with require-mutual-authentication, and without suppress-validation), "
+                    + "with a certificate for each node, or listen on 127.0.0.1. "
+                    + $"On a private network, you can set {AllowKey} = on instead.");
             }
 
             if (IsVoter(system) && GroupKey.TextOf(system).Length == 0)
             {
                 throw new ConsensusConfigurationException(
-                    $"{transport}.hostname is '{host}', and without a group key any process that may connect there "
-                        + "can vote, including clients. "
-                    + $"Set akka.consensus.group-key, or {GroupKey.Variable} in the environment, to the same value on every member: "
-                        + $"generate it with \"openssl rand -base64 32\"");
+                    $"{transport}.hostname is '{host}', and without a group key any process that can connect there can vote, including "
+                    + $"clients. Set akka.consensus.group-key, or {GroupKey.Variable} in the environment, to the same value on every "
+                    + "member. Generate it with \"openssl rand -base64 32\".");
             }
         }
     }

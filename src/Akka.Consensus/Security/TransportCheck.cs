@@ -31,7 +31,7 @@ internal static class TransportCheck
             && seeds.All(seed => seed.StartsWith("akka.tcp:", StringComparison.Ordinal)))
         {
             throw new ConsensusConfigurationException(
-                $"akka.cluster.seed-nodes has '{first}', but akka.consensus.tls is set: begin each address with {address.Protocol}://");
+                $"akka.cluster.seed-nodes has '{first}', but akka.consensus.tls is set. Begin each address with '{address.Protocol}://'.");
         }
     }
 
@@ -40,8 +40,8 @@ internal static class TransportCheck
     public static void Require(Config system)
     {
         if (system.GetBoolean(ArteryKey, false))
-            throw new ConsensusConfigurationException($"{ArteryKey} is on, and Akka.Consensus can neither check nor protect the port of "
-                + $"Artery: turn it off, and use {Usual}");
+            throw new ConsensusConfigurationException(
+                $"{ArteryKey} is on, but Akka.Consensus cannot secure Artery's port. Turn it off, and use {Usual}.");
         if (TlsSettings.Create(system) is not null && Enabled(system).FirstOrDefault(t => !IsOurs(system, t)) is { } plain)
             throw Ignored(system, plain);
     }
@@ -77,7 +77,7 @@ internal static class TransportCheck
         Type.GetType(system.GetString($"{transport}.transport-class", ""), throwOnError: false) == typeof(TcpTransport);
 
     private static ConsensusConfigurationException Ignored(Config system, string transport) => new(
-        $"akka.consensus.tls is set, and {transport} does not use it: create the ActorSystem with Consensus.ThreadsConfig() as a fallback, "
-        + $"or set {transport}.transport-class = \"{TcpTransport.ClassName}\"; with Akka.Hosting, call WithConsensusThreads()"
-        + (HasAkkasTls(system, transport) ? $". Also turn {transport}.enable-ssl off, or keep it and remove akka.consensus.tls" : ""));
+        $"akka.consensus.tls is set, but {transport} does not use it. Create the ActorSystem with Consensus.ThreadsConfig() as a fallback, "
+        + $"or set {transport}.transport-class = \"{TcpTransport.ClassName}\". With Akka.Hosting, call WithConsensusThreads()."
+        + (HasAkkasTls(system, transport) ? $" Also turn {transport}.enable-ssl off, or keep it and remove akka.consensus.tls." : ""));
 }

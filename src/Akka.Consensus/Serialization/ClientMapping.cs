@@ -141,7 +141,7 @@ internal static class ClientMapping
                 proto.StateMachine = said;
                 break;
             default:
-                throw new SerializationException($"{answer.Answer.GetType()} is not a known answer");
+                throw new SerializationException($"{answer.Answer.GetType()} is not a known answer.");
         }
 
         return proto;

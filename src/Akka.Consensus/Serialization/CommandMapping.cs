@@ -83,7 +83,7 @@ internal static class CommandMapping
         BeginEpoch begin => new Proto.Command { BeginEpoch = begin.Epoch, EpochFloor = begin.Floor },
         EndDelay end => new Proto.Command { EndDelay = end.Token.Value, EndDelayAt = end.At.Value },
         Format1Entry old => new Proto.Command { OfFirstRelease = Wrap(ToProto(old.Command)) },
-        _ => throw new SerializationException($"{command.GetType()} is not a known command"),
+        _ => throw new SerializationException($"{command.GetType()} is not a known command."),
     };
 
     private static Command FromProto(Proto.Command command) => command.BodyCase switch
@@ -174,7 +174,7 @@ internal static class CommandMapping
                 proto.Refuse = (int)refused.Reason;
                 break;
             default:
-                throw new SerializationException($"{request.Body.GetType()} is not a known request");
+                throw new SerializationException($"{request.Body.GetType()} is not a known request.");
         }
 
         return proto;
@@ -210,8 +210,8 @@ internal static class CommandMapping
     /// <summary>Returns a required part of a message, or throws if it is missing.</summary>
     public static T Whole<T>([NotNull] T? part)
         where T : class =>
-            part ?? throw new SerializationException($"the received or stored message is incomplete: it lacks a {typeof(T).Name}");
+            part ?? throw new SerializationException($"The received or stored message is incomplete. It lacks a {typeof(T).Name}.");
 
     public static SerializationException Unknown(string what) =>
-        new($"a {what} of an unknown kind: it was written by a newer version of Akka.Consensus");
+        new($"The {what} is of an unknown kind. It was written by a newer version of Akka.Consensus.");
 }

@@ -51,7 +51,7 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
         HoldLocks => HoldLocksManifest,
         GetLatencyReport => GetLatencyManifest,
         LatencyReport => LatencyManifest,
-        _ => throw new SerializationException($"{o.GetType()} is not a message or an event of Akka.Consensus"),
+        _ => throw new SerializationException($"{o.GetType()} is not a message or an event of Akka.Consensus."),
     };
 
     /// <inheritdoc/>
@@ -65,7 +65,7 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
         HoldLocks operation => DemandMapping.ToProto(operation).ToByteArray(),
         GetLatencyReport => [],
         LatencyReport report => report.ToProto().ToByteArray(),
-        _ => throw new SerializationException($"{obj.GetType()} is not a message or an event of Akka.Consensus"),
+        _ => throw new SerializationException($"{obj.GetType()} is not a message or an event of Akka.Consensus."),
     };
 
     /// <inheritdoc/>
@@ -81,21 +81,22 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
         HoldLocksManifest => DemandMapping.FromProto(MessageCodec.Read(Proto.HoldLocks.Parser, bytes)),
         GetLatencyManifest => new GetLatencyReport(),
         LatencyManifest => LatencyReport.FromProto(MessageCodec.Read(Proto.LatencyReport.Parser, bytes)),
-        _ => throw new SerializationException($"the manifest '{manifest}' is unknown: it was written by a newer version of Akka.Consensus"),
+        _ => throw new SerializationException(
+            $"The manifest '{manifest}' is unknown. It was written by a newer version of Akka.Consensus."),
     };
 
     // Each payload is parsed on its own, so protobuf's limit of depth does not apply. A stack overflow would end the process.
     private object FromPayload(Proto.Payload payload)
     {
         if (_nesting == MaxNesting)
-            throw new SerializationException($"more than {MaxNesting} fenced messages are nested");
+            throw new SerializationException($"More than {MaxNesting} fenced messages are nested.");
         _nesting++;
         try
         {
             // Akka.Remote looks only at the outermost message.
             var inner = system.Serialization.Deserialize(payload.Message.ToByteArray(), payload.Serializer, payload.Manifest);
             return _isUntrusted && inner is IPossiblyHarmful
-                ? throw new SerializationException($"a fenced {inner.GetType().Name} is refused in untrusted mode")
+                ? throw new SerializationException($"A fenced {inner.GetType().Name} is refused in untrusted mode.")
                 : inner;
         }
         finally

@@ -45,7 +45,7 @@ internal static class DemandMapping
         }
         catch (ArgumentException refused)
         {
-            throw new SerializationException($"these locks cannot be held: {refused.Message}", refused);
+            throw new SerializationException($"These locks cannot be held: {refused.Message}", refused);
         }
     }
 

@@ -79,7 +79,7 @@ internal static class EventMapping
             return new Proto.Event { Transaction = transaction };
         if (RegisterMapping.ToProto(stored) is { } register)
             return new Proto.Event { Register = register };
-        throw new SerializationException($"{stored.GetType()} is not a known event");
+        throw new SerializationException($"{stored.GetType()} is not a known event.");
     }
 
     private static Proto.Genesis ToProto(Genesis genesis)

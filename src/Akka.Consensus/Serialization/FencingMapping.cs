@@ -24,7 +24,7 @@ internal static class FencingMapping
             StaleToken = new Proto.StaleToken { Token = stale.Token.Value, Newest = stale.Newest.Value },
         },
         TokenRequired required => new Proto.FencingMessage { TokenRequired = required.MessageType },
-        _ => throw new SerializationException($"{message.GetType()} never leaves its node"),
+        _ => throw new SerializationException($"{message.GetType()} is a local message, and cannot be serialized."),
     };
 
     /// <param name="proto">The received message.</param>

@@ -71,7 +71,7 @@ internal sealed class GroupKey
     public byte[]? Open(ReadOnlySpan<byte> payload)
     {
         if (payload.Length < Overhead)
-            throw new SerializationException($"a sealed message has at least {Overhead} bytes, and this one {payload.Length}");
+            throw new SerializationException($"An encrypted message must have at least {Overhead} bytes, but this one has {payload.Length}.");
         var salt = BinaryPrimitives.ReadUInt128LittleEndian(payload);
         var isKnown = _others.TryGetValue(salt, out var cipher);
         cipher ??= CipherOf(payload[..SaltSize]);

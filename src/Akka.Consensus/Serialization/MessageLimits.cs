@@ -113,7 +113,7 @@ internal static class FieldLimits
             if (get(message) is { } part)
                 MessageLimits<TPart>.Require(part);
             else if (isNeeded)
-                throw new SerializationException($"{field.FullName} is missing: the message is incomplete and is refused");
+                throw new SerializationException($"{field.FullName} is missing. The message is incomplete and is refused.");
         };
     }
 
@@ -167,5 +167,5 @@ internal static class FieldLimits
     }
 
     private static SerializationException Refusal(FieldDescriptor field, string value, long min, long max) =>
-        new($"{field.FullName} has {value}, but must have {min} to {max}: the message is refused");
+        new($"{field.FullName} has {value}, but must have {min} to {max}. The message is refused.");
 }

@@ -25,7 +25,7 @@ internal static class MessageMapping
             && !RegisterMapping.TryWrite(packet.Message, proto) && !TransactionMapping.TryWrite(packet.Message, proto)
             && !MembershipMapping.TryWrite(packet.Message, proto) && !OperatorMapping.TryWrite(packet.Message, proto)
             && !StateMachineMapping.TryWrite(packet.Message, proto) && !ContentionMapping.TryWrite(packet.Message, proto))
-            throw new SerializationException($"{packet.Message.GetType()} never leaves its node");
+            throw new SerializationException($"{packet.Message.GetType()} is a local message, and cannot be serialized.");
         return proto;
     }
 

@@ -47,13 +47,13 @@ public sealed class RefusingSerializer : Serializer
     /// <summary>Throws, unless JSON is allowed in storage and the caller may be a store.</summary>
     /// <exception cref="SerializationException">JSON is refused.</exception>
     public override byte[] ToBinary(object obj) => ForCaller()?.ToBinary(obj) ?? throw new SerializationException(
-        $"{obj.GetType()} has no serializer of its own, and JSON is switched off: bind it in akka.actor.serialization-bindings");
+        $"{obj.GetType()} has no serializer of its own, and JSON is switched off. Bind it in akka.actor.serialization-bindings.");
 
     /// <summary>Throws, unless JSON is allowed in storage and the caller may be a store.</summary>
     /// <exception cref="SerializationException">JSON is refused. Akka drops the message.</exception>
     public override object FromBinary(byte[] bytes, Type type) => ForCaller() is { } json
         ? json.FromBinary(bytes, type)
-        : throw new SerializationException("a message came as JSON, which could name any type, and was refused");
+        : throw new SerializationException("A JSON message was refused, because JSON can name any type.");
 
     /// <summary>Runs code that reads or writes bytes of the wire. JSON is refused there, even outside an actor.</summary>
     internal static T ForWire<T>(Func<T> work)

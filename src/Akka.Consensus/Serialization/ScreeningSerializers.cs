@@ -48,7 +48,7 @@ internal sealed class MiscScreen(ExtendedActorSystem actors) : SerializerWithStr
         while (causes.TryPop(out var cause))
         {
             if (Field(cause, TypeName).Any(name => Type.GetType(name.ToStringUtf8())?.IsAssignableTo(typeof(Exception)) == false))
-                throw new SerializationException("a failure whose cause is not an exception was refused");
+                throw new SerializationException("A failure whose cause is not an exception was refused.");
             foreach (var inner in Field(cause, InnerException))
                 causes.Push(inner);
         }
@@ -108,5 +108,5 @@ internal sealed class ProtobufScreen(ExtendedActorSystem actors) : Serializer(ac
 
     public override object FromBinary(byte[] bytes, Type type) => typeof(IMessage).IsAssignableFrom(type)
         ? _akkas.FromBinary(bytes, type)
-        : throw new SerializationException($"{type} is not a Protobuf message, and was refused");
+        : throw new SerializationException($"{type} is not a Protobuf message, and was refused.");
 }

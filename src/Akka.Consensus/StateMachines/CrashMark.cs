@@ -60,8 +60,8 @@ internal sealed class CrashMark : IDisposable
         var mark = Open(Path.Combine(Path.GetFullPath(dataDirectory), $"applying-{id.Value:x16}"), build, ReadBoot());
         if (mark.Found is { } call)
         {
-            system.Log.Warning("the last process of this node ended while the state machine '{0}' {1}", name,
-                call > 0 ? $"applied the command at log index {call}" : "answered a query");
+            system.Log.Warning("The previous process of this node exited while the state machine '{0}' was {1}.", name,
+                call > 0 ? $"applying the command at log index {call}" : "answering a query");
         }
 
         system.WhenTerminated.ContinueWith(_ => mark.Dispose(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously,
@@ -100,8 +100,8 @@ internal sealed class CrashMark : IDisposable
         {
             if (_content.Suspect == call && _content.Ends >= EndsToGiveUp)
             {
-                throw new CrashedBeforeException("it has ended the process twice, perhaps by a stack overflow. It is tried again by a new "
-                    + $"build, or when {_path} is deleted and the node is started again.");
+                throw new CrashedBeforeException("It has crashed the process twice, possibly with a stack overflow. "
+                    + $"To retry it, deploy a new build, or delete {_path} and restart the node.");
             }
 
             var next = _content with { Applying = call };

@@ -50,7 +50,8 @@ internal sealed class StateMachineJson : IStateMachineSerializer
         var saved = JsonSerializer.SerializeToUtf8Bytes(state, ForStates);
         return (hasPassed && saved.Length > MaxAlwaysChecked) || Write(Read<T>(saved)).Span.SequenceEqual(saved)
             ? saved
-            : throw new InvalidOperationException($"{typeof(T)} changes when it is read from JSON: use other types or a serializer");
+            : throw new InvalidOperationException(
+                $"{typeof(T)} does not survive a JSON round trip. Use other types, or a custom serializer.");
     }
 
     // Only options that are read-only keep their contracts.
@@ -65,6 +66,7 @@ internal sealed class StateMachineJson : IStateMachineSerializer
     {
         if (type is { Kind: JsonTypeInfoKind.Object, Properties.Count: 0, PolymorphismOptions: null }
             && type.Type.GetFields(BindingFlags.Instance | BindingFlags.NonPublic).Length > 0)
-            throw new InvalidOperationException($"{type.Type} has no public members, so JSON drops its content: use [JsonInclude]");
+            throw new InvalidOperationException(
+                $"{type.Type} has no public members, so JSON serialization drops its content. Use [JsonInclude].");
     }
 }

@@ -32,7 +32,7 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
         var (next, answer) = Apply(_state, _serializer.Read<TCommand>(command));
         var written = _serializer.Write(answer);
         if (written.Length > StateMachineLimits.MaxBytes)
-            throw new InvalidOperationException($"the answer has {written.Length} bytes; the limit is {StateMachineLimits.MaxBytes}");
+            throw new InvalidOperationException($"The result has {written.Length} bytes, but the limit is {StateMachineLimits.MaxBytes}.");
         _state = next;
         return written;
     }

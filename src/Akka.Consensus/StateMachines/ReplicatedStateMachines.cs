@@ -115,7 +115,8 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
     private string AddressOf(string name) => new MachineAddress(name, _version).ToString() is var address
         && StateMachineLimits.IsName(address)
             ? address
-            : throw new ArgumentException($"the name and the version may have {StateMachineLimits.MaxNameLength - 1} characters together",
+            : throw new ArgumentException(
+                $"The name and the version together can have at most {StateMachineLimits.MaxNameLength - 1} characters.",
                 nameof(name));
 
     /// <summary>Whether a refusal may pass, and the caller still has time.</summary>
@@ -131,40 +132,42 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
     {
         CommandResult result => result.Result.Bytes,
         NoSuchStateMachine { Reason: Refusal.Busy } => throw new ConsensusOverloadedException(
-            $"the state machine '{name}' is too far behind its commands: send fewer at once, or make it faster"),
+            $"The state machine '{name}' is too far behind. Send fewer concurrent commands, or make it faster."),
         NoSuchStateMachine refused => throw new StateMachineException(Explain(name, refused.Reason))
         {
             IsStopped = refused.Reason == Refusal.Stopped,
         },
         _ => throw new StateMachineException(
-            $"the state machine '{name}' threw an exception, or answered more than {StateMachineLimits.MaxBytes} bytes: "
-            + "see the voters' logs"),
+            $"The state machine '{name}' threw an exception, or returned more than {StateMachineLimits.MaxBytes} bytes. "
+            + "See the voters' logs."),
     };
 
     private string Explain(string name, Refusal refusal) => refusal switch
     {
-        Refusal.Stopped => $"the voters do not answer for the state machine '{name}': `akka-consensus state-machines` says why",
-        Refusal.Retired => $"an operator has retired the state machine '{name}'",
-        Refusal.Full => $"the state machine '{name}' takes no commands, because a voter cannot apply or save those that it has: "
-            + "`akka-consensus state-machines` says why",
-        Refusal.Version => $"version {_version} of the state machine '{name}' is not in effect: every voter must run, with that version",
-        _ => (_version > 1 ? $"version {_version} of '{name}' needs format 3: upgrade every member. If all are upgraded, " : "")
-            + $"the voters have no state machine '{name}': " + (name.StartsWith(StateMachineSetup.NameOfMap(""), StringComparison.Ordinal)
-                ? "configure the map at each of them, with the strategy paxos"
-                : "register it at each of them, in akka.consensus.state-machines or a StateMachineSetup"),
+        Refusal.Stopped => $"The state machine '{name}' is unavailable on the voters. Run `akka-consensus state-machines` to see why.",
+        Refusal.Retired => $"An operator has retired the state machine '{name}'.",
+        Refusal.Full => $"The state machine '{name}' refuses commands, because a voter cannot apply or save the earlier ones. "
+            + "Run `akka-consensus state-machines` to see why.",
+        Refusal.Version =>
+            $"Version {_version} of the state machine '{name}' is not in effect. Every voter must be running with that version.",
+        _ => (_version > 1 ? $"Version {_version} of '{name}' needs format 3, so upgrade every member. If all are upgraded, the " : "The ")
+            + $"voters have no state machine '{name}'. " + (name.StartsWith(StateMachineSetup.NameOfMap(""), StringComparison.Ordinal)
+                ? "Configure the map on every voter, with the strategy paxos."
+                : "Register it on every voter, in akka.consensus.state-machines or a StateMachineSetup."),
     };
 
     private static Exception Failure(NotAcquired failure, string name) => failure switch
     {
         { Reason: AcquireFailure.Closed } => SystemTermination.Failure,
         { Unresolved: { } request } => new OutcomeUnknownException(
-            $"no answer came to a command for the state machine '{name}': it may have been applied, or may still be", request),
-        { Limit: { } limit } => new ConsensusOverloadedException($"a command for '{name}' was not sent: {LimitTexts.Of(limit)}"),
+            $"A command for the state machine '{name}' got no response. It may have been applied, or may be applied later.", request),
+        { Limit: { } limit } => new ConsensusOverloadedException($"A command for '{name}' was not sent. {LimitTexts.Of(limit)}"),
         { Reason: AcquireFailure.TooManyHere } => new ConsensusOverloadedException(
-            $"a command for '{name}' was not sent: too many requests of this process are under way; wait for some to finish"),
+            $"A command for '{name}' was not sent, because this process has too many pending requests. Wait for some to complete."),
         { Reason: AcquireFailure.Overloaded } => new ConsensusOverloadedException(
-            $"a command for '{name}' was not applied: the state machine or the cluster is too far behind; send fewer at once"),
-        _ => new ConsensusUnavailableException($"a command for '{name}' was not sent: the cluster did not answer, or has no quorum"),
+            $"A command for '{name}' was not applied, because the state machine or the cluster is too far behind. "
+            + "Send fewer concurrent commands."),
+        _ => new ConsensusUnavailableException($"A command for '{name}' was not sent. The cluster did not respond, or has no quorum."),
     };
 
     private static void Check(string name, ReadOnlyMemory<byte> content, string parameter)
@@ -173,11 +176,12 @@ public sealed class ReplicatedStateMachines : IReplicatedStateMachines, IExtensi
         if (!StateMachineLimits.IsName(name))
         {
             throw new ArgumentException(
-                $"the name of a state machine must have 1 to {StateMachineLimits.MaxNameLength} characters of valid UTF-16", nameof(name));
+                $"The name of a state machine must have 1 to {StateMachineLimits.MaxNameLength} characters of valid UTF-16.", nameof(name));
         }
 
         if (content.Length > StateMachineLimits.MaxBytes)
-            throw new ArgumentException($"{content.Length} bytes are too many: the limit is {StateMachineLimits.MaxBytes}", parameter);
+            throw new ArgumentException(
+                $"The content has {content.Length} bytes, but the limit is {StateMachineLimits.MaxBytes}.", parameter);
     }
 }
 

@@ -50,8 +50,9 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
     private static Func<IReplicatedStateMachine> FactoryOf(string name, string type)
     {
         var found = Type.GetType(type) ?? throw new ConsensusConfigurationException(type == MapType
-            ? $"{Maps}: reference the package Akka.Consensus.Replication"
-            : $"{Section}.{name}: there is no type '{type}'; write its full name and that of its assembly, such as \"Shop.Counter, Shop\"");
+            ? $"{Maps} requires the package Akka.Consensus.Replication. Add a reference to it."
+            : $"{Section}.{name} names the type '{type}', which was not found. "
+              + "Use an assembly-qualified name, such as \"Shop.Counter, Shop\".");
         return () => (IReplicatedStateMachine)Activator.CreateInstance(found)!;
     }
 
@@ -60,7 +61,7 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
         if (!StateMachineLimits.IsName(name))
         {
             throw new ConsensusConfigurationException(
-                $"{Section}: the name of a state machine must have 1 to {StateMachineLimits.MaxNameLength} characters: {name}");
+                $"The name '{name}' in {Section} must have 1 to {StateMachineLimits.MaxNameLength} characters.");
         }
 
         string kind;
@@ -74,14 +75,14 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
         catch (Exception broken)
         {
             throw new ConsensusConfigurationException(
-                $"{Section}.{name}: the state machine cannot be created; it needs a public constructor without parameters, "
-                + $"or a StateMachineSetup: {broken.Message}");
+                $"{Section}.{name} cannot be created. It needs a public parameterless constructor, or a StateMachineSetup. "
+                + $"{broken.Message}");
         }
 
         if (version is < 1 or > StateMachineLimits.MaxVersion)
         {
             throw new ConsensusConfigurationException(
-                $"{Section}.{name}: its Version must be 1 to {StateMachineLimits.MaxVersion}: {version}");
+                $"The Version of {Section}.{name} is {version}, but must be 1 to {StateMachineLimits.MaxVersion}.");
         }
 
         // Opened by a voter's first instance, when the data directory is locked. The library's own state machines need none.
@@ -94,6 +95,6 @@ public sealed class StateMachineSetup(IReadOnlyDictionary<string, Func<IReplicat
                 FirstVersion = (sample as ISessionStateMachine)?.FirstVersion ?? 1,
             }
             : throw new ConsensusConfigurationException(
-                $"{Section}.{name}: its Kind has 1 to {StateMachineLimits.MaxKindLength} characters, and not {kind.Length}");
+                $"The Kind of {Section}.{name} has {kind.Length} characters, but must have 1 to {StateMachineLimits.MaxKindLength}.");
     }
 }

@@ -21,7 +21,7 @@ public sealed class ThreadScheduler(Config config, ILoggingAdapter log)
     : SchedulerBase(config, log), IDateTimeOffsetNowTimeProvider, IDisposable
 {
     private readonly TimerThread _alarm = new("akka.scheduler",
-        failure => log.Error(failure, "a scheduled action threw an exception and will not be repeated"));
+        failure => log.Error(failure, "A scheduled action threw an exception and will not be repeated."));
 
     /// <inheritdoc/>
     public override TimeSpan MonotonicClock => TimerThread.Now;
@@ -45,7 +45,7 @@ public sealed class ThreadScheduler(Config config, ILoggingAdapter log)
             }
             catch (Exception failure)
             {
-                Log.Error(failure, "a pending action threw an exception while the scheduler was stopping");
+                Log.Error(failure, "A pending action threw an exception while the scheduler was stopping.");
             }
         }
     }
@@ -87,6 +87,6 @@ public sealed class ThreadScheduler(Config config, ILoggingAdapter log)
     private void Schedule(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable, bool isOnBeat = false)
     {
         if (!_alarm.Set(delay, action, interval, cancelable is null ? null : () => cancelable.IsCancellationRequested, isOnBeat))
-            throw new SchedulerException("cannot schedule anything after the shutdown of the scheduler");
+            throw new SchedulerException("The scheduler has shut down, and accepts no more work.");
     }
 }

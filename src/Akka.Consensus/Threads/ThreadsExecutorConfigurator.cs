@@ -24,7 +24,7 @@ public sealed class ThreadsExecutorConfigurator(Config config, IDispatcherPrereq
     {
         var threads = Config.GetInt("threads", 2);
         if (threads < 1)
-            throw new ConfigurationException($"{id}.threads must be at least 1: {threads}");
+            throw new ConfigurationException($"{id}.threads is {threads}, but must be at least 1.");
         return new Executor(id, threads, Config.GetBoolean("inline", false), Prerequisites.EventStream);
     }
 
@@ -59,7 +59,7 @@ public sealed class ThreadsExecutorConfigurator(Config config, IDispatcherPrereq
             }
             catch (Exception failure)
             {
-                _events.Publish(new Error(failure, Id, typeof(Executor), "a task of the dispatcher threw an exception"));
+                _events.Publish(new Error(failure, Id, typeof(Executor), "A task of the dispatcher threw an exception."));
             }
         }
 

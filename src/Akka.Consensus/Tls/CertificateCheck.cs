@@ -51,7 +51,7 @@ internal sealed class CertificateCheck
     private string? WhyNameRefused(X509Certificate2 certificate, string? host)
     {
         if (_settings.ChecksName && host is { Length: > 0 } && !certificate.MatchesHostname(host))
-            return $"{Of(certificate)} is not for the name '{host}'";
+            return $"{Of(certificate)} is not valid for the host name '{host}'";
         return _settings.AllowedNames.Count == 0 || _settings.AllowedNames.Any(name => certificate.MatchesHostname(name))
             ? null
             : $"{Of(certificate)} has none of the names in akka.consensus.tls.allowed-names";
@@ -63,15 +63,15 @@ internal sealed class CertificateCheck
         if ((status & Foreign) != 0)
         {
             return CertificateFiles.IsRoot(certificate)
-                ? $"{Of(certificate)} is self-signed, not signed by the authority in '{_settings.Authority}'"
-                : $"{Of(certificate)} comes from '{certificate.Issuer}', and not from the authority in '{_settings.Authority}'";
+                ? $"{Of(certificate)} is self-signed, and not issued by the CA in '{_settings.Authority}'"
+                : $"{Of(certificate)} was issued by '{certificate.Issuer}', and not by the CA in '{_settings.Authority}'";
         }
 
         if (certificate.NotAfter < DateTime.Now)
             return $"{Of(certificate)} expired on {certificate.NotAfter.ToUniversalTime():u}";
         if (certificate.NotBefore > DateTime.Now)
             return $"{Of(certificate)} is not valid before {certificate.NotBefore.ToUniversalTime():u}";
-        return $"{Of(certificate)} does not hold: {string.Join(", ", chain.ChainStatus.Select(s => s.StatusInformation.Trim()))}";
+        return $"{Of(certificate)} is not valid: {string.Join(", ", chain.ChainStatus.Select(s => s.StatusInformation.Trim()))}";
     }
 
     private static string Of(X509Certificate2 certificate) => $"its certificate '{certificate.Subject}'";

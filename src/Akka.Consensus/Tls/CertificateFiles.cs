@@ -17,8 +17,8 @@ internal static class CertificateFiles
         var certificate = Read(settings.Certificate, settings.NameOf("certificate"), () => IsPem(settings.Certificate)
             ? ReadPem(settings)
             : X509CertificateLoader.LoadPkcs12FromFile(settings.Certificate, settings.Password));
-        var problem = !certificate.HasPrivateKey ? $"has no private key: set {settings.NameOf("key")}"
-            : certificate.NotAfter < DateTime.Now ? $"expired on {certificate.NotAfter.ToUniversalTime():u}: renew it"
+        var problem = !certificate.HasPrivateKey ? $"has no private key. Set {settings.NameOf("key")}"
+            : certificate.NotAfter < DateTime.Now ? $"expired on {certificate.NotAfter.ToUniversalTime():u}. Renew it"
             : null;
         return problem is null ? certificate : throw Unusable(settings.Certificate, settings.NameOf("certificate"), problem);
     }
@@ -39,7 +39,7 @@ internal static class CertificateFiles
         return all.Any(IsRoot)
             ? all
             : throw Unusable(settings.Authority, settings.NameOf("authority"),
-                "has no self-signed certificate: it must hold the authority's root");
+                "has no self-signed certificate. It must contain the root certificate of the certificate authority (CA)");
     }
 
     /// <summary>Whether a certificate is self-signed: its issuer is its subject.</summary>
@@ -80,5 +80,5 @@ internal static class CertificateFiles
     }
 
     private static ConsensusConfigurationException Unusable(string path, string name, string why) =>
-        new($"{name}: '{path}' {why.ReplaceLineEndings(" ")}");
+        new($"The file '{path}' ({name}) {why.ReplaceLineEndings(" ")}.");
 }

@@ -73,13 +73,14 @@ internal sealed class Certificates
         {
             var renewed = Credentials.Read(_settings);
             if (renewed.Flaw is { } flaw && _current.Flaw is null)
-                throw new ConsensusConfigurationException($"peers would refuse this process, because {flaw}");
+                throw new ConsensusConfigurationException($"Peers would refuse this process, because {flaw.TrimEnd('.')}.");
             _current = renewed;
-            _inform($"TLS: the changed files are in force; the certificate expires on {renewed.Own.NotAfter.ToUniversalTime():u}");
+            _inform("TLS: The changed certificate files are now in use. "
+                + $"The certificate expires on {renewed.Own.NotAfter.ToUniversalTime():u}.");
         }
         catch (Exception unusable) when (unusable is ConsensusConfigurationException or CryptographicException)
         {
-            _warn($"TLS: the changed files are not used, and the former certificates stay in force: {unusable.Message}");
+            _warn($"TLS: The changed certificate files were rejected, and the previous certificates stay in use. {unusable.Message}");
         }
     }
 

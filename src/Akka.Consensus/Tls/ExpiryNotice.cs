@@ -30,6 +30,6 @@ internal sealed class ExpiryNotice(string file, Func<DateTime> expiry, Action<st
         if (left >= Notice)
             return;
         var verb = left > TimeSpan.Zero ? "expires" : "expired";
-        warn($"TLS: the certificate '{file}' {verb} on {notAfter.ToUniversalTime():u}: renew it by replacing the file");
+        warn($"TLS: The certificate '{file}' {verb} on {notAfter.ToUniversalTime():u}. Replace the file to renew it.");
     }
 }

@@ -4,7 +4,7 @@ namespace Akka.Consensus.Tls;
 
 /// <summary>Logs refused connections: at most once a minute for the same host and reason, because a refused peer tries again.</summary>
 /// <remarks>Thread-safe.</remarks>
-internal sealed class RefusalLog(Action<string> warn, string what = "TLS: refused")
+internal sealed class RefusalLog(Action<string> warn, string what = "TLS: Refused")
 {
     // Bounds the memory and the log against a peer that causes a new reason each time.
     private const int MostAtATime = 256;
@@ -19,7 +19,7 @@ internal sealed class RefusalLog(Action<string> warn, string what = "TLS: refuse
     public void Refused(string peer, string reason)
     {
         if (MayBeSaid((HostOf(peer), reason)))
-            warn($"{what} {peer}: {reason}");
+            warn($"{what} {peer}: {reason.TrimEnd('.')}.");
     }
 
     private static string HostOf(string peer) => peer.LastIndexOf(':') is > 0 and var colon ? peer[..colon] : peer;

@@ -96,7 +96,8 @@ internal sealed class TlsHandshake
         catch (Exception failure)
         {
             // Whatever a stranger sends, even a malformed certificate, must only end its own connection.
-            _refusals.Refused(peer, refused ?? $"no TLS: {(failure.InnerException ?? failure).Message.ReplaceLineEndings(" ")}");
+            _refusals.Refused(peer, refused ?? "the TLS handshake failed "
+                + $"({(failure.InnerException ?? failure).Message.ReplaceLineEndings(" ").TrimEnd('.')})");
             stream.Dispose();
             return null;
         }

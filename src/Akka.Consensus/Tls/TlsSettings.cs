@@ -49,13 +49,13 @@ internal sealed record TlsSettings(
             return settings.Key.Length == 0 && settings.Authority.Length == 0 && settings.AllowedNames.Count == 0
                 ? null
                 : throw new ConsensusConfigurationException(
-                    $"{settings.NameOf("certificate")} is not set: TLS needs a certificate for this process");
+                    $"{settings.NameOf("certificate")} is not set: TLS needs a certificate for this process.");
         }
 
         return settings.Authority.Length > 0
             ? settings
             : throw new ConsensusConfigurationException(
-                $"{settings.NameOf("authority")} is not set: it must name the file of the only authority whose certificates are accepted");
+                $"{settings.NameOf("authority")} is not set. Set it to the certificate file of the certificate authority (CA) to trust.");
 
         string Text(string key) => system.GetString($"{Section}.{key}", "");
     }

@@ -25,8 +25,8 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         _system = system;
         _consensus = Consensus.Get(system);
         if (!_consensus.Settings.ContactPoints.IsEmpty)
-            throw new ConsensusConfigurationException("transactions must be started by a member of the cluster: its participants must "
-                + "reach the coordinator");
+            throw new ConsensusConfigurationException(
+                "Only a member of the cluster can start a transaction, because the participants must be able to reach the coordinator.");
         _requests = Requests.Get(system);
     }
 
@@ -43,7 +43,7 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         options ??= new TransactionOptions();
         var id = new TransactionId(options.Id ?? Guid.NewGuid().ToString("n"));
         if (!id.IsSound)
-            throw new ArgumentException($"a transaction's id has 1 to {TransactionId.MaxLength} characters of valid UTF-16",
+            throw new ArgumentException($"A transaction id must have 1 to {TransactionId.MaxLength} characters of valid UTF-16.",
                 nameof(options));
         return new AtomicTransaction(_system, this, id, options);
     }
@@ -104,8 +104,8 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         var reply = await _requests.AskAsync((client, number) =>
             [.. candidates.Select(c => new RequestTarget(To(c), new TakeSerial(client, number)))], timeout, cancellationToken)
                 .ConfigureAwait(false);
-        var taken = reply as SerialTaken ?? throw new ConsensusUnavailableException($"transaction {id} was not begun: "
-            + $"none of the voters {string.Join(", ", candidates)} answered within {Durations.Text(timeout)}");
+        var taken = reply as SerialTaken ?? throw new ConsensusUnavailableException($"Transaction {id} was not started. "
+            + $"None of the voters {string.Join(", ", candidates)} responded within {Durations.Text(timeout)}.");
         if (taken.Coordinator != candidates[0])
             _preferred = new Preference(taken.Coordinator, Clock.Now + PreferenceDuration);
         return new Transaction(id, DrawNonce(), options.Protocol, taken.Coordinator, participants,
@@ -132,7 +132,7 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         if (_consensus.Failed.IsCompleted && voters.Length > 1)
             voters = voters.Remove(self);
         if (voters.IsEmpty)
-            throw new ConsensusUnavailableException("no voter is known yet: is one running?");
+            throw new ConsensusUnavailableException("No voter is known yet. Check that one is running.");
         var first = voters.IndexOf(_preferred is { } preferred && Clock.Now < preferred.Until ? preferred.Voter : self);
         if (first < 0)
             first = Random.Shared.Next(voters.Length);
@@ -159,8 +159,8 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         var failures = options.Failures ?? (voters.Length - 1) / 2;
         if (failures < 0 || (2 * failures) + 1 > voters.Length)
         {
-            throw new ArgumentException($"surviving {failures} failures requires {(2 * failures) + 1} voters, and there are "
-                + $"{voters.Length}: set Failures lower",
+            throw new ArgumentException(
+                $"Surviving {failures} failures requires {(2 * failures) + 1} voters, and there are {voters.Length}. Set Failures lower.",
                 nameof(options));
         }
 
@@ -175,7 +175,7 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         Outcome { Decision: Decision.Abort } outcome => new Aborted(outcome.Reason ?? "a participant could not take part"),
         OutcomeForgotten => new Forgotten(transaction.Id),
         IdInUse =>
-            throw new InvalidOperationException($"the id {transaction.Id} was used for another transaction: an id must never be reused"),
+            throw new InvalidOperationException($"The id {transaction.Id} was already used for another transaction. Never reuse an id."),
         _ => new InDoubt(transaction),
     };
 }

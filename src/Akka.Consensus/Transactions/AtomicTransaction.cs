@@ -25,28 +25,28 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         RequireOpen();
         var name = ParticipantWiring.NameOf(system, participant);
         if (_parts.Exists(p => p.Participant == name))
-            throw new InvalidOperationException($"{name} is enlisted already: combine its work into one operation");
+            throw new InvalidOperationException($"{name} is enlisted already. Combine its work into one operation.");
         if (_parts.Count == Transaction.MaxParticipants)
-            throw new InvalidOperationException($"a transaction may have at most {Transaction.MaxParticipants} participants");
+            throw new InvalidOperationException($"A transaction may have at most {Transaction.MaxParticipants} participants.");
         if (!PlainText.IsValid(name, Transaction.MaxNameLength))
-            throw new ArgumentException($"the path of a participant must have at most {Transaction.MaxNameLength} characters: {name}",
+            throw new ArgumentException($"The path of a participant must have at most {Transaction.MaxNameLength} characters: {name}.",
                 nameof(participant));
         if (LargestWith(name).Size > Transaction.MaxBytes)
-            throw new ArgumentException($"the paths of the participants take more than {Transaction.MaxBytes} bytes together: they are "
-                + "stored in every message", nameof(participant));
+            throw new ArgumentException($"The paths of the participants take more than {Transaction.MaxBytes} bytes together. "
+                + "They are stored in every message.", nameof(participant));
         var written = Operations.Write(system, operation);
         if (written.Content.Length > Operation.MaxBytes)
         {
-            throw new ArgumentException($"the operation takes {written.Content.Length} bytes, and the limit is {Operation.MaxBytes}: "
-                + "it is stored in journals and messages, so pass large data by reference", nameof(operation));
+            throw new ArgumentException($"The operation takes {written.Content.Length} bytes, and the limit is {Operation.MaxBytes}. "
+                + "It is stored in journals and messages, so pass large data by reference.", nameof(operation));
         }
 
         if (!written.IsSound)
-            throw new ArgumentException($"a manifest must have at most {Operation.MaxManifestLength} characters of valid UTF-16: "
-                + $"{written.Manifest}", nameof(operation));
+            throw new ArgumentException($"A manifest must have at most {Operation.MaxManifestLength} characters of valid UTF-16: "
+                + $"{written.Manifest}.", nameof(operation));
         if (_parts.Sum(p => p.Operation.Size) + written.Size > Run.MaxBytes)
-            throw new ArgumentException($"the operations of a transaction may take at most {Run.MaxBytes} bytes together: they are sent in "
-                + "one message", nameof(operation));
+            throw new ArgumentException($"The operations of a transaction may take at most {Run.MaxBytes} bytes together. "
+                + "They are sent in one message.", nameof(operation));
         _parts.Add((name, written));
     }
 
@@ -56,7 +56,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         var limit = Durations.Wait(timeout, nameof(timeout));
         RequireOpen();
         if (_parts.Count == 0)
-            throw new InvalidOperationException("no participant is enlisted: there is nothing to commit");
+            throw new InvalidOperationException("No participant is enlisted. There is nothing to commit.");
         _isBegun = true;
         Transaction transaction;
         try
@@ -82,6 +82,6 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
     private void RequireOpen()
     {
         if (_isBegun)
-            throw new InvalidOperationException($"transaction {id} was committed already: begin another one");
+            throw new InvalidOperationException($"Transaction {id} was committed already. Begin another one.");
     }
 }

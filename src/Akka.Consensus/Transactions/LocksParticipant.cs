@@ -52,7 +52,7 @@ public sealed class LocksParticipant : ParticipantActor
     protected override void Recovered(IReadOnlySet<TransactionId> known)
     {
         foreach (var id in known)
-            _log.Warning("{0}: the locks of transaction {1} were lost when the incarnation that held them stopped", PersistenceId, id);
+            _log.Warning("{0} lost the locks of transaction {1} when its previous instance stopped.", PersistenceId, id);
     }
 
     /// <inheritdoc/>
@@ -93,8 +93,8 @@ public sealed class LocksParticipant : ParticipantActor
         HoldLocks { Locks: [var only] } when only.Mode == LockMode.Permits => _locks.GetSemaphore(only.Name, only.Permits, only.Count),
         HoldLocks { Locks: [var only] } => _locks.Get(only.Name, new LockOptions { Mode = only.Mode }),
         HoldLocks hold => _locks.GetAll(hold.Locks),
-        _ => throw new ArgumentException($"{PersistenceId} takes locks: its operation is {nameof(HoldLocks)}, and not "
-            + $"{operation.GetType()}"),
+        _ => throw new ArgumentException(
+            $"{PersistenceId} takes locks. Its operation is {nameof(HoldLocks)}, and not {operation.GetType()}."),
     };
 
     /// <summary>Acquires the locks.</summary>
@@ -106,7 +106,8 @@ public sealed class LocksParticipant : ParticipantActor
             var handle = await wanted.TryAcquireAsync(TimeSpan.Zero, abort).ConfigureAwait(false);
             if (handle is null)
                 return $"{wanted.Name}, or a lock that was wanted with it, is held by another";
-            _held.Add(id, handle, () => _log.Warning("{0}: the locks of transaction {1} were lost before its end: {2}", PersistenceId, id,
+            _held.Add(id, handle, () => _log.Warning(
+                "{0} lost the locks of transaction {1} before the transaction completed ({2}).", PersistenceId, id,
                 handle.Loss));
             return null;
         }

@@ -52,7 +52,8 @@ public abstract partial class ParticipantActor
         }
         catch (Exception unfit)
         {
-            _log.Warning("{0} takes no snapshot, and keeps its events: its state cannot be written and read back: {1}", PersistenceId,
+            _log.Warning("{0} keeps its events instead of taking a snapshot, because its state cannot be serialized and read back: "
+                + "{1}", PersistenceId,
                 unfit.Message);
             _snapshots.Failed();
         }

@@ -171,14 +171,14 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
                 _snapshots.Swept();
                 break;
             case DeleteMessagesFailure failure:
-                _log.Warning("{0} could not delete old events, and tries again with the next snapshot: {1}", PersistenceId,
+                _log.Warning("{0} could not delete old events, and will retry after the next snapshot: {1}", PersistenceId,
                     failure.Cause.Message);
                 _snapshots.NotSwept();
                 break;
             case DeleteSnapshotsSuccess:
                 break;
             case DeleteSnapshotsFailure failure:
-                _log.Warning("{0} could not delete old snapshots, and tries again with the next: {1}", PersistenceId,
+                _log.Warning("{0} could not delete old snapshots, and will retry after the next snapshot: {1}", PersistenceId,
                     failure.Cause.Message);
                 break;
             default:
@@ -196,8 +196,8 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
         {
             case SnapshotOffer offer:
                 Restore(offer.Snapshot as ParticipantCheckpoint
-                    ?? throw new InvalidOperationException($"the snapshot of {PersistenceId} is a {offer.Snapshot.GetType()}, and was "
-                        + "taken by something else"));
+                    ?? throw new InvalidOperationException(
+                        $"The snapshot of {PersistenceId} is a {offer.Snapshot.GetType()}, which this actor did not write."));
                 _snapshots.Recovered(offer.Metadata);
                 break;
             case RecoveryCompleted:
@@ -314,7 +314,8 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     {
         if (!ParticipantSupervision.IsSupervised(Self))
         {
-            _log.Error("{0} stops, and its transactions wait until somebody starts it again as {1}: start it by {2}.{3}, which does that",
+            _log.Error("{0} is stopping, and its transactions are blocked until it is started again as {1}. "
+                + "Start it with {2}.{3} to have it restarted automatically.",
                 PersistenceId, _wiring.Name, nameof(ParticipantActor), nameof(Supervised));
         }
     }

@@ -140,7 +140,7 @@ public abstract class TransactionalActor<TState>(TState initial) : ParticipantAc
     private protected sealed override void Restore(ParticipantCheckpoint kept)
     {
         State = _next = (TState)Read(kept.State
-            ?? throw new InvalidOperationException($"the snapshot of {PersistenceId} has no state, and was taken by something else"));
+            ?? throw new InvalidOperationException($"The snapshot of {PersistenceId} has no state, so this actor did not write it."));
         foreach (var branch in kept.Branches.Where(b => b.Decision is null))
             Hold(branch.Transaction, branch.Operation, branch.IsReadOnly);
         base.Restore(kept);

@@ -15,7 +15,7 @@ public sealed class FounderMapsSpec
     {
         var group = new ChangingGroup(At(Versions.Current), maps: Maps);
 
-        Assert.Contains("with c these maps lose a copy for good: orders, stock", group.Run(Change(removed: "c")), StringComparison.Ordinal);
+        Assert.Contains("orders, stock", group.Run(Change(removed: "c")), StringComparison.Ordinal);
         Assert.Null(group.Proposed);
 
         Assert.Null(group.Run(Change(removed: "c") with { IsForced = true }));

@@ -74,7 +74,7 @@ public sealed class LevelSpec
     {
         var group = new ChangingGroup(At(Versions.Current)) { Others = { ["d"] = Report(Versions.Current - 1) } };
 
-        Assert.Contains($"at level {Versions.Current}", group.Run(Change(voters: "d")), StringComparison.Ordinal);
+        Assert.Contains($"format {Versions.Current}", group.Run(Change(voters: "d")), StringComparison.Ordinal);
         Assert.Null(group.Proposed);
     }
 

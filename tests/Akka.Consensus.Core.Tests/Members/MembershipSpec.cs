@@ -19,10 +19,10 @@ public sealed class MembershipSpec
 
     [Theory]
     [InlineData("", "", "z", "z is not a member")]
-    [InlineData("x", "", "", "used only once")]
-    [InlineData("", "x", "", "used only once")]
+    [InlineData("x", "", "", "reused")]
+    [InlineData("", "x", "", "reused")]
     [InlineData("", "a", "", "cannot become a learner")]
-    [InlineData("", "", "abc", "needs a voter")]
+    [InlineData("", "", "abc", "at least one voter")]
     public void A_wrong_change_should_be_refused(string voters, string learners, string removed, string reason) => Assert.Contains(reason,
         new MembershipChange(Ids(voters), Ids(learners), Ids(removed)).FindRefusal(Founded), StringComparison.Ordinal);
 
@@ -50,12 +50,12 @@ public sealed class MembershipSpec
     [Theory]
     [InlineData(2, 1, 1, 1, null)]
     [InlineData(2, 2, 3, 2, null)]
-    [InlineData(3, 1, 1, 1, "one version at a time")]
-    [InlineData(2, 2, 4, 2, "one version at a time")]
-    [InlineData(2, 2, 1, 1, "start it with version 2")]
-    [InlineData(2, 2, 3, 3, "start it with version 3")]
+    [InlineData(3, 1, 1, 1, "one format at a time")]
+    [InlineData(2, 2, 4, 2, "one format at a time")]
+    [InlineData(2, 2, 1, 1, "uses format 2")]
+    [InlineData(2, 2, 3, 3, "uses format 3")]
     [InlineData(3, 2, 2, 2, null)]
-    [InlineData(3, 3, 2, 1, "start it with version 3")]
+    [InlineData(3, 3, 2, 1, "uses format 3")]
     public void Nodes_should_work_together_only_within_one_version_and_the_level(int version, int level, int other, int its, string? advice)
     {
         var refusal = new Stamp(1, 0, level, version).FindRefusal(new Stamp(1, 0, its, other), RoleAddress.Proposer(A));
@@ -74,7 +74,7 @@ public sealed class MembershipSpec
             () => MembershipCodec.Read(new StateReader(MembershipCodec.ToBytes(later))),
         ];
 
-        Assert.All(reads, read => Assert.Contains($"start it with version {later.Level}",
+        Assert.All(reads, read => Assert.Contains($"uses format {later.Level}",
             Assert.Throws<InvariantException>(read).Message, StringComparison.Ordinal));
     }
 

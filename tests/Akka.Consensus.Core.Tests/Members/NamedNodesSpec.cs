@@ -42,7 +42,7 @@ public sealed class NamedNodesSpec
     }
 
     [Fact]
-    public void The_process_that_started_later_should_stop() => Assert.Contains("already runs at there",
+    public void The_process_that_started_later_should_stop() => Assert.Contains("running at there",
         Assert.Throws<ForeignJournalException>(() => Report(Watch(), at: 2, "b", heardFor: 60)).Message, StringComparison.Ordinal);
 
     [Fact]

@@ -86,7 +86,7 @@ public sealed class StateMachineTableSpec
 
         var refused = Assert.Throws<CannotApplyException>(() => Ask(lacking, 1, 1));
 
-        Assert.Contains($"register {Sum.Kind} as '{Name}'", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"{Sum.Kind} as '{Name}'", refused.Message, StringComparison.Ordinal);
         Assert.Equal(new NoSuchStateMachine(), Query(NewTable(kind)));
     }
 
@@ -100,7 +100,7 @@ public sealed class StateMachineTableSpec
         Unstarted(null).Read(new LogIndex(_index), new StateReader(unused));
         var refused = Assert.Throws<CannotApplyException>(() => Unstarted(null).Read(new LogIndex(_index), new StateReader(Written(used))));
 
-        Assert.Contains($"register {Sum.Kind} as '{Name}'", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"{Sum.Kind} as '{Name}'", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "A state machine that fails to save should skip one snapshot and not stop the replica")]
@@ -148,7 +148,7 @@ public sealed class StateMachineTableSpec
         Hear(new SnapshotSaved(snapshot.Index, IsDurable: true));
         Hear(new AnswerClient(LogIndex.Zero, new StateMachineQuery(Client, 1, Name, new Value([]), IsLinearizable: false), 1));
 
-        Assert.Contains($"register {Sum.Kind} as '{Name}'", replica.HaltReason, StringComparison.Ordinal);
+        Assert.Contains($"{Sum.Kind} as '{Name}'", replica.HaltReason, StringComparison.Ordinal);
         Assert.Equal(new Snapshotted(snapshot.Index, snapshot.Log), Assert.Single(_effects.Items).Message);
     }
 

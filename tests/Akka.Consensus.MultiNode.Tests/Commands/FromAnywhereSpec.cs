@@ -35,8 +35,8 @@ public sealed class FromAnywhereSpec(SharedCluster shared) : IClassFixture<Share
 
         var ended = await Tool.RunAsync(["locks", "--contact", $"127.0.0.1:{closed},127.0.0.1:{silent}"], timeout: "5s");
 
-        Operating.AssertRefused(ended, $":{closed} (nothing listens there", ExitCodes.Unavailable);
-        Assert.Contains($":{silent} (it takes the connection, and stays silent", ended.Error, StringComparison.Ordinal);
+        Operating.AssertRefused(ended, $":{closed}: The connection was refused", ExitCodes.Unavailable);
+        Assert.Contains($":{silent}: The peer accepts the connection", ended.Error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class FromAnywhereSpec(SharedCluster shared) : IClassFixture<Share
         using var answer = await http.GetAsync(new Uri($"http://127.0.0.1:{Cluster.PortOf("node-2")}/healthz"));
 
         Assert.Equal(HttpStatusCode.MisdirectedRequest, answer.StatusCode);
-        Assert.DoesNotContain("a frame of", Cluster.LogOf("node-2"), StringComparison.Ordinal);
+        Assert.DoesNotContain("The frame has", Cluster.LogOf("node-2"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -21,16 +21,16 @@ public sealed class HealthSpec(HealedCluster healed) : HealedSpec(healed)
             Assert.StartsWith($"{node} votes and reaches a quorum", line, StringComparison.Ordinal);
         }
 
-        await UntilAllSayAsync(cluster, "bears 1 more failure");
+        await UntilAllSayAsync(cluster, "1 more failure");
 
         await cluster.KillAsync("node-2");
         await cluster.GrantAsync("led-again");
-        await UntilAllSayAsync(cluster, "bears no further failure");
+        await UntilAllSayAsync(cluster, "cannot tolerate");
         var gone = await HealthOfAsync(cluster, "node-2");
         var left = await PatientHealthOfAsync(cluster, "node-1");
         var all = await Tool.RunAsync(["health", "--json"], contacts: cluster.Contacts, timeout: "12s");
 
-        AssertUnhealthy(gone, cluster.ContactOf("node-2"), "no voter answers");
+        AssertUnhealthy(gone, cluster.ContactOf("node-2"), "No voter");
         Assert.True(left.ExitCode == 0, left.ToString());
         Assert.Equal(75, all.ExitCode);
         var found = JsonDocument.Parse(all.Output).RootElement;
@@ -42,7 +42,7 @@ public sealed class HealthSpec(HealedCluster healed) : HealedSpec(healed)
 
         await cluster.KillAsync("node-3");
 
-        AssertUnhealthy(await HealthOfAsync(cluster, "node-1"), "node-1", "hears no majority: of node-1, node-2, node-3 only node-1");
+        AssertUnhealthy(await HealthOfAsync(cluster, "node-1"), "node-1", "node-1, node-2, node-3, it reaches only node-1");
     }
 
     [Fact(DisplayName = "The first node of a new group should be unhealthy with exit code 1, and log which nodes it waits for")]
@@ -59,13 +59,13 @@ public sealed class HealthSpec(HealedCluster healed) : HealedSpec(healed)
             """);
         await using (var node = LoggedProcess.StartNode("node-1", Path.Combine(folder, "node-1"), config))
         {
-            await node.SaidAsync("still waiting for: node-2, node-3");
+            await node.SaidAsync("waiting for: node-2, node-3");
 
             var health = await Tool.RunAsync(["health"], folder, $"akka.tcp://consensus@127.0.0.1:{port}");
 
             Assert.True(health.ExitCode == 1, health.ToString());
             Assert.Contains("node-1", Assert.Single(health.Error.Trim().Split('\n')), StringComparison.Ordinal);
-            Assert.Contains("does not vote", health.Error, StringComparison.Ordinal);
+            Assert.Contains("not admitted", health.Error, StringComparison.Ordinal);
         }
 
         Directory.Delete(folder, recursive: true);

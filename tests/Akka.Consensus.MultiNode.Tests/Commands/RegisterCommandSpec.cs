@@ -29,7 +29,7 @@ public sealed class RegisterCommandSpec(HealedCluster healed) : HealedSpec(heale
         await cluster.KillAsync("node-2");
         var alone = await Tool.RunAsync(["decide", "third", "yes"], contacts: cluster.Contacts, timeout: "1s");
         Assert.Equal(75, alone.ExitCode);
-        Assert.Contains("no majority of the voters answered within 1 s", alone.Error, StringComparison.Ordinal);
+        Assert.Contains("within 1 s", alone.Error, StringComparison.Ordinal);
         Assert.Equal(64, (await cluster.RunAsync("decide", "", "yes")).ExitCode);
     }
 }

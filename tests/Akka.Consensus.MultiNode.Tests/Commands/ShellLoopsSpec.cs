@@ -19,7 +19,7 @@ public sealed class ShellLoopsSpec
         var stopped = await cluster.LeaderAsync();
         await cluster.StopAsync(stopped);
         await UntilAsync(async () => await cluster.LeaderAsync() != stopped);
-        await UntilAsync(() => Logs().Contains($"handed over by {stopped}", StringComparison.Ordinal), Logs);
+        await UntilAsync(() => Logs().Contains($"transfer from {stopped}", StringComparison.Ordinal), Logs);
         cluster.Restart(stopped);
 
         // The successor is killed and restarted.

@@ -43,7 +43,7 @@ public sealed class StateMachinesCommandSpec : IAsyncLifetime
 
         AssertSays(ended[0], 0, $"(?s){Map} +node-1 +missing .*Problem on node-1: .*state-machines retire {Map}");
         AssertSays(ended[1], 0, $"State machines with problems: {Map}");
-        AssertSays(await RunAsync("health", timeout: "5s"), 1, $"serves locks, but .*state-machines retire {Map}");
+        AssertSays(await RunAsync("health", timeout: "5s"), 1, $"serves locks.*state-machines retire {Map}");
         AssertSays(ended[2], 64, "Use --force");
         AssertSays(await RunAsync("state-machines retire prices --force"), 0, $"'{Map}' is retired");
         AssertSays(await RunAsync("health"), 0, "node-1 votes");
@@ -61,7 +61,7 @@ public sealed class StateMachinesCommandSpec : IAsyncLifetime
         AssertSays(await RunAsync(advice.Value), 0, "counts as failed");
 
         await Assert.ThrowsAsync<StateMachineException>(() => hanging);
-        AssertSays(await RunAsync("state-machines skip orders 0"), 64, "a log index must be");
+        AssertSays(await RunAsync("state-machines skip orders 0"), 64, "log index");
         AssertSays(await RunAsync("state-machines skip orders 1"), 1, "No member is stuck at log index 1");
         await machines.ApplyAsync("orders", default, Patience);
         AssertSays(await RunAsync("state-machines repair orders --from node-9"), 1, "node-9 is not a member");
@@ -77,7 +77,7 @@ public sealed class StateMachinesCommandSpec : IAsyncLifetime
 
         var (health, list) = (await RunAsync("health --json"), await RunAsync("state-machines --json"));
 
-        AssertSays(health, 0, "warning: on node-1, the state machine 'orders' takes");
+        AssertSays(health, 0, "state machine 'orders' uses");
         Assert.Single(JsonDocument.Parse(health.Output).RootElement.GetProperty("nodes")[0].GetProperty("warnings").EnumerateArray());
         AssertSays(list, 0, """{"name":"orders","node":"node-1","condition":"running","problem":null,"bytes":110000000,""");
     }

@@ -22,9 +22,9 @@ public sealed class AmnesiaSpec(HealedCluster healed) : HealedSpec(healed)
             && l.Contains("journal", StringComparison.Ordinal)), () => cluster.LogOf(Victim));
         var health = await cluster.RunAsync("health", "--contact", cluster.ContactOf(Victim));
         Assert.True(health.ExitCode == 1, health.ToString());
-        Assert.Contains("does not vote", health.Error, StringComparison.Ordinal);
+        Assert.Contains("not admitted", health.Error, StringComparison.Ordinal);
 
-        await UntilAsync(async () => (await cluster.DoAsync("members")).Contains("bears no further failure", StringComparison.Ordinal));
+        await UntilAsync(async () => (await cluster.DoAsync("members")).Contains("cannot tolerate", StringComparison.Ordinal));
 
         var token = await cluster.GrantAsync("learnt");
         await cluster.UntilToldAsync(Victim, "learnt",

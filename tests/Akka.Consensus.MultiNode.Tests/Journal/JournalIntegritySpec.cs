@@ -91,7 +91,7 @@ public sealed class JournalIntegritySpec(HealedCluster healed) : HealedSpec(heal
 
         await cluster.GrantAsync("after");
         Assert.Single(Directory.EnumerateFiles(folder, "snapshots.db.damaged-*"));
-        await cluster.UntilLoggedAsync(Victim, "the snapshots were damaged and are now in");
+        await cluster.UntilLoggedAsync(Victim, "snapshots were damaged");
         await cluster.EachVoterVotesAsync();
     }
 

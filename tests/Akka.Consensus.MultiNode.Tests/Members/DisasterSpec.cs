@@ -39,13 +39,13 @@ public sealed class DisasterSpec
 
         Assert.Contains("20 registers", await old.DoAsync("backup verify good"), StringComparison.Ordinal);
         Assert.Contains("\"registers\":20,", await old.DoAsync("backup verify good --json"), StringComparison.Ordinal);
-        await old.RefuseAsync("backup verify cut", "cut off or damaged");
+        await old.RefuseAsync("backup verify cut", "checksum");
         await old.RefuseAsync("backup new.conf", "is not a backup", ExitCodes.Usage);
-        await old.RefuseAsync("restore cut --id new --data new --config new.conf", "cut off or damaged");
+        await old.RefuseAsync("restore cut --id new --data new --config new.conf", "checksum");
         await old.RefuseAsync("restore good --id node-1 --data new --config new.conf", "give a new --id");
         Assert.StartsWith("""{"id":"new","epoch":1,""", await old.DoAsync("restore good --id new --data new --config new.conf --json"),
             StringComparison.Ordinal);
-        await old.RefuseAsync("restore good --id new --data new --config new.conf", "has a journal already");
+        await old.RefuseAsync("restore good --id new --data new --config new.conf", "contains a journal");
 
         await using var node = LoggedProcess.Start(Tool.Executable, "node", "--id", "new", "--join", "--data", In("new"),
             "--config", In("new.conf"));

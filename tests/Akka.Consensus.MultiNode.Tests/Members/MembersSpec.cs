@@ -24,7 +24,7 @@ public sealed class MembersSpec
         var said = await cluster.DoAsync("members replace node-2 --with node-4");
         await cluster.KillAsync("node-1");
 
-        Assert.Contains("tolerates the loss of 1 of 3", said, StringComparison.Ordinal);
+        Assert.Contains("1 of 3 voters", said, StringComparison.Ordinal);
         await load.JudgeAsync(cluster);
         Assert.Equal("red", await cluster.DoAsync($"decide colour blue --contact {cluster.ContactOf("node-4")}"));
         await cluster.DoAsync("members replace node-2 --with node-4");
@@ -41,7 +41,7 @@ public sealed class MembersSpec
         await cluster.DoAsync("leader transfer node-1");
 
         await cluster.DoAsync("members remove node-1 node-2");
-        await cluster.UntilLoggedAsync("node-1", "may be stopped");
+        await cluster.UntilLoggedAsync("node-1", "was removed from the group");
         await Task.WhenAll(cluster.StopAsync("node-1"), cluster.StopAsync("node-2"));
         await cluster.DoAsync($"members add {await cluster.StartSpareAsync()} {await cluster.StartSpareAsync()}");
         Assert.Equal(5, (await cluster.Members.ListAsync()).Members.Count(m => m.Role == MemberRole.Voter));
@@ -100,7 +100,7 @@ public sealed class MembersSpec
     public async Task Up_should_grow_the_group_of_its_folder()
     {
         await using var cluster = await RealCluster.StartAsync(nodes: 1, spares: 2);
-        await cluster.RefuseAsync("members add node-2", "would found a second group");
+        await cluster.RefuseAsync("members add node-2", "--join");
         await cluster.InterruptAsync();
         string[] voters = ["node-1", cluster.NewNode(), cluster.NewNode()];
 
@@ -117,10 +117,10 @@ public sealed class MembersSpec
         await cluster.DoAsync("members remove node-4");
         await cluster.DoAsync("members remove node-1 --dry-run");
 
-        await cluster.RefuseAsync("members add node-4", "used only once");
-        await cluster.RefuseAsync("members add nobody", "start it first");
+        await cluster.RefuseAsync("members add node-4", "reused");
+        await cluster.RefuseAsync("members add nobody", "node nobody");
         await cluster.RefuseAsync("members remove nobody", "not a member");
-        await cluster.RefuseAsync("members remove node-1 node-2 node-3", "needs a voter");
+        await cluster.RefuseAsync("members remove node-1 node-2 node-3", "at least one voter");
         await cluster.RefuseAsync("members remove node-1 --dryrun", "--dryrun", ExitCodes.Usage);
         await cluster.RefuseAsync("members replace node-1 --with node-1", "needs a new id", ExitCodes.Usage);
         await cluster.RefuseAsync("leader transfer nobody", "not a voter");
@@ -143,7 +143,7 @@ public sealed class MembersSpec
 
         Assert.Contains("\"voter\"", await cluster.DoAsync("members --json"), StringComparison.Ordinal);
         foreach (var command in new[] { "members add node-2", "leader transfer node-1", "node drain node-1", "backup file" })
-            await cluster.RefuseAsync(command, "only operators");
+            await cluster.RefuseAsync(command, "AKKA_CONSENSUS_OPERATOR_SECRET");
         var permitted = await Tool.EndAsync(Tool.Start("env", ["AKKA_CONSENSUS_OPERATOR_SECRET=sesame", "AKKA_CONSENSUS_TIMEOUT=2m",
             Tool.Executable, "backup", "file", "--json"], cluster.Folder, cluster.Contacts));
         Assert.True(permitted.ExitCode == 0, $"{permitted}");

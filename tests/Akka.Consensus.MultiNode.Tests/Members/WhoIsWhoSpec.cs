@@ -45,7 +45,7 @@ public sealed class WhoIsWhoSpec
             "--listen", $"127.0.0.1:{FreePorts.Take(1)}");
 
         Assert.Equal(ExitCodes.Failure, await clone.EndAsync());
-        Assert.Contains($"{node} already runs at {cluster.ContactOf(node)}", clone.Lines[^1], StringComparison.Ordinal);
+        Assert.Contains($"{node} is already running at {cluster.ContactOf(node)}", clone.Lines[^1], StringComparison.Ordinal);
         await load.JudgeAsync(cluster);
         await cluster.EachVoterVotesAsync();
         Assert.Equal(original, cluster.ProcessOf(node));
@@ -142,7 +142,7 @@ public sealed class WhoIsWhoSpec
             {
                 using var answer = await http.GetAsync(new Uri($"http://127.0.0.1:{port + 3 + pod}/readyz"));
                 return answer.StatusCode == HttpStatusCode.OK
-                    && (await answer.Content.ReadAsStringAsync()).Contains("bears 1 more failure", StringComparison.Ordinal);
+                    && (await answer.Content.ReadAsStringAsync()).Contains("1 more failure", StringComparison.Ordinal);
             }, () => $"{pods[pod]}");
         }
 

@@ -52,9 +52,9 @@ public sealed class MapsSpec : IAsyncLifetime
         await _cluster.KillAsync("node-1");
         Directory.Delete(_cluster.FolderOf("node-1"), recursive: true);
 
-        Assert.Matches("only operators", (await _cluster.RunAsync("map", "promote", "stock", "node-2")).Error);
+        Assert.Matches("AKKA_CONSENSUS_OPERATOR_SECRET", (await _cluster.RunAsync("map", "promote", "stock", "node-2")).Error);
         Assert.Matches("'node-9' has no copy", (await OperateAsync("promote", "stock", "node-9")).Error);
-        Assert.Matches("there are archive, news, stock", (await OperateAsync("copies", "other")).Error);
+        Assert.Matches("archive, news, stock", (await OperateAsync("copies", "other")).Error);
         Assert.Matches("node-1 +silent", (await OperateAsync("copies", "stock")).Output);
         foreach (var map in maps)
         {

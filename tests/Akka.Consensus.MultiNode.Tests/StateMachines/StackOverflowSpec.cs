@@ -29,7 +29,7 @@ public sealed partial class StackOverflowSpec
         {
             foreach (var node in cluster.Nodes.Where(node => FolderProcesses.On(cluster.FolderOf(node)).Count == 0))
                 cluster.Restart(node);
-            return cluster.Nodes.All(node => cluster.LogOf(node).Contains("ended the process twice", StringComparison.Ordinal));
+            return cluster.Nodes.All(node => cluster.LogOf(node).Contains("crashed the process twice", StringComparison.Ordinal));
         }, () => string.Join('\n', cluster.Nodes.Select(cluster.LogOf)));
         await Assert.ThrowsAsync<OutcomeUnknownException>(() => fatal);
         await cluster.EachVoterVotesAsync();
@@ -40,6 +40,6 @@ public sealed partial class StackOverflowSpec
         Assert.Equal(2, await tree.QueryAsync((0, 1), timeout: Patience));
     }
 
-    [GeneratedRegex(@"ended while the state machine 'tree' applied the command at log index (\d+)")]
+    [GeneratedRegex(@"state machine 'tree' was applying the command at log index (\d+)")]
     private static partial Regex Named();
 }

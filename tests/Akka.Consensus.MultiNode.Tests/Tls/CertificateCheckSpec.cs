@@ -27,7 +27,7 @@ public sealed class CertificateCheckSpec : IDisposable
 
     [Theory(DisplayName = "With check-name on, the server's name should be checked, but not the client's")]
     [InlineData("on", "node-1.example", null)]
-    [InlineData("on", "node-2.example", "is not for the name 'node-2.example'")]
+    [InlineData("on", "node-2.example", "host name 'node-2.example'")]
     [InlineData("off", "node-2.example", null)]
     [InlineData("on", null, null)]
     public void The_name_should_be_checked_if_told_so(string checks, string? host, string? reason)
@@ -66,8 +66,8 @@ public sealed class CertificateCheckSpec : IDisposable
         using var foreign = another.Issue("node-1");
 
         Assert.Null(Check().WhyRefused(certificate, new(between.Certificate), host: null));
-        AssertRefused("comes from 'CN=between'", Check().WhyRefused(certificate, [], host: null));
-        AssertRefused("comes from 'CN=another'", Check().WhyRefused(foreign, new(another.Certificate), host: null));
+        AssertRefused("issued by 'CN=between'", Check().WhyRefused(certificate, [], host: null));
+        AssertRefused("issued by 'CN=another'", Check().WhyRefused(foreign, new(another.Certificate), host: null));
         File.AppendAllText(PathOf("authority.pem"), $"\n{between.Certificate.ExportCertificatePem()}");
         Assert.Null(Check().WhyRefused(certificate, [], host: null));
     }

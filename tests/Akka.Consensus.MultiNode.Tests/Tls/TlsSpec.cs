@@ -33,11 +33,11 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
     }
 
     [Theory(DisplayName = "Any other certificate should be refused with one log line, however often it is tried, and do no harm")]
-    [InlineData("foreign", "comes from 'CN=another authority'")]
-    [InlineData("public", "comes from 'CN=public authority'")]
+    [InlineData("foreign", "issued by 'CN=another authority'")]
+    [InlineData("public", "issued by 'CN=public authority'")]
     [InlineData("self-signed", "is self-signed")]
     [InlineData("expired", "expired on")]
-    [InlineData("for servers", "does not hold")]
+    [InlineData("for servers", "is not valid:")]
     [InlineData("none", "it has no certificate")]
     public async Task Any_other_certificate_should_be_refused(string kind, string reason)
     {
@@ -72,7 +72,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
         var refused = await cluster.RunAsync("stranger", "leader");
 
         Assert.True(refused.ExitCode == 75, refused.ToString());
-        Assert.True(refused.Error.Contains("refuses this process's certificate", StringComparison.Ordinal), refused.Error);
+        Assert.True(refused.Error.Contains("rejected this process's certificate", StringComparison.Ordinal), refused.Error);
     }
 
     [Fact(DisplayName = "A command without TLS should report that the contact needs it, and plaintext should not disturb a node")]
@@ -84,7 +84,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
 
         Assert.Equal((64, 75), (told.ExitCode, plain.ExitCode));
         Assert.Contains("--certificate", told.Error, StringComparison.Ordinal);
-        await UntilLoggedAsync(3, "no TLS");
+        await UntilLoggedAsync(3, "TLS handshake failed");
         await cluster.ReadyAsync();
         AssertNoErrors(cluster.LogOf(3));
     }
@@ -178,7 +178,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
 
     private Task UntilLoggedAsync(int node, string reason) => UntilAsync(
         () => cluster.LogOf(node)
-            .Any(l => l.Contains("TLS: refused", StringComparison.Ordinal) && l.Contains(reason, StringComparison.Ordinal)),
+            .Any(l => l.Contains("TLS: Refused", StringComparison.Ordinal) && l.Contains(reason, StringComparison.Ordinal)),
         () => $"node-{node} did not say '{reason}'");
 
     // The only TLS output must be the refusal lines: no stack trace, no Akka warning.

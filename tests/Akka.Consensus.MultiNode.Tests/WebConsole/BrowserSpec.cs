@@ -20,7 +20,7 @@ public sealed class BrowserSpec(ITestOutputHelper output)
         Assert.Equal(HttpStatusCode.Unauthorized, (await shop.Replicas.Http.GetAsync(shop.UrlOf("/?format=json"))).StatusCode);
         var page = await shop.SignInAsync("operator");
         await page.GotoAsync(shop.UrlOf(""));
-        await page.GetByText("Nobody waits for a lock.").WaitForAsync();
+        await page.GetByText("No requests are waiting for a lock.").WaitForAsync();
 
         // A sale waits for the stocktaking, which waits for the root.
         var stocktaking = new LockOptions { Label = "stocktaking", Owner = new LockOwner() };
@@ -32,7 +32,7 @@ public sealed class BrowserSpec(ITestOutputHelper output)
         Assert.Equal([Markup], await page.Locator("[aria-label='Root blockers'] a.name").AllTextContentsAsync());
         Assert.Equal(0, await page.Locator("img").CountAsync());
 
-        var action = shop.UrlOf("/" + await page.GetByText("Take away").GetAttributeAsync("href"));
+        var action = shop.UrlOf("/" + await page.GetByText("Force-release").GetAttributeAsync("href"));
         Assert.Equal(403, (await (await shop.SignInAsync("viewer")).GotoAsync(action))!.Status);
         var late = await shop.SignInAsync("operator");
         await late.GotoAsync(action);
@@ -43,7 +43,7 @@ public sealed class BrowserSpec(ITestOutputHelper output)
         Assert.False(next.IsCompleted);
 
         await page.GotoAsync(action);
-        await ConfirmAsync(page, ShopInBrowser.Secret, "was taken away from");
+        await ConfirmAsync(page, ShopInBrowser.Secret, "was force-released");
         var successor = await next.WaitAsync(Patience);
         await UntilAsync(() => root.Lost.IsCancellationRequested);
         await ConfirmAsync(late, ShopInBrowser.Secret, "The holder has changed");

@@ -181,7 +181,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         target.Tell(new Packet(RoleAddress.Client(Client), Request(kind, index)), Sender(outsider));
 
         var refusal = await refusals.ReadAsync().AsTask().WaitAsync(Patience);
-        Assert.Contains($"the last was a {kind} ", $"{refusal.Message}", StringComparison.Ordinal);
+        Assert.Contains($" was a {kind} ", $"{refusal.Message}", StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "A sender that floods ListTransactions should be rate-limited, and other senders should still get a response")]

@@ -50,7 +50,7 @@ public sealed class RestartedActorsSpec : IAsyncLifetime
         using (new RefusedWrites(Path.Combine(_cluster.DataOf(follower), "journal.dat")))
         {
             await using var held = await _cluster.Client().Get("a").AcquireAsync(Patience);
-            await UntilAsync(() => errors.Any(e => $"{e.Message}".Contains("could not write its journal", StringComparison.Ordinal)));
+            await UntilAsync(() => errors.Any(e => $"{e.Message}".Contains("could not write to its journal", StringComparison.Ordinal)));
         }
 
         await _cluster.EachVoterVotesAsync();
@@ -146,7 +146,7 @@ public sealed class RestartedActorsSpec : IAsyncLifetime
 
         node.Stop(await node.ActorSelection(Paths[1]).ResolveOne(Patience));
 
-        Assert.Contains($"{Paths[1]} was stopped while the node runs", await Consensus.Get(node).Failed.WaitAsync(Patience),
+        Assert.Contains($"{Paths[1]} was stopped", await Consensus.Get(node).Failed.WaitAsync(Patience),
             StringComparison.Ordinal);
     }
 

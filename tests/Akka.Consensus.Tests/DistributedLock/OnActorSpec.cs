@@ -40,7 +40,7 @@ public sealed class OnActorSpec(TestCluster cluster) : ProviderSpec(cluster)
         foreach (var (name, call) in calls)
         {
             var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => WithinAnActor(call));
-            Assert.Contains($"await {name.Split(' ')[0]}Async,", refusal.Message, StringComparison.Ordinal);
+            Assert.Contains($"{name.Split(' ')[0]}Async", refusal.Message, StringComparison.Ordinal);
         }
 
         await using var all = await First.TryAcquireAllLocksAsync(["actor", "actor/a", "actor/b", "actor/s"]);

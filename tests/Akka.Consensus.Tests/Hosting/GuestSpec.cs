@@ -80,7 +80,7 @@ public sealed class GuestSpec : IDisposable
         await using var host = await LoggedHost.StartAsync(port, port, akka => Vote(akka, "node-1"),
             before: services => services.AddHostedService<EarlyService>());
 
-        await UntilAsync(() => host.Warnings.Any(w => w.Contains("EarlyService is stopped after", StringComparison.Ordinal)));
+        await UntilAsync(() => host.Warnings.Any(w => w.Contains("EarlyService stops after", StringComparison.Ordinal)));
     }
 
     [Theory(DisplayName = "A voter without passive connections should answer an outside client with either setting, and warn")]

@@ -38,7 +38,7 @@ public sealed class HostedVoter : IAsyncLifetime
             .AddHocon("akka.loglevel = INFO", HoconAddMode.Prepend)
             .AddHocon("akka.consensus.client.request-timeout = 30s", HoconAddMode.Prepend)
             .WithActors((system, _) => system.EventStream.Subscribe(
-                system.ActorOf(Props.Create(() => new Reader("a quorum of the voters answers", _logged))), typeof(Info)))
+                system.ActorOf(Props.Create(() => new Reader("A quorum is available", _logged))), typeof(Info)))
             .WithSingleton<Sole>("sole", Props.Create(() => new Sole(_singleton)),
                 new ClusterSingletonOptions { LeaseImplementation = new ConsensusLeaseOption() })
             .WithShardRegion<Entity>("orders", _ => Props.Create(() => new Entity()),

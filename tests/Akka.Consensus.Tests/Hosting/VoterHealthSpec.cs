@@ -24,7 +24,7 @@ public sealed class VoterHealthSpec : IAsyncLifetime
     {
         var ill = (await _cluster.LeaderAsync() + 1) % 3;
         var counters = ReplicatedStateMachines.Get(_cluster.Outsider());
-        await UntilAllAgreeAsync(ill, MemberHealth.Healthy, tolerated: 1, "bears 1 more failure");
+        await UntilAllAgreeAsync(ill, MemberHealth.Healthy, tolerated: 1, "1 more failure");
 
         _cluster.ExpectFailingRoles();
         using (new RefusedWrites(Path.Combine(_cluster.DataOf(ill), "journal.dat")))
@@ -33,7 +33,7 @@ public sealed class VoterHealthSpec : IAsyncLifetime
             await UntilAllAgreeAsync(ill, MemberHealth.NotVoting, tolerated: 0, "does not vote");
         }
 
-        await UntilAllAgreeAsync(ill, MemberHealth.Healthy, tolerated: 1, "bears 1 more failure");
+        await UntilAllAgreeAsync(ill, MemberHealth.Healthy, tolerated: 1, "1 more failure");
 
         // It still votes and serves locks, so the group bears as many failures as before.
         await _cluster.CrashAsync(ill, Settings);
@@ -51,16 +51,16 @@ public sealed class VoterHealthSpec : IAsyncLifetime
         _cluster.StartAgain(2, Settings);
 
         Assert.Equal(HealthStatus.Unhealthy, (await CheckAsync(2)).Status);
-        await UntilAllAgreeAsync(2, MemberHealth.Silent, tolerated: 0, "does not vote");
+        await UntilAllAgreeAsync(2, MemberHealth.Silent, tolerated: 0, "not admitted");
 
         var spare = _cluster.StartSpare();
         await UntilAsync(() => Consensus.Get(_cluster.Node(0)).Peers.Known.Length == 4);
         Assert.Equal(HealthStatus.Unhealthy, (await CheckAsync(spare)).Status);
         await members.ChangeAsync(MemberChange.AddLearners("node-4")).WaitAsync(Patience);
-        await UntilAllAgreeAsync(spare, MemberHealth.Healthy, tolerated: 0, "bears no further failure");
+        await UntilAllAgreeAsync(spare, MemberHealth.Healthy, tolerated: 0, "cannot tolerate");
 
         await members.ChangeAsync(MemberChange.Replace("node-3", with: "node-4")).WaitAsync(Patience);
-        await UntilAllAgreeAsync(spare, MemberHealth.Healthy, tolerated: 1, "bears 1 more failure");
+        await UntilAllAgreeAsync(spare, MemberHealth.Healthy, tolerated: 1, "1 more failure");
         await _cluster.StopAsync(1);
         Assert.True(await held.ConfirmAsync()); // needs the new voter
     }

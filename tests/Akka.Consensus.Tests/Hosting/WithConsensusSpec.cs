@@ -39,7 +39,7 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
         var report = await voter.Host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
 
         Assert.Equal(HealthStatus.Healthy, report.Status);
-        Assert.Equal("a quorum of the voters answers; the group bears no further failure",
+        Assert.Equal("A quorum is available. The group cannot tolerate another failure.",
             report.Entries["akka.consensus.quorum"].Description);
         Assert.Equal("Held", report.Entries["akka.consensus.session"].Data["session"]);
         Assert.Contains("ready", report.Entries["akka.consensus.quorum"].Tags);
@@ -73,7 +73,7 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
         using var host = TestHost.Create(akka => akka
             .WithRemoting("127.0.0.1", 0)
             .WithActors((system, _) => system.EventStream.Subscribe(
-                system.ActorOf(Props.Create(() => new Reader("no quorum of the voters has answered", logged))), typeof(Akka.Event.Error)))
+                system.ActorOf(Props.Create(() => new Reader("No quorum", logged))), typeof(Akka.Event.Error)))
             .WithConsensus(new ConsensusOptions { ContactPoints = [$"akka.tcp://shop@127.0.0.1:{FreePorts.Take(1)}"] })
             .WithConsensusLease(l => l.QuorumTimeout = TimeSpan.FromMilliseconds(200))
             .WithConsensusHealthChecks(TimeSpan.FromMilliseconds(200)));
@@ -98,8 +98,8 @@ public sealed class WithConsensusSpec(HostedVoter voter) : IClassFixture<HostedV
         var lostRoles = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => early.StartAsync());
         var noCluster = await Assert.ThrowsAsync<ConsensusConfigurationException>(() => alone.StartAsync());
 
-        Assert.Contains("call WithConsensus after WithClustering", lostRoles.Message, StringComparison.Ordinal);
-        Assert.Contains("call WithClustering", noCluster.Message, StringComparison.Ordinal);
+        Assert.Contains("WithConsensus after WithClustering", lostRoles.Message, StringComparison.Ordinal);
+        Assert.Contains("Call WithClustering", noCluster.Message, StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "Options should take precedence over HOCON, and HOCON over the defaults")]

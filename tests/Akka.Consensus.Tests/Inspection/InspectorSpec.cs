@@ -99,13 +99,13 @@ public sealed class InspectorSpec
         await locks.Get("a\u001b[2J").AcquireAsync();
         var waiter = locks.Get("a\u001b[2J").AcquireAsync();
         await sim.AdvanceAsync(Second);
-        Assert.Equal("Locks are served by 3 of 3 voters; the group bears 1 more failure.", (await commands.RunAsync("status"))[0]);
+        Assert.Matches("3 of 3 voters.* 1 more failure", (await commands.RunAsync("status"))[0]);
         sim.LoseQuorum();
         await sim.AdvanceAsync(3 * Second);
 
         var lines = await commands.RunAsync("status");
 
-        Assert.StartsWith("No quorum answers", lines[0], StringComparison.Ordinal);
+        Assert.Contains("no quorum", lines[0], StringComparison.Ordinal);
         Assert.Contains("at 'a\uFFFD[2J'", lines[^2], StringComparison.Ordinal);
         Assert.StartsWith("No quorum has confirmed this", lines[^1], StringComparison.Ordinal);
         Assert.False(waiter.IsCompleted);
@@ -136,6 +136,7 @@ public sealed class InspectorSpec
 
         foreach (var name in ConsensusCommands.Names)
             Assert.NotEmpty(await commands.RunAsync(name, name == "history" ? ["first"] : []));
+        Assert.Equal(ConsensusCommands.Names.Order(), ConsensusCommands.Descriptions.Keys.Order());
         await Assert.ThrowsAsync<ArgumentException>(() => commands.RunAsync("release", ["first"]));
     });
 

@@ -42,7 +42,7 @@ public sealed class HalfDeletedRowsSpec(StoppedVoter stopped) : IClassFixture<St
         await using var voter = new SoleVoter(_folder);
         var reason = await voter.FailedAsync();
 
-        Assert.Contains($"row 257 of '{Acceptor}' stands where row 1 should be", reason, StringComparison.Ordinal);
+        Assert.Contains($"row 257 of '{Acceptor}' is where row 1 should be", reason, StringComparison.Ordinal);
         Assert.Contains("Do not delete", reason, StringComparison.Ordinal);
     }
 

@@ -141,7 +141,7 @@ public sealed class JournalFileSpec : IDisposable
         var refusal = AssertRefused(_folder, "older");
 
         Assert.Contains($"row {Rows} of '{JournalFolder.Role}'", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains($"row {Rows + 1} was on the disk", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"row {Rows + 1} was on disk", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "A row that does not match the mark should be detected")]

@@ -22,7 +22,7 @@ public sealed class JournalLogSpec : IDisposable
         { "emptied", f => JournalFileSpec.Cut(f, 0), "it is empty" },
         { "cut in its header", f => JournalFileSpec.Cut(f, 20), "header" },
         { "cut after its header", f => JournalFileSpec.Cut(f, BatchFormat.HeaderSize), "all rows of one role are missing" },
-        { "cut in the middle", f => JournalFileSpec.Cut(f, EndOf(f) / 2), $"row {Rows} was on the disk" },
+        { "cut in the middle", f => JournalFileSpec.Cut(f, EndOf(f) / 2), $"row {Rows} was on disk" },
         { "cut by a byte", f => JournalFileSpec.Cut(f, EndOf(f) - 1), $"it ends with row {Rows - 1}" },
         { "overwritten", f => File.WriteAllText(f, new string('x', 100_000)), "header" },
         { "erased in one sector", f => Change(f, content => content.AsSpan(512, 512).Clear()), "another one follows it" },
@@ -58,7 +58,7 @@ public sealed class JournalLogSpec : IDisposable
         Live(1);
         File.WriteAllBytes(Log, older);
 
-        Assert.Contains($"row {Rows + 1} was on the disk", AssertRefused(), StringComparison.Ordinal);
+        Assert.Contains($"row {Rows + 1} was on disk", AssertRefused(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -54,7 +54,7 @@ public abstract class PluginVoterSpec : IDisposable
             await voter.LockOnceAsync();
             RefuseInserts("journal");
             var waiting = voter.LockOnceAsync();
-            Assert.Contains("could not write its journal", await voter.Restarts.ExpectAsync(), StringComparison.Ordinal);
+            Assert.Contains("could not write to its journal", await voter.Restarts.ExpectAsync(), StringComparison.Ordinal);
             AllowInserts("journal");
             await waiting;
             Assert.False(voter.Consensus.Failed.IsCompleted);

@@ -86,7 +86,7 @@ public sealed class RowChainSpec
 
         Assert.Throws<JournalCorruptException>(() => reading.Read(rows[2], 2));
         Assert.Null(reading.Read(rows[2], 3));
-        Assert.Contains("row 3 of 'some-role' stands where row 2 should be", Refusal(reading), StringComparison.Ordinal);
+        Assert.Contains("row 3 of 'some-role' is where row 2 should be", Refusal(reading), StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "A duplicate row should be detected")]
@@ -108,7 +108,7 @@ public sealed class RowChainSpec
         Assert.Null(reading.Read(Rows()[1], 2));
         Assert.Null(reading.Read(Rows()[2], 3));
 
-        Assert.Contains("row 2 of 'some-role' stands where row 1 should be", Refusal(reading), StringComparison.Ordinal);
+        Assert.Contains("row 2 of 'some-role' is where row 1 should be", Refusal(reading), StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "Rows left by a partial deletion should be skipped up to the checkpoint, and must be consecutive")]
@@ -191,7 +191,7 @@ public sealed class RowChainSpec
         var reading = RowsSerializer.Chain();
         reading.Read(rebase, 1);
         Assert.Null(reading.Read(writing.Add(Events[1]), 3));
-        Assert.Contains("row 3 of 'some-role' stands where row 2 should be", Refusal(reading), StringComparison.Ordinal);
+        Assert.Contains("row 3 of 'some-role' is where row 2 should be", Refusal(reading), StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "A row from a newer version should be rejected, but not reported as damaged")]

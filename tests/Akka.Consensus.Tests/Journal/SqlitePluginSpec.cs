@@ -81,10 +81,10 @@ public sealed class SqlitePluginSpec(StoppedPluginVoter stopped) : PluginVoterSp
         Copy();
         Execute("DELETE FROM journal");
 
-        Assert.Contains("does not know the voter", Refusal(() => Voter()), StringComparison.Ordinal);
+        Assert.Contains("no record of the voter", Refusal(() => Voter()), StringComparison.Ordinal);
         Assert.Contains("journal.store = plugin", Refusal(() => new SoleVoter(Folder)), StringComparison.Ordinal);
         File.WriteAllText(Path.Combine(Folder, "journal.dat"), "");
-        Assert.Contains("is not moved into a plugin", Refusal(() => Voter()), StringComparison.Ordinal);
+        Assert.Contains("akka.consensus.journal.store", Refusal(() => Voter()), StringComparison.Ordinal);
     }
 
     [Theory]

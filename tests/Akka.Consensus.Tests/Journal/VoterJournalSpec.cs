@@ -164,7 +164,7 @@ public sealed class VoterJournalSpec(StoppedVoter stopped) : IClassFixture<Stopp
         {
             Receive<Error>(e =>
             {
-                if (e.Message.ToString()!.Contains("could not write its journal", StringComparison.Ordinal))
+                if (e.Message.ToString()!.Contains("could not write to its journal", StringComparison.Ordinal))
                     errors.TrySetResult();
             });
         }

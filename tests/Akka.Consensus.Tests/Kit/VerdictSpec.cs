@@ -117,7 +117,7 @@ public sealed class VerdictSpec
                 await sim.RunWithFaultsAsync(TimeSpan.FromMinutes(1));
             }));
 
-        Assert.StartsWith("'a lock is lost' has never happened in 3 seeds", failure.Message, StringComparison.Ordinal);
+        Assert.StartsWith("'a lock is lost' never happened in 3 seeds", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -96,7 +96,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
 
         Assert.Equal(granted.Token, (await _one.AcquireAsync("actor/again")).Token);
         _one.Ask(new LockBroker.Acquire("actor/again", new LockOptions { Mode = LockMode.Shared }));
-        Assert.Contains("release it first", (await _one.ToldAsync<LockBroker.Failed>()).Reason, StringComparison.Ordinal);
+        Assert.Contains("already holds", (await _one.ToldAsync<LockBroker.Failed>()).Reason, StringComparison.Ordinal);
 
         _two.Ask(new LockBroker.Acquire("actor/again"));
         await _two.ToldAsync<LockBroker.Queued>();
@@ -221,7 +221,7 @@ public sealed class BrokerSpec(OwnersCluster owners)
         Assert.IsType<ArgumentException>((await _one.ToldAsync<LockBroker.Failed>()).Cause);
         await _one.AcquireAsync("actor/word");
         _one.Ask(new LockBroker.Release("actor/word", new string('x', 1025)));
-        Assert.Contains("too long", (await _one.ToldAsync<LockBroker.Failed>()).Reason, StringComparison.Ordinal);
+        Assert.Contains("characters", (await _one.ToldAsync<LockBroker.Failed>()).Reason, StringComparison.Ordinal);
         Assert.Single(await owners.First.ListAsync("actor/word"));
     }
 }

@@ -61,7 +61,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
         Assert.False(store.Hold.Taken.IsCompleted);
     }
 
-    [Fact(DisplayName = "A process should wait before it reads a database only if the previous holder did not release it")]
+    [Fact(DisplayName = "A process should wait before it reads a database only if the previous holder did not release")]
     [Trait("Tier", "gate")]
     public void A_process_should_wait_for_a_database_that_was_not_given_back()
     {
@@ -72,11 +72,11 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
 
         server.Execute(_database, "UPDATE akka_consensus_voter SET holder = 'a process that was killed'");
         using (var third = PostgresStore.Open(Settings("first", server.Port)))
-            Assert.Contains("did not release it", third.Notice, StringComparison.Ordinal);
+            Assert.Contains("did not release", third.Notice, StringComparison.Ordinal);
 
         server.Execute(_database, "ALTER TABLE akka_consensus_voter DROP COLUMN holder");
         using (var fourth = PostgresStore.Open(Settings("first", server.Port)))
-            Assert.Contains("did not release it", fourth.Notice, StringComparison.Ordinal);
+            Assert.Contains("did not release", fourth.Notice, StringComparison.Ordinal);
         Assert.True(JournalHold.TakeOverWait > JournalHold.Validity);
     }
 

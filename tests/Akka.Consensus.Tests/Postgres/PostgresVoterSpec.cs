@@ -130,7 +130,7 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
         PostgresStore.Open(Settings()).Dispose();
         server.Execute(_database, "DELETE FROM journal WHERE sequence_number = (SELECT max(sequence_number) FROM journal)");
         Assert.Contains("it ends with row", Refusal(), StringComparison.Ordinal);
-        Assert.Contains("it is empty, but by", Refusal(Settings(server.CreateDatabase())), StringComparison.Ordinal);
+        Assert.Contains("it is empty", Refusal(Settings(server.CreateDatabase())), StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "A server that does not sync each commit should be refused")]
@@ -153,8 +153,8 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
 
     [Theory(DisplayName = "A connection error at startup should be explained without revealing the password")]
     [InlineData("Database=absent", "Create the database")]
-    [InlineData("Port=1", "Check that the server runs")]
-    [InlineData("Host=nowhere.invalid", "Check that the server runs")]
+    [InlineData("Port=1", "host and port")]
+    [InlineData("Host=nowhere.invalid", "host and port")]
     [InlineData("Username=nobody", "Check user and password")]
     public void What_the_server_says_should_be_explained(string change, string advice)
     {

@@ -77,7 +77,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
         await stranger.GetStream().WriteAsync("hello, who is there?\r\n"u8.ToArray());
 
         Assert.Equal(0, await stranger.GetStream().ReadAsync(new byte[1]).AsTask().WaitAsync(Patience));
-        Assert.Matches("was closed: .*a frame of", await warned.Task.WaitAsync(Patience));
+        Assert.Matches("Closed the connection .*frame", await warned.Task.WaitAsync(Patience));
         await there.ActorSelection($"{AddressOf(here)}/system").ResolveOne(Patience);
     }
 
@@ -195,7 +195,7 @@ public sealed class TcpTransportSpec : IAsyncLifetime
     {
         public Warnings(TaskCompletionSource<string> warned) => Receive<Warning>(warning =>
         {
-            if ($"{warning.Message}".Contains("was closed", StringComparison.Ordinal))
+            if ($"{warning.Message}".Contains("Closed the connection", StringComparison.Ordinal))
                 warned.TrySetResult($"{warning.Message}");
         });
     }

@@ -23,7 +23,7 @@ public sealed class BadInputSpec(AllMaps shared)
     [InlineData("accounts { strategy = backups, backup-interval = 0s }", "backup-interval must be a time")]
     [InlineData("accounts { strategy = paxos, read-from = node-7 }", "read-from must be one of akka.consensus.members")]
     [InlineData("accounts = paxos", "must be a section")]
-    [InlineData("\"a/b\" { strategy = paxos }", "the name of a map")]
+    [InlineData("\"a/b\" { strategy = paxos }", "name of the map")]
     public async Task A_configuration_that_cannot_be_used_should_be_refused(string maps, string reason)
     {
         using var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString(

@@ -103,6 +103,6 @@ public sealed class RemovalSpec(AllMaps cluster)
         ];
 
         foreach (var call in calls)
-            Assert.Matches($"{strategy}.*only the strategy paxos", (await Assert.ThrowsAsync<NotSupportedException>(call)).Message);
+            Assert.Matches($"{strategy}.*strategy paxos", (await Assert.ThrowsAsync<NotSupportedException>(call)).Message);
     }
 }

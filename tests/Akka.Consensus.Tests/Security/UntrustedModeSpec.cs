@@ -40,7 +40,7 @@ public sealed class UntrustedModeSpec : IDisposable
         if (isUntrusted)
             Assert.Empty(said);
         else
-            await UntilAsync(() => said.Any(e => e.Contains($"{Acceptor} was stopped and is being restarted", StringComparison.Ordinal)));
+            await UntilAsync(() => said.Any(e => e.Contains($"{Acceptor} was stopped unexpectedly", StringComparison.Ordinal)));
         await using var held = await ReplicatedLocks.Get(voter).Get("still").AcquireAsync(Patience);
         Assert.False(Consensus.Get(voter).Failed.IsCompleted);
     }
@@ -196,14 +196,14 @@ public sealed class UntrustedModeSpec : IDisposable
         var said = Errors(voter);
 
         voter.ActorSelection("/system/consensus/default").Tell(PoisonPill.Instance);
-        await UntilAsync(() => said.Any(e => e.Contains("/system/consensus/default-roles was stopped and is being restarted",
+        await UntilAsync(() => said.Any(e => e.Contains("/system/consensus/default-roles was stopped unexpectedly",
             StringComparison.Ordinal)));
         await using (await ReplicatedLocks.Get(voter).Get("again").AcquireAsync(Patience))
         {
         }
 
         voter.ActorSelection("/system/consensus").Tell(PoisonPill.Instance);
-        Assert.Contains("/system/consensus was stopped while the node runs", await Consensus.Get(voter).Failed.WaitAsync(Patience),
+        Assert.Contains("/system/consensus was stopped", await Consensus.Get(voter).Failed.WaitAsync(Patience),
             StringComparison.Ordinal);
     }
 

@@ -26,11 +26,11 @@ public sealed class RegistrationSpec : IDisposable
 
         await using (var lacking = new SoleVoter(_folder, "client.request-timeout = 500ms"))
         {
-            Assert.Matches("register .*Counter as 'counter'", await lacking.Restarts.ExpectAsync());
+            Assert.Matches("Register .*Counter as 'counter'", await lacking.Restarts.ExpectAsync());
             await lacking.LockOnceAsync();
             var refused = await Assert.ThrowsAsync<StateMachineException>(
                 () => ReplicatedStateMachines.Get(lacking.System).Get<int, long>("counter").ApplyAsync(1, Patience));
-            Assert.Contains("do not answer for the state machine 'counter'", refused.Message, StringComparison.Ordinal);
+            Assert.Contains("'counter' is unavailable", refused.Message, StringComparison.Ordinal);
         }
 
         await using (var voter = new SoleVoter(_folder, Counter))
@@ -59,7 +59,7 @@ public sealed class RegistrationSpec : IDisposable
     }
 
     [Theory(DisplayName = "An invalid registration should be rejected when the voter starts")]
-    [InlineData("Shop.Counter, Shop", "there is no type")]
+    [InlineData("Shop.Counter, Shop", "'Shop.Counter, Shop'")]
     [InlineData("System.Object", "cannot be created")]
     public void A_registration_that_cannot_be_used_should_be_refused(string type, string why)
     {

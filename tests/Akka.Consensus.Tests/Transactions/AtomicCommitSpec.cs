@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Inspection;
+using Akka.Consensus.Locks;
 using Akka.Consensus.Transactions;
 using Xunit;
 using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;
@@ -61,6 +63,21 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
 
         Assert.Contains($"silent-{protocol}", Assert.IsType<Aborted>(outcome).Reason, StringComparison.Ordinal);
         await AssertBalancesAsync(here, 100, there: null, 0);
+    }
+
+    [Fact(DisplayName = "The command transactions should list a transaction that waits for a participant")]
+    public async Task The_command_should_list_a_waiting_transaction()
+    {
+        var commands = new ConsensusCommands(ReplicatedLocks.Get(_cluster.Node(0)));
+        var (here, _) = Banks("listed");
+        await here.Ask<string>(new PayIn("ada", 100), Patience);
+        var nobody = _cluster.Node(1).ActorOf(Props.Create(() => new Silent()), "listed-silent");
+
+        // It stays undecided until its timeout, long after this test.
+        _ = TransferAsync(CommitProtocol.TwoPhase, here, nobody, 40);
+
+        await UntilAsync(async () => (await commands.RunAsync("transactions")).Any(line =>
+            line.Contains("listed-silent", StringComparison.Ordinal)));
     }
 
     [Theory(DisplayName = "Concurrent transactions on the same accounts should preserve the total, and none should be partly applied")]
@@ -162,7 +179,7 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
             StringComparison.Ordinal);
         Assert.Contains("bytes", Assert.Throws<ArgumentException>(() =>
             commit.Begin().Enlist(here, new Move(new string('x', 70_000), 1))).Message, StringComparison.Ordinal);
-        Assert.Contains("no participant is enlisted",
+        Assert.Contains("No participant is enlisted",
             (await Assert.ThrowsAsync<InvalidOperationException>(() => commit.Begin().CommitAsync(Patience))).Message,
             StringComparison.Ordinal);
         Assert.Throws<ArgumentException>(() => commit.Begin(new() { Id = "" }));

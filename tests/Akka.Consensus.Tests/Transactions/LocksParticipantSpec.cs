@@ -66,7 +66,7 @@ public sealed class LocksParticipantSpec(TransactionNode node) : IClassFixture<T
     public void Locks_that_cannot_be_held_should_be_refused()
     {
         Assert.Contains("1 to 64 locks", Assert.Throws<ArgumentException>(() => HoldLocks.Of()).Message, StringComparison.Ordinal);
-        Assert.Contains("named once", Assert.Throws<ArgumentException>(() => HoldLocks.Of("a", "a")).Message, StringComparison.Ordinal);
+        Assert.Contains("only once", Assert.Throws<ArgumentException>(() => HoldLocks.Of("a", "a")).Message, StringComparison.Ordinal);
         Assert.Contains("name", Assert.Throws<ArgumentException>(() => HoldLocks.Of("")).Message, StringComparison.Ordinal);
         string[] tooMany = [.. Enumerable.Range(1, 65).Select(i => $"{i}")];
         Assert.Contains("1 to 64 locks", Assert.Throws<ArgumentException>(() => HoldLocks.Of(tooMany)).Message, StringComparison.Ordinal);

@@ -115,7 +115,7 @@ public sealed partial class PostgresParticipantSpec
         await node.CrashAsync(participant);
         var name = (string)bank.Execute("SELECT gid FROM pg_prepared_xacts WHERE database = current_database()")!;
         bank.Execute($"ROLLBACK PREPARED '{name}'");
-        var error = node.ErrorAsync("has nothing prepared for it");
+        var error = node.ErrorAsync("no prepared transaction");
 
         bank.Start();
 

@@ -49,18 +49,18 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, ILog
         var (before, after, self) = (consensus.Peers.Identity.Membership, acceptor.Membership, consensus.Settings.NodeId);
         consensus.Peers.Identity.Membership = after;
         if (after.Configuration != before.Configuration)
-            log.Info("the voters of configuration {0} are {1}", after.Configuration, string.Join(", ", after.Voters));
+            log.Info("The voters of configuration {0} are {1}.", after.Configuration, string.Join(", ", after.Voters));
         var maps = consensus.Settings.FounderMaps;
         if (maps.HoldersAmong(before.Voters.Except(after.Voters), before) is [_, ..] holders)
-            log.Warning("a founder is removed: {0}", maps.DescribeLoss(holders));
+            log.Warning("One of the initial voters is being removed. {0}", maps.DescribeLoss(holders));
         WarnOfBootstrap(after);
         _isRemoved = acceptor.IsRemoved;
         if (_isRemoved && consensus.Settings.Name.Length > 0)
             GiveUpId();
         else if (_isRemoved)
-            log.Warning("{0} was removed from the group, and may be stopped. Its id cannot be used again", self);
+            log.Warning("{0} was removed from the group and can be stopped. Its id cannot be reused.", self);
         else if (after.Find(self)?.Role == MemberRole.Learner && before.Find(self)?.Role != MemberRole.Learner)
-            log.Info("this node is a learner: it keeps a copy of the log, and does not vote");
+            log.Info("This node is a learner. It keeps a copy of the log, but does not vote.");
     }
 
     /// <summary>With more nodes than voters, some of them can bootstrap a group while the members with the data are unreachable.</summary>
@@ -81,7 +81,7 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, ILog
     private void GiveUpId()
     {
         NodeIdentity.MarkRemoved(consensus.Settings.DataDirectory, consensus.Settings.NodeId);
-        var reason = $"{consensus.Settings.NodeId} was removed from the group. Restart this process, and it joins again under a new id";
+        var reason = $"{consensus.Settings.NodeId} was removed from the group. Restart this process to rejoin under a new id.";
         log.Warning("{0}", reason);
         consensus.Fail(reason);
     }

@@ -33,7 +33,7 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
                 return true;
             case HandOverLeadership:
                 if (proposer.IsEstablished)
-                    log.Info("this node is about to stop, and hands its leadership over");
+                    log.Info("This node is shutting down and is transferring its leadership.");
                 _leaving = sender;
                 proposer.Leave(now, effects);
                 return true;
@@ -84,9 +84,9 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
         _leader = proposer.Leader;
         _meter.LeaderChanged();
         if (_leader == proposer.Proposer.Ballot && proposer.HandedOverBy is { } from)
-            log.Info("{0} leads with ballot {1}, handed over by {2}", _leader.Node, _leader, from.Node);
+            log.Info("{0} is the leader with ballot {1}, after a transfer from {2}.", _leader.Node, _leader, from.Node);
         else
-            log.Info("{0} leads with ballot {1}", _leader.Node, _leader);
+            log.Info("{0} is the leader with ballot {1}.", _leader.Node, _leader);
     }
 
     public override void Stopped() => consensus.View.Leads = false;

@@ -17,7 +17,7 @@ internal sealed class ReplicaHooks(ReplicaRole learner, MachineKeeper machines, 
         if (report.Problem.Length > 0)
             log.Error("{0}", report.Problem);
         else
-            log.Info("the state machine '{0}' is {1} on this node", report.Name, report.Condition.ToString().ToLowerInvariant());
+            log.Info("The state machine '{0}' is {1} on this node.", report.Name, report.Condition.ToString().ToLowerInvariant());
     }
 
     public override void Ticked(TimeSpan now) => view.Machines = [.. machines.Reports];
@@ -27,7 +27,7 @@ internal sealed class ReplicaHooks(ReplicaRole learner, MachineKeeper machines, 
         view.Applied = learner.Applied.Value;
         view.Publisher?.Publish(history);
         if (learner.HaltReason is { } obstacle && obstacle != _logged)
-            log.Error("{0}; until then this node votes, but answers no requests", obstacle);
+            log.Error("{0} Until then, this node votes but serves no requests.", obstacle);
         _logged = learner.HaltReason;
     }
 }

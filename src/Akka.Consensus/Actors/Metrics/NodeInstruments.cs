@@ -12,7 +12,7 @@ internal static class NodeInstruments
 
     static NodeInstruments()
     {
-        CreateGauge("akka.consensus.leader", n => n.Leads ? 1 : 0, null, "1 on the node that leads and answers, 0 on the others.");
+        CreateGauge("akka.consensus.leader", n => n.Leads ? 1 : 0, null, "1 on the active leader, 0 on the other nodes.");
         CreateGauge("akka.consensus.log.applied", n => n.Applied, "{entry}", "The last entry of the log that the node has applied.");
         CreateGauge("akka.consensus.log.lag", n => n.Behind, "{entry}", "Entries that the node knows to be chosen and has not applied.");
         CreateGauge("akka.consensus.failures.tolerated", n => n.Leads ? n.ToleratedFailures : null, "{voter}",
@@ -40,7 +40,7 @@ internal static class NodeInstruments
 
     public static Tally JournalFailures { get; } = new(
         ConsensusTelemetry.Meter, "akka.consensus.journal.write.failures", "{write}",
-            "Writes that the journal failed or refused; the role starts again.");
+            "Writes that the journal failed or refused. Each one restarts the role.");
 
     public static Tally Refused { get; } = new(
         ConsensusTelemetry.Meter, "akka.consensus.requests.refused", "{message}",

@@ -50,7 +50,8 @@ internal sealed class AddressBook
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            _log.Warning("{0} cannot be used, so after a restart this node knows only its configured peers: {1}", _path, failure.Message);
+            _log.Warning(
+                "{0} cannot be used, so after a restart this node will know only its configured peers: {1}", _path, failure.Message);
         }
     }
 }

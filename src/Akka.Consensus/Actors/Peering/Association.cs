@@ -111,9 +111,10 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
             lock (_lock)
             {
                 return _failure ?? (_hasAnswered ? null
-                    : _peer is not null ? $"it is {_peer}, and no voter answers there: it is a client, still starts, or is of another group"
-                    : _stream is not null ? "it takes the connection, and stays silent: it hangs, or is not a node"
-                    : "it does not take the connection: its machine is down, or a firewall drops the packets");
+                    : _peer is not null ? $"No voter responds at {_peer}. "
+                        + "That process is a client, is still starting, or belongs to a different group."
+                    : _stream is not null ? "The peer accepts the connection, but does not respond. It hangs, or is not a node."
+                    : "The connection attempt gets no response. The host is down, or a firewall drops the packets.");
             }
         }
     }
@@ -150,7 +151,7 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
             var now = Clock.Now;
             if (now >= _endAt)
             {
-                _failure ??= _hasAnswered ? "it has fallen silent" : Problem;
+                _failure ??= _hasAnswered ? "The peer has stopped responding." : Problem;
                 End();
             }
             else if (now >= _heartbeatAt && _peer is not null)
@@ -209,17 +210,20 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
     private static string? Explain(Exception failure) => failure switch
     {
         SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData } =>
-            "its name does not resolve",
-        SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "nothing listens there: start the node, or correct the port",
-        SocketException other => $"it cannot be reached ({other.Message})",
-        InvalidDataException or InvalidProtocolBufferException => "it speaks another protocol: name the node's port of Akka.Remote",
+            "The host name cannot be resolved.",
+        SocketException { SocketErrorCode: SocketError.ConnectionRefused } =>
+            "The connection was refused. Start the node, or correct the port.",
+        SocketException other => $"The host is unreachable ({other.Message}).",
+        InvalidDataException or InvalidProtocolBufferException =>
+            "The peer uses a different protocol. Specify the node's Akka.Remote port.",
         _ => null,
     };
 
-    private string ExplainClosing() => _peer is not null ? "it has closed the connection"
-        : tls is null ? "it closes the connection at once: it needs TLS (--certificate, --key, --authority), or is a relay without a node"
-        : _stream is null ? "the TLS handshake fails: it has no TLS, or its certificate is refused here"
-        : "it refuses this process's certificate: its log says why";
+    private string ExplainClosing() => _peer is not null ? "The peer closed the connection."
+        : tls is null ? "The peer closes the connection immediately. "
+            + "It requires TLS (--certificate, --key, --authority), or is a proxy with no node behind it."
+        : _stream is null ? "The TLS handshake failed. The peer does not use TLS, or its certificate is not trusted here."
+        : "The peer rejected this process's certificate. See the peer's log.";
 
     private Stream? Connect()
     {

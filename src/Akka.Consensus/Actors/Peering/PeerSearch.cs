@@ -28,7 +28,7 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
         if (!Association.Suits(system))
         {
             throw new ConsensusConfigurationException("akka.consensus.peers works with plain TCP and with akka.consensus.tls, but not with "
-                + "Akka's own TLS or a transport adapter: use akka.cluster.seed-nodes, or Cluster Bootstrap");
+                + "Akka's own TLS or a transport adapter. Use akka.cluster.seed-nodes or Cluster Bootstrap instead.");
         }
 
         TcpConnection.Start("akka.consensus.peers", new PeerSearch(system, names, peers).Run);

@@ -104,7 +104,8 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
             return false;
         if (notice is null || Local(Role.Proposer) is not { } proposer)
             return true;
-        log.Warning("{0} is refused at {1}: it runs at {2}, so one of the two was started on a copy of its folder", node, place,
+        log.Warning("{0} is refused at {1}, because it is already running at {2}. "
+            + "One of the two was started on a copy of the data directory.", node, place,
             notice.Location);
         var told = new Packet(RoleAddress.Proposer(self), notice) { Stamp = peers.Identity.Stamp };
         peers.At(place, Role.Proposer).Tell(told.Local().For(RoleAddress.Proposer(node)), proposer);

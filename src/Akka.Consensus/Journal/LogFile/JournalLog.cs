@@ -45,7 +45,7 @@ internal sealed class JournalLog : IEmbeddedJournal, IJournalTable
         {
             mark = directory.OpenMark(path);
             if (!Path.Exists(path) && mark.Found.Count > 0)
-                throw JournalFailures.Damaged(path, $"it is missing, but by '{mark.Path}' it had rows");
+                throw JournalFailures.Damaged(path, $"it is missing, but '{mark.Path}' records that it had rows");
             if (!Path.Exists(path))
                 RowFile.Create(path);
             file = RowFile.Open(path);
@@ -96,10 +96,11 @@ internal sealed class JournalLog : IEmbeddedJournal, IJournalTable
     {
         InvalidDataException => JournalFailures.Damaged(path, failure.Message, failure),
         IOException full when DiskSync.IsFull(full) =>
-            new JournalException($"The journal '{path}' cannot be written to: the disk is full. Free some space and start again.",
+            new JournalException(
+                $"The journal '{path}' cannot be written to, because the disk is full. Free some space and restart the node.",
                 failure),
         IOException locked when OwnFile.IsLocked(locked) =>
-            new JournalException($"The journal '{path}' is in use by another process. End that process and start again.", failure),
+            new JournalException($"The journal '{path}' is in use by another process. Stop that process and restart the node.", failure),
         IOException or UnauthorizedAccessException => new JournalException(
             $"The journal '{path}' cannot be read or written ({failure.Message.TrimEnd('.')}). Check the disk, and the file's owner.",
             failure),

@@ -95,7 +95,7 @@ internal sealed class RowFile : IDisposable
         {
             var last = highest.GetValueOrDefault(role, Highest(role));
             highest[role] = number == last + 1
-                ? number : throw new InvalidOperationException($"row {number} of '{role}' cannot follow row {last}");
+                ? number : throw new InvalidOperationException($"Row {number} of '{role}' cannot follow row {last}.");
         }
 
         if (rows.Count > 0)
@@ -148,7 +148,7 @@ internal sealed class RowFile : IDisposable
         if (OwnFile.Share(file))
             return file;
         file.Dispose();
-        throw new IOException($"{path} is in use by another process");
+        throw new IOException($"{path} is in use by another process.");
     }
 
     /// <summary>Removes what a torn or failed write has left, and syncs the file and its name.</summary>

@@ -25,7 +25,7 @@ internal static class PluginChecks
         if (found.Split(',')[0].Trim() != type)
         {
             throw new ConsensusConfigurationException($"akka.consensus.journal.{key} must name a plugin of the class {type}, but '{id}' "
-                + $"has the class '{found}'. Another plugin, such as one in memory, may forget votes");
+                + $"has the class '{found}'. Other plugins, such as in-memory ones, can lose votes.");
         }
 
         // Without a connection string, the application has given the connection in code.
@@ -35,7 +35,7 @@ internal static class PluginChecks
         if (provider is "SQLite.MS")
             RequireSqlite(id, connection);
         else if (provider.Contains("SQLite", StringComparison.OrdinalIgnoreCase))
-            throw new ConsensusConfigurationException($"{id}.provider-name is '{provider}': a voter on SQLite needs SQLite.MS");
+            throw new ConsensusConfigurationException($"{id}.provider-name is '{provider}'. A voter on SQLite needs SQLite.MS.");
         else if (provider.StartsWith("PostgreSQL", StringComparison.OrdinalIgnoreCase) || provider is "Npgsql")
             RequirePostgres(id, connection);
     }
@@ -57,7 +57,7 @@ internal static class PluginChecks
             if (mode is not "wal" || synchronous is not (long and >= SynchronousFull))
             {
                 throw new JournalException($"The database of '{id}' must be a file that syncs every commit, but its journal_mode is "
-                    + $"'{mode}' and synchronous is {synchronous}: name a file on a local disk in its connection-string.");
+                    + $"'{mode}' and synchronous is {synchronous}. Name a file on a local disk in its connection-string.");
             }
         }
         catch (Exception failure) when (failure is SqliteException or ArgumentException)

@@ -37,7 +37,7 @@ internal sealed class PluginJournalTable(PluginThread thread, string prefix) : I
             if (((answer as WriteMessageFailure)?.Cause ?? (answer as WriteMessageRejected)?.Cause) is { } cause)
                 throw new IOException(cause.Message);
             if (answer is not WriteMessageSuccess)
-                throw new IOException("the plugin has refused the write");
+                throw new IOException("The persistence plugin rejected the write.");
         }
     }
 

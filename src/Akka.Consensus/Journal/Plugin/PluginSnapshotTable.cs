@@ -65,7 +65,7 @@ internal sealed class PluginSnapshotTable(PluginThread thread, string prefix, Ex
 
     private static Snapshot? Skip(Exception damage, ILoggingAdapter log)
     {
-        log.Warning("the snapshot is damaged ({0}) and will be replaced; this node gets one from another", damage.Message);
+        log.Warning("The snapshot is damaged ({0}). This node will fetch a replacement from another node.", damage.Message);
         return null;
     }
 
@@ -91,7 +91,7 @@ internal sealed class PluginSnapshotTable(PluginThread thread, string prefix, Ex
         if (saved is not SaveSnapshotSuccess)
             throw new IOException((saved as SaveSnapshotFailure)?.Cause.Message);
         if (Ask(new DeleteSnapshots(prefix + persistenceId, new SnapshotSelectionCriteria(_number - 1))) is DeleteSnapshotsFailure failed)
-            log.Warning("older snapshots could not be deleted, and remain until the next one: {0}", failed.Cause.Message);
+            log.Warning("Older snapshots could not be deleted, and remain until the next snapshot: {0}", failed.Cause.Message);
     }
 
     private object Ask(object request) => thread.Ask(_ => request, _ => true)[0];

@@ -134,9 +134,9 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         string[] journals = [Path.Combine(directory, JournalLog.FileName), Path.Combine(directory, JournalFile.FileName)];
         if (Array.Find(journals, Path.Exists) is { } file)
         {
-            throw new JournalException($"This voter's journal is '{file}', and is not moved into a plugin: set "
-                + "akka.consensus.journal.store back, or replace the voter with a new one. If you have just restored a backup "
-                + "there, restore it again into an empty folder, with the plugin's settings in --config.");
+            throw new JournalException($"This voter's journal is '{file}', and cannot be migrated to a plugin. Revert "
+                + "akka.consensus.journal.store, or replace the voter with a new one. If you have just restored a backup there, restore it "
+                + "again into an empty data directory, with the plugin's settings in --config.");
         }
     }
 
@@ -156,7 +156,8 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         }
 
         if (Mark.Found.Count > 0)
-            throw JournalFailures.Damaged(Name, $"it does not know the voter '{voter}', but by '{Mark.Path}' rows were on the disk");
+            throw JournalFailures.Damaged(Name,
+                $"it has no record of the voter '{voter}', but '{Mark.Path}' records that rows were on disk");
         if (!File.Exists(file))
             CreateId(file);
 

@@ -25,7 +25,7 @@ internal sealed class PluginThread(string name, ExtendedActorSystem system, IAct
         plugin.Tell(request(answers), answers);
         return Task.WaitAny([answers.All, _closing.Task], Patience) == 0
             ? answers.All.Result
-            : throw new TimeoutException($"the plugin {plugin.Path.Name} has not answered");
+            : throw new TimeoutException($"The persistence plugin {plugin.Path.Name} did not respond.");
     }
 
     /// <summary>The plugin has stopped with its ActorSystem, so a pending request gets no answer.</summary>

@@ -14,8 +14,8 @@ internal static class PostgresChecks
     {
         if (connection.Query("SELECT pg_is_in_recovery()") is true)
         {
-            throw new JournalException($"The journal '{database}' is on a standby server: a voter needs the primary, and stays with it. "
-                + "A standby that took over would have forgotten votes.");
+            throw new JournalException($"The journal '{database}' is on a standby server. "
+                + "Connect the voter to the primary, without failover, because a promoted standby can lose votes.");
         }
 
         Verify(database, connection.Query("SELECT current_setting('synchronous_commit')"),
@@ -33,15 +33,13 @@ internal static class PostgresChecks
         if (synchronousCommit is not ("on" or "remote_apply"))
         {
             throw new JournalException($"The journal '{database}' must sync every commit, but synchronous_commit is '{synchronousCommit}' "
-                + "for this "
-                + "connection: set it to on, for the server, the database and the user, and in the connection string.");
+                + "for this connection. Set it to on, for the server, the database and the user, and in the connection string.");
         }
 
         if (fsync is not "on")
         {
-            throw new JournalException($"The journal '{database}' must reach the disk, but fsync is '{fsync}' on its server: set fsync = "
-                + "on in "
-                + "postgresql.conf.");
+            throw new JournalException(
+                $"The journal '{database}' must reach the disk, but fsync is '{fsync}' on its server. Set fsync = on in postgresql.conf.");
         }
     }
 }

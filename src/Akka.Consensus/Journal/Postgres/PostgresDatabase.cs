@@ -41,7 +41,7 @@ internal sealed class PostgresDatabase
         if (type?.GetField("Instance")?.GetValue(null) is not DbProviderFactory npgsql)
         {
             throw new ConsensusConfigurationException(
-                "akka.consensus.journal.store is postgresql, but Npgsql is missing: reference the package Npgsql in your application");
+                "akka.consensus.journal.store is postgresql, but Npgsql is missing. Reference the package Npgsql in your application.");
         }
 
         var given = npgsql.CreateConnectionStringBuilder()!;
@@ -52,15 +52,15 @@ internal sealed class PostgresDatabase
         catch (Exception unreadable) when (unreadable is ArgumentException or FormatException)
         {
             // Npgsql's message is left out, because it may quote a password.
-            throw new ConsensusConfigurationException($"{key} cannot be parsed by Npgsql");
+            throw new ConsensusConfigurationException($"{key} cannot be parsed by Npgsql.");
         }
 
         if (given["Host"] is not string { Length: > 0 } || given["Database"] is not string { Length: > 0 })
-            throw new ConsensusConfigurationException($"{key} must name a Host and a Database");
+            throw new ConsensusConfigurationException($"{key} must name a Host and a Database.");
         if (given["Host"].ToString()!.Contains(',', StringComparison.Ordinal))
         {
             throw new ConsensusConfigurationException(
-                $"{key} names several hosts: a voter must stay with one server, because another may have forgotten votes");
+                $"{key} names several hosts. Name only one, because a failover to another server can lose votes.");
         }
 
         return new PostgresDatabase(npgsql, given);

@@ -30,13 +30,13 @@ internal static class PostgresFailures
 
     private static string Advice(string? state) => state switch
     {
-        null => "Check that the server runs, and host and port in akka.consensus.journal.connection-string.",
+        null => "Check that the server is running, and check the host and port in akka.consensus.journal.connection-string.",
         "28000" or "28P01" => "Check user and password in akka.consensus.journal.connection-string.",
         "3D000" => "Create the database: it must be the voter's own, and empty.",
         "42501" => "The user must be able to create tables in the database and write to them: preferably make it the owner.",
-        "25006" => "It is read-only: a voter needs the primary server.",
+        "25006" => "The database is read-only. Connect the voter to the primary server.",
         "53100" => "Free some space on the server's disk and start again.",
-        "53300" => "The server has no connection left: a voter needs a few of its own.",
+        "53300" => "The server has no free connections. A voter needs a few of its own.",
         _ => "See the server's log.",
     };
 }

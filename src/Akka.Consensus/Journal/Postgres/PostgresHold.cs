@@ -80,9 +80,8 @@ internal sealed class PostgresHold : IDisposable
         _isOurs = true;
         if (former is null)
             return null;
-        return $"the process that had the database '{_database.Name}' before did not release it: this process waited "
-            + $"{JournalHold.TakeOverWait.TotalSeconds} s, "
-            + "until that one had certainly stopped";
+        return $"The previous process did not release the database '{_database.Name}'. "
+            + $"This process waited {JournalHold.TakeOverWait.TotalSeconds} s to be sure that it had stopped.";
     }
 
     /// <summary>
@@ -121,8 +120,8 @@ internal sealed class PostgresHold : IDisposable
     }
 
     private static JournalException InUse(PostgresDatabase database) =>
-        new($"The database '{database.Name}' is in use by another process: every voter needs a database of its own. "
-            + "If the machine of that process is gone, the server notices it within half a minute.");
+        new($"The database '{database.Name}' is in use by another process. Every voter needs its own database. "
+            + "If that process's host is down, the server detects it within 30 seconds.");
 
     private async Task WatchAsync()
     {

@@ -52,8 +52,8 @@ internal static class PostgresSchema
         {
             if (Exists(connection, "journal") || Exists(connection, "snapshot"))
             {
-                throw new JournalException($"The database '{database}' has the tables of another journal: "
-                    + "name a separate, empty database in akka.consensus.journal.connection-string.");
+                throw new JournalException($"The database '{database}' has the tables of another journal. "
+                    + "Name a separate, empty database in akka.consensus.journal.connection-string.");
             }
 
             return;
@@ -64,9 +64,8 @@ internal static class PostgresSchema
             throw JournalFailures.Damaged(database, "it does not record its owner");
         if (name != voter)
         {
-            throw new JournalException($"The database '{database}' is the journal of the voter '{name}', and this is '{voter}': every "
-                + "voter needs a "
-                + "database of its own. Correct akka.consensus.journal.connection-string, or node-id and group.");
+            throw new JournalException($"The database '{database}' is the journal of the voter '{name}', and this is '{voter}'. "
+                + "Every voter needs a database of its own. Correct akka.consensus.journal.connection-string, or node-id and group.");
         }
 
         if (!Exists(connection, "journal"))
@@ -82,7 +81,7 @@ internal static class PostgresSchema
         if (!IsMissing(connection))
             MarkedRows.Require(database, mark, LastRows(connection));
         else if (mark.Found.Count > 0)
-            throw JournalFailures.Damaged(database, $"it is empty, but by '{mark.Path}' it had rows");
+            throw JournalFailures.Damaged(database, $"it is empty, but '{mark.Path}' records that it had rows");
     }
 
     /// <summary>

@@ -18,7 +18,7 @@ internal static class JournalChecks
             return;
         var found = file.Exists ? "it is empty" : "it is missing";
         if (mark.Found.Count > 0)
-            throw JournalFailures.Damaged(path, $"{found}, but by '{mark.Path}' it had rows");
+            throw JournalFailures.Damaged(path, $"{found}, but '{mark.Path}' records that it had rows");
         if (new FileInfo(path + "-wal") is { Exists: true, Length: > 0 } log)
             throw JournalFailures.Damaged(path, $"{found}, but its write-ahead log '{log.FullName}' is not");
     }

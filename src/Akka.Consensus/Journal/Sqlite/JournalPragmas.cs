@@ -58,12 +58,12 @@ internal static class JournalPragmas
     {
         if (journalMode is not "wal")
             throw new JournalException(
-                $"The journal '{file}' must be in journal mode 'wal' but is in '{journalMode}': close other programs that have it open, "
+                $"The journal '{file}' must be in journal mode 'wal' but is in '{journalMode}'. Close other programs that have it open, "
                 + "and keep it on a local file system (shared memory files do not work on a network one).");
         if (synchronous is not Full)
             throw new JournalException(
-                $"The journal '{file}' must sync every commit (synchronous=2, FULL) but is set to '{synchronous}': "
-                + "a voter does not run on a SQLite library that refuses it.");
+                $"The journal '{file}' must sync every commit (synchronous=2, FULL), but is set to '{synchronous}'. "
+                + "Use a SQLite library that supports this setting.");
     }
 
     private static object? Query(SqliteCommand command, string pragma)

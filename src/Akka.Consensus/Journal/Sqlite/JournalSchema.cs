@@ -39,8 +39,8 @@ internal static class JournalSchema
         if (id is not ApplicationId && !(id is 0L && isMissing))
         {
             throw new JournalException(
-                $"The file '{connection.DataSource}' is a SQLite database but not a journal of Akka.Consensus: "
-                + "name a directory of its own in akka.consensus.data-dir.");
+                $"The file '{connection.DataSource}' is a SQLite database, but not a journal of Akka.Consensus. "
+                + "Set akka.consensus.data-dir to a dedicated directory.");
         }
 
         // The line endings are those of the source files of the build that made the table.

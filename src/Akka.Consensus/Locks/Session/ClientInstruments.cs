@@ -14,7 +14,8 @@ internal static class ClientInstruments
         ConsensusTelemetry.Meter, "akka.consensus.locks.lost", "{lock}", "Locks that their holder lost.");
 
     private static readonly Tally SessionsLost = new(
-        ConsensusTelemetry.Meter, "akka.consensus.sessions.lost", "{session}", "Sessions that ended, and were not closed.");
+        ConsensusTelemetry.Meter, "akka.consensus.sessions.lost", "{session}",
+            "Sessions that were lost instead of being closed by their client.");
 
     static ClientInstruments() => ListenerFailures.Catch(() => ConsensusTelemetry.Meter.CreateObservableUpDownCounter(
         "akka.consensus.locks.held", Held, "{lock}", "Locks that this process holds."));

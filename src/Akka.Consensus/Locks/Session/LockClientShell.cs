@@ -286,8 +286,8 @@ internal sealed class LockClientShell : IClientShell
                 break;
             case NotAcquired { Reason: AcquireFailure.NotPermitted } refused:
                 _calls.Finish<ForceReleaseCall>(refused.Operation)?.Fail(new UnauthorizedAccessException(
-                    "the cluster lets only operators take locks away and end sessions: "
-                    + "set akka.consensus.operator-secret, or AKKA_CONSENSUS_OPERATOR_SECRET, to the voters' secret"));
+                    "Force-releasing a lock or closing a session requires the operator secret. "
+                    + "Set akka.consensus.operator-secret or AKKA_CONSENSUS_OPERATOR_SECRET to the voters' secret."));
                 break;
             case NotAcquired { Reason: AcquireFailure.Closed } refused:
                 _calls.Finish<ForceReleaseCall>(refused.Operation)?.Fail(SystemTermination.Failure);

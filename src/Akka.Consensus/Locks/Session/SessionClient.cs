@@ -127,7 +127,7 @@ internal sealed class SessionClient
         var answer = await Ask((id, result) => new QueryCall(query(id), limit, result, only), limit, cancellationToken)
             .ConfigureAwait(false);
         return answer as TAnswer ?? throw new ConsensusUnavailableException(
-            $"no node answered {Within(limit)}{(limit < Settings.RequestTimeout ? "" : ", or there is no quorum")}");
+            $"No node responded {Within(limit)}{(limit < Settings.RequestTimeout ? "" : ", or there is no quorum")}.");
     }
 
     /// <inheritdoc cref="IReplicatedLocks.ResolveAsync"/>
@@ -143,7 +143,7 @@ internal sealed class SessionClient
     {
         var limit = Limit(timeout);
         var answer = await Ask((id, result) => new StatusCall(id, limit, result), limit, cancellationToken).ConfigureAwait(false);
-        return answer as StatusAnswer ?? throw new ConsensusUnavailableException($"no node answered {Within(limit)}");
+        return answer as StatusAnswer ?? throw new ConsensusUnavailableException($"No node responded {Within(limit)}.");
     }
 
     /// <inheritdoc cref="LockClient.HasUnfinished"/>
@@ -249,10 +249,11 @@ internal sealed class SessionClient
     {
         _ = Durations.Wait(timeout, nameof(timeout));
         if (handle.State is LockState.Lost or LockState.Released)
-            throw new LockLostException($"'{handle.Name}' is not held any more");
+            throw new LockLostException($"'{handle.Name}' is no longer held.");
         var request = handle.Tokens.Count == 1 && handle.Mode is LockMode.Shared or LockMode.Upgradeable
             ? new Acquire(handle.Name, Waits: true)
-            : throw new InvalidOperationException($"'{handle.Name}' is not held in a mode that can be upgraded: Shared or Upgradeable");
+            : throw new InvalidOperationException(
+                $"'{handle.Name}' cannot be upgraded, because it is not held in the mode Shared or Upgradeable.");
         var options = new LockOptions { Owner = handle.Owner, Delay = handle.Delay, Value = handle.Value, HoldUntil = handle.HoldUntil };
         return new ReplicatedLock(request, options with { Label = handle.Label }, this)
             .TryAcquireAsync(timeout ?? Timeout.InfiniteTimeSpan, cancellationToken);
@@ -283,7 +284,7 @@ internal sealed class SessionClient
 
     /// <summary>Without a limit, the client itself gave up because its session ended.</summary>
     private static string Within(TimeSpan limit) =>
-        limit == TimeSpan.MaxValue ? "before the client's session ended" : $"within {Durations.Text(limit)}";
+        limit == TimeSpan.MaxValue ? "before the client's session was lost" : $"within {Durations.Text(limit)}";
 
     private long NextId() => Interlocked.Increment(ref _lastId);
 }

@@ -122,14 +122,15 @@ public sealed class PostgresParticipant : ParticipantActor
         }), begun =>
         {
             if (begun.ErrorText is { } complaint)
-                _log.Error("{0} cannot take part in any transaction: {1}", PersistenceId, complaint);
+                _log.Error("{0} cannot take part in any transaction: {1}.", PersistenceId, complaint);
             foreach (var id in known)
             {
                 if (_prepared.FindLatest(begun.Found, id) is { } name)
                     _names.Add(id, name);
                 else if (inDoubt.Contains(id))
-                    _log.Error("{0} has voted yes in transaction {1}, and the database has nothing prepared for it: somebody else has "
-                        + "ended it, or the database was reverted. If it is committed, its part here is missing: check the data",
+                    _log.Error("{0} voted yes in transaction {1}, but the database has no prepared transaction for it. It was completed "
+                        + "externally, or the database was restored. If the transaction committed, its changes may be missing here. "
+                        + "Check the data.",
                         PersistenceId, id);
             }
 
@@ -293,14 +294,15 @@ public sealed class PostgresParticipant : ParticipantActor
         }), wasThere =>
         {
             if (mustBeThere && !wasThere && tries == 1)
-                _log.Error("{0} was to commit '{1}', and the database does not have it any more: somebody else has ended it", PersistenceId,
+                _log.Error("{0} cannot commit '{1}', because the database no longer has it. "
+                    + "It was committed or rolled back externally.", PersistenceId,
                     name);
             then();
         });
     }
 
     private void Sweep() =>
-        InBackground(() => UntilDoneAsync("look at its prepared transactions", () => _prepared.ListAsync(_stopping.Token)), Sweep);
+        InBackground(() => UntilDoneAsync("list its prepared transactions", () => _prepared.ListAsync(_stopping.Token)), Sweep);
 
     /// <summary>Rolls back transactions that an earlier incarnation prepared without a vote: the journal does not know them.</summary>
     private void Sweep(IReadOnlyList<string> found)
@@ -308,7 +310,7 @@ public sealed class PostgresParticipant : ParticipantActor
         var known = _names.Values.Concat(_preparing.Keys.Select(_prepared.NameOf)).Concat(_undoing).ToHashSet();
         foreach (var name in found.Where(n => !known.Contains(n) && !_prepared.IsOfLaterIncarnation(n)))
         {
-            _log.Warning("{0} rolls back '{1}', which was prepared by an earlier incarnation and not voted for", PersistenceId, name);
+            _log.Warning("{0} is rolling back '{1}', which a previous instance prepared but did not vote for.", PersistenceId, name);
             Undo(name, BeginIfClean);
         }
 
@@ -326,7 +328,7 @@ public sealed class PostgresParticipant : ParticipantActor
             }
             catch (Exception away) when (!_stopping.IsCancellationRequested)
             {
-                _log.Warning("{0} could not {1}, and tries again in {2} s: {3}", PersistenceId, what, wait.TotalSeconds, away.Message);
+                _log.Warning("{0} could not {1}, and will retry in {2} s: {3}", PersistenceId, what, wait.TotalSeconds, away.Message);
             }
 
             await Task.Delay(wait, _stopping.Token).ConfigureAwait(false);
