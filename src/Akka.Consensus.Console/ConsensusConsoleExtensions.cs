@@ -15,13 +15,13 @@ namespace Akka.Consensus.Hosting;
 public static partial class ConsensusConsoleExtensions
 {
     /// <summary>
-    /// Serves the console. Say who may look by <c>RequireAuthorization</c> on the result, or by the application's fallback policy. Outside
-    /// Development the application does not start without that, unless you call <c>AllowAnonymous</c>.
+    /// Serves the console. Restrict who may view it with <c>RequireAuthorization</c> on the result, or by the application's fallback
+    /// policy. Outside Development the application does not start without that, unless you call <c>AllowAnonymous</c>.
     /// </summary>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="prefix">The path of the first page.</param>
-    /// <param name="actionPolicy">The authorization policy of those who may also take locks away, end sessions, transfer the leadership
-    /// and drain nodes. Without it, nobody may outside Development.</param>
+    /// <param name="actionPolicy">The authorization policy of those who may also force-release locks, close sessions, transfer the
+    /// leadership and drain nodes. Without it, these actions are disabled outside Development.</param>
     /// <returns>The console's routes.</returns>
     public static RouteGroupBuilder MapConsensusConsole(this IEndpointRouteBuilder endpoints, string prefix = "/consensus",
         string? actionPolicy = null)

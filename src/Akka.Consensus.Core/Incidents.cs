@@ -6,7 +6,7 @@ public enum IncidentKind
     /// <summary>A request was refused, because waiting would have caused a deadlock.</summary>
     Deadlock = 0,
 
-    /// <summary>Locks were lost, or taken away.</summary>
+    /// <summary>Locks were lost, or force-released.</summary>
     Loss = 1,
 
     /// <summary>Another node became the leader.</summary>

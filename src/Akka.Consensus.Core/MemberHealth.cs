@@ -9,7 +9,7 @@ public enum MemberHealth
     /// <summary>A voter is admitted, its votes arrive at the leader, and it applies the log. Any other member has caught up.</summary>
     Healthy,
 
-    /// <summary>It does not answer. To other nodes, a voter that has lost its journal is silent too.</summary>
+    /// <summary>The member does not respond. A voter that has lost its journal also appears this way to other nodes.</summary>
     Silent,
 
     /// <summary>It may not vote: its journal is new or was lost, it waits to be added, or it was removed.</summary>

@@ -2,7 +2,7 @@ using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core;
 
-/// <summary>The configured id of a voter. Ids are compared by their character codes, so their order is the same on every machine.</summary>
+/// <summary>The configured id of a voter. Ids are compared by their character codes, so their order is the same on every host.</summary>
 public readonly record struct NodeId(string Value) : IComparable<NodeId>
 {
     /// <summary>The largest number of characters. The id is a part of every ballot.</summary>

@@ -12,7 +12,7 @@ public enum StateMachineCondition
     /// <summary>It answers, but the voters have different states, and no majority has the same.</summary>
     Disputed,
 
-    /// <summary>Its state differs from that of a majority of the voters, so it answers nobody.</summary>
+    /// <summary>Its state differs from that of a majority of the voters, so it is unavailable on this node.</summary>
     Differs,
 
     /// <summary>One call has not returned for a long time.</summary>

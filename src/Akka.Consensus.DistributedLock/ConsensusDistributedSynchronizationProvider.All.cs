@@ -3,12 +3,12 @@ using Medallion.Threading;
 
 namespace Akka.Consensus.DistributedLock;
 
-/// <content>Methods that acquire several locks at once. DistributedLock has extension methods of the same names, which acquire the locks
+/// <content>Methods that acquire several locks atomically. DistributedLock has extension methods of the same names, which acquire the locks
 /// one after the other. Calls on this class, rather than on one of its interfaces, use the methods here. They acquire all locks in one log
 /// entry, or none, so they cannot deadlock each other, whatever the order of the names.</content>
 public sealed partial class ConsensusDistributedSynchronizationProvider
 {
-    /// <summary>Acquires several locks at once.</summary>
+    /// <summary>Acquires several locks atomically.</summary>
     /// <param name="names">1 to 64 names, each only once.</param>
     /// <param name="timeout">How long to wait; null for no limit.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -17,7 +17,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
     public ValueTask<IDistributedSynchronizationHandle> AcquireAllLocksAsync(IReadOnlyList<string> names, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) => AllInMode(names, LockMode.Exclusive).AcquireAsync(timeout, cancellationToken);
 
-    /// <summary>Acquires several locks at once. Blocks.</summary>
+    /// <summary>Acquires several locks atomically. Blocks.</summary>
     /// <inheritdoc cref="AcquireAllLocksAsync"/>
     public IDistributedSynchronizationHandle AcquireAllLocks(IReadOnlyList<string> names, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) => Blocking.Run(() => AcquireAllLocksAsync(names, timeout, cancellationToken));
@@ -34,7 +34,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
     public IDistributedSynchronizationHandle? TryAcquireAllLocks(IReadOnlyList<string> names, TimeSpan timeout = default,
         CancellationToken cancellationToken = default) => Blocking.Run(() => TryAcquireAllLocksAsync(names, timeout, cancellationToken));
 
-    /// <summary>Acquires several read locks at once.</summary>
+    /// <summary>Acquires several read locks atomically.</summary>
     /// <param name="names">1 to 64 names. Repeated names count once.</param>
     /// <param name="timeout">How long to wait; null for no limit.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -43,7 +43,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
     public ValueTask<IDistributedSynchronizationHandle> AcquireAllReadLocksAsync(IReadOnlyList<string> names, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) => AllInMode(names, LockMode.Shared).AcquireAsync(timeout, cancellationToken);
 
-    /// <summary>Acquires several read locks at once. Blocks.</summary>
+    /// <summary>Acquires several read locks atomically. Blocks.</summary>
     /// <inheritdoc cref="AcquireAllReadLocksAsync"/>
     public IDistributedSynchronizationHandle AcquireAllReadLocks(IReadOnlyList<string> names, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) => Blocking.Run(() => AcquireAllReadLocksAsync(names, timeout, cancellationToken));
@@ -63,7 +63,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
         CancellationToken cancellationToken = default) =>
             Blocking.Run(() => TryAcquireAllReadLocksAsync(names, timeout, cancellationToken));
 
-    /// <summary>Acquires several write locks at once.</summary>
+    /// <summary>Acquires several write locks atomically.</summary>
     /// <param name="names">1 to 64 names, each only once.</param>
     /// <param name="timeout">How long to wait; null for no limit.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -72,7 +72,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
     public ValueTask<IDistributedSynchronizationHandle> AcquireAllWriteLocksAsync(IReadOnlyList<string> names, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) => AllInMode(names, LockMode.Exclusive).AcquireAsync(timeout, cancellationToken);
 
-    /// <summary>Acquires several write locks at once. Blocks.</summary>
+    /// <summary>Acquires several write locks atomically. Blocks.</summary>
     /// <inheritdoc cref="AcquireAllWriteLocksAsync"/>
     public IDistributedSynchronizationHandle AcquireAllWriteLocks(IReadOnlyList<string> names, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) => Blocking.Run(() => AcquireAllWriteLocksAsync(names, timeout, cancellationToken));
@@ -92,7 +92,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
         CancellationToken cancellationToken = default) =>
             Blocking.Run(() => TryAcquireAllWriteLocksAsync(names, timeout, cancellationToken));
 
-    /// <summary>Acquires one permit of each of several semaphores at once.</summary>
+    /// <summary>Acquires one permit of each of several semaphores atomically.</summary>
     /// <param name="names">1 to 64 names. A repeated name takes a further permit of that semaphore.</param>
     /// <param name="maxCount">The number of permits of each semaphore.</param>
     /// <param name="timeout">How long to wait; null for no limit.</param>
@@ -104,7 +104,7 @@ public sealed partial class ConsensusDistributedSynchronizationProvider
         TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) => AllSemaphores(names, maxCount).AcquireAsync(timeout, cancellationToken);
 
-    /// <summary>Acquires one permit of each of several semaphores at once. Blocks.</summary>
+    /// <summary>Acquires one permit of each of several semaphores atomically. Blocks.</summary>
     /// <inheritdoc cref="AcquireAllSemaphoresAsync"/>
     public IDistributedSynchronizationHandle AcquireAllSemaphores(IReadOnlyList<string> names, int maxCount, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default) =>

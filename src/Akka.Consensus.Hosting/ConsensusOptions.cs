@@ -8,7 +8,7 @@ public sealed class ConsensusOptions
 
     /// <summary>
     /// This node's name, such as its pod's, in a group that manages its own members. Set it instead of <see cref="NodeId"/> and
-    /// <see cref="Members"/>. A node that returns under its name with an empty folder takes its predecessor's place.
+    /// <see cref="Members"/>. A node that returns under its name with an empty data directory replaces its previous instance.
     /// </summary>
     public string? Name { get; set; }
 
@@ -31,12 +31,13 @@ public sealed class ConsensusOptions
     public IReadOnlyList<string>? Members { get; set; }
 
     /// <summary>
-    /// Whether this node is to be added to a running group, by <see cref="IConsensusMembers"/>, instead of founding one. A learner needs
-    /// it too: the change that adds the node says whether it votes. With <see cref="Name"/>, it only forbids to found a group.
+    /// Whether this node is to be added to a running group, by <see cref="IConsensusMembers"/>, instead of bootstrapping one. A learner
+    /// needs it too: the change that adds the node says whether it votes. With <see cref="Name"/>, it only prevents the node from
+    /// bootstrapping a group.
     /// </summary>
     public bool? Join { get; set; }
 
-    /// <summary>The folder of this voter's journal, on a local disk. Voters must not share it. <c>~</c> is the home folder.</summary>
+    /// <summary>The directory of this voter's journal, on a local disk. Voters must not share it. <c>~</c> is the home directory.</summary>
     public string? DataDirectory { get; set; }
 
     /// <summary>A secret text that only the cluster members know, the same on all of them. It distinguishes them from clients.</summary>
@@ -48,11 +49,11 @@ public sealed class ConsensusOptions
     /// <summary>Mutual TLS between nodes, and between clients and nodes. Enable it on all of them or on none.</summary>
     public ConsensusTlsOptions? Tls { get; set; }
 
-    /// <summary>Whether a hardened node may accept connections from other machines without TLS and a <see cref="GroupKey"/>.</summary>
+    /// <summary>Whether a hardened node may accept connections from other hosts without TLS and a <see cref="GroupKey"/>.</summary>
     public bool? AllowPlaintext { get; set; }
 
     /// <summary>
-    /// How long a voter may be silent before a learner replaces it. <see cref="Timeout.InfiniteTimeSpan"/> turns the replacement off.
+    /// How long a voter may be unreachable before a learner replaces it. <see cref="Timeout.InfiniteTimeSpan"/> turns the replacement off.
     /// </summary>
     public TimeSpan? AutoReplaceAfter { get; set; }
 
@@ -68,7 +69,9 @@ public sealed class ConsensusOptions
     /// <summary>How long the cluster keeps this process's locks after its last keep-alive: 500 ms to one day.</summary>
     public TimeSpan? SessionTimeToLive { get; set; }
 
-    /// <summary>How long a leader may be silent before another node takes over: at least three times <c>heartbeat-interval</c>.</summary>
+    /// <summary>
+    /// How long a leader may be unresponsive before another node is elected: at least three times <c>heartbeat-interval</c>.
+    /// </summary>
     public TimeSpan? ElectionTimeout { get; set; }
 
     /// <summary>

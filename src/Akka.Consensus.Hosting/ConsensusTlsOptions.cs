@@ -12,7 +12,7 @@ public sealed class ConsensusTlsOptions
     /// <summary>The password of the key or of the PKCS#12 file.</summary>
     public string? Password { get; set; }
 
-    /// <summary>The certificate authority's file. Only certificates that it issued are accepted.</summary>
+    /// <summary>The file of the certificate authority (CA). Only certificates that it issued are accepted.</summary>
     public string? Authority { get; set; }
 
     /// <summary>Whether a node's certificate must match the host name or IP address used to connect to it.</summary>

@@ -11,8 +11,8 @@ public static class DevelopmentExtensions
 
     /// <summary>
     /// Makes this ActorSystem a cluster of one voter, on a free port of 127.0.0.1. Call it instead of <c>WithRemoting</c>,
-    /// <c>WithClustering</c> and <c>WithConsensus</c>. The journal is in a temporary folder that is deleted when the ActorSystem ends, so
-    /// each run starts empty, and its fencing tokens start again.
+    /// <c>WithClustering</c> and <c>WithConsensus</c>. The journal is in a temporary directory that is deleted when the ActorSystem
+    /// terminates, so each run starts empty, and its fencing tokens start again.
     /// </summary>
     public static AkkaConfigurationBuilder WithConsensusForDevelopment(this AkkaConfigurationBuilder builder) =>
         builder.WithConsensusForDevelopment(_ => { });

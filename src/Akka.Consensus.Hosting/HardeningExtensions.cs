@@ -13,7 +13,7 @@ public static class HardeningExtensions
 {
     /// <summary>
     /// Rejects JSON messages, which let the sender make Akka create objects of any type. Also rejects a node that listens beyond its own
-    /// machine without mutual TLS, by <c>akka.consensus.tls</c> or Akka's own, unless <c>akka.consensus.allow-plaintext</c> is on. Runs
+    /// host without mutual TLS, by <c>akka.consensus.tls</c> or Akka's own, unless <c>akka.consensus.allow-plaintext</c> is on. Runs
     /// Akka.Remote in <see cref="UntrustedMode"/>. The application's own messages need their own serializers; its journal may keep JSON.
     /// Call it after <c>akka.consensus.tls</c> is configured, because it then selects the transport for that.
     /// </summary>

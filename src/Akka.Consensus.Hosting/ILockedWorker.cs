@@ -4,7 +4,7 @@ namespace Akka.Consensus.Hosting;
 public interface ILockedWorker
 {
     /// <summary>Does the work. Called once for each grant. If it returns without a loss, this process does not queue again.</summary>
-    /// <param name="held">The lock. It is released when the work has ended.</param>
+    /// <param name="held">The lock. It is released when the work has completed.</param>
     /// <param name="cancellationToken">Cancelled when the lock is lost or the host stops.</param>
     Task RunAsync(LockHandle held, CancellationToken cancellationToken);
 }
@@ -13,7 +13,7 @@ public interface ILockedWorker
 public interface ILeaderWorker
 {
     /// <summary>Does the work. Called once for each term. If it returns without a loss, this process does not campaign again.</summary>
-    /// <param name="leadership">The term. The leader resigns when the work has ended.</param>
+    /// <param name="leadership">The term. The leader resigns when the work has completed.</param>
     /// <param name="cancellationToken">Cancelled when the leadership is lost or the host stops.</param>
     Task RunAsync(Leadership leadership, CancellationToken cancellationToken);
 }

@@ -10,8 +10,8 @@ namespace Akka.Consensus.Hosting;
 /// <summary>
 /// The check <c>akka.consensus.quorum</c>. Healthy while a quorum of the voters answers a linearizable read in time, and this node does its
 /// part if it is a voter or a learner: see <see cref="MemberHealth"/>. The result's data has <c>toleratedFailures</c>, the number of
-/// further voters that may fail. A problem of a state machine makes it degraded, or unhealthy if another voter answers for more of them.
-/// It is also unhealthy after a start, until the state machines have caught up.
+/// further voters that may fail. A problem of a state machine makes it degraded, or unhealthy if more of them are available on another
+/// voter. It is also unhealthy after a start, until the state machines have caught up.
 /// </summary>
 public sealed class QuorumHealthCheck : IAkkaHealthCheck
 {

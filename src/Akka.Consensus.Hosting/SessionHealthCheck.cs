@@ -6,7 +6,7 @@ namespace Akka.Consensus.Hosting;
 
 /// <summary>
 /// The check <c>akka.consensus.session</c>. Healthy while the process's session is held, or if there is none, because then no lock is held.
-/// Degraded while the session is suspended, because the cluster has not answered for half its time to live. Sends no request.
+/// Degraded while the session is suspended, because the cluster has not responded for half its time to live. Sends no request.
 /// </summary>
 public sealed class SessionHealthCheck : IAkkaHealthCheck
 {

@@ -10,8 +10,8 @@ public static class WorkerExtensions
 {
     /// <summary>
     /// Runs a worker while this process holds a lock, and queues again after a loss. A worker that throws is logged, releases the lock,
-    /// and queues again after a back-off. Neither stops the host. When the host stops, the work ends and the lock is released before the
-    /// ActorSystem stops, whatever the order of registration.
+    /// and queues again after a back-off. Neither stops the host. When the host stops, the work is cancelled and the lock is released
+    /// before the ActorSystem stops, whatever the order of registration.
     /// </summary>
     /// <typeparam name="TWorker">The worker. Each grant resolves it in a new scope.</typeparam>
     /// <param name="services">The application's services.</param>

@@ -10,8 +10,8 @@ namespace Akka.Consensus.Replication;
 /// <remarks>
 /// Keys have 1 to 512 characters of valid UTF-16, values up to 16 KiB. Anything else is an <see cref="ArgumentException"/>. Each value has
 /// a version, which is higher than every earlier version of its key, also after a removal. An absent key has the version 0. Once the
-/// ActorSystem has terminated, calls end with an <see cref="ObjectDisposedException"/>; a write that was under way may have happened.
-/// While a voter runs a release that lacks a call, that call ends with a <see cref="ConsensusConfigurationException"/>.
+/// ActorSystem has terminated, calls fail with an <see cref="ObjectDisposedException"/>; a write that was under way may have happened.
+/// While a voter runs a version that does not support a call, that call fails with a <see cref="ConsensusConfigurationException"/>.
 /// </remarks>
 public interface IReplicatedMap
 {
@@ -118,7 +118,7 @@ public interface IReplicatedMap
         throw Lacks(nameof(TransactWithRemovalsAsync));
 
     /// <summary>
-    /// Writes a value that is removed when this process's session ends: the session that also holds its locks. The last write decides.
+    /// Writes a value that is removed when this process's session, which also holds its locks, expires or is closed. The last write wins.
     /// An ordinary write makes the key permanent, and another process's ephemeral write ties it to that process.
     /// </summary>
     /// <param name="key">The key.</param>
@@ -156,7 +156,7 @@ public interface IReplicatedMap
     /// <summary>Reads one page of the keys that begin with a prefix. The map may change between two pages.</summary>
     /// <param name="prefix">The prefix; empty for all keys.</param>
     /// <param name="after">Only keys after this one: <see cref="MapPage{T}.Next"/> of the page before; null for the first page.</param>
-    /// <param name="count">The most entries. A page also ends at 30 KiB.</param>
+    /// <param name="count">The maximum number of entries. A page also ends at 30 KiB.</param>
     /// <param name="consistency">How old the page may be. The default is <see cref="Consistency.Linearizable"/>: up to date.</param>
     /// <param name="timeout">How long to wait for the answer; null for <c>akka.consensus.client.request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -174,8 +174,9 @@ public interface IReplicatedMap
     /// <remarks>Polls every <c>akka.consensus.client.observe-interval</c>.</remarks>
     /// <param name="key">The key.</param>
     /// <param name="after">Only changes after this version of the map; null to begin now, with <see cref="MapChangeKind.Started"/>.</param>
-    /// <param name="consistency">The level of each poll. A weaker one spares the leader, and may report changes later.</param>
-    /// <param name="cancellationToken">Ends the watch.</param>
+    /// <param name="consistency">The consistency of each poll. A weaker one takes load off the leader, but may report changes
+    /// later.</param>
+    /// <param name="cancellationToken">Stops the watch.</param>
     /// <exception cref="ArgumentException">The key or the version is invalid.</exception>
     /// <exception cref="NotSupportedException">The strategy is not <c>paxos</c>.</exception>
     IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchAsync(string key, long? after = null, Consistency consistency = default,
@@ -184,8 +185,9 @@ public interface IReplicatedMap
     /// <summary>Like <see cref="WatchAsync"/>, for all keys that begin with a prefix.</summary>
     /// <param name="prefix">The prefix; empty for all keys.</param>
     /// <param name="after">Only changes after this version of the map; null to begin now, with <see cref="MapChangeKind.Started"/>.</param>
-    /// <param name="consistency">The level of each poll. A weaker one spares the leader, and may report changes later.</param>
-    /// <param name="cancellationToken">Ends the watch.</param>
+    /// <param name="consistency">The consistency of each poll. A weaker one takes load off the leader, but may report changes
+    /// later.</param>
+    /// <param name="cancellationToken">Stops the watch.</param>
     /// <exception cref="ArgumentException">The prefix or the version is invalid.</exception>
     /// <exception cref="NotSupportedException">The strategy is not <c>paxos</c>.</exception>
     IAsyncEnumerable<MapChange<ReadOnlyMemory<byte>>> WatchPrefixAsync(string prefix, long? after = null,
@@ -195,7 +197,8 @@ public interface IReplicatedMap
     /// Lists the copies: who serves, and how far each is. After the loss of the node that serves, promote the copy with the highest
     /// position.
     /// </summary>
-    /// <param name="timeout">How long to wait for the copies; null for one second. Those that do not answer are listed as silent.</param>
+    /// <param name="timeout">How long to wait for the copies; null for one second. Those that do not respond are listed as
+    /// unreachable.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="NotSupportedException">The strategy has no copy that serves alone.</exception>
     Task<IReadOnlyList<MapCopy>> ListCopiesAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default);

@@ -41,7 +41,7 @@ public abstract class ConsensusSpec(ITestOutputHelper output, TestClusterOptions
         });
     }
 
-    /// <summary>Ends the nodes.</summary>
+    /// <summary>Stops the nodes.</summary>
     public virtual Task DisposeAsync() => _cluster?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
     /// <inheritdoc cref="ConsensusTestCluster.RunOnAsync"/>

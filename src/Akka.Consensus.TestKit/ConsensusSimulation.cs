@@ -93,7 +93,7 @@ public sealed class ConsensusSimulation
         return AdvanceAsync(time);
     }
 
-    /// <summary>Ends all faults, and then waits as <see cref="UntilAsync"/> does.</summary>
+    /// <summary>Heals all faults, and then waits as <see cref="UntilAsync"/> does.</summary>
     public Task HealAndAwaitAsync(string name, Func<bool> condition, TimeSpan? within = null)
     {
         Heal();
@@ -109,7 +109,7 @@ public sealed class ConsensusSimulation
     /// <summary>Crashes the leader, and as many other voters as leave no majority. They stay down until <see cref="Heal"/>.</summary>
     public void LoseQuorum() => _nemesis.Crash(_run.Voters.Indispensable);
 
-    /// <summary>Ends all faults: voters and processes that are down start again, pauses end, and all links work.</summary>
+    /// <summary>Heals all faults: voters and processes that are down start again, pauses end, and all links work.</summary>
     public void Heal() => _nemesis.Heal();
 
     private static Explorer NewExplorer(SimulationOptions options, Func<ConsensusSimulation, Task> test)

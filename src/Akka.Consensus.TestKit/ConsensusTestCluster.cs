@@ -4,8 +4,8 @@ using Akka.Consensus.TestKit.Nodes;
 namespace Akka.Consensus.TestKit;
 
 /// <summary>
-/// Nodes in this process, each a generic host with its own ActorSystem, a port of 127.0.0.1 and a temporary folder. They run in real time.
-/// Each wait of this class fails after 90 seconds.
+/// Nodes in this process, each a generic host with its own ActorSystem, a port of 127.0.0.1 and a temporary directory. They run in real
+/// time. Each wait of this class fails after 90 seconds.
 /// </summary>
 public sealed class ConsensusTestCluster : IAsyncDisposable
 {
@@ -59,7 +59,7 @@ public sealed class ConsensusTestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until a majority of the voters hears the same leader, and that one runs.</summary>
+    /// <summary>Waits until a majority of the voters follows the same leader, and that leader is running.</summary>
     public async Task<RoleName> LeaderAsync()
     {
         var leader = Roles[0];
@@ -96,13 +96,13 @@ public sealed class ConsensusTestCluster : IAsyncDisposable
         first?.Throw();
     }
 
-    /// <summary>Waits until each voter that still has its disk has voted for a new entry. A majority hides a silent voter.</summary>
+    /// <summary>Waits until each voter that still has its disk has voted for a new entry. A majority hides an unresponsive voter.</summary>
     /// <exception cref="TimeoutException">One has not.</exception>
     public Task EachVoterVotesAsync() => Voting.EachVoterVotesAsync(
         (RunningVoters.FirstOrDefault() ?? throw new InvalidOperationException("No voter is running.")).System,
         [.. _nodes.Where(node => node.HasLostDisk).Select(node => node.Role.Name)]);
 
-    /// <summary>Ends the nodes, and deletes their folders.</summary>
+    /// <summary>Stops the nodes, and deletes their directories.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, true))

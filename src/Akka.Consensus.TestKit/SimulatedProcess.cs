@@ -71,7 +71,7 @@ public sealed class SimulatedProcess
         return _run.UntilAsync($"{Name} is suspended", () => lease.State != LockState.Held, Patience);
     }
 
-    /// <summary>Cuts the process off until the voters have ended its session, and then connects it again.</summary>
+    /// <summary>Cuts the process off until its session has expired, and then connects it again.</summary>
     /// <exception cref="InvalidOperationException">It has no session.</exception>
     public async Task ExpireSessionAsync()
     {
@@ -85,19 +85,19 @@ public sealed class SimulatedProcess
     /// <summary>Cuts the process off from the voters. It still reaches resources.</summary>
     public void Isolate() => _process.Isolate();
 
-    /// <summary>Ends <see cref="Isolate"/>.</summary>
+    /// <summary>Undoes <see cref="Isolate"/>.</summary>
     public void Reconnect() => _process.Reconnect();
 
-    /// <summary>Stops all code of the process, as a long collection or a suspended machine does. Its clock goes on.</summary>
+    /// <summary>Stops all code of the process, as a long garbage collection or a suspended VM does. Its clock keeps running.</summary>
     public void Pause() => _process.Freeze();
 
-    /// <summary>Ends <see cref="Pause"/>.</summary>
+    /// <summary>Undoes <see cref="Pause"/>.</summary>
     public void Resume() => _process.Thaw();
 
-    /// <summary>Ends the process at once. No finally block runs, and its locks stay held until its session expires.</summary>
+    /// <summary>Kills the process immediately. No finally block runs, and its locks stay held until its session expires.</summary>
     public void Crash() => _process.Crash();
 
-    /// <summary>Stops the process in order: cancels <see cref="Stopping"/>, waits for its code, and closes its session.</summary>
+    /// <summary>Shuts the process down gracefully: cancels <see cref="Stopping"/>, waits for its code, and closes its session.</summary>
     public async Task StopAsync()
     {
         var life = Life;

@@ -16,7 +16,7 @@ public sealed record SimulationOptions
     /// <summary>How many seeds an exploration runs, beginning with 1. The default is 1000.</summary>
     public int Seeds { get; init; } = 1000;
 
-    /// <summary>The faults that <see cref="ConsensusSimulation.RunWithFaultsAsync"/> may draw. The default is all.</summary>
+    /// <summary>The faults that <see cref="ConsensusSimulation.RunWithFaultsAsync"/> may inject. The default is all.</summary>
     public SimulatedFaults Faults { get; init; } = SimulatedFaults.All;
 
     /// <summary>What a failure has printed, or a seed. Only that run is made.</summary>

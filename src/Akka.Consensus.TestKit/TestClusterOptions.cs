@@ -25,7 +25,7 @@ public sealed record TestClusterOptions
 
     /// <summary>
     /// The application's set-up of Akka, called at each start of a node. The cluster sets the address, the seed nodes, the voters and the
-    /// folder. It downs no node, unless this sets a downing provider.
+    /// directory. It downs no node, unless this sets a downing provider.
     /// </summary>
     public Action<RoleName, AkkaConfigurationBuilder>? ConfigureAkka { get; init; }
 

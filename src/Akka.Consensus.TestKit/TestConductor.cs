@@ -35,7 +35,7 @@ public sealed class TestConductor
     public Task BlackholeAsync(RoleName node, RoleName target, Direction direction = Direction.Both) =>
         SetAsync(node, target, direction, Blackhole.Instance);
 
-    /// <summary>Ends a blackhole or a throttle.</summary>
+    /// <summary>Removes a blackhole or a throttle.</summary>
     public Task PassThroughAsync(RoleName node, RoleName target, Direction direction = Direction.Both) =>
         SetAsync(node, target, direction, Unthrottled.Instance);
 
@@ -51,12 +51,12 @@ public sealed class TestConductor
     public Task IsolateAsync(RoleName node) => Task.WhenAll(_cluster.Roles.Where(r => r != node).Select(r => BlackholeAsync(node, r)));
 
     /// <summary>
-    /// Ends a node without leaving the cluster or releasing its locks. It is no <c>kill -9</c>: its connections are closed, its files are
-    /// flushed, and <c>PostStop</c> and the hosted services' <c>StopAsync</c> run.
+    /// Stops a node without leaving the cluster or releasing its locks. Unlike with <c>kill -9</c>, its connections are closed, its files
+    /// are flushed, and <c>PostStop</c> and the hosted services' <c>StopAsync</c> run.
     /// </summary>
     public Task ExitAsync(RoleName node) => _cluster[node].ExitAsync();
 
-    /// <summary>Ends a node if it runs, and starts it again with its address and its folder.</summary>
+    /// <summary>Stops a node if it is running, and starts it again with its address and its data directory.</summary>
     public async Task RestartAsync(RoleName node)
     {
         await ExitAsync(node);
@@ -66,10 +66,12 @@ public sealed class TestConductor
     /// <summary>Makes every write of a voter's journal fail, until <see cref="RepairDisk"/> or a restart.</summary>
     public void FailDisk(RoleName node) => FailingDisk.Of(_cluster[node].System).IsFailing = true;
 
-    /// <summary>Ends <see cref="FailDisk"/>.</summary>
+    /// <summary>Undoes <see cref="FailDisk"/>.</summary>
     public void RepairDisk(RoleName node) => FailingDisk.Of(_cluster[node].System).IsFailing = false;
 
-    /// <summary>Ends a node, and deletes its folder. A voter that is restarted then must not vote, and has to be replaced.</summary>
+    /// <summary>
+    /// Stops a node, and deletes its data directory. A voter that is restarted then must not vote, and has to be replaced.
+    /// </summary>
     public async Task LoseDiskAsync(RoleName node)
     {
         var lost = _cluster[node];
@@ -79,7 +81,7 @@ public sealed class TestConductor
             Directory.Delete(_group.DataOf(lost.Index), recursive: true);
     }
 
-    /// <summary>Ends all faults of links and disks, and restarts the nodes that have exited, unless they have lost their disk.</summary>
+    /// <summary>Heals all faults of links and disks, and restarts the nodes that have exited, unless they have lost their disk.</summary>
     public async Task HealAsync()
     {
         foreach (var (from, to) in _links.Keys)

@@ -42,7 +42,8 @@ public sealed class TestNode
     public bool IsNode(params RoleName[] roles) => roles.Contains(Role);
 
     /// <summary>Waits until all nodes of the same <see cref="ConsensusTestCluster.RunOnAsync"/> have entered this barrier.</summary>
-    /// <exception cref="InvalidOperationException">One of them has ended, entered another barrier, or not come in 90 seconds.</exception>
+    /// <exception cref="InvalidOperationException">One of them has exited, entered another barrier, or not arrived within 90
+    /// seconds.</exception>
     public Task EnterBarrierAsync(string name) =>
         (Barriers.Current.Value ?? throw new InvalidOperationException("A barrier can only be entered within RunOnAsync."))
             .EnterAsync(Role, name);

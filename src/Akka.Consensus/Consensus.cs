@@ -108,10 +108,11 @@ public sealed class Consensus : IExtension
 
     /// <summary>
     /// Adds a node's id and cluster roles to the configuration that creates its ActorSystem. A node with <c>akka.consensus.name</c> needs
-    /// this: its id is read from its folder, or drawn if the folder is empty. <c>WithConsensus</c> and <c>akka-consensus node</c> call it.
+    /// this: its id is read from its data directory, or generated if the directory is empty. <c>WithConsensus</c> and <c>akka-consensus
+    /// node</c> call it.
     /// </summary>
-    /// <exception cref="ConsensusConfigurationException">The name is invalid, or the folder is another node's.</exception>
-    /// <exception cref="JournalException">The folder cannot be written to.</exception>
+    /// <exception cref="ConsensusConfigurationException">The name is invalid, or the data directory belongs to another node.</exception>
+    /// <exception cref="JournalException">The data directory cannot be written to.</exception>
     public static Config Identify(Config config)
     {
         ArgumentNullException.ThrowIfNull(config);

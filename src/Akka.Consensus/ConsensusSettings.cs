@@ -110,7 +110,7 @@ public sealed class ConsensusSettings
     /// <summary>The ids of the group's first voters. <see cref="IConsensusMembers"/> knows the present ones.</summary>
     public ImmutableArray<NodeId> Members { get; }
 
-    /// <summary>Whether this node, if its journal is empty, waits to be added to a running group instead of founding one.</summary>
+    /// <summary>Whether this node, if its journal is empty, waits to be added to a running group instead of bootstrapping one.</summary>
     public bool Join { get; }
 
     /// <summary>This node's name in a group that manages its own members; empty if an operator gives out the ids.</summary>
@@ -131,7 +131,7 @@ public sealed class ConsensusSettings
     /// <summary>The cluster role of the voters.</summary>
     public string Role { get; }
 
-    /// <summary>The folder of this node's journal.</summary>
+    /// <summary>The directory of this node's journal.</summary>
     public string DataDirectory { get; }
 
     /// <summary>Whether the cluster members share a key (<c>group-key</c>). Only the serializer has the key itself.</summary>
@@ -206,7 +206,7 @@ public sealed class ConsensusSettings
     /// <summary>The cluster role by which other nodes find the address of this voter.</summary>
     public static string RoleOf(NodeId node) => RolePrefix + node;
 
-    /// <summary>The cluster role by which other nodes recognize a node that has joined a group after its founding.</summary>
+    /// <summary>The cluster role by which other nodes recognize a node that has joined a group after it was bootstrapped.</summary>
     public static string RoleOfGroup(string group) => "consensus-group." + group;
 
     /// <summary>

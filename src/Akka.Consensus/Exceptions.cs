@@ -7,7 +7,7 @@ public sealed class ConsensusUnavailableException(string message) : TimeoutExcep
 
 /// <summary>
 /// Too many requests are in progress, in this process or in the whole cluster. The request acquired nothing and is not queued. Retry when
-/// others have ended.
+/// others have completed.
 /// </summary>
 public sealed class ConsensusOverloadedException(string message) : Exception(message)
 {
@@ -15,7 +15,7 @@ public sealed class ConsensusOverloadedException(string message) : Exception(mes
         $"{most} queries of this process are unanswered. Wait for some to complete, or raise akka.consensus.client.max-queries.");
 }
 
-/// <summary>No answer arrived before the session ended or the timeout passed, so the outcome of the request is unknown.</summary>
+/// <summary>No answer arrived before the session was lost or the timeout passed, so the outcome of the request is unknown.</summary>
 /// <remarks>
 /// The cluster frees the locks of a lost session when the session's time to live has passed. To learn the outcome, pass
 /// <see cref="Request"/> to <see cref="IReplicatedLocks.ResolveAsync"/>.

@@ -66,7 +66,7 @@ internal enum AcquireFailure
 /// <summary>Why a lock was lost.</summary>
 public enum LossReason
 {
-    /// <summary>The session has ended, or may have ended.</summary>
+    /// <summary>The session has expired or was closed, or may have been.</summary>
     SessionEnded,
 
     /// <summary>An operator revoked the lock.</summary>

@@ -27,7 +27,7 @@ public enum LockEventKind
     Cancelled = 7,
 
     /// <summary>
-    /// The holder lost the lock: its session expired or was ended by an operator, or it held the lock for the longest time allowed.
+    /// The holder lost the lock: its session expired or was closed by an operator, or it held the lock for the longest time allowed.
     /// </summary>
     Lost = 8,
 
@@ -37,10 +37,10 @@ public enum LockEventKind
     /// <summary>A request was refused, because waiting would have caused a deadlock.</summary>
     Deadlocked = 10,
 
-    /// <summary>The lock delay after a loss has ended.</summary>
+    /// <summary>The lock delay after a loss has expired.</summary>
     DelayEnded = 11,
 
-    /// <summary>An operator ended a session.</summary>
+    /// <summary>An operator closed a session.</summary>
     Ended = 12,
 }
 
@@ -50,7 +50,7 @@ public enum LockEventKind
 /// <param name="Name">The lock; empty for an event of a session.</param>
 /// <param name="Owner">The request. For an event of a session, its sequence is 0.</param>
 /// <param name="Token">The token of the grant; 0 if there is none.</param>
-/// <param name="Text">More about the event, or null. For a session: its client, or the operator who ended it. For a lock: the value of the
+/// <param name="Text">More about the event, or null. For a session: its client, or the operator who closed it. For a lock: the value of the
 /// request, the note of a release, the operator who took the lock away, or the cycle of a deadlock.</param>
 public readonly record struct LockEvent(LogIndex Index, LockEventKind Kind, string Name, RequestId Owner, FencingToken Token, string? Text)
 {

@@ -20,7 +20,7 @@ public sealed record GroupMembers(long Configuration, string Leader, bool IsChan
 /// <summary>A member of the group.</summary>
 /// <param name="Id">Its id.</param>
 /// <param name="Role">What it does.</param>
-/// <param name="Since">The index of the log entry that gave it this role; 0 for a founder.</param>
+/// <param name="Since">The index of the log entry that gave it this role; 0 for an initial voter.</param>
 /// <param name="Answers">Whether it has answered the leader within the election timeout. False if it has lost its journal.</param>
 /// <param name="Behind">How many chosen entries it lacked when it last answered.</param>
 public sealed record GroupMember(string Id, MemberRole Role, long Since, bool Answers, long Behind)

@@ -20,7 +20,7 @@ public interface IConsensusMembers
     /// </summary>
     IAsyncEnumerable<GroupMembers> WatchAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>Says what a change would do to fault tolerance. Changes nothing.</summary>
+    /// <summary>Reports how a change would affect fault tolerance. Changes nothing.</summary>
     /// <exception cref="ArgumentException">An id is invalid, or named twice.</exception>
     /// <exception cref="OperationRefusedException">The present members do not allow the change.</exception>
     Task<MemberChangePlan> PlanAsync(MemberChange change, CancellationToken cancellationToken = default);
@@ -30,8 +30,8 @@ public interface IConsensusMembers
     /// the new voters vote and the removed ones may be stopped, however long that takes.
     /// </summary>
     /// <param name="change">The change.</param>
-    /// <param name="progress">Is told the members several times a second.</param>
-    /// <param name="cancellationToken">Stops waiting. A change that has begun goes on; to cancel it, remove the new node.</param>
+    /// <param name="progress">Receives the current members several times a second.</param>
+    /// <param name="cancellationToken">Stops waiting. A change that has begun continues; to cancel it, remove the new node.</param>
     /// <exception cref="ArgumentException">An id is invalid, or named twice.</exception>
     /// <exception cref="OperationRefusedException">
     /// An id is unknown or was used before, a new node does not answer, another change is under way, or the quorum would be lost.

@@ -4,7 +4,7 @@ using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus;
 
-/// <summary>A change of members. All voters in it change at once. Immutable.</summary>
+/// <summary>A change of members. All voters in it change atomically. Immutable.</summary>
 public sealed record MemberChange
 {
     /// <summary>The ids of nodes that shall vote: new nodes, or learners.</summary>
@@ -17,8 +17,8 @@ public sealed record MemberChange
     public IReadOnlyList<string> Removed { get; init; } = [];
 
     /// <summary>
-    /// Whether to remove a founder although it holds copies of maps whose strategy is not Paxos. Those maps lose the copy for good, and may
-    /// take no write afterwards. It overrides no other refusal.
+    /// Whether to remove an initial voter although it holds copies of maps whose strategy is not Paxos. Those maps lose the copy
+    /// permanently, and may take no write afterwards. It overrides no other refusal.
     /// </summary>
     public bool Force { get; init; }
 
@@ -51,10 +51,10 @@ public sealed record MemberChange
 /// <param name="Silent">Those of them that are members, and do not answer now.</param>
 public sealed record MemberChangePlan(IReadOnlyList<string> Voters, IReadOnlyList<string> Silent)
 {
-    /// <summary>How many of the voters may fail, including the silent ones.</summary>
+    /// <summary>How many of the voters may fail, including the unreachable ones.</summary>
     public int ToleratedFailures => (Voters.Count - 1) / 2;
 
-    /// <summary>The maps that lose a copy for good. Empty unless the change has <see cref="MemberChange.Force"/>.</summary>
+    /// <summary>The maps that lose a copy permanently. Empty unless the change has <see cref="MemberChange.Force"/>.</summary>
     public IReadOnlyList<string> MapsLosingCopies { get; init; } = [];
 
     /// <summary>One sentence for an operator.</summary>

@@ -35,7 +35,7 @@ public sealed class StateMachineAdmin
     /// <summary>Gets it for the group that an ActorSystem belongs to, or has contact points of.</summary>
     public static StateMachineAdmin Get(ActorSystem system) => new(system, timeout: null);
 
-    /// <summary>Lets a command that no member can apply count as failed, so that the state machine goes on without it.</summary>
+    /// <summary>Lets a command that no member can apply count as failed, so that the state machine continues without it.</summary>
     /// <param name="name">The state machine.</param>
     /// <param name="index">The command's log index, which the problem names.</param>
     /// <param name="cancellationToken">Stops waiting. The command may still be skipped.</param>
@@ -48,7 +48,7 @@ public sealed class StateMachineAdmin
             ? ManageAsync(Request(name, MachineAction.Skip) with { Index = new LogIndex(index) }, cancellationToken)
             : throw new ArgumentOutOfRangeException(nameof(index), $"A log index must be from 1 to {Command.MaxNumber}.");
 
-    /// <summary>Drops the state for good, on every node. The name is free again when no voter has it registered any more.</summary>
+    /// <summary>Deletes the state permanently, on every node. The name is free again when no voter has it registered any more.</summary>
     /// <param name="name">The state machine.</param>
     /// <param name="cancellationToken">Stops waiting. The state may still be dropped.</param>
     /// <exception cref="OperationRefusedException">The group has no such state machine.</exception>
@@ -59,7 +59,7 @@ public sealed class StateMachineAdmin
     /// <param name="name">The state machine.</param>
     /// <param name="source">The id of the member whose state is right; null for one of the majority.</param>
     /// <param name="timeout">How long to wait for the voters to agree; null for one minute.</param>
-    /// <param name="cancellationToken">Stops waiting. A repair that has begun goes on.</param>
+    /// <param name="cancellationToken">Stops waiting. A repair that has begun continues.</param>
     /// <returns>Whether every voter has reported the same state. If not, one may be down, or still be fetching the state.</returns>
     /// <exception cref="OperationRefusedException">No majority has the same state, or the source has not saved its state.</exception>
     public async Task<bool> RepairAsync(string name, string? source = null, TimeSpan? timeout = null,

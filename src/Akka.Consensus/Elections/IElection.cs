@@ -12,8 +12,8 @@ public interface IElection
     string Name { get; }
 
     /// <summary>
-    /// Campaigns until elected. Each call is a separate candidate. The campaign survives an outage and the end of the client's session, but
-    /// then continues at a new place in the queue.
+    /// Campaigns until elected. Each call is a separate candidate. The campaign survives an outage and the loss of the client's session,
+    /// but then continues at a new place in the queue.
     /// </summary>
     /// <param name="value">Data for those who follow this leader, such as its address: at most 1024 characters.</param>
     /// <param name="timeout">How long to wait; null for no limit.</param>
@@ -22,19 +22,19 @@ public interface IElection
     /// <exception cref="ConsensusUnavailableException">The cluster did not answer, or was overloaded, for the whole timeout and for at
     /// least <c>request-timeout</c>.</exception>
     /// <exception cref="ConsensusOverloadedException">The maximum number of acquires in progress or of held locks is reached.</exception>
-    /// <exception cref="OutcomeUnknownException">The timeout was zero, and the client's session ended before the answer arrived. The
+    /// <exception cref="OutcomeUnknownException">The timeout was zero, and the client's session was lost before the answer arrived. The
     /// candidate does not lead.</exception>
     Task<Leadership> CampaignAsync(string value, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Returns the present leader, then every change of leader, in order and exactly once, whichever node answers. While the cluster does
+    /// Returns the current leader, then every change of leader, in order and exactly once, whichever node answers. While the cluster does
     /// not answer, the sequence waits. Changes that occur while the caller is slow or disconnected follow later. If no node remembers all
     /// of them, the sequence contains <see cref="LeaderChangeKind.Missed"/>.
     /// </summary>
     /// <remarks>Polls every <c>akka.consensus.client.observe-interval</c>.</remarks>
     /// <param name="consistency">Each linearizable read costs one round to a quorum, which concurrent reads share. With weaker reads, a
     /// node that is partitioned from the others may report no changes until the partition ends.</param>
-    /// <param name="cancellationToken">Ends the sequence.</param>
+    /// <param name="cancellationToken">Stops the sequence.</param>
     /// <exception cref="ObjectDisposedException">The ActorSystem has terminated.</exception>
     IAsyncEnumerable<LeaderChange> ObserveAsync(Consistency consistency = default,
         CancellationToken cancellationToken = default);

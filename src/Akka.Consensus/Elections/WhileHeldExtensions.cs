@@ -11,8 +11,8 @@ public static class WhileHeldExtensions
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Acquires the lock and runs the work. If the lock is lost, cancels the work, waits for its end, and queues again. Outages and
-    /// overload are retried with a back-off. The lock is released only after the work has ended.
+    /// Acquires the lock and runs the work. If the lock is lost, cancels the work, waits for it to stop, and queues again. Outages and
+    /// overload are retried with a back-off. The lock is released only after the work has stopped.
     /// </summary>
     /// <remarks>
     /// An exception of the work ends the call, unless the lock was lost or the exception is a <see cref="StaleTokenException"/>. A lock
@@ -22,7 +22,7 @@ public static class WhileHeldExtensions
     /// <param name="work">Called once for each grant. Its token is cancelled when the lock is lost or the caller stops.</param>
     /// <param name="cancellationToken">Stops the waiting and the work.</param>
     /// <returns>Completes when the work has returned without a loss of the lock.</returns>
-    /// <exception cref="OperationCanceledException">The caller stopped. The work has ended, and the lock is released.</exception>
+    /// <exception cref="OperationCanceledException">The caller cancelled. The work has stopped, and the lock is released.</exception>
     /// <exception cref="ObjectDisposedException">The client was closed, or the ActorSystem has terminated.</exception>
     public static Task RunWhileHeldAsync(this IReplicatedLock replicatedLock, Func<LockHandle, CancellationToken, Task> work,
         CancellationToken cancellationToken = default)
@@ -35,7 +35,7 @@ public static class WhileHeldExtensions
     }
 
     /// <summary>
-    /// Campaigns and runs the work as the leader. If the leadership is lost, cancels the work, waits for its end, and campaigns again.
+    /// Campaigns and runs the work as the leader. If the leadership is lost, cancels the work, waits for it to stop, and campaigns again.
     /// The rules of <see cref="RunWhileHeldAsync"/> apply.
     /// </summary>
     /// <param name="election">The election.</param>
@@ -43,7 +43,7 @@ public static class WhileHeldExtensions
     /// <param name="work">Called once for each term. Its token is cancelled when the leadership is lost or the caller stops.</param>
     /// <param name="cancellationToken">Stops the campaign and the work.</param>
     /// <returns>Completes when the work has returned without a loss of the leadership.</returns>
-    /// <exception cref="OperationCanceledException">The caller stopped. The work has ended, and the leader has resigned.</exception>
+    /// <exception cref="OperationCanceledException">The caller cancelled. The work has stopped, and the leader has resigned.</exception>
     /// <exception cref="ObjectDisposedException">The client was closed, or the ActorSystem has terminated.</exception>
     public static Task RunWhileLeaderAsync(this IElection election, string value, Func<Leadership, CancellationToken, Task> work,
         CancellationToken cancellationToken = default)

@@ -78,7 +78,7 @@ public sealed class SqlFencingGuard
     /// <param name="cancellationToken">Stops waiting for the database.</param>
     /// <returns>False if a newer token was accepted. Then roll the transaction back.</returns>
     /// <exception cref="ArgumentOutOfRangeException">No grant has this token: it is not positive.</exception>
-    /// <exception cref="InvalidOperationException">The transaction has ended.</exception>
+    /// <exception cref="InvalidOperationException">The transaction has already completed.</exception>
     /// <exception cref="DbException">The database failed. The token was not accepted.</exception>
     public async Task<bool> TryAcceptAsync(DbTransaction transaction, string resource, FencingToken token,
         CancellationToken cancellationToken = default)
@@ -96,7 +96,7 @@ public sealed class SqlFencingGuard
     /// <inheritdoc cref="TryAcceptAsync" path="/param"/>
     /// <exception cref="StaleTokenException">A newer token has been accepted.</exception>
     /// <exception cref="ArgumentOutOfRangeException">No grant has this token: it is not positive.</exception>
-    /// <exception cref="InvalidOperationException">The transaction has ended.</exception>
+    /// <exception cref="InvalidOperationException">The transaction has already completed.</exception>
     /// <exception cref="DbException">The database failed. The token was not accepted.</exception>
     public async Task AcceptAsync(DbTransaction transaction, string resource, FencingToken token,
         CancellationToken cancellationToken = default)

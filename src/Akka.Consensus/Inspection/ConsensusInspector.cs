@@ -8,8 +8,8 @@ using Akka.Consensus.Names;
 namespace Akka.Consensus.Inspection;
 
 /// <summary>
-/// Tells operators how a group is, and who blocks whom. Without a quorum it tells what one node knows, marked so. It changes nothing, and
-/// opens no session. Thread-safe.
+/// Reports a group's health and lock contention. Without a quorum, it reports one node's view, marked as unconfirmed. It changes nothing,
+/// and opens no session. Thread-safe.
 /// </summary>
 /// <remarks>Every method throws <see cref="ConsensusUnavailableException"/> if no node answers within <c>request-timeout</c>.</remarks>
 public sealed class ConsensusInspector
@@ -27,12 +27,12 @@ public sealed class ConsensusInspector
         ReadAsync(SummarizeAsync, cancellationToken);
 
     /// <summary>The locks with waiters, and the root blockers. The cost follows their number, and not that of all locks.</summary>
-    /// <exception cref="OperationRefusedException">A voter has an earlier release.</exception>
+    /// <exception cref="OperationRefusedException">A voter has not been upgraded yet.</exception>
     public Task<Reading<Contention>> GetContentionAsync(CancellationToken cancellationToken = default) =>
         ReadAsync(async source => await FindContentionAsync(source).ConfigureAwait(false) ?? throw TooOld(), cancellationToken);
 
     /// <summary>The counts by prefix of the last minutes, and the latest deadlocks, losses and changes of leader.</summary>
-    /// <exception cref="OperationRefusedException">A voter has an earlier release.</exception>
+    /// <exception cref="OperationRefusedException">A voter has not been upgraded yet.</exception>
     public Task<Reading<LockActivity>> GetActivityAsync(CancellationToken cancellationToken = default) =>
         ReadAsync(async source => await FindActivityAsync(source).ConfigureAwait(false) ?? throw TooOld(), cancellationToken);
 

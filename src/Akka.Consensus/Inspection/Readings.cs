@@ -3,15 +3,15 @@ using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Inspection;
 
-/// <summary>What a node has told.</summary>
-/// <param name="Value">What it has told.</param>
+/// <summary>A value that a node has reported.</summary>
+/// <param name="Value">The reported value.</param>
 /// <param name="ReadAt">When, on this process's clock.</param>
 /// <param name="IsConfirmed">Whether a quorum has confirmed that it is current. If not, it is what one node knew last.</param>
 /// <param name="AnsweredBy">The id of that node, or of the leader.</param>
 public sealed record Reading<T>(T Value, DateTimeOffset ReadAt, bool IsConfirmed, string AnsweredBy);
 
 /// <summary>Who waits for whom. Candidates of elections and standbys of <c>RunWhileHeldAsync</c> do not count.</summary>
-/// <param name="Blockers">The holders at the ends of the chains of waiting. The one that causes the most waiting is first.</param>
+/// <param name="Blockers">The holders at the roots of the wait chains. The one that causes the most waiting is first.</param>
 /// <param name="Locks">The locks with the most waiters: at most 128, fewer if names and labels are long.</param>
 /// <param name="Count">The number of all locks with waiters.</param>
 public sealed record Contention(IReadOnlyList<RootBlocker> Blockers, IReadOnlyList<ContendedLock> Locks, int Count);
@@ -52,10 +52,10 @@ public sealed record LockActivity(TimeSpan Window, IReadOnlyList<PrefixActivity>
 /// <summary>What the locks with one prefix have done.</summary>
 /// <param name="Prefix">Their names up to the first slash, colon or digit. Empty for all that came after 256 others in a minute.</param>
 /// <param name="Acquires">The number of grants.</param>
-/// <param name="Waits">The number of waits that have ended, with a grant or without.</param>
+/// <param name="Waits">The number of completed waits, whether or not the lock was granted.</param>
 /// <param name="Waited">The sum of those waits.</param>
-/// <param name="Held">The sum of the holds that have ended.</param>
-/// <param name="Losses">The number of holds that were lost or taken away.</param>
+/// <param name="Held">The total duration of the completed holds.</param>
+/// <param name="Losses">The number of holds that were lost or force-released.</param>
 public sealed record PrefixActivity(string Prefix, long Acquires, long Waits, TimeSpan Waited, TimeSpan Held, long Losses);
 
 /// <summary>A deadlock, a loss or a change of leader.</summary>
@@ -69,9 +69,9 @@ public sealed record Incident(IncidentKind Kind, DateTimeOffset Time, string Nam
 
 /// <summary>How a group is.</summary>
 /// <param name="IsHealthy">Whether a quorum answers, and no voter or state machine has a problem.</param>
-/// <param name="Health">One sentence: whether it serves, and how many more failures it bears.</param>
+/// <param name="Health">Whether the group serves locks, and how many more failures it can tolerate.</param>
 /// <param name="Problems">A sentence for each problem, with what to do.</param>
 /// <param name="Status">The voters and state machines.</param>
-/// <param name="Contention">Who waits for whom; null while a voter of an earlier release is in the group.</param>
+/// <param name="Contention">The lock contention; null until all voters are upgraded.</param>
 public sealed record GroupSummary(bool IsHealthy, string Health, IReadOnlyList<string> Problems, GroupStatus Status,
     Contention? Contention);

@@ -11,7 +11,7 @@ namespace Akka.Consensus.Lease;
 /// </summary>
 /// <remarks>
 /// The holder is this object, through its client's session, not every process with the same owner name. A process that restarts at the same
-/// address therefore waits until the old process's session has ended.
+/// address therefore waits until the old process's session has expired.
 /// </remarks>
 public sealed class ConsensusLease : Coordination.Lease
 {
@@ -67,10 +67,10 @@ public sealed class ConsensusLease : Coordination.Lease
     /// <inheritdoc cref="Acquire(Action{Exception})"/>
     public override Task<bool> Acquire() => Acquire(null);
 
-    /// <summary>Acquires the lease if it is free. If this object already holds it, returns true at once.</summary>
-    /// <param name="leaseLostCallback">Called when the lease is lost: at the client's own deadline, or when its session has ended. If that
-    /// happens within about a second of the grant, it is called a second time, unless the caller has acquired or released since. Not
-    /// called after a release. Null keeps the callback of an earlier acquire.</param>
+    /// <summary>Acquires the lease if it is free. If this object already holds it, returns true immediately.</summary>
+    /// <param name="leaseLostCallback">Called when the lease is lost: at the client's own deadline, or when its session has expired or was
+    /// closed. If that happens within about a second of the grant, it is called a second time, unless the caller has acquired or released
+    /// since. Not called after a release. Null keeps the callback of an earlier acquire.</param>
     /// <returns>False if another holder has the lease, or if it was released meanwhile. Completes within
     /// <c>lease-operation-timeout</c>.</returns>
     /// <exception cref="LeaseTimeoutException">The cluster did not answer within the timeout, despite retries. If it grants the lease

@@ -18,7 +18,7 @@ public readonly record struct CausalToken
     /// <summary>The highest log index that an answer to the process included.</summary>
     internal LogIndex Index { get; }
 
-    /// <summary>The token that stands for what both stand for: for a process that has heard from several others.</summary>
+    /// <summary>Returns a token that covers both tokens, for a process that has received tokens from several others.</summary>
     public static CausalToken Max(CausalToken left, CausalToken right) => new(LogIndex.Max(left.Index, right.Index));
 
     /// <summary>Reads the text form.</summary>

@@ -4,8 +4,8 @@ namespace Akka.Consensus.Locks;
 
 /// <summary>The consistency of a read: how old the state may be that it returns.</summary>
 /// <remarks>
-/// Every answer is the state at one index of the replicated log. The levels differ in which index that may be. "Seen" below counts the
-/// answers of this process, to reads of any level and to requests that change something, such as an acquire.
+/// Every answer is the state at one index of the replicated log. The consistency levels differ in which index that may be. "Seen" below
+/// counts the answers of this process, to reads of any level and to requests that change something, such as an acquire.
 /// </remarks>
 public readonly record struct Consistency
 {
@@ -48,7 +48,7 @@ public readonly record struct Consistency
     /// <param name="token">The other process's <see cref="IReplicatedLocks.Seen"/>.</param>
     public static Consistency Causal(CausalToken token) => new(Level.Sequential, token);
 
-    /// <summary>The name of the level.</summary>
+    /// <summary>The name of the consistency level.</summary>
     public override string ToString() => Token == default ? $"{_level}" : $"Causal({Token})";
 
     /// <summary>The log index that the answer must include, if any replica may answer.</summary>

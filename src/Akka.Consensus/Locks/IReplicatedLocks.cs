@@ -107,8 +107,8 @@ public interface IReplicatedLocks
     /// <summary>
     /// Revokes a lock from the owner that holds it with this token. The handle becomes lost, and names who revoked it, as soon as the
     /// owner's process learns of it. Until then that process still considers the lock held, and only fencing tokens protect the resource.
-    /// If the lock was acquired with a <see cref="LockOptions.Delay"/>, nobody gets it until the delay has passed. To end a delay, call
-    /// this with the token of the lost grant.
+    /// If the lock was acquired with a <see cref="LockOptions.Delay"/>, it is not granted until the delay has passed. To cancel a delay,
+    /// call this with the token of the lost grant.
     /// </summary>
     /// <param name="name">The lock.</param>
     /// <param name="token">The token of the holder, or of the loss that caused the delay: see <see cref="DescribeAsync"/>. A call that
@@ -118,22 +118,22 @@ public interface IReplicatedLocks
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>False if the lock was neither held nor delayed with that token.</returns>
     /// <exception cref="ConsensusUnavailableException">No answer arrived in time. The lock may have been revoked. Look before you
-    /// call again: a second call with the same token ends the delay.</exception>
+    /// call again: a second call with the same token cancels the delay.</exception>
     /// <exception cref="ArgumentOutOfRangeException">The token is negative, or larger than any token.</exception>
     Task<bool> ForceReleaseAsync(string name, FencingToken token, string by, TimeSpan? timeout = null,
         CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Ends a session and releases all that it holds or waits for. Use it for a session that takes up room, or whose process is
+    /// Closes a session and releases all that it holds or waits for. Use it for a session that takes up room, or whose process is
     /// unreachable. The process learns of it, and who did it. Until then it still considers its locks held, and only fencing tokens protect
     /// the resources. Its next request opens a new session.
     /// </summary>
     /// <param name="session">The session: see <see cref="ListSessionsAsync"/>.</param>
-    /// <param name="by">Who ends the session, for the client and the event history: at most 1024 characters.</param>
+    /// <param name="by">Who closes the session, for the client and the event history: at most 1024 characters.</param>
     /// <param name="timeout">How long to wait for the answer; null for the configured <c>request-timeout</c>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>False if the session was not open.</returns>
-    /// <exception cref="ConsensusUnavailableException">No answer arrived in time. The session may have ended.</exception>
+    /// <exception cref="ConsensusUnavailableException">No answer arrived in time. The session may have been closed.</exception>
     /// <exception cref="ArgumentOutOfRangeException">The number is negative, or larger than that of any session.</exception>
     Task<bool> EndSessionAsync(long session, string by, TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
@@ -143,8 +143,8 @@ public interface IReplicatedLocks
     Task<GroupStatus> GetStatusAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Closes the client's session. First every handle becomes lost, then the cluster frees the session's locks: at once, or after their
-    /// <see cref="LockOptions.Delay"/>. This ActorSystem can acquire no lock afterwards. Waits at most <c>request-timeout</c>.
+    /// Closes the client's session. First every handle becomes lost, then the cluster frees the session's locks: immediately, or after
+    /// their <see cref="LockOptions.Delay"/>. This ActorSystem can acquire no lock afterwards. Waits at most <c>request-timeout</c>.
     /// CoordinatedShutdown closes the session too, after singletons and shards have been handed over.
     /// </summary>
     Task CloseAsync();
@@ -158,7 +158,7 @@ public interface IReplicatedLock
 
     /// <summary>
     /// Waits until the caller holds the lock. Each call is a new owner, unless the options name one, so two tasks of one process exclude
-    /// each other. The wait survives an outage and the end of the client's session, but then continues at a new place in the queue.
+    /// each other. The wait survives an outage and the loss of the client's session, but then continues at a new place in the queue.
     /// </summary>
     /// <param name="timeout">How long to wait while others hold the lock; null for no limit. Even with a short timeout, the cluster has up
     /// to <c>request-timeout</c> to answer whether the lock is free.</param>
@@ -168,8 +168,8 @@ public interface IReplicatedLock
     /// least <c>request-timeout</c>.</exception>
     /// <exception cref="ConsensusOverloadedException">The maximum number of acquires in progress or of held locks is reached, or the owner
     /// holds this lock too many times.</exception>
-    /// <exception cref="OutcomeUnknownException">The timeout was zero, and the client's session ended before the answer arrived. The lock
-    /// is not held.</exception>
+    /// <exception cref="OutcomeUnknownException">The timeout was zero, and the client's session was lost before the answer arrived. The
+    /// lock is not held.</exception>
     /// <exception cref="DeadlockException">Waiting would cause a deadlock between owners.</exception>
     /// <exception cref="LockLostException">The owner has lost a lock, before the call or while it waited.</exception>
     /// <exception cref="InvalidOperationException">The name is in use for something else: a lock, or a semaphore with another number of
@@ -185,8 +185,8 @@ public interface IReplicatedLock
     /// least <c>request-timeout</c>.</exception>
     /// <exception cref="ConsensusOverloadedException">The maximum number of acquires in progress or of held locks is reached, or the owner
     /// holds this lock too many times.</exception>
-    /// <exception cref="OutcomeUnknownException">The timeout was zero, and the client's session ended before the answer arrived. The lock
-    /// is not held.</exception>
+    /// <exception cref="OutcomeUnknownException">The timeout was zero, and the client's session was lost before the answer arrived. The
+    /// lock is not held.</exception>
     /// <exception cref="DeadlockException">Waiting would cause a deadlock between owners.</exception>
     /// <exception cref="LockLostException">The owner has lost a lock, before the call or while it waited.</exception>
     /// <exception cref="InvalidOperationException">The name is in use for something else: a lock, or a semaphore with another number of

@@ -6,18 +6,19 @@ namespace Akka.Consensus;
 
 /// <summary>
 /// The messages between actors and <see cref="IReplicatedLocks.Broker"/>, through which actors use locks. The owner of a lock is the actor
-/// that sends <see cref="Acquire"/>. When the actor stops, its locks are released at once, and its waiting acquires are cancelled. A
+/// that sends <see cref="Acquire"/>. When the actor stops, its locks are released immediately, and its waiting acquires are cancelled. A
 /// restart changes nothing.
 /// </summary>
 /// <remarks>
-/// Only for actors of this ActorSystem: an actor elsewhere uses its own system's broker. Do not use Ask: it ends with the first answer. An
-/// actor holds a lock at most once. A second acquire of the same name gets the same answer as the first, and one release is enough.
+/// Only for actors of this ActorSystem: an actor elsewhere uses its own system's broker. Do not use Ask: its temporary actor stops after
+/// the first reply. An actor holds a lock at most once. A second acquire of the same name gets the same answer as the first, and one
+/// release is enough.
 /// </remarks>
 public static class LockBroker
 {
     /// <summary>
-    /// Acquires a lock, or several at once. The answer is <see cref="Granted"/>, <see cref="Denied"/> or <see cref="Failed"/>, preceded by
-    /// <see cref="Queued"/> if the actor has to wait. While the lock is held, <see cref="Suspended"/>, <see cref="Resumed"/> and
+    /// Acquires a lock, or several atomically. The answer is <see cref="Granted"/>, <see cref="Denied"/> or <see cref="Failed"/>, preceded
+    /// by <see cref="Queued"/> if the actor has to wait. While the lock is held, <see cref="Suspended"/>, <see cref="Resumed"/> and
     /// <see cref="Lost"/> may follow.
     /// </summary>
     public sealed record Acquire : INoSerializationVerificationNeeded
@@ -30,7 +31,7 @@ public static class LockBroker
         {
         }
 
-        /// <summary>Acquires several locks or permits of semaphores, all at once or none; or permits of one semaphore.</summary>
+        /// <summary>Acquires several locks or permits of semaphores, all or none; or permits of one semaphore.</summary>
         /// <param name="demands">1 to 64 locks, each with its mode.</param>
         /// <param name="options">How to hold the locks. The mode is ignored.</param>
         /// <exception cref="ArgumentException">The list is empty, or a name is null.</exception>
@@ -93,7 +94,7 @@ public static class LockBroker
     public sealed record Denied(string Name, string? Holder) : INoSerializationVerificationNeeded;
 
     /// <summary>
-    /// The lock is held, but the cluster has not answered for half the session's time to live: start no new work under the lock.
+    /// The lock is held, but the cluster has not responded for half the session's time to live: start no new work under the lock.
     /// </summary>
     public sealed record Suspended(string Name, FencingToken Token) : INoSerializationVerificationNeeded;
 

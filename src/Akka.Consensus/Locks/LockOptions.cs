@@ -14,7 +14,7 @@ public sealed record LockOptions
 
     /// <summary>
     /// How long the lock stays unavailable after a loss (not after a release). Use it if the resource cannot check tokens and may still be
-    /// working for the former holder. A lock is lost with its session, when an operator revokes it, and at the end of
+    /// working for the former holder. A lock is lost with its session, when an operator force-releases it, and at the end of
     /// <see cref="MaxHold"/>. A change of leader can lengthen the delay, never shorten it. At most one day. If one owner holds the lock
     /// several times, the longest delay applies.
     /// </summary>
@@ -22,7 +22,7 @@ public sealed record LockOptions
 
     /// <summary>
     /// The maximum time to hold the lock; null, or more than ten years, for no limit. Afterwards the lock is lost: the next waiter gets it
-    /// at once, or after <see cref="Delay"/>. The client's clock measures it from when the handle was created.
+    /// immediately, or after <see cref="Delay"/>. The client's clock measures it from when the handle was created.
     /// </summary>
     public TimeSpan? MaxHold { get; init; }
 
@@ -30,8 +30,9 @@ public sealed record LockOptions
     public string? Value { get; init; }
 
     /// <summary>
-    /// Tells operators who holds or waits, such as "nightly export". It is cut to 200 characters. Unlike <see cref="Value"/> it is no part
-    /// of the replicated state, so a node that has restarted may not know it. An actor that uses the broker has its path by default.
+    /// Identifies the holder or waiter to operators, such as "nightly export". It is cut to 200 characters. Unlike <see cref="Value"/> it
+    /// is no part of the replicated state, so a node that has restarted may not know it. An actor that uses the broker has its path by
+    /// default.
     /// </summary>
     public string? Label { get; init; }
 

@@ -9,7 +9,7 @@ public enum LockState
     Held,
 
     /// <summary>
-    /// The lock is held, but the cluster has not answered for half the session's time to live: start no new work under it.
+    /// The lock is held, but the cluster has not responded for half the session's time to live: start no new work under it.
     /// </summary>
     Suspended,
 
@@ -22,5 +22,5 @@ public enum LockState
 
 /// <summary>Why a lock was lost.</summary>
 /// <param name="Reason">The kind of loss.</param>
-/// <param name="By">Who revoked the lock or ended the session; null if nobody did.</param>
+/// <param name="By">The operator who force-released the lock or closed the session, or null.</param>
 public sealed record Loss(LossReason Reason, string? By);

@@ -44,7 +44,7 @@ public sealed record LockDetails(string Name, int Permits, IReadOnlyList<ClaimSt
 }
 
 /// <summary>A loss whose delay keeps a lock unavailable: see <see cref="LockOptions.Delay"/>.</summary>
-/// <param name="Token">The token of the lost grant. <see cref="IReplicatedLocks.ForceReleaseAsync"/> with this token ends the
+/// <param name="Token">The token of the lost grant. <see cref="IReplicatedLocks.ForceReleaseAsync"/> with this token cancels the
 /// delay.</param>
 /// <param name="Client">The client that lost the lock.</param>
 /// <param name="Delay">The length of the delay, from the loss.</param>
@@ -127,7 +127,7 @@ public sealed record GroupStatus(string Group, string? Leader, string? Ballot, s
 /// <summary>What one node knows of a voter.</summary>
 /// <param name="Id">The voter's id.</param>
 /// <param name="Address">Its address, such as <c>akka.tcp://consensus@127.0.0.1:4053</c>; null if unknown.</param>
-/// <param name="Reachable">Whether the answering node heard from it within an election timeout.</param>
+/// <param name="Reachable">Whether it responded to the reporting node within an election timeout.</param>
 /// <param name="IsMember">Whether it is a cluster member. Only then can clients outside the cluster connect through it.</param>
 /// <param name="Role"><c>leader</c> or <c>follower</c>.</param>
 public sealed record MemberStatus(string Id, string? Address, bool Reachable, bool IsMember, string Role)

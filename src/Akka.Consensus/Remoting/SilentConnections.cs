@@ -3,9 +3,9 @@ using Akka.Configuration;
 namespace Akka.Consensus;
 
 /// <summary>
-/// How soon Akka.Remote closes a silent connection. After a network partition, the kernel retransmits only after a wait that doubles each
-/// time. Akka's own defaults tolerate two minutes of silence. A connection could thus stay unusable for longer than a session lives,
-/// although the network works again.
+/// How soon Akka.Remote closes an unresponsive connection. After a network partition, the kernel retransmits only after a wait that doubles
+/// each time. Akka's own defaults tolerate two minutes of silence. A connection could thus stay unusable for longer than a session's time
+/// to live, although the network works again.
 /// </summary>
 public static class SilentConnections
 {

@@ -14,7 +14,7 @@ public static class PlaintextListening
     private const string AllowKey = "akka.consensus.allow-plaintext";
 
     /// <summary>
-    /// Rejects a configuration in which a node listens beyond its own machine without mutual TLS, unless
+    /// Rejects a configuration in which a node listens beyond its own host without mutual TLS, unless
     /// <c>akka.consensus.allow-plaintext</c> is on. Both <c>akka.consensus.tls</c> and Akka's own TLS count, the latter only if it requires
     /// and validates the peer's certificate. A voter also needs <c>akka.consensus.group-key</c>, because clients have certificates too.
     /// </summary>

@@ -71,7 +71,7 @@ internal sealed class GroupKey
     public byte[]? Open(ReadOnlySpan<byte> payload)
     {
         if (payload.Length < Overhead)
-            throw new SerializationException($"An encrypted message must have at least {Overhead} bytes, but this one has {payload.Length}.");
+            throw new SerializationException($"The encrypted message has {payload.Length} bytes, but needs at least {Overhead}.");
         var salt = BinaryPrimitives.ReadUInt128LittleEndian(payload);
         var isKnown = _others.TryGetValue(salt, out var cipher);
         cipher ??= CipherOf(payload[..SaltSize]);

@@ -6,7 +6,7 @@ namespace Akka.Consensus;
 /// <see cref="IReplicatedStateMachines"/>. Only one thread at a time calls it.
 /// </summary>
 /// <remarks>
-/// <para>It must be deterministic: its answers and its state depend only on its commands, never on a clock, random numbers, the machine,
+/// <para>It must be deterministic: its answers and its state depend only on its commands, never on a clock, random numbers, the host,
 /// files or other threads. Put such values into the command. Its commands and queries wait for one another, but no lock waits for
 /// them.</para>
 /// <para>If <see cref="Apply"/> or <see cref="Query"/> throws, the caller gets a <see cref="StateMachineException"/>, and the voter logs
@@ -39,7 +39,7 @@ public interface IReplicatedStateMachine
 
     /// <summary>
     /// Restores a state that this or an older version saved. Called before any other method, or not at all. If it throws, its node does
-    /// not answer for this state machine.
+    /// not serve this state machine.
     /// </summary>
     void Restore(ReadOnlyMemory<byte> saved);
 }

@@ -29,7 +29,7 @@ public interface IReplicatedStateMachines
     /// <returns>The state machine's answer.</returns>
     /// <exception cref="ArgumentException">The name is invalid, or the command is too large.</exception>
     /// <exception cref="StateMachineException">The state machine threw an exception, or the voters have none of that name.</exception>
-    /// <exception cref="OutcomeUnknownException">No answer arrived before the timeout or the end of the session. The command may have been
+    /// <exception cref="OutcomeUnknownException">No answer arrived before the timeout or the loss of the session. The command may have been
     /// applied, or may still be. Only the state machine's own state shows it.</exception>
     /// <exception cref="ConsensusUnavailableException">The cluster could not be reached in time. The command is not applied.</exception>
     /// <exception cref="ConsensusOverloadedException">Too many requests are in progress. The command is not applied.</exception>

@@ -19,8 +19,8 @@ public interface IVersionedStateMachine
 }
 
 /// <summary>
-/// An <see cref="IReplicatedStateMachine"/> that goes on applying commands while it is saved. Without this interface its commands wait for
-/// <see cref="IReplicatedStateMachine.Save"/>. Locks never do.
+/// An <see cref="IReplicatedStateMachine"/> that continues to apply commands while it is saved. Without this interface its commands wait
+/// for <see cref="IReplicatedStateMachine.Save"/>. Locks never do.
 /// </summary>
 public interface IFreezableStateMachine
 {

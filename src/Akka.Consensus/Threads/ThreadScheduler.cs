@@ -33,7 +33,7 @@ public sealed class ThreadScheduler(Config config, ILoggingAdapter log)
     protected override DateTimeOffset TimeNow => DateTimeOffset.UtcNow;
 
     /// <summary>
-    /// Stops the scheduler and runs all pending actions at once, as Akka's default scheduler does, because something may wait for them.
+    /// Stops the scheduler and runs all pending actions immediately, as Akka's default scheduler does, because something may wait for them.
     /// </summary>
     public void Dispose()
     {

@@ -31,7 +31,7 @@ public interface IAtomicCommit
 
     /// <summary>
     /// Asks again for the outcome of a transaction: first its coordinator and, while that does not answer, the other voters. Ask soon: for
-    /// a transaction that ended long ago, the answer is <see cref="Forgotten"/>.
+    /// a transaction that completed long ago, the answer is <see cref="Forgotten"/>.
     /// </summary>
     /// <param name="inDoubt">The earlier answer, or <see cref="IAtomicTransaction.Begun"/>.</param>
     /// <param name="timeout">How long to wait before the answer is <see cref="InDoubt"/> again. Zero for the configured

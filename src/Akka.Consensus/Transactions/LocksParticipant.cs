@@ -19,8 +19,8 @@ namespace Akka.Consensus.Transactions;
 /// checks.
 /// </para>
 /// <para>
-/// The other participants may learn the decision later than this one, and apply it after the locks are free. If nobody may observe that,
-/// hold a separate lock that outlasts the whole transaction.
+/// The other participants may learn the decision later than this one, and apply it after the locks are free. If that must not be
+/// observable, hold a separate lock that outlasts the whole transaction.
 /// </para>
 /// </remarks>
 public sealed class LocksParticipant : ParticipantActor

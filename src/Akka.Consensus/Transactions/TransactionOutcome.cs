@@ -18,10 +18,10 @@ public sealed record Committed : TransactionOutcome;
 public sealed record Aborted(string Reason) : TransactionOutcome;
 
 /// <summary>
-/// Nobody remembers the transaction, because it ended too long ago. It may have been committed or aborted. Never treat this as an abort: a
-/// retry may apply it twice. Check the data itself.
+/// The outcome is no longer known, because the transaction completed too long ago. It may have been committed or aborted. Never treat this
+/// as an abort: a retry may apply it twice. Check the data itself.
 /// </summary>
-/// <remarks>Each voter and each participant remembers the last 10,000 transactions that have ended.</remarks>
+/// <remarks>Each voter and each participant remembers the last 10,000 completed transactions.</remarks>
 /// <param name="Id">The transaction.</param>
 public sealed record Forgotten(TransactionId Id) : TransactionOutcome;
 

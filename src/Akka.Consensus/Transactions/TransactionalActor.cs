@@ -10,8 +10,8 @@ namespace Akka.Consensus.Transactions;
 /// </summary>
 /// <typeparam name="TState">The type of the state: immutable, or at least never modified in place.</typeparam>
 /// <remarks>
-/// Each operation is applied once, even if its messages arrive several times. A transaction that finds a key held is aborted at once, and
-/// can be retried. Nothing waits, so there is no deadlock. Operations are stored in the journal, and the state in snapshots: use
+/// Each operation is applied once, even if its messages arrive several times. A transaction that finds a key held is aborted immediately,
+/// and can be retried. Nothing waits, so there is no deadlock. Operations are stored in the journal, and the state in snapshots: use
 /// serializers that stay compatible for years.
 /// </remarks>
 /// <param name="initial">The state before the first operation.</param>

@@ -68,7 +68,7 @@ public sealed class RegistrationSpec : IDisposable
 
         var refused = Assert.Throws<ConsensusConfigurationException>(() => Consensus.Get(system));
 
-        Assert.Contains($"akka.consensus.state-machines.counter: ", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("akka.consensus.state-machines.counter ", refused.Message, StringComparison.Ordinal);
         Assert.Contains(why, refused.Message, StringComparison.Ordinal);
     }
 }

@@ -38,7 +38,8 @@ public sealed class StructureSpec
             ["Client"],
             ["Locks"],
             ["Elections"],
-            ["Direct", "Lease", "Transactions", "Administration", "Inspection"]));
+            ["Direct", "Lease", "Transactions", "Administration"],
+            ["Inspection"]));
 
     [Fact]
     public void A_folder_of_the_maps_should_refer_only_to_those_below_it() => Check(

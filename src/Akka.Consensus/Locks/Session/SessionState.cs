@@ -10,7 +10,7 @@ public enum SessionState
     Held,
 
     /// <summary>
-    /// The cluster has not answered for half the session's time to live. The locks are still held, but start no new work under them.
+    /// The cluster has not responded for half the session's time to live. The locks are still held, but start no new work under them.
     /// </summary>
     Suspended,
 }
