@@ -79,7 +79,7 @@ public sealed class CertificateCheckSpec : IDisposable
     [InlineData("rubbish.pem", "", "authority.pem", "rubbish.pem")]
     [InlineData("own-without-key.pem", "", "authority.pem", "has no private key")]
     [InlineData("own-without-key.pem", "old.pem", "authority.pem", "own-without-key.pem")]
-    [InlineData("own-without-key.pem", "missing.pem", "authority.pem", "akka.consensus.tls.key: ")]
+    [InlineData("own-without-key.pem", "missing.pem", "authority.pem", "(akka.consensus.tls.key)")]
     [InlineData("old.pem", "", "authority.pem", "expired on")]
     [InlineData("own.pem", "", "own.pem", "has no self-signed certificate")]
     [InlineData("own.pem", "", "rubbish.pem", "rubbish.pem")]
