@@ -80,10 +80,10 @@ public sealed class TlsOptionsSpec : IDisposable
     [Theory(DisplayName = "A certificate error should name the option or variable that the user set")]
     [InlineData("own.pem", null, null, "--authority is not set", "AKKA_CONSENSUS_AUTHORITY is not set")]
     [InlineData(null, null, "authority.pem", "--certificate is not set", "AKKA_CONSENSUS_CERTIFICATE is not set")]
-    [InlineData("own-without-key.pem", null, "authority.pem", "set --key", "set AKKA_CONSENSUS_KEY")]
-    [InlineData("own-without-key.pem", "missing.pem", "authority.pem", "--key: ", "AKKA_CONSENSUS_KEY: ")]
-    [InlineData("missing.pem", null, "authority.pem", "--certificate: ", "AKKA_CONSENSUS_CERTIFICATE: ")]
-    [InlineData("own.pem", null, "own-without-key.pem", "--authority: ", "AKKA_CONSENSUS_AUTHORITY: ")]
+    [InlineData("own-without-key.pem", null, "authority.pem", "Set --key", "Set AKKA_CONSENSUS_KEY")]
+    [InlineData("own-without-key.pem", "missing.pem", "authority.pem", "(--key)", "(AKKA_CONSENSUS_KEY)")]
+    [InlineData("missing.pem", null, "authority.pem", "(--certificate)", "(AKKA_CONSENSUS_CERTIFICATE)")]
+    [InlineData("own.pem", null, "own-without-key.pem", "(--authority)", "(AKKA_CONSENSUS_AUTHORITY)")]
     public void What_is_wrong_should_be_said_by_its_name(
         string? certificate, string? key, string? authority, string byOption, string byVariable)
     {
