@@ -33,6 +33,7 @@ internal sealed class MachineChecker : Observer
     private readonly Dictionary<RequestId, Answer> _sent = [];
     private readonly HashSet<LogIndex> _skipped = [];
     private readonly Dictionary<RoleHost, LogIndex> _owed = [];
+    private readonly Dictionary<RoleHost, TimeSpan> _lags = [];
     private HashSet<NodeId> _learners = [];
     private LogIndex _queriedUpTo;
     private (RoleHost Role, string Name)? _flagged;
@@ -191,9 +192,12 @@ internal sealed class MachineChecker : Observer
 
         // The commands that were open when the calls became slow were admitted before anybody could know.
         var isKnown = _world.Schedule.Now > _deployment.Plan.From + 2 * _deployment.Plan.Callers * _deployment.Plan.Cost;
+
+        // A former leader may stay behind while its successor keeps all lanes busy. It admits nothing, so nobody waits for it.
+        _lags[from] = report.Load.Lag;
         if (_deployment.Plan is { Trouble: Trouble.Slow, IsEverywhere: true } && isKnown
-            && report.Load.Lag > 2 * _settings.ElectionTimeout)
-            _world.Violate("A6", $"a command would wait for {report.Load.Lag} on {from.Name}");
+            && _lags.Values.Min() > 2 * _settings.ElectionTimeout)
+            _world.Violate("A6", $"a command would wait for {_lags.Values.Min()} on every member");
         var keepsTooMany = report.Backlog > _settings.MachineBytes + BacklogSlack
             && !_world.IsExcused(Excuse.LearnerKeepsMoreCommands, _learners.Contains(from.Node.Id));
         if (report.Bytes > _settings.MachineBytes || keepsTooMany)

@@ -32,6 +32,8 @@ internal sealed class Disaster(MembersCluster cluster, Observations seen)
         World.Liveness.Demand("a backup can be taken", 30 * Schedule.Second, () => snapshot is not null, missing: () => _source.Name);
         World.RunUntilLive();
         var node = newNode();
+        if (cluster.Deployment is { } deployment && deployment.Tainted.Contains(_source))
+            deployment.Tainted.Add(node);
         cluster.RoleOf(node, Role.Learner).Snapshots.Durable = snapshot;
         World.Probes.Hit(MembersProbe.BackupWasRestored);
         return Replace(node, _epoch.Restore(node.Id, incarnation: 1, snapshot!, cluster.Membership),
