@@ -5,6 +5,7 @@ using System.CommandLine.Parsing;
 using Akka.Consensus.Cli.Lab;
 using Akka.Consensus.Cli.Lab.Compare;
 using Akka.Consensus.Cli.Lab.Demo.Transfer;
+using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus.Cli;
 
@@ -16,11 +17,12 @@ internal static class CommandTree
     /// <summary>The commands for these arguments. Scripts run <c>lock</c> often, so it does not wait until all others are built.</summary>
     public static RootCommand Build(params string[] args)
     {
-        var root = new RootCommand("Locks that survive the machines they run on: runs, uses and inspects an Akka.Consensus cluster.");
+        var root = new RootCommand("Run, use and inspect an Akka.Consensus group, which provides distributed locks.");
         foreach (var command in args is [LockCommand.Name, ..] ? [LockCommand.Create()] : All())
             root.Add(command);
         var help = root.Options.OfType<HelpOption>().Single();
         help.Action = new HelpWithExamples((HelpAction)help.Action!);
+        root.Options.OfType<VersionOption>().Single().Action = new ShowVersion();
         return root;
     }
 
@@ -28,38 +30,40 @@ internal static class CommandTree
         ? $"{PathOf(parent)} {command.Command.Name}"
         : Name;
 
-    private static Command[] All() =>
+    private static IEnumerable<Command> All() => Groups().SelectMany(group => group.Commands);
+
+    private static (string Title, Command[] Commands)[] Groups() =>
     [
-        NodeCommand.Create(),
-        UpCommand.Create(),
-        DemoCommand.Create(),
-        LockCommand.Create(),
-        ClusterCommand.Create(),
-        LeaderCommand.Create(),
-        MembersCommand.Create(),
-        BackupCommand.Create(),
-        NewGroupCommands.CreateRestore(),
-        NewGroupCommands.CreateRecover(),
-        HealthCommand.Create(),
-        ContentionCommands.CreateStatus(),
-        ContentionCommands.CreateBlockers(),
-        ContentionCommands.CreateTop(),
-        ConsoleCommand.Create(),
-        LocksCommand.Create(),
-        SessionsCommand.Create(),
-        LogCommand.CreateLog(),
-        LogCommand.CreateHistory(),
-        TailCommand.Create(),
-        ReleaseCommand.Create(),
-        DecideCommand.Create(),
-        StateMachinesCommand.Create(),
-        TransactionsCommand.Create(),
-        MapCommands.Create(),
-        BankNodeCommand.Create(),
-        BenchCommand.Create(),
-        CompareCommand.Create(),
-        CompareNodeCommand.Create(),
+        ("Run", [NodeCommand.Create(), UpCommand.Create(), DemoCommand.Create(), BankNodeCommand.Create(), CompareNodeCommand.Create()]),
+        ("Use", [LockCommand.Create(), DecideCommand.Create(), MapCommands.Create()]),
+        ("Inspect",
+        [
+            ContentionCommands.CreateStatus(), HealthCommand.Create(), ClusterCommand.Create(), ConsoleCommand.Create(),
+            LocksCommand.Create(), ContentionCommands.CreateBlockers(), ContentionCommands.CreateTop(), SessionsCommand.Create(),
+            LogCommand.CreateLog(), LogCommand.CreateHistory(), TailCommand.Create(), TransactionsCommand.Create(),
+        ]),
+        ("Operate",
+        [
+            MembersCommand.Create(), LeaderCommand.Create(), ReleaseCommand.Create(), StateMachinesCommand.Create(),
+            BackupCommand.Create(), NewGroupCommands.CreateRestore(), NewGroupCommands.CreateRecover(),
+        ]),
+        ("Measure", [BenchCommand.Create(), CompareCommand.Create()]),
     ];
+
+    /// <summary>The parser's own help would list all commands in one block.</summary>
+    private static void WriteOverview(Command root, TextWriter output)
+    {
+        var groups = Groups();
+        var width = groups.SelectMany(group => group.Commands).Where(command => !command.Hidden).Max(command => command.Name.Length);
+        output.WriteLine($"{root.Description}\n\nUsage:\n  {Name} COMMAND [options]\n  {Name} COMMAND --help\n  {Name} --version\n");
+        foreach (var (title, commands) in groups)
+        {
+            output.WriteLine($"{title}:");
+            foreach (var command in commands.Where(command => !command.Hidden))
+                output.WriteLine($"  {command.Name.PadRight(width)}  {command.Description}");
+            output.WriteLine();
+        }
+    }
 
     private sealed class HelpWithExamples(HelpAction usual) : SynchronousCommandLineAction
     {
@@ -67,9 +71,25 @@ internal static class CommandTree
 
         public override int Invoke(ParseResult parseResult)
         {
-            usual.Invoke(parseResult);
-            parseResult.InvocationConfiguration.Output.WriteLine(
-                HelpTexts.For(PathOf(parseResult.CommandResult)[Name.Length..].TrimStart()));
+            var output = parseResult.InvocationConfiguration.Output;
+            if (parseResult.CommandResult.Command is RootCommand root)
+                WriteOverview(root, output);
+            else
+                usual.Invoke(parseResult);
+            output.WriteLine(HelpTexts.For(PathOf(parseResult.CommandResult)[Name.Length..].TrimStart()));
+            return ExitCodes.Success;
+        }
+    }
+
+    private sealed class ShowVersion : SynchronousCommandLineAction
+    {
+        public override bool ClearsParseErrors => true;
+
+        public override int Invoke(ParseResult parseResult)
+        {
+            // Scripts read the first word as a semantic version.
+            var commit = ProductVersion.Commit is { } known ? $"+{known}" : "";
+            parseResult.InvocationConfiguration.Output.WriteLine($"{ProductVersion.Version}{commit} (format {Versions.Current})");
             return ExitCodes.Success;
         }
     }

@@ -31,9 +31,9 @@ internal readonly record struct Duration(TimeSpan Length)
             {
                 var text = result.Tokens[0].Value;
                 if (!TryParse(text, out var parsed))
-                    result.AddError($"{name} {text}: not a duration; {SettingValues.DurationHint}.");
+                    result.AddError($"{name} {text} is not a duration; {SettingValues.DurationHint}.");
                 else if (parsed.Length < least.Length || parsed.Length > (most ?? Longest).Length)
-                    result.AddError($"{name} {text}: must be from {least} to {most ?? Longest}.");
+                    result.AddError($"{name} {text} is out of range. Give a duration from {least} to {most ?? Longest}.");
 
                 return parsed;
             },

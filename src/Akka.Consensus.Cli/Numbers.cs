@@ -15,7 +15,7 @@ internal static class Numbers
         {
             var text = result.Tokens[0].Value;
             if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) || number < least || number > most)
-                result.AddError($"{name} {text}: must be a number from {least} to {most}.");
+                result.AddError($"{name} {text} is invalid. Give a number from {least} to {most}.");
 
             return number;
         },

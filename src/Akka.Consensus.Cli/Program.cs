@@ -18,14 +18,14 @@ internal static class Program
         if (parsed.Action is ParseErrorAction)
         {
             // An unknown token explains more than the missing argument that it causes.
-            var error = parsed.UnmatchedTokens is [var unknown, ..] ? $"unknown command or option '{unknown}'." : parsed.Errors[0].Message;
+            var error = parsed.UnmatchedTokens is [var unknown, ..] ? $"Unknown command or option '{unknown}'." : parsed.Errors[0].Message;
             Failures.Warn($"{error} See {CommandTree.PathOf(parsed.CommandResult)} --help.");
             return ExitCodes.Usage;
         }
 
         if (args is not [LockCommand.Name, ..] && FindMisspeltOption(parsed) is { } misspelt)
         {
-            Failures.Warn($"unknown command or option '{misspelt}'. See {CommandTree.PathOf(parsed.CommandResult)} --help; a name or a "
+            Failures.Warn($"Unknown command or option '{misspelt}'. See {CommandTree.PathOf(parsed.CommandResult)} --help. A name or a "
                 + "value that begins with -- needs -- before it.");
             return ExitCodes.Usage;
         }

@@ -18,8 +18,8 @@ internal sealed record Access(IReadOnlyList<Address> Contacts, Config Tls)
     {
         var contacts = Contacts.Select(contact => (Contact: contact, Problem: problemOf(contact))).ToList();
         var remedy = contacts.Exists(c => c.Problem is null)
-            ? "Check that a majority of the nodes runs"
-            : "Other nodes can be named with --contact";
+            ? "Check that a majority of the nodes is running"
+            : "Use --contact to name other nodes";
         return $"{string.Join(' ', contacts.Select(c => $"Tried {c.Contact}: {c.Problem ?? "The node responds."}"))} {remedy}.";
     }
 
@@ -40,14 +40,14 @@ internal sealed class AccessOptions
 
     private readonly Option<string[]> _contact = new("--contact")
     {
-        Description = "A node to reach the cluster through: HOST:PORT by any name, tunnel or Service, or an Akka address. Repeatable, or "
-            + $"with commas. A node that is down is skipped if another answers [default: ${Variable}, else the three local nodes of `up`]",
+        Description = "A node of the cluster, as HOST:PORT or an Akka address. A tunnel or a Service works too. Repeatable, or "
+            + $"with commas. A node that is down is skipped [default: ${Variable}, else the three local nodes of `up`]",
         HelpName = "ADDRESS",
     };
 
     private readonly Option<string?> _group = new("--group")
     {
-        Description = "Talk only to a group of this name (akka.consensus.group) [default: that of the contacts]",
+        Description = "Connect only to a group of this name (akka.consensus.group) [default: that of the contacts]",
         HelpName = "NAME",
     };
 
@@ -78,7 +78,7 @@ internal sealed class AccessOptions
         var texts = (given is { Length: > 0 } ? string.Join(',', given) : Environment.GetEnvironmentVariable(Variable))
             ?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         if (given is { Length: > 0 } && texts is [])
-            throw new CliException("--contact is empty; write it like 127.0.0.1:4053.", ExitCodes.Usage);
+            throw new CliException("--contact is empty. Give an address such as 127.0.0.1:4053.", ExitCodes.Usage);
         return texts is { Length: > 0 }
             ? [.. texts.Select(text => Parse(text, scheme))]
             : [.. LocalCluster.Default.Contacts.Select(c => c.WithProtocol(scheme))];
@@ -89,12 +89,12 @@ internal sealed class AccessOptions
         if (HostAndPort.Parse(text) is var (host, port))
             return new Address(scheme, LocalCluster.SystemName, host, port);
         if (!ActorPath.TryParseAddress(text, out var address) || address is not { Host.Length: > 0, Port: > 0 })
-            throw new CliException($"contact {text}: not an address; write it like 127.0.0.1:4053.", ExitCodes.Usage);
+            throw new CliException($"The contact {text} is not an address. Give one such as 127.0.0.1:4053.", ExitCodes.Usage);
         if (address.Protocol == scheme)
             return address;
         throw new CliException(scheme == TlsScheme
-            ? $"contact {text}: with a certificate it must begin with {TlsScheme}://."
-            : $"contact {text}: without TLS it must begin with {PlainScheme}://; a cluster with TLS needs --certificate, --key and "
+            ? $"With a certificate, the contact {text} must begin with {TlsScheme}://."
+            : $"Without TLS, the contact {text} must begin with {PlainScheme}://. A cluster with TLS needs --certificate, --key and "
                 + "--authority.", ExitCodes.Usage);
     }
 }

@@ -15,7 +15,8 @@ internal sealed class Acquisition(IReplicatedLocks locks, IReplicatedLock wanted
         {
             return await wanted.TryAcquireAsync(wait.Length, stop)
                 ?? throw new CliException(
-                    $"lock {wanted.Name}: not acquired within {wait}; somebody else holds it (see akka-consensus locks).",
+                    $"lock {wanted.Name}: The lock was not acquired within {wait}, because another owner holds it. See `akka-consensus "
+                        + "locks`.",
                     ExitCodes.NotAcquired);
         }
         catch (Exception unanswered) when (unanswered is ConsensusUnavailableException or OutcomeUnknownException)
@@ -49,7 +50,7 @@ internal sealed class Acquisition(IReplicatedLocks locks, IReplicatedLock wanted
         }
         catch (ConsensusUnavailableException)
         {
-            Failures.Warn($"lock {wanted.Name}: the cluster does not answer; waiting for it, {wait} in all. {explain()}");
+            Failures.Warn($"lock {wanted.Name}: The cluster does not respond. Waiting for up to {wait}. {explain()}");
         }
     }
 

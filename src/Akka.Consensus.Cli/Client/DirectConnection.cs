@@ -28,6 +28,6 @@ internal sealed class DirectConnection : IConnection
         await _client.Session.CloseAsync(ClientTimes.Shutdown);
         _client.Dispose();
         if (_client.Failure is { } failure)
-            Failures.Warn($"the client has failed: {failure.Message}");
+            Failures.Warn($"The client has failed: {failure.Message}");
     }
 }

@@ -67,7 +67,7 @@ internal sealed class HoconResolver(IReadOnlyList<HoconEntry> entries, Func<stri
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
             // Akka's parser reports a mistake by whatever exception it runs into. The value may be a secret, so it is not shown.
-            throw Error(entry, "its value is not HOCON; put a text with special characters, such as an address, in quotation marks");
+            throw Error(entry, "The value is not valid HOCON. Put a text with special characters, such as an address, in quotation marks");
         }
     }
 
@@ -79,11 +79,11 @@ internal sealed class HoconResolver(IReadOnlyList<HoconEntry> entries, Func<stri
         if (_resolved.TryGetValue(index, out var known))
             return known;
         if (!_resolving.Add(index) || _resolving.Count > MaxReferences)
-            throw Error(entries[index], "its substitutions refer to each other in a circle");
+            throw Error(entries[index], "The substitutions form a cycle");
         var value = string.Concat(entries[index].Value.Select(part => part.IsSubstitution ? Substitute(index, part) : part.Text)).Trim();
         _resolving.Remove(index);
         return value.Length > MaxLength
-            ? throw Error(entries[index], $"its value has more than {MaxLength} characters")
+            ? throw Error(entries[index], $"The value has more than {MaxLength} characters")
             : _resolved[index] = value.Length > 0 ? value : null;
     }
 
@@ -99,7 +99,8 @@ internal sealed class HoconResolver(IReadOnlyList<HoconEntry> entries, Func<stri
             ?? (variables(name) is { } variable ? HoconFiles.Quoted(variable) : null);
         return value is not null || part.IsOptional
             ? value
-            : throw Error(entry, $"{name} is neither a key of this file nor an environment variable; ${{?{name}}} allows that");
+            : throw Error(entry,
+                $"{name} is neither a key of this file nor an environment variable. If it is optional, write ${{?{name}}}");
     }
 
     private string? ObjectAt(string prefix)

@@ -31,7 +31,7 @@ internal sealed class HoconSource
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw Error(file, $"cannot be read; {failure.Message}");
+            throw Error(file, $"The file cannot be read. {failure.Message}");
         }
     }
 
@@ -60,11 +60,11 @@ internal sealed class HoconSource
     private void ReadFields(string prefix, int depth, bool isBraced)
     {
         if (depth > MaxDepth)
-            throw Error($"objects and includes are nested more than {MaxDepth} deep");
+            throw Error($"Objects and includes are nested more than {MaxDepth} levels deep");
         for (SkipBlank(andCommas: true); _at < _text.Length && Next != '}'; SkipBlank(andCommas: true))
             ReadField(prefix, depth);
         if (isBraced && !TryTake("}"))
-            throw Error($"the {{ of {(prefix.Length > 0 ? prefix[..^1] : "the file")} is not closed");
+            throw Error($"The {{ of {(prefix.Length > 0 ? prefix[..^1] : "the file")} is not closed");
     }
 
     private void ReadField(string prefix, int depth)
@@ -84,7 +84,7 @@ internal sealed class HoconSource
         else if (name.Length == 0 || !(isAssigned || Next == '{'))
         {
             _at = begin;
-            throw Error(name.Length == 0 ? "a key is missing" : $"{key} has no value; write {name} = VALUE");
+            throw Error(name.Length == 0 ? "A key is missing" : $"{key} has no value. Write {name} = VALUE");
         }
         else if (!appends && TryTake("{"))
         {
@@ -103,7 +103,7 @@ internal sealed class HoconSource
         _ = TryTake("file(");
         var begin = _at;
         if (Next != '"')
-            throw Error("only files can be included; write include \"other.conf\"");
+            throw Error("Only files can be included. Write include \"other.conf\"");
         TakeToken();
         var name = _text[(begin + 1)..(_at - 1)].Replace(@"\\", @"\", StringComparison.Ordinal);
         while (Next == ')')
@@ -112,11 +112,11 @@ internal sealed class HoconSource
         path = File.Exists(path) || !File.Exists(path + ".conf") ? path : path + ".conf";
         List<string> includers = [.. _includers, Path.GetFullPath(_file)];
         if (includers.Contains(path))
-            throw Error($"it includes {path}, and so itself");
+            throw Error($"The file includes itself through {path}");
         if (isRequired || File.Exists(path))
             new HoconSource(path, _entries, includers).ReadRoot(prefix, depth + 1);
         else
-            Failures.Warn($"configuration {_file}: the included file {path} does not exist, and is left out.");
+            Failures.Warn($"configuration {_file}: The included file {path} does not exist, and is ignored.");
     }
 
     private List<HoconPart> ReadValue(string key)
@@ -132,7 +132,7 @@ internal sealed class HoconSource
                 var isOptional = TryTake("?");
                 var end = _text.IndexOfAny(['}', '\n'], _at);
                 if (end < 0 || _text[end] != '}')
-                    throw Error($"a ${{ in the value of {key} is not closed");
+                    throw Error($"A ${{ in the value of {key} is not closed");
                 parts.AddRange([new(plain.ToString()), new(_text[_at..end].Trim(), IsSubstitution: true, isOptional)]);
                 (_at, plain) = (end + 1, plain.Clear());
                 continue;
@@ -148,7 +148,7 @@ internal sealed class HoconSource
         if (open == 0 && _at > first)
             return [.. parts, new(plain.ToString())];
         _at = first;
-        throw Error(open == 0 ? $"{key} has no value" : $"the brackets in the value of {key} do not match");
+        throw Error(open == 0 ? $"{key} has no value" : $"The brackets in the value of {key} do not match");
     }
 
     /// <summary>Takes a quoted string, or else one character.</summary>
@@ -158,7 +158,7 @@ internal sealed class HoconSource
         while (quote is not null && !TryTake(quote))
         {
             if (_at >= _text.Length || (quote.Length == 1 && Next == '\n'))
-                throw Error("a quotation mark is not closed");
+                throw Error("A quotation mark is not closed");
             _at += quote.Length == 1 && Next == '\\' ? 2 : 1;
         }
     }

@@ -6,7 +6,7 @@ namespace Akka.Consensus.Cli;
 /// <summary>Checks lock names from the command line.</summary>
 internal static class LockNames
 {
-    private const string NotAName = "a lock name must have 1 to 512 bytes of UTF-8.";
+    private const string NotAName = "A lock name must have 1 to 512 bytes of UTF-8.";
 
     /// <summary>Checks the name by the library's own rules.</summary>
     public static void Check(IReplicatedLocks locks, string name)
@@ -18,7 +18,7 @@ internal static class LockNames
         catch (ArgumentException)
         {
             throw new CliException(IsOfLease(name)
-                ? $"names that begin with '{ConsensusLease.LockNamePrefix}' are reserved for the application's leases: choose another name."
+                ? $"Names that begin with '{ConsensusLease.LockNamePrefix}' are reserved for the application's leases. Choose another name."
                 : NotAName, ExitCodes.Usage);
         }
     }

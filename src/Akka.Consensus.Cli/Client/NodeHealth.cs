@@ -55,7 +55,7 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
             return found ?? new NodeHealth(contact, null, null,
-                $"{contact}: No voter responds. {gateway.Problem ?? "The node is slow."} Other nodes can be named with --contact.",
+                $"{contact}: No voter responds. {gateway.Problem ?? "The node is slow."} Use --contact to name other nodes.",
                 ExitCodes.Unavailable);
         }
     }
@@ -104,7 +104,7 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         if (status.ForeignMembers.Count > 0)
             return Ill($"The node {does} and serves locks.", ExitCodes.Failure) with { IsDegraded = true };
 
-        var doubt = status.Health is null ? " (unconfirmed: its release does not check whose votes arrive; ask an upgraded node)" : "";
+        var doubt = status.Health is null ? " (unconfirmed, because this node's release does not check the votes)" : "";
         return Found($"{node} {does} and reaches a quorum; {(leader == node ? "it" : leader)} leads{doubt}.", ExitCodes.Success);
 
         NodeHealth Ill(string why, int exitCode = ExitCodes.Unavailable) => Found($"{node} at {contact}: {why}", exitCode);

@@ -16,5 +16,5 @@ internal static class OperatorOption
     /// <exception cref="CliException">The name is empty or too long.</exception>
     public static string Checked(string by) => by.Length is > 0 and <= LockRequest.MaxTextLength
         ? by
-        : throw new CliException($"--by: must have from 1 to {LockRequest.MaxTextLength} characters.", ExitCodes.Usage);
+        : throw new CliException($"--by must have from 1 to {LockRequest.MaxTextLength} characters.", ExitCodes.Usage);
 }

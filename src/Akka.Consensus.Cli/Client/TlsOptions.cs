@@ -23,13 +23,13 @@ internal sealed class TlsOptions
     private readonly Option<string?>[] _files =
     [
         File(CertificateKey, "For a cluster with TLS: this process's certificate, PEM or PKCS#12"),
-        File(PrivateKey, "Its private key, if it is in a separate file"),
-        File(AuthorityKey, "The authority that issued the nodes' certificates, PEM or DER"),
+        File(PrivateKey, "The certificate's private key, if it is in a separate file"),
+        File(AuthorityKey, "The certificate authority (CA) that issued the nodes' certificates, PEM or DER"),
     ];
 
     private readonly Option<bool> _checkName = new(OptionOf(CheckNameKey))
     {
-        Description = "A node's certificate must be for the name or IP address by which it is reached "
+        Description = "A node's certificate must match the name or IP address by which it is reached "
             + $"[default: ${VariableOf(CheckNameKey)} is on]",
     };
 
@@ -69,7 +69,7 @@ internal sealed class TlsOptions
             return (HoconFiles.Stack(IsOn(options) || IsSwitchedOn(ValueOf(CheckNameKey)) ? ChecksName : Config.Empty, files), nameOf);
         return IsOn(options)
             ? throw new CliException(
-                $"{OptionOf(CheckNameKey)}: there are no certificates; give {OptionOf(CertificateKey)} and {OptionOf(AuthorityKey)} too.",
+                $"{OptionOf(CheckNameKey)} has no effect without TLS. Give {OptionOf(CertificateKey)} and {OptionOf(AuthorityKey)} too.",
                 ExitCodes.Usage)
             : (Config.Empty, SettingOf);
 
@@ -84,7 +84,7 @@ internal sealed class TlsOptions
     {
         null or "OFF" or "FALSE" or "NO" or "0" => false,
         "ON" or "TRUE" or "YES" or "1" => true,
-        _ => throw new CliException($"{VariableOf(CheckNameKey)} is '{value}'; write on or off.", ExitCodes.Usage),
+        _ => throw new CliException($"{VariableOf(CheckNameKey)} is '{value}'. Set it to on or off.", ExitCodes.Usage),
     };
 
     /// <summary>The section with all files, so that a missing one is not taken from another source; empty if no file is named.</summary>

@@ -14,10 +14,10 @@ internal static class BackupCommand
     {
         var (written, read) = (FileArgument(), FileArgument());
         var (json, verifyJson) = (ClusterQuery.JsonOption(), ClusterQuery.JsonOption());
-        var verify = new Command("verify", "Check a backup, and say what it holds.") { read, verifyJson };
+        var verify = new Command("verify", "Verify a backup, and show its contents.") { read, verifyJson };
         verify.SetAction(parsed =>
             Describe(Terminal.Out, parsed.GetRequiredValue(read), Read(parsed.GetRequiredValue(read)), parsed.GetValue(verifyJson)));
-        var command = new Command("backup", "Write the group's state into a file.") { written, json, verify };
+        var command = new Command("backup", "Write a backup of the group's state to a file.") { written, json, verify };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => TakeAsync(access.From(parsed), parsed.GetRequiredValue(written), parsed.GetValue(json)));
         return command;
@@ -28,13 +28,13 @@ internal static class BackupCommand
 
     public static Backup Read(string path) => path == Standard ? BackupFile.Read(Terminal.OpenInput(), "standard input")
         : File.Exists(path) ? BackupFile.Read(path)
-        : throw new CliException($"{path}: there is no such file.", ExitCodes.Usage);
+        : throw new CliException($"The file {path} does not exist.", ExitCodes.Usage);
 
     private static async Task<int> TakeAsync(Access access, string path, bool json)
     {
         var isOutput = path is Standard or "/dev/stdout" or "/dev/fd/1";
         if (isOutput && !Terminal.IsRedirected)
-            throw new CliException("a backup is not text; send it to a pipe, or name a file.", ExitCodes.Usage);
+            throw new CliException("A backup is binary, and is not written to a terminal. Use a pipe, or name a file.", ExitCodes.Usage);
         await using var stream = isOutput ? Terminal.OpenOutput() : OpenUnlessReplaced(path);
         var messages = isOutput ? Terminal.Error : Terminal.Out;
         var progress = json ? LineWriter.None : messages;
@@ -53,7 +53,7 @@ internal static class BackupCommand
     private static FileStream? OpenUnlessReplaced(string path)
     {
         if (path.Length == 0 || Directory.Exists(path) || !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path))))
-            throw new CliException($"{path}: name a file in a folder that exists.", ExitCodes.Usage);
+            throw new CliException($"{path} cannot be created. Name a file in an existing directory.", ExitCodes.Usage);
         if (!File.Exists(path))
             return null;
         if (new FileInfo(path) is { LinkTarget: not null } or { Length: 0 })
@@ -67,7 +67,7 @@ internal static class BackupCommand
         using var earlier = File.OpenRead(path);
         return BackupFile.HasHeader(earlier)
             ? null
-            : throw new CliException($"{path} exists, and is not a backup; name another file.", ExitCodes.Usage);
+            : throw new CliException($"{path} exists, and is not a backup. Name another file.", ExitCodes.Usage);
     }
 
     private static int Describe(LineWriter to, string path, Backup backup, bool json)
@@ -83,7 +83,7 @@ internal static class BackupCommand
         to.Line($"{path}: index {backup.Snapshot.Index}, epoch {backup.Membership.Epoch}, {backup.Snapshot.State.Length} bytes "
             + $"of state, {backup.Registers.Count} registers, voters {string.Join(", ", backup.Membership.Voters)}");
         if (backup.OmittedMaps.Count > 0)
-            to.Line($"it does not hold these maps, whose strategy is not paxos: {string.Join(", ", backup.OmittedMaps)}");
+            to.Line($"The backup does not include these maps, whose strategy is not paxos: {string.Join(", ", backup.OmittedMaps)}");
         return ExitCodes.Success;
     }
 }

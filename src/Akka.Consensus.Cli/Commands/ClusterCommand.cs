@@ -9,10 +9,10 @@ internal static class ClusterCommand
     public static Command Create()
     {
         var json = ClusterQuery.JsonOption();
-        var show = new Command("show", "Show the members: id, address, status, role.") { json };
+        var show = new Command("show", "Show the id, address, status and role of each voter.") { json };
         var access = AccessOptions.Of(show);
         show.SetAction(parsed => ShowAsync(access.From(parsed), parsed.GetValue(json)));
-        return new Command("cluster", "Inspect the cluster.") { show };
+        return new Command("cluster", "Show the voters and their status.") { show };
     }
 
     private static async Task<int> ShowAsync(Access access, bool json)

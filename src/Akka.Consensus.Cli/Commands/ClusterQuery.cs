@@ -12,7 +12,8 @@ internal static class ClusterQuery
     {
         null or "" => TimeSpan.FromSeconds(5),
         var text when Duration.TryParse(text, out var given) && given.Length.TotalSeconds is >= 1 and <= 3600 => given.Length,
-        var text => throw new CliException($"{TimeoutVariable}={text}: must be a time from 1s to 1h, such as 30s.", ExitCodes.Usage),
+        var text => throw new CliException(
+            $"{TimeoutVariable}={text} is invalid. Give a duration from 1s to 1h, such as 30s.", ExitCodes.Usage),
     };
 
     public static Option<bool> JsonOption() => new("--json") { Description = "Print one JSON object." };

@@ -8,7 +8,7 @@ internal static class ConsoleCommand
     public static Command Create()
     {
         var port = Numbers.Option("--port", "The port on loopback; 0 for a free one.", 0, 0, ushort.MaxValue);
-        var command = new Command("console", "Show in a browser who blocks whom, until Ctrl+C.") { port };
+        var command = new Command("console", "Serve the web console on loopback, until Ctrl+C.") { port };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => ClusterQuery.AskAsync(access.From(parsed),
             (ClusterConnection connection, CancellationToken stop) => ServeAsync(connection, parsed.GetValue(port), stop)));

@@ -7,13 +7,13 @@ namespace Akka.Consensus.Cli;
 /// </summary>
 internal static class ContentionCommands
 {
-    public static Command CreateStatus() => Create("status", "Say in a few sentences how the group is, and what to do.",
+    public static Command CreateStatus() => Create("status", "Show the group's health and recommended actions.",
         (inspector, stop) => inspector.GetSummaryAsync(stop), GroupLines.Of, summary => summary.IsHealthy);
 
-    public static Command CreateBlockers() => Create("blockers", "List the holders that cause the waiting, the worst first.",
+    public static Command CreateBlockers() => Create("blockers", "List the lock holders that block others, the worst first.",
         (inspector, stop) => inspector.GetContentionAsync(stop), LockLines.Of);
 
-    public static Command CreateTop() => Create("top", "Show waiting by prefix, and recent deadlocks, losses and changes of leader.",
+    public static Command CreateTop() => Create("top", "Show contention by prefix, and recent deadlocks, lost locks and leader changes.",
         (inspector, stop) => inspector.GetActivityAsync(stop), LockLines.Of);
 
     private static Command Create<T>(string name, string description, Func<ConsensusInspector, CancellationToken, Task<Reading<T>>> read,

@@ -14,7 +14,8 @@ internal static class DecideCommand
             Arity = ArgumentArity.ZeroOrOne
         };
         var json = ClusterQuery.JsonOption();
-        var command = new Command("decide", "Decide a value once and permanently, and print the decided value.") { name, value, json };
+        var command = new Command("decide",
+            "Propose a value for a write-once register, and print the decided value.") { name, value, json };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed =>
             RunAsync(access.From(parsed), parsed.GetValue(name)!, parsed.GetValue(value), parsed.GetValue(json)));
@@ -33,7 +34,7 @@ internal static class DecideCommand
         if (decided is not null)
             return ExitCodes.Success;
         if (!json)
-            Failures.Warn($"nothing is decided about {name}.");
+            Failures.Warn($"No value is decided for the register {name}.");
         return ExitCodes.Failure;
     }
 

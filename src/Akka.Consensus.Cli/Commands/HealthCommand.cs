@@ -8,7 +8,7 @@ internal static class HealthCommand
     public static Command Create()
     {
         var json = ClusterQuery.JsonOption();
-        var command = new Command("health", "Say whether a node votes and reaches a quorum; checks each --contact separately.") { json };
+        var command = new Command("health", "Check that each --contact is healthy and can reach a quorum.") { json };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => RunAsync(access.From(parsed), parsed.GetValue(json)));
         return command;
@@ -33,7 +33,7 @@ internal static class HealthCommand
             else if (!json)
                 Terminal.Out.Line(node.Says);
             foreach (var warning in node.Warnings)
-                Failures.Warn($"warning: on {node.Node}, {warning}.");
+                Failures.Warn($"Warning for {node.Node}: {warning.TrimEnd('.')}.");
         }
 
         return nodes.Max(n => n.ExitCode);

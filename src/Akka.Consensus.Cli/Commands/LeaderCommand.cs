@@ -8,7 +8,7 @@ internal static class LeaderCommand
     public static Command Create()
     {
         var json = ClusterQuery.JsonOption();
-        var command = new Command("leader", "Say which node leads.") { json, CreateTransfer() };
+        var command = new Command("leader", "Show the leader, or transfer the leadership.") { json, CreateTransfer() };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => RunAsync(access.From(parsed), parsed.GetValue(json)));
         return command;
@@ -23,7 +23,7 @@ internal static class LeaderCommand
         if (status.Leader is not { } leader)
         {
             throw new CliException(
-                $"no leader is known to {status.AnsweredBy}; check with akka-consensus cluster show that a majority of the nodes is up.",
+                $"{status.AnsweredBy} knows no leader. Run `akka-consensus cluster show` to check that a majority of the nodes is up.",
                 ExitCodes.Unavailable);
         }
 

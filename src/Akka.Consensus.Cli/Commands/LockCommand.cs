@@ -27,7 +27,7 @@ internal static class LockCommand
                 Duration.Hours(24));
         var shared = new Option<bool>("--shared")
         {
-            Description = "Share the lock with other shared holders, but never while somebody "
+            Description = "Share the lock with other shared holders, but not with an owner that "
             + "holds it exclusively."
         };
         var permits = new Option<int?>("--permits")
@@ -53,9 +53,9 @@ internal static class LockCommand
     {
         if (result.Tokens is [var given]
             && !(int.TryParse(given.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count >= 1))
-            result.AddError($"--permits {given.Value}: must be a number from 1 to {int.MaxValue}.");
+            result.AddError($"--permits {given.Value} is invalid. Give a number from 1 to {int.MaxValue}.");
         else if (result.Parent is CommandResult command && command.GetResult(shared) is { Implicit: false })
-            result.AddError("--permits and --shared: a name is a semaphore or a lock; choose one of them.");
+            result.AddError("--permits and --shared cannot be combined, because a name is either a semaphore or a lock.");
     }
 
     // An unknown word before the -- is a typing error, not the command.
@@ -67,8 +67,8 @@ internal static class LockCommand
 
         throw new CliException(
             behind < 0
-                ? "put -- before the command: akka-consensus lock NAME -- CMD."
-                : $"{run[0]} is not an option of lock; see akka-consensus lock --help.",
+                ? "Put -- before the command: akka-consensus lock NAME -- CMD."
+                : $"{run[0]} is not an option of lock. See `akka-consensus lock --help`.",
             ExitCodes.Usage);
     }
 
@@ -91,7 +91,8 @@ internal static class LockCommand
             await using var held = await acquisition.RunAsync(relay.Received);
             var end = await guard.RunAsync(new GuardOrder(program, run[1..], held.Token.ToString()), LimitsAsync(held, ttl.Length), relay);
             if (end.WasStopped || held.State == LockState.Lost)
-                throw new CliException($"lock {name}: {WhyEnded(held)} while the command ran; it was ended.", ExitCodes.Lost);
+                throw new CliException(
+                    $"lock {name}: The lock was {WhyEnded(held)} while the command ran. The command was terminated.", ExitCodes.Lost);
 
             await ReleaseAsync(held, ttl);
             return end.ExitCode;
@@ -112,9 +113,9 @@ internal static class LockCommand
 
     private static string WhyEnded(LockHandle held) => held.Loss switch
     {
-        { By: { } by } => $"taken away by {by}",
+        { By: { } by } => $"force-released by {by}",
         not null => "lost",
-        null => "about to be lost, as the cluster did not answer,",
+        null => "about to be lost, because the cluster did not respond,",
     };
 
     // CMD has ended, and its exit code counts, whether or not the cluster confirms the release.
@@ -127,7 +128,7 @@ internal static class LockCommand
         }
         catch (Exception failure) when (failure is OperationCanceledException or TimeoutException or OutcomeUnknownException)
         {
-            Failures.Warn($"lock {held.Name}: the release was not confirmed; it becomes free within {ttl}.");
+            Failures.Warn($"lock {held.Name}: The release was not confirmed. The lock becomes free within {ttl}.");
         }
     }
 }

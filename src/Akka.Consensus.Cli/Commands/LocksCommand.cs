@@ -14,7 +14,7 @@ internal static class LocksCommand
             Arity = ArgumentArity.ZeroOrOne
         };
         var json = ClusterQuery.JsonOption();
-        var command = new Command("locks", "List the locks that are held, and by whom.") { name, json };
+        var command = new Command("locks", "List the held locks and their holders.") { name, json };
         var options = AccessOptions.Of(command);
         command.SetAction(parsed =>
         {

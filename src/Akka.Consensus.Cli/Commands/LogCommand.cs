@@ -43,7 +43,7 @@ internal static class LogCommand
             var text = result.Tokens[0].Value;
             if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var index))
                 return index;
-            result.AddError($"--after {text}: must be an index of the log, such as 120.");
+            result.AddError($"--after {text} is invalid. Give a log index, such as 120.");
             return null;
         },
     };
@@ -72,6 +72,6 @@ internal static class LogCommand
 
     /// <summary>The message if a node does not remember all the requested events.</summary>
     public static string Forgotten(EventPosition after, EventPosition since) =>
-        $"what happened between log index {after.Index} and {since.Index} is not known: the node that answered remembers only what came "
+        $"The events between log index {after.Index} and {since.Index} are unknown. The responding node keeps only the events that came "
             + "after.";
 }

@@ -16,11 +16,11 @@ internal static class MapCommands
 
     public static Command Create()
     {
-        var node = new Argument<string>("NODE") { Description = "The voter whose copy is to serve." };
-        var promote = Create("promote", "Let another copy serve: a slave, or the last backup.",
+        var node = new Argument<string>("NODE") { Description = "The voter whose copy becomes the master." };
+        var promote = Create("promote", "Promote a slave, or the last backup, to master.",
             (parsed, ask, json) => PrintCopiesAsync(ask(new AdminRequest { Promote = parsed.GetRequiredValue(node) }), json));
         promote.Add(node);
-        return new Command("map", "Read, write and watch a replicated map, and restore it after the loss of a node.")
+        return new Command("map", "Read, write and watch a replicated map.")
         {
             MapKeyCommands.CreateGet(),
             MapKeyCommands.CreatePut(),
@@ -35,7 +35,7 @@ internal static class MapCommands
 
     private static Command Create(string verb, string description, Func<ParseResult, Ask, bool, Task> run)
     {
-        var map = new Argument<string>("MAP") { Description = "Its name in akka.consensus.maps." };
+        var map = new Argument<string>("MAP") { Description = "The map's name in akka.consensus.maps." };
         var json = ClusterQuery.JsonOption();
         var command = new Command(verb, description) { map, json };
         var access = AccessOptions.Of(command);
@@ -68,8 +68,8 @@ internal static class MapCommands
             }
             catch (AskTimeoutException)
             {
-                throw new CliException($"{voter.Id} did not answer; check that it has akka.consensus.maps, and that this machine reaches "
-                    + $"it at {voter.Address}: this command works through no tunnel.", ExitCodes.Unavailable);
+                throw new CliException($"{voter.Id} did not respond. Check that it has akka.consensus.maps, and that this host can reach "
+                    + $"it at {voter.Address}. This command does not work through a tunnel.", ExitCodes.Unavailable);
             }
         };
     }

@@ -49,7 +49,7 @@ internal static class MapKeyCommands
     {
         var key = new Argument<string?>("KEY") { Description = "The key; without it, all keys.", Arity = ArgumentArity.ZeroOrOne };
         var prefix = new Option<bool>("--prefix") { Description = "All keys that begin with KEY." };
-        var after = VersionOption("--after", "Begin after this version of the map, and not now.");
+        var after = VersionOption("--after", "Start after this version of the map, instead of the current one.");
         return Create("watch", "Follow the changes of keys, until Ctrl+C.", [key], [prefix, after], async (parsed, map, json, stop) =>
         {
             var changes = parsed.GetValue(key) is { } one && !parsed.GetValue(prefix)
@@ -59,7 +59,7 @@ internal static class MapKeyCommands
             // A watch waits for the cluster without a word, and would hide a wrong address.
             await map.ListAsync(count: 1, cancellationToken: stop);
             return await EndlessOutput.WriteAsync(output => FollowAsync(changes, json, output), stop);
-        }, new Option<bool>("--json") { Description = "Print one JSON object a line." });
+        }, new Option<bool>("--json") { Description = "Print one JSON object per line." });
     }
 
     private static Argument<string> KeyArgument() => new("KEY") { Description = "The key." };
@@ -78,7 +78,7 @@ internal static class MapKeyCommands
     private static Command Create(string verb, string description, Argument[] arguments, Option[] options, Run run,
         Option<bool>? json = null)
     {
-        var name = new Argument<string>("MAP") { Description = "Its name in akka.consensus.maps." };
+        var name = new Argument<string>("MAP") { Description = "The map's name in akka.consensus.maps." };
         var command = new Command(verb, description) { name };
         json ??= ClusterQuery.JsonOption();
         Array.ForEach(arguments, command.Add);
@@ -184,8 +184,8 @@ internal static class MapKeyCommands
             else
             {
                 Failures.Warn(kind == MapChangeKind.Started
-                    ? $"watching after version {version}; Ctrl+C ends it."
-                    : $"changes up to version {version} may be missing: list the keys again.");
+                    ? $"Watching after version {version}. Press Ctrl+C to stop."
+                    : $"Changes up to version {version} may be missing. List the keys again.");
             }
         }
     }

@@ -10,21 +10,22 @@ internal static class MembersCommand
     public static Command Create()
     {
         var json = ClusterQuery.JsonOption();
-        var learner = new Option<bool>("--learner") { Description = "They keep a copy and answer reads, but do not vote." };
+        var learner = new Option<bool>("--learner") { Description =
+            "Add the nodes as learners, which keep a copy of the log but do not vote." };
         var with = new Option<string[]>("--with")
         {
             Description = "A new node or a learner that votes instead; repeatable.",
             HelpName = "ID",
             Required = true,
         };
-        var force = new Option<bool>("--force") { Description = "Remove a founder even if maps lose their copy on it." };
-        var command = new Command("members", "Show or change who votes, and who learns.")
+        var force = new Option<bool>("--force") { Description = "Remove a first voter even if maps lose their copy on that node." };
+        var command = new Command("members", "List or change the voters and learners.")
         {
             json,
             Change("add", "Add nodes that were started with `node --join`.",
                 (ids, parsed) => parsed.GetValue(learner) ? MemberChange.AddLearners(ids) : MemberChange.Add(ids), learner),
-            Change("promote", "Let learners vote.", (ids, _) => MemberChange.Add(ids)),
-            Change("remove", "Remove members for good.",
+            Change("promote", "Promote learners to voters.", (ids, _) => MemberChange.Add(ids)),
+            Change("remove", "Remove members permanently.",
                 (ids, parsed) => new MemberChange { Removed = ids, Force = parsed.GetValue(force) }, force),
             Change("replace", "Remove voters and add others, in one step.",
                 (ids, parsed) => new MemberChange { Removed = ids, Voters = parsed.GetRequiredValue(with), Force = parsed.GetValue(force) },
@@ -66,7 +67,7 @@ internal static class MembersCommand
     private static Command Change(string name, string description, Func<string[], ParseResult, MemberChange> read, params Option[] further)
     {
         var ids = new Argument<string[]>("ID") { Description = "The ids of the nodes.", Arity = ArgumentArity.OneOrMore };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only say what this would do to fault tolerance." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only show the effect on fault tolerance." };
         var command = new Command(name, description) { ids, dryRun };
         foreach (var option in further)
             command.Add(option);
@@ -100,7 +101,7 @@ internal static class MembersCommand
         if (json)
         {
             var members = group.Members.Select(m =>
-                new GroupMemberJson(m.Id, NameOf(m.Role), m.Since, m.Answers, m.Behind, HealthWords.Of(m.Health)));
+                new GroupMemberJson(m.Id, NameOf(m.Role), m.Since, m.Answers, m.Behind, HealthWords.Of(m.Health), m.Version));
             Terminal.Out.Line(Json.Text(new MembersJson(group.Configuration, group.Leader, group.IsChanging, [.. members], group.Removed,
                 group.ToleratedFailures)));
             return;
@@ -108,12 +109,12 @@ internal static class MembersCommand
 
         TextTable.Write(Terminal.Out,
         [
-            ["ID", "ROLE", "SINCE", "STATUS", "BEHIND"],
+            ["ID", "ROLE", "SINCE", "STATUS", "BEHIND", "VERSION"],
             .. group.Members.Select(m => new[]
             {
                 m.Id, NameOf(m.Role), $"{m.Since}",
                 m.Health != MemberHealth.Healthy ? HealthWords.Of(m.Health) : m.Id == group.Leader ? "leads" : "up",
-                m.Answers ? $"{m.Behind}" : "-",
+                m.Answers ? $"{m.Behind}" : "-", m.Version ?? "-",
             }),
         ]);
         Terminal.Out.Line($"Configuration: {group.Configuration}{(group.IsChanging ? ", a change is under way" : "")}");
@@ -147,12 +148,12 @@ internal static class MembersCommand
         private string Awaited(GroupMembers group)
         {
             if (change.Voters.Concat(change.Learners).Except(group.Members.Select(m => m.Id)).FirstOrDefault() is { } unheard)
-                return $"{unheard} to answer";
+                return $"{unheard} to respond";
             if (group.Members.FirstOrDefault(m => m.Role == MemberRole.Learner && change.Voters.Contains(m.Id)) is { } learner)
             {
                 return learner.Answers
                     ? $"{learner.Id} to catch up: {learner.Behind} entries are left"
-                    : $"{learner.Id}, which is silent; `members remove {learner.Id}` cancels this change";
+                    : $"{learner.Id}, which is unreachable; `members remove {learner.Id}` cancels this change";
             }
 
             if (!group.IsChanging && group.Members.FirstOrDefault(m => change.Voters.Contains(m.Id)

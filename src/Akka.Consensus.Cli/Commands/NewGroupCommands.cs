@@ -7,19 +7,22 @@ namespace Akka.Consensus.Cli;
 /// <summary><c>restore</c> and <c>recover</c>: begin a new group in the folder of a stopped node.</summary>
 internal static class NewGroupCommands
 {
-    private const string Sentence = "the other voters are lost for good";
+    private const string Sentence = "the other voters are permanently lost";
+
+    // Scripts of releases before 0.4 send this one.
+    private const string EarlierSentence = "the other voters are lost for good";
 
     public static Command CreateRestore()
     {
         var (file, epoch, json) = (BackupCommand.FileArgument(), EpochOption(), ClusterQuery.JsonOption());
-        var command = new Command("restore", "Begin a new group from a backup, in an empty folder.") { file, epoch, json };
+        var command = new Command("restore", "Create a new group from a backup, in an empty data directory.") { file, epoch, json };
         var node = new NodeOptions(command);
         command.SetAction(parsed =>
         {
             var backup = BackupCommand.Read(parsed.GetRequiredValue(file));
             var next = EpochAfter(backup.Membership, parsed.GetValue(epoch));
             return backup.Membership.UsedIds.Any(id => id.Value == node.IdIn(parsed))
-                ? throw new CliException($"the old group has used the ids {string.Join(", ", backup.Membership.UsedIds)}; give a new --id.")
+                ? throw new CliException($"The old group has used the ids {string.Join(", ", backup.Membership.UsedIds)}. Give a new --id.")
                 : RestoreAsync(backup, node.Load(parsed, NodeStart.Restore), next, parsed.GetValue(json));
         });
         return command;
@@ -29,7 +32,7 @@ internal static class NewGroupCommands
     {
         var (epoch, json) = (EpochOption(), ClusterQuery.JsonOption());
         var command = new Command("recover",
-            "Begin a new group from a stopped survivor, when a majority is lost for good.") { epoch, json };
+            "Create a new group from a surviving node, after the permanent loss of a majority.") { epoch, json };
         var node = new NodeOptions(command);
         command.SetAction(parsed => RecoverAsync(node.Load(parsed, NodeStart.AsConfigured), parsed.GetValue(epoch), parsed.GetValue(json)));
         return command;
@@ -46,7 +49,7 @@ internal static class NewGroupCommands
     {
         var epoch = given == 0 ? old.Epoch + 1 : given;
         return epoch > old.Epoch && epoch <= BeginEpoch.Max ? epoch : throw new CliException(
-            $"the new epoch must be above the old one, {old.Epoch}, and at most {BeginEpoch.Max}.", ExitCodes.Usage);
+            $"The new epoch must be above the old one, {old.Epoch}, and at most {BeginEpoch.Max}.", ExitCodes.Usage);
     }
 
     private static async Task<int> RestoreAsync(Backup backup, NodeSettings settings, int epoch, bool json)
@@ -59,14 +62,15 @@ internal static class NewGroupCommands
 
     private static async Task<int> RecoverAsync(NodeSettings settings, int given, bool json)
     {
-        var nothing = new CliException($"{settings.Folder} has no journal of a member; name a survivor's folder with --data.");
+        var nothing = new CliException(
+            $"{settings.Folder} contains no member's journal. Give a surviving node's data directory with --data.");
         using var pid = Directory.Exists(settings.Folder) ? PidFile.Claim(settings.Id, settings.Folder) : throw nothing;
         await using var node = new OfflineNode(settings.Config);
         var survivor = await node.ReadAsync();
         var epoch = survivor.Acceptor.Admission.IsAdmitted ? EpochAfter(survivor.Acceptor.Membership, given) : throw nothing;
         Warn(json ? Terminal.Error : Terminal.Out, settings.Id, survivor, epoch);
-        if (Terminal.ReadLine()?.Trim() != Sentence)
-            throw new CliException("the confirmation does not match; nothing was changed.");
+        if (Terminal.ReadLine()?.Trim() is not (Sentence or EarlierSentence))
+            throw new CliException("The confirmation does not match, so nothing was changed.");
         await node.RecoverAsync(survivor, epoch);
         return SayWhatIsNext(settings, epoch, json);
     }
@@ -78,14 +82,14 @@ internal static class NewGroupCommands
         var others = log.Membership.Members.Select(m => m.Id.Value).Where(other => other != id).DefaultIfEmpty("none");
         to.Lines(
         [
-            $"{id} has the log up to entry {last}, accepted in ballot {log.Accepted}; up to entry {chosen} it is known to be chosen.",
+            $"{id} has the log up to entry {last}, accepted in ballot {log.Accepted}. The entries up to {chosen} are known to be chosen.",
             $"Entries after {chosen} may differ from those that clients have seen. Entries after {last} are lost.",
             log.Membership.IsVoter(new Core.NodeId(id))
                 ? "Registers that were decided without this node are lost, too."
                 : "This node does not vote, so it lacks most registers. Recover a voter if one has survived.",
-            $"All sessions end. These members are refused from now on: {string.Join(", ", others)}.",
+            $"All sessions are closed. These members are refused from now on: {string.Join(", ", others)}.",
             $"Tokens get epoch {epoch}. If another recovery or restore has used a later one, stop here, and give a higher --epoch.",
-            $"To go on, type: {Sentence}",
+            $"To continue, type: {Sentence}",
         ]);
     }
 
@@ -103,14 +107,15 @@ internal static class NewGroupCommands
 
         Terminal.Out.Lines(
         [
-            $"{settings.Id} is the only voter of a new group, in epoch {epoch}",
-            "holders of the old group may still think that they hold their locks: first stop them, or wait for the longest session-ttl",
-            $"tokens are above those of any earlier restore into epoch {epoch}; if the group had reached a later epoch, repeat this with a "
+            $"{settings.Id} is the only voter of a new group, in epoch {epoch}.",
+            "Clients of the old group may still believe that they hold locks. Stop them first, or wait for the longest session-ttl.",
+            $"New tokens are higher than those of any earlier restore into epoch {epoch}. If the group had reached a later epoch, repeat "
+                + "this with a "
                 + "higher --epoch",
-            $"start it: {start}",
+            $"Start the node: {start}",
             name.Length > 0
-                ? "then start the other nodes with empty folders: they are added without a command"
-                : "then start other nodes with --join, new ids and empty folders, and add them: akka-consensus members add ID ID",
+                ? "Then start the other nodes with empty data directories. They are added automatically."
+                : "Then start other nodes with --join, new ids and empty data directories, and add them: akka-consensus members add ID ID",
         ]);
         return ExitCodes.Success;
     }

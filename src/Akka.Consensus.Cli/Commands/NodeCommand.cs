@@ -9,11 +9,11 @@ internal static class NodeCommand
 {
     public static Command Create()
     {
-        var drain = MembersCommand.AboutNode("drain", "Prepare a node to be stopped, and say when it may be.",
+        var drain = MembersCommand.AboutNode("drain", "Hand over a node's leadership, and wait until it can be stopped safely.",
             (members, id, stop) => members.DrainAsync(id, stop), done: "may be stopped");
         var command = new Command("node", "Run one node in the foreground.") { drain };
         var node = new NodeOptions(command);
-        var join = new Option<bool>("--join") { Description = "Wait to be added to a running group, instead of founding one." };
+        var join = new Option<bool>("--join") { Description = "Wait to be added to a running group, instead of bootstrapping one." };
         var http = NodeHttp.Option();
         command.Add(join);
         command.Add(http);

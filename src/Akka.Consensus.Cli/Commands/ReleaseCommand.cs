@@ -16,7 +16,7 @@ internal static class ReleaseCommand
         var token = TokenOption();
         var json = ClusterQuery.JsonOption();
         var command = new Command("release",
-            "Take a lock away from its holders, or end the delay of a lost lock.") { name, force, by, token,
+            "Force-release a lock, or end its lock delay.") { name, force, by, token,
                 json };
         var options = AccessOptions.Of(command);
         command.SetAction(parsed =>
@@ -28,8 +28,8 @@ internal static class ReleaseCommand
             return parsed.GetValue(force)
                 ? RunAsync(lockName, who, parsed.GetValue(token), access, parsed.GetValue(json))
                 : throw new CliException(
-                    $"release {lockName}: takes the lock away from whoever holds it; the next in line gets it while the holder may still "
-                        + "be at work. "
+                    $"release {lockName}: This force-releases the lock. The next waiter gets it while the holder may still "
+                        + "be working. "
                     + "Use --force to confirm.", ExitCodes.Usage);
         });
         return command;
@@ -44,7 +44,7 @@ internal static class ReleaseCommand
             var text = result.Tokens[0].Value;
             if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value) && value > 0)
                 return new FencingToken(value);
-            result.AddError($"--token {text}: must be a number, as akka-consensus locks NAME shows it.");
+            result.AddError($"--token {text} is invalid. Give a number, as `akka-consensus locks NAME` shows it.");
             return null;
         },
     };
@@ -62,7 +62,7 @@ internal static class ReleaseCommand
                     || await locks.ForceReleaseAsync(name, holder.Token!.Value, by, ClusterQuery.Patience, stop))
                     taken.Add(holder);
                 else
-                    Failures.Warn($"release {name}: {holder.Client} has already released it.");
+                    Failures.Warn($"release {name}: {holder.Client} has already released the lock.");
             }
 
             var freed = new List<KeptBackStatus>();
@@ -73,11 +73,13 @@ internal static class ReleaseCommand
             }
 
             if (token is null && details.Holding > details.Holders.Count)
-                Failures.Warn($"release {name}: {details.Holding - details.Holders.Count} more hold it; run the command again.");
+                Failures.Warn($"release {name}: {details.Holding - details.Holders.Count} more owners hold the lock. Run the command "
+                    + "again.");
             var still = taken.Count > 0 ? (await locks.DescribeAsync(name, ClusterQuery.Patience, stop)).KeptBack : [];
             if (still.Count > 0)
-                Failures.Warn($"release {name}: it is kept back for up to {Words.Of(still.Max(k => k.Delay))}, as its holder requested; "
-                    + "run the command again to end that.");
+                Failures.Warn($"release {name}: The lock delay is in effect for up to {Words.Of(still.Max(k => k.Delay))}, as the holder "
+                    + "requested. "
+                    + "Run the command again to end the delay.");
             if (json)
                 Terminal.Out.Line(Json.Text(ToJson(name, by, taken, freed)));
             else
@@ -89,12 +91,12 @@ internal static class ReleaseCommand
     private static (List<ClaimStatus> Holders, List<KeptBackStatus> KeptBack) Wanted(LockDetails details, FencingToken? token)
     {
         if (details.Holders.Count == 0 && details.KeptBack.Count == 0)
-            throw new CliException($"release {details.Name}: nobody holds it.");
+            throw new CliException($"release {details.Name}: The lock is not held.");
         var wanted = details.Holders.Where(h => token is null || h.Token == token).ToList();
         var keptBack = details.KeptBack.Where(k => token is null || k.Token == token).ToList();
         return wanted.Count + keptBack.Count > 0
             ? (wanted, keptBack)
-            : throw new CliException($"release {details.Name}: nobody holds it with token {token}; see akka-consensus locks "
+            : throw new CliException($"release {details.Name}: The lock is not held with token {token}. See akka-consensus locks "
                 + $"{details.Name}.");
     }
 

@@ -23,7 +23,7 @@ internal static class SessionEndCommand
         var by = OperatorOption.Create("The operator's name, shown to the client and in the history.");
         var json = ClusterQuery.JsonOption();
         var command = new Command("end",
-            "End sessions: their locks pass to the waiters, although their processes may still be working.")
+            "End sessions, and force-release their locks.")
         {
             ids, client, by, json,
         };
@@ -32,7 +32,7 @@ internal static class SessionEndCommand
             var hasIds = result.GetResult(ids) is { Tokens.Count: > 0 };
             var text = result.GetResult(client) is null ? null : result.GetValue(client);
             if (hasIds == text is not null || text is "")
-                result.AddError("sessions end: give the IDs of sessions, or --client TEXT.");
+                result.AddError("Give the IDs of sessions, or --client TEXT.");
         });
         var options = AccessOptions.Of(command);
         command.SetAction(parsed =>
@@ -56,7 +56,7 @@ internal static class SessionEndCommand
                 if (long.TryParse(token.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var id) && id > 0)
                     ids.Add(id);
                 else
-                    result.AddError($"sessions end {token.Value}: an ID is a number, as akka-consensus sessions shows it.");
+                    result.AddError($"sessions end {token.Value}: A session ID is a number, as `akka-consensus sessions` shows it.");
             }
 
             return [.. ids.Distinct()];
@@ -79,9 +79,9 @@ internal static class SessionEndCommand
 
             var missing = ids.Except(ended.Select(s => s.Session)).ToList();
             foreach (var id in missing)
-                Failures.Warn($"sessions end {id}: no such session is open; see akka-consensus sessions.");
+                Failures.Warn($"sessions end {id}: No such session is open. See `akka-consensus sessions`.");
             if (client is not null && ended.Count == 0)
-                Failures.Warn($"sessions end --client {client}: no open session has a client name with that text; see akka-consensus "
+                Failures.Warn($"sessions end --client {client}: No open session has a client name with that text. See akka-consensus "
                     + "sessions.");
 
             if (json)

@@ -10,7 +10,7 @@ internal static class SessionsCommand
     {
         var json = ClusterQuery.JsonOption();
         var command = new Command("sessions",
-            "List the open sessions: one for each process that uses locks.") { json, SessionEndCommand.Create() };
+            "List or end the sessions of clients.") { json, SessionEndCommand.Create() };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => RunAsync(access.From(parsed), parsed.GetValue(json)));
         return command;

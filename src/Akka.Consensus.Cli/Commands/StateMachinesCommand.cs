@@ -9,7 +9,7 @@ internal static class StateMachinesCommand
     public static Command Create()
     {
         var json = ClusterQuery.JsonOption();
-        var command = new Command("state-machines", "Show the state machines and Paxos maps on each member, and their problems.")
+        var command = new Command("state-machines", "List, repair or retire state machines and Paxos maps.")
         {
             json, CreateSkip(), CreateRetire(), CreateRepair(),
         };
@@ -37,10 +37,10 @@ internal static class StateMachinesCommand
     private static Command CreateSkip()
     {
         var index = new Argument<long>("INDEX") { Description = "The command's log index, which the problem names." };
-        var command = Create("skip", "Let a command that no member can apply count as failed.", async (admin, name, parsed, stop) =>
+        var command = Create("skip", "Mark a command that no member can apply as failed.", async (admin, name, parsed, stop) =>
         {
             await admin.SkipAsync(name, parsed.GetValue(index), stop);
-            return $"the command at log index {parsed.GetValue(index)} of '{name}' counts as failed";
+            return $"The command at log index {parsed.GetValue(index)} of '{name}' counts as failed.";
         });
         command.Add(index);
         return command;
@@ -48,17 +48,19 @@ internal static class StateMachinesCommand
 
     private static Command CreateRetire()
     {
-        var force = new Option<bool>("--force") { Description = "Confirm that its data is to be dropped." };
-        var command = Create("retire", "Drop the data of a state machine or a Paxos map for good.", async (admin, name, parsed, stop) =>
+        var force = new Option<bool>("--force") { Description = "Confirm that the data is deleted." };
+        var command = Create("retire",
+            "Permanently delete the data of a state machine or a Paxos map.", async (admin, name, parsed, stop) =>
         {
             if (!parsed.GetValue(force))
             {
                 throw new CliException(
-                    $"state-machines retire {name}: drops all its data on every node, for good. Use --force to confirm.", ExitCodes.Usage);
+                    $"state-machines retire {name}: This permanently deletes its data on every node. Use --force to "
+                        + "confirm.", ExitCodes.Usage);
             }
 
             await admin.RetireAsync(name, stop);
-            return $"'{name}' is retired; its name is free when no voter has it registered";
+            return $"'{name}' is retired. Its name is free when no voter has it registered.";
         });
         command.Add(force);
         return command;
@@ -74,9 +76,9 @@ internal static class StateMachinesCommand
         var wait = Duration.Option("--wait", "How long to wait until the voters agree.", Duration.Seconds(60), Duration.Seconds(0));
         var command = Create("repair", "Replace the state on the nodes that differ.", async (admin, name, parsed, stop) =>
             await admin.RepairAsync(name, parsed.GetValue(from), parsed.GetValue(wait).Length, stop)
-                ? $"the voters agree on '{name}'"
-                : throw new CliException($"the repair of '{name}' has begun, and the voters do not agree yet: one may be down, or still "
-                    + "be fetching the state; see akka-consensus state-machines."));
+                ? $"The voters agree on the state of '{name}'."
+                : throw new CliException($"The repair of '{name}' has started, but the voters do not agree yet. One may be down, or still "
+                    + "be fetching the state. See `akka-consensus state-machines`."));
         command.Add(from);
         command.Add(wait);
         return command;

@@ -14,9 +14,9 @@ internal static class TailCommand
 
     public static Command Create()
     {
-        var name = new Option<string?>("--name") { Description = "Only what happens to this lock.", HelpName = "NAME" };
-        var json = new Option<bool>("--json") { Description = "Print one JSON object a line." };
-        var command = new Command("tail", "Follow what happens to locks and sessions, until Ctrl+C.") { name, json };
+        var name = new Option<string?>("--name") { Description = "Show only the events of this lock.", HelpName = "NAME" };
+        var json = new Option<bool>("--json") { Description = "Print one JSON object per line." };
+        var command = new Command("tail", "Follow the events of locks and sessions, until Ctrl+C.") { name, json };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => RunAsync(parsed.GetValue(name), access.From(parsed), parsed.GetValue(json)));
         return command;
@@ -36,7 +36,7 @@ internal static class TailCommand
         var reader = new EventReader(locks, name);
         var clients = new ClientNames(locks);
         var after = await reader.EndAsync(stop);
-        Failures.Warn($"following {name ?? "all locks"} after log index {after.Index}; Ctrl+C ends it.");
+        Failures.Warn($"Following {name ?? "all locks"} after log index {after.Index}. Press Ctrl+C to stop.");
         var (isAway, epoch) = (false, EpochOf(locks));
         while (true)
         {
@@ -47,7 +47,7 @@ internal static class TailCommand
                 {
                     (page, clients) = (await reader.EpochAsync(EpochOf(locks), stop), new ClientNames(locks));
                     (after, epoch) = (page.Since, EpochOf(locks));
-                    Failures.Warn($"the group was restored or recovered, in epoch {epoch}: its log begins anew, so indexes may repeat.");
+                    Failures.Warn($"The group was restored or recovered, in epoch {epoch}. Log indexes may repeat.");
                 }
 
                 await clients.LearnAsync(page.Events, stop);
@@ -63,7 +63,7 @@ internal static class TailCommand
             catch (Exception failure) when (failure is ConsensusUnavailableException or ConsensusOverloadedException)
             {
                 if (!isAway)
-                    Failures.Warn($"{failure.Message.TrimEnd('.')}; still asking, from log index {after.Index} on.");
+                    Failures.Warn($"{failure.Message.TrimEnd('.')}. Retrying from log index {after.Index}.");
                 isAway = true;
             }
 

@@ -12,7 +12,7 @@ internal static class TransactionsCommand
     {
         var json = ClusterQuery.JsonOption();
         var command = new Command("transactions",
-            "List active transactions, with their state, its age, and whom they wait for.") { json };
+            "List the transactions in progress, and what each waits for.") { json };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => RunAsync(access.From(parsed), parsed.GetValue(json)));
         return command;

@@ -11,17 +11,17 @@ internal static class UpCommand
     public static Command Create()
     {
         var nodes = Numbers.Option(
-            "--nodes", "How many nodes; more than DIR holds are added [default: as many as it holds, or 3]", 0, 1, 9);
+            "--nodes", "The number of nodes. Missing nodes are added [default: as many as DIR has, or 3]", 0, 1, 9);
         nodes.DefaultValueFactory = null;
         var data = new Option<string>("--data")
         {
-            Description = "Where the nodes keep everything, each in a folder of its own.",
+            Description = "The parent of the nodes' data directories.",
             HelpName = "DIR",
             DefaultValueFactory = _ => LocalCluster.UsualFolder,
         };
         var basePort = Numbers.Option(
             "--base-port", "The first node's port; the other nodes use the following ports.", LocalCluster.UsualBasePort, 1, 65000);
-        var command = new Command("up", "Run a local cluster, one process a node, until interrupted.") { nodes, data, basePort };
+        var command = new Command("up", "Run a local cluster, one process per node, until interrupted.") { nodes, data, basePort };
         command.SetAction(parsed =>
         {
             int? wanted = parsed.GetValue(nodes) is > 0 and var given ? given : null;
@@ -53,7 +53,8 @@ internal static class UpCommand
             return ExitCodes.Success;
         }
 
-        throw new CliException($"no node is left; their logs are in {cluster.Folder}. `akka-consensus up` on the same folder resumes the "
+        throw new CliException(
+            $"All nodes have exited. Their logs are in {cluster.Folder}. `akka-consensus up` on the same folder resumes the "
             + "cluster.");
     }
 
@@ -63,12 +64,12 @@ internal static class UpCommand
         {
             var code = await process.Ended;
             if (!stop.IsCancellationRequested)
-                Terminal.Out.Line($"{process.Node.Id} {WhyOf(process.Node, code)}; start it again: {process.Node.StartCommand}");
+                Terminal.Out.Line($"{process.Node.Id} {WhyOf(process.Node, code)}. Restart it with: {process.Node.StartCommand}");
         }));
 
     private static string WhyOf(LocalNode node, int code) => code > ExitCodes.OfSignal(0) && !OperatingSystem.IsWindows()
-        ? $"was ended by signal {code - ExitCodes.OfSignal(0)}"
-        : $"ended with code {code}: {node.LastLogLine().TrimEnd('.')}";
+        ? $"was terminated by signal {code - ExitCodes.OfSignal(0)}"
+        : $"exited with code {code}: {node.LastLogLine().TrimEnd('.')}";
 
     /// <summary>
     /// Waits for a leader without a limit. On a busy machine, or with large journals, this can take long, and ending the nodes would not
@@ -81,7 +82,7 @@ internal static class UpCommand
         var leads = Leaders.WaitAsync(connection.Locks, stop);
         var first = Task.WhenAny(leads, noneLeft);
         if (await Task.WhenAny(first, Task.Delay(LeaderPatience.Length, CancellationToken.None)) != first)
-            Terminal.Out.Line($"no leader within {LeaderPatience}: still waiting; the nodes' logs in {cluster.Folder} say why");
+            Terminal.Out.Line($"No leader was elected within {LeaderPatience}. Still waiting. See the nodes' logs in {cluster.Folder}.");
         if (await first != leads)
             return false;
         var status = await leads;
@@ -89,7 +90,7 @@ internal static class UpCommand
         if (grows && cluster.Nodes.Any(node => node.Joins))
             await GrowAsync(cluster, connection.Members, stop);
         if (!await Leaders.WaitForMembersAsync(connection.Locks, stop))
-            Terminal.Out.Line("not all nodes have joined the cluster yet; `akka-consensus cluster show` tells which");
+            Terminal.Out.Line("Some nodes have not joined the cluster yet. See `akka-consensus cluster show`.");
         return true;
     }
 
@@ -104,13 +105,13 @@ internal static class UpCommand
                 var group = await WaitForChangeAsync(members, stop);
                 var missing = cluster.Nodes.Select(node => node.Id).Except(group.Members.Select(m => m.Id)).ToList();
                 await MembersCommand.ChangeAsync(members, MemberChange.Add([.. missing.Except(group.Removed)]), stop);
-                Terminal.Out.Lines(missing.Intersect(group.Removed).Select(id => $"{id} was removed from the group, and does not vote"));
+                Terminal.Out.Lines(missing.Intersect(group.Removed).Select(id => $"{id} was removed from the group, and does not vote."));
                 return;
             }
             catch (Exception failure) when (failure is OperationRefusedException or ConsensusUnavailableException)
             {
                 // On a busy machine a new node may still be starting.
-                Terminal.Out.Line($"the group has not grown, attempt {attempt} of {Attempts}: {failure.Message}");
+                Terminal.Out.Line($"Attempt {attempt} of {Attempts} to add the new nodes has failed. {failure.Message}");
             }
         }
     }

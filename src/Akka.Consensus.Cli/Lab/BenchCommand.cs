@@ -41,10 +41,10 @@ internal static class BenchCommand
             if (figures.Breakdown is { } stages && !parsed.GetValue(json))
                 Breakdown.Print(stages);
             if (figures.StillRising && !parsed.GetValue(json))
-                Failures.Warn("the rate was still rising, as it does while code is being compiled; give a longer --warm-up.");
+                Failures.Warn("The rate was still rising, probably because of JIT compilation. Give a longer --warm-up.");
             return ExitCodes.Success;
         });
-        return new Command("bench", "Measure this installation.") { locks, Capacity(), Transactions() };
+        return new Command("bench", "Benchmark locks, capacity or transactions.") { locks, Capacity(), Transactions() };
     }
 
     private static Task<BenchJson> MeasureAsync(int clients, BenchExtent extent, bool hot, bool breakdown, Access access) =>
@@ -83,7 +83,7 @@ internal static class BenchCommand
             }
             catch (OperationCanceledException) when (interruption.Signal != 0)
             {
-                Failures.Warn("interrupted; the nodes are stopped.");
+                Failures.Warn("The run was interrupted, and the nodes are stopped.");
                 return ExitCodes.OfSignal(interruption.Signal);
             }
             finally
@@ -118,7 +118,7 @@ internal static class BenchCommand
             }
             catch (OperationCanceledException) when (interruption.Signal != 0)
             {
-                Failures.Warn("interrupted; the nodes are stopped.");
+                Failures.Warn("The run was interrupted, and the nodes are stopped.");
                 return ExitCodes.OfSignal(interruption.Signal);
             }
             finally

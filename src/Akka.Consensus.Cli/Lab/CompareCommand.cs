@@ -39,7 +39,8 @@ internal static class CompareCommand
 
     private static Option<IReadOnlyList<Strategy>> StrategiesOption() => new("--strategies")
     {
-        Description = $"Which, comma-separated: {string.Join(", ", Strategy.All.Select(s => s.Word))} [default: those of the slide]",
+        Description = $"Which, comma-separated: {string.Join(", ", Strategy.All.Select(s => s.Word))} [default: the five of Barrett's "
+            + "table]",
         HelpName = "NAMES",
         DefaultValueFactory = _ => Strategy.OfSlide,
         CustomParser = result =>
@@ -47,7 +48,8 @@ internal static class CompareCommand
             var names = result.Tokens[0].Value.Split(',', StringSplitOptions.TrimEntries);
             var unknown = names.FirstOrDefault(name => Strategy.All.All(s => s.Word != name));
             if (unknown is not null)
-                result.AddError($"--strategies {unknown}: must be one or more of {string.Join(", ", Strategy.All.Select(s => s.Word))}.");
+                result.AddError(
+                    $"--strategies {unknown} is invalid. Give one or more of {string.Join(", ", Strategy.All.Select(s => s.Word))}.");
             return [.. Strategy.All.Where(s => names.Contains(s.Word))];
         },
     };
@@ -65,7 +67,7 @@ internal static class CompareCommand
             }
             catch (OperationCanceledException) when (interruption.Signal != 0)
             {
-                Failures.Warn("interrupted; the nodes are stopped.");
+                Failures.Warn("The run was interrupted, and the nodes are stopped.");
             }
 
             var isComplete = Show(run, plan, report, json);

@@ -15,13 +15,13 @@ internal static class DemoCommand
         var seconds = Numbers.Option("--seconds", "How long they work.", 20, 12, 3600);
         var data = new Option<string>("--data")
         {
-            Description = "Keep everything in this folder [default: a temporary one, removed if all is right]",
+            Description = "Keep everything in this folder [default: a temporary one, removed after a successful run]",
             HelpName = "DIR",
         };
         var basePort = new Option<int?>("--base-port") { Description = "The first node's port [default: free ports]", HelpName = "N" };
         var console = new Option<bool>("--console") { Description = "Instead, show contention in the web console, until Ctrl+C." };
         var json = ClusterQuery.JsonOption();
-        var command = new Command("demo", "See it work: real nodes, workers that take turns, the leader killed under them, and a verdict.")
+        var command = new Command("demo", "Run workers on a temporary cluster, kill the leader, and verify the locks.")
         {
             nodes, workers, seconds, data, basePort, console, json, DemoTransferCommand.Create(),
         };
@@ -68,11 +68,11 @@ internal static class DemoCommand
 
             return verdict.Right
                 ? ExitCodes.Success
-                : throw new CliException($"the demo's figures are not right; what the workers wrote is in {run.FilesFolder}.");
+                : throw new CliException($"A check of the demo has failed. The workers' files are in {run.FilesFolder}.");
         }
         catch (OperationCanceledException) when (interruption.Signal != 0)
         {
-            Failures.Warn("interrupted; the nodes are stopped.");
+            Failures.Warn("The run was interrupted, and the nodes are stopped.");
             return ExitCodes.OfSignal(interruption.Signal);
         }
     }

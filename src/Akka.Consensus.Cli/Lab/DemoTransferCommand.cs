@@ -30,7 +30,7 @@ internal static class DemoTransferCommand
         };
         var data = new Option<string>("--data")
         {
-            Description = "Keep everything in this folder [default: a temporary one, removed if all is right]",
+            Description = "Keep everything in this folder [default: a temporary one, removed after a successful run]",
             HelpName = "DIR",
         };
         var basePort = new Option<int?>("--base-port") { Description = "The first node's port [default: free ports]", HelpName = "N" };
@@ -73,11 +73,11 @@ internal static class DemoTransferCommand
                 Print(outcome);
             return outcome.Verdict.Right
                 ? ExitCodes.Success
-                : throw new CliException($"the demo's figures are not right; the nodes' journals and logs are in {cluster.Folder}.");
+                : throw new CliException($"A check of the demo has failed. The nodes' journals and logs are in {cluster.Folder}.");
         }
         catch (OperationCanceledException) when (interruption.Signal != 0)
         {
-            Failures.Warn("interrupted; the nodes are stopped.");
+            Failures.Warn("The run was interrupted, and the nodes are stopped.");
             return ExitCodes.OfSignal(interruption.Signal);
         }
     }

@@ -47,7 +47,7 @@ internal static class ClusterFormation
 
                 if (MayForm(status, outside, since.Elapsed))
                 {
-                    Terminal.Out.Line($"{id} leads, and no voter is in a cluster: it forms one");
+                    Terminal.Out.Line($"{id} is the leader and no voter is in an Akka cluster, so it forms one.");
                     cluster.Join(cluster.SelfAddress);
                     return;
                 }

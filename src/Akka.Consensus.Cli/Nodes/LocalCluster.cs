@@ -44,7 +44,7 @@ internal sealed class LocalCluster
         var found = Enumerable.Range(0, Attempts)
             .Select(_ => new LocalCluster(folder, nodes, Random.Shared.Next(20_000, 30_000)))
             .FirstOrDefault(LocalClusterChecks.PortsAreFree)
-            ?? throw new CliException("no free ports found; give some with --base-port.");
+            ?? throw new CliException("No free ports were found. Choose ports with --base-port.");
         LocalClusterChecks.Require(found);
         return found;
     }
@@ -57,7 +57,7 @@ internal sealed class LocalCluster
             return new LocalCluster(folder, nodes ?? UsualNodes, basePort);
         if (nodes < written.Count)
         {
-            throw new CliException($"{Path.GetFullPath(folder)} holds a cluster of {written.Count} nodes; give --nodes {written.Count}, or "
+            throw new CliException($"{Path.GetFullPath(folder)} holds a cluster of {written.Count} nodes. Give --nodes {written.Count}, or "
                 + "another folder with --data. To shrink it, use `members remove`, then delete that node's folder.", ExitCodes.Usage);
         }
 
@@ -81,7 +81,7 @@ internal sealed class LocalCluster
             return;
         var written = WrittenIn(own.Parent!.FullName);
         if (isFirst && written.Count > 0)
-            throw new CliException($"{own.Parent.FullName} holds the nodes of another group; move them away, or give another --data.");
+            throw new CliException($"{own.Parent.FullName} contains the nodes of another group. Move them away, or give another --data.");
         if (isFirst)
             written = [new WrittenNode(number, UsualBasePort - number + 1, UsualNodes, Joins: true)];
         var (basePort, founders) = written is [var first, ..] ? (first.BasePort, first.Founders) : (UsualBasePort, UsualNodes);

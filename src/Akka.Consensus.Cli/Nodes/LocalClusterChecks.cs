@@ -25,7 +25,7 @@ internal static class LocalClusterChecks
         if (before != 0 && before != cluster.Nodes.Count && !cluster.Nodes.Any(node => node.Joins))
         {
             throw new CliException(
-                $"{cluster.Folder} holds a cluster of {before} nodes; give --nodes {before}, or another folder with --data.",
+                $"{cluster.Folder} holds a cluster of {before} nodes. Give --nodes {before}, or another folder with --data.",
                 ExitCodes.Usage);
         }
     }
@@ -41,6 +41,6 @@ internal static class LocalClusterChecks
     private static void RequireFreePort(LocalNode node)
     {
         if (!Ports.IsFree(node.Port))
-            throw new CliException($"port {node.Port} of {node.Id} is in use; give other ports with --base-port.");
+            throw new CliException($"Port {node.Port} of {node.Id} is in use. Choose other ports with --base-port.");
     }
 }

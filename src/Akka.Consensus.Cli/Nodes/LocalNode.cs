@@ -26,7 +26,7 @@ internal sealed record LocalNode(string Id, int Port, string Folder)
         log.Seek(-Math.Min(Enough, log.Length), SeekOrigin.End);
         using var reader = new StreamReader(log);
         return reader.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).LastOrDefault()
-            ?? "it logged nothing";
+            ?? "The node logged nothing.";
     }
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Id} {Address}");

@@ -28,7 +28,7 @@ internal sealed class NodeHttp : IAsyncDisposable
         {
             var text = result.Tokens[0].Value;
             if (!IPEndPoint.TryParse(text.Contains(':', StringComparison.Ordinal) ? text : $"127.0.0.1:{text}", out var at) || at.Port == 0)
-                result.AddError($"--http {text}: write it like 8080 or 0.0.0.0:8080.");
+                result.AddError($"--http {text} is invalid. Give a port or an address, such as 8080 or 0.0.0.0:8080.");
             return at;
         },
     };
@@ -58,13 +58,13 @@ internal sealed class NodeHttp : IAsyncDisposable
     /// <summary>It must not depend on a quorum: restarting the nodes that are left would not bring one back.</summary>
     private Task AnswerLivenessAsync(HttpContext context) => Node is { } node && Consensus.Get(node).Failed is { IsCompleted: true } failed
         ? AnswerAsync(context, isGood: false, failed.Result)
-        : AnswerAsync(context, isGood: true, Node is null ? "it starts" : "it runs");
+        : AnswerAsync(context, isGood: true, Node is null ? "The node is starting." : "The node is running.");
 
     private async Task AnswerReadinessAsync(HttpContext context)
     {
         if (Node is not ExtendedActorSystem node)
         {
-            await AnswerAsync(context, isGood: false, "it starts");
+            await AnswerAsync(context, isGood: false, "The node is starting.");
             return;
         }
 
@@ -76,6 +76,7 @@ internal sealed class NodeHttp : IAsyncDisposable
         }
 
         var health = await NodeHealth.LookAsync(new NodeGateway(node, own), own, context.RequestAborted);
-        await AnswerAsync(context, health is { IsHealthy: true } or { IsDegraded: true }, health?.Says ?? "its voter does not answer");
+        await AnswerAsync(context, health is { IsHealthy: true } or { IsDegraded: true }, health?.Says ??
+            "The node's voter does not respond. See its log.");
     }
 }

@@ -55,7 +55,7 @@ internal static class NodeLog
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            Failures.Warn($"{path} cannot be shortened: {failure.Message}");
+            Failures.Warn($"{path} cannot be rotated: {failure.Message}");
         }
     }
 }

@@ -28,7 +28,8 @@ internal sealed class NodeOptions
     private readonly Option<string> _bootstrapNodes =
         Text("--bootstrap-nodes", "NAME,...", "With --name: the nodes that may bootstrap a new group [default: any]");
 
-    private readonly Option<string> _peers = Text("--peers", "HOST:PORT,...", "Where other nodes may run; all addresses of a name.");
+    private readonly Option<string> _peers = Text("--peers", "HOST:PORT,...",
+        "The hosts of other nodes. Every address of a name is tried.");
     private readonly Option<string> _listen = Text("--listen", "HOST:PORT", "Where the node listens; 0.0.0.0 needs --advertise.");
     private readonly Option<string> _advertise = Text("--advertise", "HOST", "The name by which other nodes reach this one.");
 
@@ -37,7 +38,7 @@ internal sealed class NodeOptions
 
     private readonly Option<string> _data = new("--data")
     {
-        Description = $"The node's folder: its journal, node.pid, node.conf [default: {LocalCluster.UsualFolder}/ID]",
+        Description = $"The node's data directory [default: {LocalCluster.UsualFolder}/ID]",
         HelpName = "DIR",
     };
 
@@ -60,7 +61,7 @@ internal sealed class NodeOptions
     private Config Flags(ParseResult parsed)
     {
         var listen = parsed.GetValue(_listen) is not { } text ? default(HostAndPort?) : HostAndPort.Parse(text)
-            ?? throw new CliException($"--listen {text}: write it like 10.0.0.1:4053.", ExitCodes.Usage);
+            ?? throw new CliException($"--listen {text} is invalid. Give an address such as 10.0.0.1:4053.", ExitCodes.Usage);
         var settings = new Dictionary<string, string?>
         {
             ["consensus.name"] = parsed.GetValue(_name),

@@ -35,7 +35,7 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
         var name = given.GetString(NameKey, "") ?? "";
         id ??= given.GetString("akka.consensus.node-id", "") is { Length: > 0 } configured ? configured : null;
         if (id is null == (name.Length == 0))
-            throw new CliException($"a node needs either --id or --name ({NameKey}); see akka-consensus node --help.", ExitCodes.Usage);
+            throw new CliException($"A node needs either --name ({NameKey}) or --id. See `akka-consensus node --help`.", ExitCodes.Usage);
         var folder = Path.GetFullPath(
             DataDirectoryPath.Expand(data ?? given.GetString(DataKey) ?? Path.Combine(LocalCluster.UsualFolder, id ?? name)));
         var own = Path.Combine(folder, ConfigFileName);
@@ -90,12 +90,12 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
         if (Array.Find(needed, key => !below.HasPath(key)) is { } missing)
         {
             throw new CliException(id is null
-                ? $"a node with a name needs --listen and --peers, or a file: {missing} is not set."
-                : $"node {id}: {missing} is not set, and only node-1 to node-3 have defaults; give --config FILE.", ExitCodes.Usage);
+                ? $"{missing} is not set. A node with a name needs --listen and --peers, or a configuration file."
+                : $"{missing} is not set for the node {id}, and only node-1 to node-3 have defaults. Give --config FILE.", ExitCodes.Usage);
         }
 
         if (id is null && PublicHostOf(below.GetConfig(Tcp)) is "0.0.0.0" or "::")
-            throw new CliException("other nodes cannot connect to 0.0.0.0; give --advertise with this machine's name.", ExitCodes.Usage);
+            throw new CliException("Other nodes cannot connect to 0.0.0.0. Give this host's name with --advertise.", ExitCodes.Usage);
         TlsSettings.RequireUsable(below, nameOf);
         var config = Own(id, folder, below).WithFallback(below);
 
@@ -137,7 +137,7 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
     private static Address SeedOf(string text, string scheme)
     {
         if (!ActorPath.TryParseAddress(text, out var seed) || seed is not { Host.Length: > 0, Port: > 0 })
-            throw new CliException($"{SeedsKey}: '{text}' is not an address; write it like "
+            throw new CliException($"{SeedsKey}: '{text}' is not an address. Give one such as "
                 + $"{scheme}://{LocalCluster.SystemName}@10.0.0.1:4053.", ExitCodes.Usage);
         return seed.Protocol == scheme
             ? seed

@@ -11,9 +11,9 @@ internal static class Permissions
     public static void Check(string folder, IEnumerable<string> files)
     {
         if (PrivateAccess.IsOpenToOthers(folder))
-            Failures.Warn($"{folder} is accessible to other users: it holds the journal, and perhaps secrets; chmod 700 '{folder}'.");
+            Failures.Warn($"{folder} is accessible to other users, and contains the journal. Run chmod 700 '{folder}'.");
         foreach (var file in files.Where(file => PrivateAccess.IsOpenToOthers(file) && (IsOf(folder, file) || HoldsSecret(file))))
-            Failures.Warn($"{file} is accessible to other users, and may hold a secret; chmod 600 '{file}'.");
+            Failures.Warn($"{file} is accessible to other users, and may contain a secret. Run chmod 600 '{file}'.");
     }
 
     private static bool IsOf(string folder, string file) => Path.GetDirectoryName(Path.GetFullPath(file)) == folder;

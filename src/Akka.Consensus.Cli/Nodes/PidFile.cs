@@ -44,7 +44,7 @@ internal sealed class PidFile : IDisposable
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             throw new CliException(
-                $"{folder} cannot be written to; make it writable, or use another folder with --data. ({failure.Message})");
+                $"{folder} is not writable. Change its permissions, or use another directory with --data. ({failure.Message})");
         }
     }
 
@@ -71,7 +71,7 @@ internal sealed class PidFile : IDisposable
     }
 
     public static CliException AlreadyRuns(string id, string folder, string pid) =>
-        new($"{id} already runs on {folder} as process {pid}; stop it first, or use another folder with --data.");
+        new($"{id} already runs on {folder} as process {pid}. Stop it first, or use another directory with --data.");
 
     public void Dispose()
     {

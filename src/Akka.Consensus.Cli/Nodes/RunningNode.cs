@@ -60,7 +60,7 @@ internal sealed class RunningNode
             throw new CliException(await _consensus.Failed);
 
         if (first == _system.WhenTerminated)
-            throw new CliException("the node left the cluster and ended; its log says why. Restart it to continue.");
+            throw new CliException("The node has left the Akka cluster and shut down. See its log, and restart it.");
     }
 
     /// <summary>The name of a pod or a container may be published only after it has started.</summary>
@@ -70,7 +70,7 @@ internal sealed class RunningNode
         for (var attempt = 0; !Ports.Resolves(host) && !stop.IsCancellationRequested; attempt++)
         {
             if (attempt % AttemptsForEachNotice == 0)
-                Failures.Warn($"{settings.Id} waits for its name '{host}' to resolve; if that is misspelt, correct the hostname.");
+                Failures.Warn($"{settings.Id} waits for its host name '{host}' to resolve. Check the spelling of that name.");
             await Task.Delay(TimeSpan.FromSeconds(1), stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -85,7 +85,8 @@ internal sealed class RunningNode
         if (Ports.WhyNot(host, port) is { } reason)
         {
             throw new CliException(
-                $"{settings.Id} cannot listen on {host}:{port}: {reason}; stop what uses the port, or configure another.");
+                $"{settings.Id} cannot listen on {host}:{port}: {reason.TrimEnd('.')}. Stop the program that uses the port, or configure "
+                    + "another port.");
         }
     }
 

@@ -32,7 +32,7 @@ internal static class SecondCluster
                     continue;
                 named.Add(voter);
                 system.Log.Warning("{0} is in another Akka cluster than the majority of the voters. It still votes, but applications that "
-                    + "join it do not see this cluster: stop every member of that one, and then start them again", voter);
+                    + "join it do not see this cluster. Stop every member of the other cluster, and then restart them.", voter);
             }
         }
 

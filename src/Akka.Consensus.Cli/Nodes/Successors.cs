@@ -43,7 +43,7 @@ internal sealed class Successors : ReceiveActor
 
     private void Remove(UniqueAddress place)
     {
-        Terminal.Out.Line($"{_places.VoterAt(place)} is no longer at {place.Address}: it has come back elsewhere");
+        Terminal.Out.Line($"{_places.VoterAt(place)} is no longer at {place.Address}, because it has restarted at another address.");
         _cluster.Down(place.Address);
     }
 

@@ -29,7 +29,7 @@ internal static class WebServer
         {
             await web.DisposeAsync();
             throw new CliException(
-                $"cannot serve HTTP on {at}: {failure.GetBaseException().Message}; stop what uses the port, or name another.");
+                $"HTTP cannot be served on {at}: {failure.GetBaseException().Message.TrimEnd('.')}. Free the port, or choose another.");
         }
     }
 

@@ -44,7 +44,7 @@ internal sealed record StateMachinesJson(string AnsweredBy, int Count, IReadOnly
 internal sealed record MembersJson(long Configuration, string Leader, bool IsChanging, IReadOnlyList<GroupMemberJson> Members,
     IReadOnlyList<string> Removed, int ToleratedFailures);
 
-internal sealed record GroupMemberJson(string Id, string Role, long Since, bool Answers, long Behind, string Health);
+internal sealed record GroupMemberJson(string Id, string Role, long Since, bool Answers, long Behind, string Health, string? Version);
 
 /// <summary>A backup file. Index is the log index of its state; Registers is their number.</summary>
 internal sealed record BackupJson(string File, long Index, int Epoch, long StateBytes, int Registers, IReadOnlyList<string> Voters,

@@ -46,7 +46,7 @@ internal sealed class CommandGuard : ICommandGuard
         // The guard was killed, and its children are now this process's; or it hangs, and is ended with them.
         await Task.Run(() => ProcessTree.End(_first, RunLimits.Now.And(_limits).Kill, ChildProcess.HaveAllEnded));
         relay.Detach();
-        throw new CliException($"{order.Program}: the process that guards the command was killed; the command was ended.", ExitCodes.Lost);
+        throw new CliException($"{order.Program}: The guard process was killed, so the command was terminated.", ExitCodes.Lost);
     }
 
     /// <summary>Ends a guard that has not run a command.</summary>

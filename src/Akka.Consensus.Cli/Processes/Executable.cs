@@ -23,10 +23,10 @@ internal static class Executable
     }
 
     public static CliException NotFound(string command) =>
-        new($"{command}: command not found.", ExitCodes.NotFound);
+        new($"The command {command} was not found.", ExitCodes.NotFound);
 
     public static CliException NotExecutable(string command) =>
-        new($"{command}: cannot be executed; is it a program, and are you permitted to run it?", ExitCodes.NotExecutable);
+        new($"The command {command} cannot be executed. Check that it is a program, and that you may run it.", ExitCodes.NotExecutable);
 
     private static bool IsExecutable(string path) =>
         File.Exists(path) && (OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & AnyExecute) != 0);

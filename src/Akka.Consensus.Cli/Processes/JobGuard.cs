@@ -28,7 +28,7 @@ internal sealed partial class JobGuard : ICommandGuard
     {
         using var self = Process.GetCurrentProcess();
         if (_job.IsInvalid || !SetFlags(KillOnClose) || !Assign(_job, self.SafeHandle))
-            throw new CliException($"no Job Object can guard the command: {Marshal.GetLastPInvokeErrorMessage()}");
+            throw new CliException($"A Job Object for the command cannot be created: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
     public async Task<CommandEnd> RunAsync(GuardOrder order, IAsyncEnumerable<RunLimits> limits, SignalRelay relay)

@@ -22,7 +22,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The group {{ $labels.group }} loses its quorum if one more voter fails.
-          description: "`akka-consensus members` shows which voter does not do its part."
+          description: "`akka-consensus members` shows which voter is unhealthy."
       - alert: ConsensusChangesLeaderOften
         expr: max by (job, group) (increase(akka_consensus_leader_changes_total[15m])) > 10
         labels: { severity: warning }
@@ -67,4 +67,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The certificate of {{ $labels.node }} expires within 14 days.
-          description: Replace its files. The node takes them without a restart.
+          description: Replace its files. The node loads them without a restart.

@@ -7,7 +7,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# How many pods vote. Three bear one failure, five bear two.
+# How many pods vote. Three can tolerate one failure, and five can tolerate two.
 voters: 3
 
 # How many pods run; as many as voters if it is not set. The others are learners. To shrink, lower voters first, and this afterwards.
@@ -21,11 +21,11 @@ mayFound: true
 # Lets the pods bootstrap a group after `helm upgrade` too. Set it once if the first installation failed before a group existed.
 bootstrapOnUpgrade: false
 
-# A Secret with group-key and operator-secret. Without one, the chart draws both, and keeps them across upgrades.
+# A Secret with group-key and operator-secret. Without one, the chart generates both, and keeps them across upgrades.
 keysSecret: ""
 
 # A Secret with tls.crt, tls.key and ca.crt, such as one of cert-manager. The certificate must allow server and client authentication.
-# Without one, the chart makes an authority and a certificate for ten years, and keeps them across upgrades.
+# Without one, the chart generates a CA and a certificate for ten years, and keeps them across upgrades.
 tlsSecret: ""
 
 persistence:
@@ -45,7 +45,7 @@ nodeSelector: {}
 tolerations: []
 podAnnotations: {}
 
-# Replaces the default, which prefers a different machine for each pod.
+# Replaces the default, which prefers a different host for each pod.
 affinity: {}
 
 clusterDomain: cluster.local

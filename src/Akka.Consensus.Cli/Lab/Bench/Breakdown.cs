@@ -57,5 +57,5 @@ internal static class Breakdown
     }
 
     private static CliException NoLeader() =>
-        new("--breakdown: the leader cannot be reached directly; see akka-consensus cluster show.", ExitCodes.Unavailable);
+        new("--breakdown needs a direct connection to the leader. See `akka-consensus cluster show`.", ExitCodes.Unavailable);
 }

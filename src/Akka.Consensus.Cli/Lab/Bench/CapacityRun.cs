@@ -60,7 +60,7 @@ internal sealed class CapacityRun(LocalCluster cluster, int count, int sessions,
         var last = CapacityFill.NameOf(count - 1);
         var held = await locks.ListAsync(last, timeout: RestartPatience, cancellationToken: stop);
         return held.Count == 1
-            ? clock.Elapsed : throw new CliException($"'{last}' is not held any more after the restart; the nodes' logs are in "
+            ? clock.Elapsed : throw new CliException($"'{last}' is not held any more after the restart. The nodes' logs are in "
                 + $"{cluster.Folder}.");
     }
 

@@ -51,7 +51,8 @@ internal static class PairBench
         {
             var held = await wanted.AcquireAsync(AcquirePatience, stop);
             if (held.Token.Value <= last)
-                throw new CliException($"token {held.Token} was granted after {last}: two groups answer, or this is a bug.");
+                throw new CliException(
+                    $"Token {held.Token} was granted after {last}. Either the contacts belong to two groups, or this is a bug.");
             last = held.Token.Value;
             await held.ReleaseAsync(stop);
         };

@@ -89,7 +89,7 @@ internal sealed class TransactionBench(LocalCluster cluster, int seconds, int cl
             if (result.Outcome == TransferOutcomes.Aborted && ++aborts <= MaxAborts)
                 continue;
             if (result.Outcome != TransferOutcomes.Committed)
-                throw new CliException($"a transaction of the measurement was {result.Outcome}: {result.Reason}");
+                throw new CliException($"A transaction of the benchmark was {result.Outcome}: {result.Reason}");
             if (begun >= WarmUp)
                 times.Add(result.Microseconds / 1000.0);
         }

@@ -12,7 +12,8 @@ internal static class ComparisonText
             ["", .. rows[0].Select(c => c.Strategy.Title.ToUpperInvariant())],
             .. rows.Select(row => row.Select(Short).Prepend(NameOf(row.Key)).ToArray()),
         ]);
-        output.Line("In brackets: what the slide says, if it is something else (Ryan Barrett, \"Transactions Across Datacenters\", 2009).");
+        output.Line("In brackets: the verdict of Barrett's table, where it differs (Ryan Barrett, \"Transactions Across Datacenters\", "
+            + "2009).");
         output.Lines(Conditions(plan, bands));
         foreach (var row in rows)
         {

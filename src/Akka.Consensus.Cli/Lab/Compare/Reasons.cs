@@ -32,7 +32,7 @@ internal static class Reasons
             "that these writes were committed was only on the disk of their coordinator, which is lost.",
         (_, Property.DataLoss, Verdicts.None) => "the last write had reached another copy before the node was lost.",
         (_, Property.DataLoss, _) => "the writes of that time had not reached another copy when the node was lost.",
-        (_, Property.Failover, _) => "what is left answers in another way than the slide says.",
+        (_, Property.Failover, _) => "the remaining nodes behave differently than Barrett's table says.",
         _ => "the recorded operations show it.",
     };
 }

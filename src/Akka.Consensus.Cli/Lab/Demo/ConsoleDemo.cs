@@ -17,7 +17,7 @@ internal sealed class ConsoleDemo(LocalCluster cluster)
         await Leaders.WaitAsync(connection.Locks, stop);
         await using var console = await LocalConsole.StartAsync(connection.System, port: 0);
         Terminal.Out.Line($"console: {console.Address}");
-        Terminal.Out.Line("Ctrl+C ends it.");
+        Terminal.Out.Line("Press Ctrl+C to stop.");
         var (sessions, killer) = (connection.OpenSessions(3), new LeaderKiller(processes, connection.Locks, _board));
         var (reports, shop, bank) = (sessions[0], sessions[1], sessions[2]);
         await Task.WhenAll(

@@ -66,7 +66,7 @@ internal sealed class DemoRun(LocalCluster cluster, int workers, TimeSpan durati
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            throw new CliException($"no leader within {StartPatience}; the nodes' logs are in {cluster.Folder}.");
+            throw new CliException($"No leader was elected within {StartPatience}. The nodes' logs are in {cluster.Folder}.");
         }
     }
 

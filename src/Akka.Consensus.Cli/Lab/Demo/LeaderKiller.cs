@@ -17,7 +17,7 @@ internal sealed class LeaderKiller(NodeProcesses processes, IReplicatedLocks loc
         var status = await Leaders.WaitAsync(locks, stop);
         if (processes.Find(status.Leader!) is not { } leader)
         {
-            board.Say($"{status.Leader} is said to lead, but does not run: nothing to kill");
+            board.Say($"{status.Leader} is reported as the leader, but is not running");
             return;
         }
 

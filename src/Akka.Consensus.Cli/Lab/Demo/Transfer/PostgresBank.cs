@@ -85,7 +85,7 @@ internal sealed class PostgresBank : IAsyncDisposable
             }
             catch (DbException failure)
             {
-                Failures.Warn($"the schema {_schema} is left in PostgreSQL: {failure.Message}");
+                Failures.Warn($"The schema {_schema} could not be dropped from PostgreSQL: {failure.Message}");
             }
         }
 

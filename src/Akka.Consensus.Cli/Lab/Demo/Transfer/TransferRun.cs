@@ -67,7 +67,7 @@ internal sealed class TransferRun(LocalCluster cluster, TransferPlan plan, Actio
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            throw new CliException($"the nodes were not ready within {StartPatience.TotalSeconds:0} s; their logs are in "
+            throw new CliException($"The nodes were not ready within {StartPatience.TotalSeconds:0} s. Their logs are in "
                 + $"{cluster.Folder}.");
         }
     }
