@@ -59,6 +59,7 @@ public sealed class ConsensusSettings
         MaxBackoff = Positive(config, "restart.max-backoff");
         Limits = new GroupSettings
         {
+            Release = ProductVersion.Version,
             ElectionTimeout = Positive(config, "election-timeout"),
             AutoReplaceAfter = SettingValues.ParseSwitch(config.GetString("auto-replace-after", "")) == false
                 ? null

@@ -37,7 +37,7 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
     {
         if (leader.IsServing)
             Observe(now);
-        return new HealthReport(leader.Applied, IsHalted, leader.IsServing ? Verdicts(now) : []);
+        return new HealthReport(leader.Applied, IsHalted, leader.IsServing ? Verdicts(now) : []) { Release = settings.Release };
     }
 
     /// <summary>The members, and the health of each. Call this only while the node serves as the leader.</summary>

@@ -40,6 +40,9 @@ internal sealed record MemberProgress(NodeId Id, bool IsHeard, LogIndex Reached)
 {
     /// <summary>Its health; null from a release that does not report it.</summary>
     public MemberHealth? Health { get; init; }
+
+    /// <summary>Its version of the product; empty if it does not answer, or the leader does not report that.</summary>
+    public string Release { get; init; } = "";
 }
 
 /// <summary>The members, after a quorum round.</summary>

@@ -56,6 +56,8 @@ internal sealed record NewEpoch(int Epoch, long Group)
             Group = Group,
             Lineage = old.WithLineage().Lineage,
             Epoch = Epoch,
+            RestoredAt = Floor,
+            Index = last,
             Level = Versions.Current,
             Revision = First,
             Configuration = First,

@@ -100,7 +100,8 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
 
     /// <summary>The members, and how far each is.</summary>
     public MembersAnswer Describe(TimeSpan now, long number) =>
-        new(number, Membership, self, leader.Proposer.Committed, [.. Membership.Members.Select(m => Monitor(now).ProgressOf(now, m))])
+        new(number, Membership, self, leader.Proposer.Committed,
+            [.. Membership.Members.Select(m => Monitor(now).ProgressOf(now, m) with { Release = Monitor(now).ReleaseOf(now, m) })])
         {
             Maps = Maps,
         };
@@ -210,6 +211,8 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         };
         if (next.Level >= Versions.Third)
             next = next.WithLineage();
+        if (next.Level >= Versions.Fourth)
+            next = next with { Index = NextIndex };
         var isStopSign = next.Configuration != Membership.Configuration;
         Invariant.Require(isStopSign != next.Voters.SequenceEqual(Membership.Voters), "R1: the voters change exactly at a stop-sign");
         Invariant.Require(!next.Voters.IsEmpty, "R4: a configuration has a voter");

@@ -31,7 +31,11 @@ internal sealed record HeartbeatReply(Ballot Ballot, Ballot Leader, bool IsConte
 /// <param name="Applied">The last entry that the node has applied.</param>
 /// <param name="IsHalted">Whether the node cannot apply the next one.</param>
 /// <param name="Verdicts">The health of every member if the node serves as the leader; otherwise empty.</param>
-internal sealed record HealthReport(LogIndex Applied, bool IsHalted, IReadOnlyList<HealthVerdict> Verdicts);
+internal sealed record HealthReport(LogIndex Applied, bool IsHalted, IReadOnlyList<HealthVerdict> Verdicts)
+{
+    /// <summary>The node's version of the product; empty before format 4.</summary>
+    public string Release { get; init; } = "";
+}
 
 /// <summary>The health of a member according to the leader.</summary>
 internal sealed record HealthVerdict(NodeId Member, MemberHealth Health);

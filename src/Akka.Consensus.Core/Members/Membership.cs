@@ -42,6 +42,15 @@ internal sealed record Membership
     /// <summary>The epoch of the group's fencing tokens.</summary>
     public int Epoch { get; init; }
 
+    /// <summary>
+    /// The <see cref="BeginEpoch.Floor"/> of the restore that began this group, which orders two restores into one epoch. 0 if the group
+    /// was not restored, or before format 4.
+    /// </summary>
+    public long RestoredAt { get; init; }
+
+    /// <summary>The index of the entry that holds this membership; zero before format 4.</summary>
+    public LogIndex Index { get; init; }
+
     /// <summary>The newest version whose formats the members may write.</summary>
     public int Level { get; init; } = Versions.First;
 
@@ -82,7 +91,8 @@ internal sealed record Membership
     public bool IsChanging => !Target.IsEmpty || !Former.IsEmpty;
 
     /// <summary>Its largest size in a message, in bytes.</summary>
-    public int Size => WireSize.Of(6, FirstLeader?.Value) + Members.Sum(m => WireSize.Of(3, m.Id.Value))
+    public int Size => WireSize.Of(Level >= Versions.Fourth ? 8 : 6, FirstLeader?.Value)
+        + Members.Sum(m => WireSize.Of(3, m.Id.Value))
         + Target.Concat(Former).Concat(Retired).Sum(id => WireSize.Of(id.Value));
 
     /// <summary>The membership of a new group.</summary>
@@ -118,6 +128,7 @@ internal sealed record Membership
             Group = unchecked((long)group.Value),
             Level = Versions.Current,
             Revision = round,
+            Index = LogIndex.Zero.Next,
             Configuration = 1,
             Members = members,
             Former = [.. members.Select(m => m.Id)],

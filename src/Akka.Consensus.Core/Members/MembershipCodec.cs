@@ -41,6 +41,11 @@ internal static class MembershipCodec
         WriteIds(writer, membership.Retired);
         if (membership.Level >= Versions.Third)
             writer.Write(membership.Lineage);
+        if (membership.Level >= Versions.Fourth)
+        {
+            writer.Write(membership.RestoredAt);
+            writer.Write(membership.Index.Value);
+        }
     }
 
     /// <summary>Reads the membership; null if the snapshot has none.</summary>
@@ -50,7 +55,11 @@ internal static class MembershipCodec
         if (reader.IsAtEnd || reader.PeekNumber() >= 0)
             return null;
         var membership = ReadSecondVersion(reader);
-        return membership.Level >= Versions.Third ? membership with { Lineage = reader.ReadNumber() } : membership;
+        if (membership.Level >= Versions.Third)
+            membership = membership with { Lineage = reader.ReadNumber() };
+        return membership.Level >= Versions.Fourth
+            ? membership with { RestoredAt = reader.ReadNumber(), Index = new LogIndex(reader.ReadNumber()) }
+            : membership;
     }
 
     private static Membership ReadSecondVersion(StateReader reader) => new()

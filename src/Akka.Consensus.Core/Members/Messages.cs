@@ -69,6 +69,9 @@ internal sealed record MemberReport(long Journal, LogIndex Applied, bool IsMembe
     /// <summary>Its version. Version 2 sends none.</summary>
     public int Version { get; init; } = Versions.Second;
 
+    /// <summary>Its version of the product; empty before format 4.</summary>
+    public string Release { get; init; } = "";
+
     /// <summary>Whether it takes no more entries, because its log is at the limit and no snapshot shortens it.</summary>
     public bool IsFull { get; init; }
 }

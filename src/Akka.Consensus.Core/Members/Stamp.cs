@@ -10,6 +10,9 @@ internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
     /// <summary>See <see cref="Membership.Lineage"/>.</summary>
     public long Lineage { get; init; }
 
+    /// <summary>See <see cref="Membership.RestoredAt"/>.</summary>
+    public long RestoredAt { get; init; }
+
     /// <summary>Stands for the stamp of version 1, which sends none. Clients and participants need no stamp.</summary>
     public static Stamp Absent { get; } = new(Group: null, Epoch: 0, Versions.First, Versions.First);
 
@@ -18,10 +21,12 @@ internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
         new(membership.IsKnown ? membership.Group : null, membership.Epoch, membership.Level, Versions.Current)
         {
             Lineage = membership.Lineage,
+            RestoredAt = membership.RestoredAt,
         };
 
-    /// <summary>Whether this stamp's group was restored or recovered from another's. Format 2 has no lineage to compare.</summary>
-    public bool Succeeds(Stamp other) => Epoch > other.Epoch && (Lineage == other.Lineage || Lineage == 0 || other.Lineage == 0);
+    /// <summary>Whether this stamp's group is a later restore of another's lineage. Format 2 has no lineage to compare.</summary>
+    public bool Succeeds(Stamp other) => (Epoch, RestoredAt).CompareTo((other.Epoch, other.RestoredAt)) > 0
+        && (Lineage == other.Lineage || Lineage == 0 || other.Lineage == 0);
 
     /// <summary>Why a node with this stamp refuses another's message, and what to do; null if it takes the message.</summary>
     public string? FindRefusal(Stamp sender, RoleAddress from)

@@ -58,6 +58,9 @@ internal sealed record GroupSettings : QueryLimits
     /// <summary>How long a leader may be silent, or its disk may hang, before the other nodes elect a new leader.</summary>
     public TimeSpan ElectionTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>This node's version of the product. It is only shown to operators, and may differ between nodes.</summary>
+    public string Release { get; init; } = "";
+
     /// <summary>How long a voter may be silent before a learner takes its place; null for ever.</summary>
     public TimeSpan? AutoReplaceAfter { get; init; }
 

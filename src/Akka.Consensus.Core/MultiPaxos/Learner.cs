@@ -349,7 +349,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
         var reader = new StateReader(snapshot.State);
         var membership = MembershipCodec.Read(reader);
         if (membership?.Revision != Membership?.Revision)
-            MembershipSince = snapshot.Index;
+            MembershipSince = membership is { Level: >= Versions.Fourth } ? membership.Index : snapshot.Index;
         Membership = membership;
         try
         {

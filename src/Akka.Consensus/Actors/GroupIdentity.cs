@@ -48,6 +48,10 @@ internal sealed class GroupIdentity(Func<ILoggingAdapter> log)
             return true;
         if (own?.FindRefusal(packet.Stamp ?? Stamp.Absent, packet.From) is not { } refusal)
             return own is not null;
+
+        // The first voters of a new group commit one after the other, and those that are ahead already talk to all roles.
+        if (own.Group is null && own.FindRefusal(packet.Stamp ?? Stamp.Absent, RoleAddress.Proposer(packet.From.Node)) is null)
+            return false;
         var interval = Clock.Now.Ticks / LogInterval.Ticks;
         if (Interlocked.Exchange(ref _interval, interval) != interval)
             _logged.Clear();

@@ -205,7 +205,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     {
         var (peers, self) = (_consensus.Peers, _consensus.Settings.NodeId);
         if (peers.Identity.Membership is { IsKnown: true } membership && !_isStopping)
-            _book!.Update(membership.Members.Select(m => m.Id).Where(id => id != self), peers.Find);
+            _book!.Update(membership.Members.Select(m => m.Id).Where(id => id != self), peers.LastAddressOf, peers.Find);
         var isDue = Clock.Now >= _outsidersAt;
         if (isDue)
             _outsidersAt = Clock.Now + ForeignMembers.SearchInterval;

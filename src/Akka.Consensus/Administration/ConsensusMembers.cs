@@ -136,6 +136,7 @@ public sealed class ConsensusMembers : IConsensusMembers
             member.Since.Value, progress.IsHeard, Math.Max(0, answer.Committed - progress.Reached))
         {
             Health = HealthReading.HealthOf(progress),
+            Version = progress.Release.Length > 0 ? progress.Release : null,
         })],
         [.. answer.Membership.Retired.Select(id => id.Value)]);
 

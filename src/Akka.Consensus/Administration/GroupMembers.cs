@@ -27,4 +27,7 @@ public sealed record GroupMember(string Id, MemberRole Role, long Since, bool An
 {
     /// <summary>Whether the member does its part.</summary>
     public MemberHealth Health { get; init; }
+
+    /// <summary>The version that the member runs; null if it is unreachable, or the leader runs a release before 0.4.</summary>
+    public string? Version { get; init; }
 }

@@ -1,4 +1,3 @@
-using Akka.Consensus.Locks;
 using Akka.Consensus.Security;
 using Akka.Consensus.Transactions;
 

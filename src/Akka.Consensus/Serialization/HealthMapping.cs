@@ -10,12 +10,16 @@ internal static class HealthMapping
     {
         Applied = report.Applied.Value,
         IsHalted = report.IsHalted,
+        Release = report.Release,
         Verdicts = { report.Verdicts.Select(v => new Proto.HealthVerdict { Member = v.Member.Value, Health = (int)v.Health }) },
     };
 
     public static HealthReport? FromProto(Proto.HealthReport? report) => report is null ? null : new HealthReport(
         new LogIndex(report.Applied), report.IsHalted,
-        [.. report.Verdicts.Select(v => new HealthVerdict(new NodeId(v.Member), FromProto(v.Health)))]);
+        [.. report.Verdicts.Select(v => new HealthVerdict(new NodeId(v.Member), FromProto(v.Health)))])
+    {
+        Release = report.Release,
+    };
 
     /// <summary>A later release may know further values. A heartbeat must not be refused for that.</summary>
     public static MemberHealth FromProto(int health) => Enum.IsDefined((MemberHealth)health) ? (MemberHealth)health : MemberHealth.Unknown;

@@ -40,6 +40,7 @@ internal static class MembershipMapping
         {
             Version = Math.Max(Versions.Second, from.Report.Version),
             IsFull = from.Report.IsFull,
+            Release = from.Report.Release,
         },
         Body.Hello => new Hello(from.Hello.Voters, from.Hello.IsMember, from.Hello.HasFounder ? new NodeId(from.Hello.Founder) : null,
             from.Hello.IsReply)
@@ -64,6 +65,8 @@ internal static class MembershipMapping
         {
             Group = (ulong)membership.Group,
             Lineage = (ulong)membership.Lineage,
+            RestoredAt = membership.RestoredAt,
+            Index = membership.Index.Value,
             Epoch = membership.Epoch,
             Level = membership.Level,
             Revision = membership.Revision,
@@ -82,6 +85,8 @@ internal static class MembershipMapping
     {
         Group = (long)CommandMapping.Whole(from).Group,
         Lineage = from.Level >= Versions.Third ? (long)from.Lineage : 0,
+        RestoredAt = from.Level >= Versions.Fourth ? from.RestoredAt : 0,
+        Index = new LogIndex(from.Level >= Versions.Fourth ? from.Index : 0),
         Epoch = from.Epoch,
         Level = Math.Max(Versions.First, from.Level),
         Revision = from.Revision,
@@ -96,14 +101,24 @@ internal static class MembershipMapping
 
     public static Proto.Stamp ToProto(Stamp stamp)
     {
-        var proto = new Proto.Stamp { Epoch = stamp.Epoch, Level = stamp.Level, Version = stamp.Version, Lineage = (ulong)stamp.Lineage };
+        var proto = new Proto.Stamp
+        {
+            Epoch = stamp.Epoch,
+            Level = stamp.Level,
+            Version = stamp.Version,
+            Lineage = (ulong)stamp.Lineage,
+            RestoredAt = stamp.RestoredAt,
+        };
         if (stamp.Group is { } group)
             proto.Group = (ulong)group;
         return proto;
     }
 
-    public static Stamp FromProto(Proto.Stamp from) =>
-        new(from.HasGroup ? (long)from.Group : null, from.Epoch, from.Level, from.Version) { Lineage = (long)from.Lineage };
+    public static Stamp FromProto(Proto.Stamp from) => new(from.HasGroup ? (long)from.Group : null, from.Epoch, from.Level, from.Version)
+    {
+        Lineage = (long)from.Lineage,
+        RestoredAt = from.RestoredAt,
+    };
 
     public static Proto.FetchVotes ToProto(FetchVotes fetch) => new() { Configuration = fetch.Configuration, After = fetch.After };
 
@@ -146,6 +161,7 @@ internal static class MembershipMapping
         IsMember = report.IsMember,
         Version = report.Version > Versions.Second ? report.Version : 0,
         IsFull = report.IsFull,
+        Release = report.Release,
     };
 
     private static Proto.MembershipNotice ToProto(MembershipNotice notice)

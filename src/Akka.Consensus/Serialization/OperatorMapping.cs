@@ -121,7 +121,13 @@ internal static class OperatorMapping
 
     private static Proto.MemberProgress ToProto(MemberProgress member)
     {
-        var proto = new Proto.MemberProgress { Id = member.Id.Value, IsHeard = member.IsHeard, Reached = member.Reached.Value };
+        var proto = new Proto.MemberProgress
+        {
+            Id = member.Id.Value,
+            IsHeard = member.IsHeard,
+            Reached = member.Reached.Value,
+            Release = member.Release,
+        };
         if (member.Health is { } health)
             proto.Health = (int)health;
         return proto;
@@ -131,5 +137,6 @@ internal static class OperatorMapping
         new(new NodeId(member.Id), member.IsHeard, new LogIndex(member.Reached))
         {
             Health = member.HasHealth ? HealthMapping.FromProto(member.Health) : null,
+            Release = member.Release,
         };
 }

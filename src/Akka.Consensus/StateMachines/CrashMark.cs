@@ -87,6 +87,10 @@ internal sealed class CrashMark : IDisposable
             (mark.Found, suspect, ends) = (found.Applying, found.Applying, suspect == found.Applying ? ends + 1 : 1);
         var (completed, completeIn) = mark.IsComplete(found) ? (found.Completed, boot) : (0, Guid.Empty);
         mark.Store(new Content(Applying: 0, suspect, ends, build, completed, completeIn));
+
+        // Otherwise a volume that returns to an earlier host after a power failure could still show that host's boot, with old content.
+        if (mark._file is { } file)
+            Try(() => DiskSync.File(file));
         return mark;
     }
 

@@ -27,6 +27,16 @@ public sealed class NamedNodesSpec
     }
 
     [Fact]
+    public void The_later_of_two_restores_into_one_epoch_should_succeed_the_other()
+    {
+        var first = new Stamp(Group: 1, Epoch: 1, Versions.Current, Versions.Current) { Lineage = 9, RestoredAt = 100 };
+        var second = first with { Group = 2, RestoredAt = 200 };
+
+        Assert.Equal((true, false), (second.Succeeds(first), first.Succeeds(second)));
+        Assert.False((second with { Lineage = 8 }).Succeeds(first));
+    }
+
+    [Fact]
     public void Names_should_be_ordered_by_their_numbers() =>
         Assert.True(NodeName.Order.Compare(Self, NodeName.Incarnation("pod-10", 0)) < 0);
 

@@ -70,6 +70,7 @@ public sealed class OperatorSpec
     {
         var leaving = new Member(new NodeId("d"), MemberRole.Leaving, Since: new LogIndex(5), Journal: 7);
         var (monitor, later) = (new MemberMonitor(_node.Role, new GroupSettings(), TimeSpan.Zero), TimeSpan.FromMinutes(1));
+        monitor.Tick(TimeSpan.Zero, Founded with { Members = [leaving] }, new Effects());
 
         monitor.Receive(later, RoleAddress.Acceptor(leaving.Id), new MemberReport(7, new LogIndex(reached), IsMember: true));
         monitor.Tick(later, Founded with { Members = [leaving] }, new Effects());

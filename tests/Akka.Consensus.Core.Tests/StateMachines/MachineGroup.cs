@@ -31,6 +31,7 @@ internal sealed class MachineGroup
         {
             Level = level,
             Revision = 1,
+            Index = new LogIndex(2),
             Members = founded.Members.SetItem(3, founded.Members[3] with { Role = MemberRole.Learner }),
         };
         _log.AddRange([new OpenSession(Client, 1, TimeSpan.FromHours(1)), new Reconfigure(_membership, IsStopSign: false),
@@ -59,7 +60,7 @@ internal sealed class MachineGroup
 
     public void Remove(Node node)
     {
-        _membership = _membership.Retire([node.Id]) with { Revision = _membership.Revision + 1 };
+        _membership = _membership.Retire([node.Id]) with { Revision = _membership.Revision + 1, Index = new(_log.Count + 1) };
         _log.Add(new Reconfigure(_membership, IsStopSign: false));
     }
 
@@ -120,6 +121,8 @@ internal sealed class MachineGroup
 
         public MachineSupervisor Supervisor { get; private set; } = null!;
 
+        public Learner Core { get; private set; } = null!;
+
         /// <summary>Whether its jobs wait, as they do while a call has not returned.</summary>
         public bool IsStuck { get; set; }
 
@@ -145,7 +148,7 @@ internal sealed class MachineGroup
                 Instance = ++group._numbers,
             };
             var sessions = new SessionTable(table);
-            var learner = new Learner(id, group._membership.ToQuorum(), Settings, sessions, new SnapshotTransfer());
+            var learner = Core = new Learner(id, group._membership.ToQuorum(), Settings, sessions, new SnapshotTransfer());
             _replica = new ReplicaRole(id, Settings, learner, sessions, new MachineKeeper(id, Settings, learner, table));
             Supervisor = new MachineSupervisor(id, Settings, locale: "");
             _jobs.Clear();

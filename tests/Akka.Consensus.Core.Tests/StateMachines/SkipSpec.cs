@@ -58,6 +58,19 @@ public sealed class SkipSpec
     }
 
     [Fact]
+    public void A_restart_from_a_snapshot_should_not_count_as_a_change_of_members()
+    {
+        var command = Poison(_group);
+        _group.Skip(command);
+
+        _group.Learner.Start();
+        _group.Pass(seconds: 1);
+
+        Assert.True(_group.Learner.Core.Snapshot?.Index > command);
+        Assert.Equal(new LogIndex(2), _group.Learner.Core.MembershipSince);
+    }
+
+    [Fact]
     public void A_skip_should_be_refused_if_a_member_has_answered_before_its_removal()
     {
         var command = AnswerOnTheLearner();

@@ -172,6 +172,8 @@ internal sealed class ConfigurationChecker(World world, Membership founded) : Ob
         if (next.Revision != before.Revision + 1 || next.Configuration != before.Configuration + (change.IsStopSign ? 1 : 0)
             || change.IsStopSign == next.Voters.SequenceEqual(before.Voters))
             world.Violate("R1", $"at {Last}, {next} does not continue {before}");
+        if (next.Level >= Versions.Fourth && next.Index.Value != Last)
+            world.Violate("R1", $"at {Last}, {next} says that it is at {next.Index}");
         if (next.Members.FirstOrDefault(m => m.Role != MemberRole.Leaving && _gone.Contains(m.Id)) is { } again)
             world.Violate("R5", $"{again.Id} has left, and is a {again.Role} again at {Last}");
         if (next is { Configuration: > 0, Former.IsEmpty: true }

@@ -61,6 +61,22 @@ public sealed class OtherGroupSpec : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_recovered_copy_that_joins_the_cluster_from_another_address_should_not_stop_the_group()
+    {
+        await StopAsync(2);
+        await using (var offline = new OfflineNode(TestHost.ConfigurationOf(akka => Configure(akka, "pod-2", "pod-2"))))
+            await offline.RecoverAsync(await offline.ReadAsync(), epoch: 1);
+
+        await StartAsync(Voters, "pod-2");
+
+        var (production, trial) = (Consensus.Get(_hosts[0].System), Consensus.Get(_hosts[Voters].System));
+        await UntilAsync(() => production.Peers.Find(trial.Settings.NodeId)?.Port == _firstPort + Voters);
+        await UntilAsync(() => production.Peers.Identity.Foreign.Recent.Count > 0);
+        await (await ReplicatedLocks.Get(_hosts[0].System).Get("a").AcquireAsync(Patience)).DisposeAsync();
+        Assert.False(production.Failed.IsCompleted);
+    }
+
+    [Fact]
     public async Task A_group_with_more_nodes_than_voters_should_warn_unless_its_bootstrap_nodes_are_named()
     {
         const string Advice = "(--bootstrap-nodes) to pod-0,pod-1,pod-2";

@@ -50,6 +50,15 @@ public sealed class MembershipWireSpec
         new Hello(3, IsMember: true, Founder: null, IsReply: true) { Group = -2 },
         new MembershipNotice(3, null) { IsRetired = true },
         new StatusAnswer(1, A, Ballot, IsLeaderHeard: true, []) { ForeignMembers = ["x at akka.tcp://a@b:1"] },
+        new MemberReport(-1, Index, IsMember: true) { Version = Versions.Fourth, Release = "0.4.0.7" },
+        new HeartbeatReply(Ballot, Ballot, IsContent: true)
+        {
+            Version = Versions.Fourth,
+            Health = new HealthReport(Index, IsHalted: false, []) { Release = "0.4.0.7" },
+        },
+        new Appended(Ballot, Index,
+            [new Reconfigure(Membership with { Level = 4, Lineage = -3, RestoredAt = 7, Index = Index }, IsStopSign: true)], Index),
+        Snapshot.Of(Index, new Fingerprint(1), MembershipCodec.ToBytes(Membership with { Level = 4, RestoredAt = 7, Index = Index })),
         new RunsElsewhere("akka.tcp://a@b:1", TimeSpan.FromSeconds(2), WinsTies: true),
         new StatusAnswer(1, A, Ballot, IsLeaderHeard: true, []) { Group = "shop" },
         new Appended(Ballot, Index,

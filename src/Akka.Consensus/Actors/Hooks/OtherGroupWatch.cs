@@ -55,7 +55,7 @@ internal sealed class OtherGroupWatch(Consensus consensus, Router router, ILoggi
     {
         if (member == _self || _peers.IsHeardElsewhere(member, place))
             return false;
-        var hasItsAddress = (_peers.Find(member) ?? _peers.Remembered.GetValueOrDefault(member)) == place;
+        var hasItsAddress = _peers.LastAddressOf(member) == place;
         var isConfigured = _peers.Found.Addresses.Contains(place) || _peers.Seeds.Contains(place);
         return hasItsAddress || (isConfigured && NodeName.Of(member) == NodeName.Of(other));
     }

@@ -32,10 +32,13 @@ internal sealed class AddressBook
     public IReadOnlyDictionary<NodeId, NodeAddress> Addresses => _known;
 
     /// <summary>Stores the addresses of the members, if they have changed. One that is unknown now stays as it was.</summary>
-    public void Update(IEnumerable<NodeId> members, Func<NodeId, NodeAddress?> find)
+    /// <param name="members">The members.</param>
+    /// <param name="confirmed">From where a member has sent messages.</param>
+    /// <param name="assumed">Where a member is said to run. That never replaces a stored address.</param>
+    public void Update(IEnumerable<NodeId> members, Func<NodeId, NodeAddress?> confirmed, Func<NodeId, NodeAddress?> assumed)
     {
-        var present = members.Select(id => (Id: id, Address: find(id) ?? _known.GetValueOrDefault(id))).Where(m => m.Address is not null)
-            .ToDictionary(m => m.Id, m => m.Address!);
+        var present = members.Select(id => (Id: id, Address: confirmed(id) ?? _known.GetValueOrDefault(id) ?? assumed(id)))
+            .Where(m => m.Address is not null).ToDictionary(m => m.Id, m => m.Address!);
         if (present.Count == _known.Count && !present.Except(_known).Any())
             return;
         _known = present;

@@ -111,6 +111,12 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     public bool IsOfMember(NodeAddress address) =>
         address == system.Provider.DefaultAddress || Identity.Membership.Members.Any(member => Find(member.Id) == address);
 
+    /// <summary>
+    /// From where a member has last sent an accepted message, in this process or before. Cluster membership cannot tell that: a recovered
+    /// copy of the member has the same id, and may join the cluster from anywhere.
+    /// </summary>
+    public NodeAddress? LastAddressOf(NodeId member) => _presence.LastAddressOf(member) ?? Remembered.GetValueOrDefault(member);
+
     /// <summary>Whether a node is heard at another address than this one.</summary>
     public bool IsHeardElsewhere(NodeId node, NodeAddress address) => _presence.IsElsewhere(node, address);
 

@@ -31,6 +31,9 @@ internal sealed class Presence(TimeSpan timeout)
     public bool IsElsewhere(NodeId node, NodeAddress address) =>
         _stays.TryGetValue(node, out var stay) && stay.Address != address && IsRecent(stay, Clock.Now);
 
+    /// <summary>From where a message of a node was last accepted; null if none was.</summary>
+    public NodeAddress? LastAddressOf(NodeId node) => _stays.GetValueOrDefault(node)?.Address;
+
     /// <summary>Whether any node is heard at an address.</summary>
     public bool IsHeardAt(NodeAddress address) => _stays.Values.Any(stay => stay.Address == address && IsRecent(stay, Clock.Now));
 
