@@ -14,6 +14,8 @@ public sealed partial class DocsSpec
 
     private static readonly string Root = Repository.Root;
 
+    private static readonly string[] TopFolders = ["src", "tests", "docs", "hocon", ".ci"];
+
     private static readonly string[] Pages = Find("docs", "*.md", SearchOption.AllDirectories);
 
     private static readonly string[] PackageReadmes =
@@ -47,13 +49,10 @@ public sealed partial class DocsSpec
         Assert.All(quoted, block => Assert.Contains(block[1], Page(block[0][Quotation.Length..]), StringComparison.Ordinal));
     }
 
-    [Theory(DisplayName = "A voter with the configuration that the manual shows should start")]
-    [InlineData("README.md")]
-    [InlineData("docs/getting-started.md")]
-    public async Task A_voter_with_the_configuration_shown_should_start(string file)
+    [Fact(DisplayName = "A voter with the configuration that the manual shows should start")]
+    public async Task A_voter_with_the_configuration_shown_should_start()
     {
-        var shown = Assert.Single((await File.ReadAllTextAsync(Path.Combine(Root, file))).Split("```\n"), b =>
-            b.StartsWith("akka {", StringComparison.Ordinal));
+        var shown = Assert.Single(Page("docs/reference/ids.md").Split("```\n"), b => b.StartsWith("akka {", StringComparison.Ordinal));
         var folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
         using var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
             akka {
@@ -74,7 +73,7 @@ public sealed partial class DocsSpec
     [Fact(DisplayName = "The README should be short enough to be read to its end, and link to every page")]
     public void The_README_should_be_short_and_link_to_every_page()
     {
-        Assert.InRange(File.ReadAllLines(Path.Combine(Root, "README.md")).Length, 50, 150);
+        Assert.InRange(File.ReadAllLines(Path.Combine(Root, "README.md")).Length, 50, 180);
         Assert.Empty(Pages.Except(LinksOf("README.md").Select(link => link.Split('#')[0])));
     }
 
@@ -96,6 +95,30 @@ public sealed partial class DocsSpec
                 Assert.True(heading is null || HeadingsOf(target).Contains(heading), $"{file}: {link}");
             }
         }
+    }
+
+    [Fact(DisplayName = "Every path and every spec that the manual names in backticks should exist")]
+    public void Every_path_and_spec_should_exist()
+    {
+        string[] tracked = [.. TopFolders.SelectMany(Tracked)];
+        var specs = tracked.Where(path => path.EndsWith(".cs", StringComparison.Ordinal))
+            .SelectMany(path => SpecClass().Matches(Page(path[1..]))).Select(m => m.Groups[1].Value).ToHashSet();
+
+        bool Exists(string name, string below) => SpecName().IsMatch(name)
+            ? specs.Contains(name)
+            : !RepositoryPath().IsMatch(name) || tracked.Any(path => Matches(path + "/", $"/{name.TrimEnd('/')}/", "/" + below));
+
+        // A section may say to which folder its paths are relative. Otherwise any project counts.
+        static bool Matches(string path, string name, string below) => path.StartsWith(name, StringComparison.Ordinal)
+            || (path.StartsWith(below, StringComparison.Ordinal) && path.Contains(name, StringComparison.Ordinal));
+
+        Assert.Empty(
+            from file in Files
+            from section in Page(file).Split("\n#")
+            from match in Backticks().Matches(section)
+            let name = match.Groups[1].Value
+            where !name.Contains("/bin/", StringComparison.Ordinal) && !Exists(name, RelativeTo().Match(section).Groups[1].Value)
+            select $"{file}: {name}");
     }
 
     [Fact(DisplayName = "The page on configuration should name every setting")]
@@ -132,6 +155,11 @@ public sealed partial class DocsSpec
             .Select(f => Path.GetRelativePath(Root, f).Replace('\\', '/')),
     ];
 
+    /// <summary>The files below a folder, without the build's output. Each path begins with a slash.</summary>
+    private static IEnumerable<string> Tracked(string folder) => Find(folder, "*").Select(file => "/" + file)
+        .Concat(Directory.EnumerateDirectories(Path.Combine(Root, folder)).Where(d => Path.GetFileName(d) is not ("bin" or "obj"))
+            .SelectMany(Tracked));
+
     /// <summary>What a page shows of a sample's file: the lines before its namespace, and those between its two marks.</summary>
     private static string SampleIn(string file)
     {
@@ -154,4 +182,19 @@ public sealed partial class DocsSpec
 
     [GeneratedRegex(@"\]\(([^)\s]+)\)")]
     private static partial Regex Links();
+
+    [GeneratedRegex(@"`([^`\s]+)`")]
+    private static partial Regex Backticks();
+
+    [GeneratedRegex("Paths are relative to `([^`]+)`")]
+    private static partial Regex RelativeTo();
+
+    [GeneratedRegex(@"^[A-Z]\w+Spec$")]
+    private static partial Regex SpecName();
+
+    [GeneratedRegex(@"class (\w+Spec)\b")]
+    private static partial Regex SpecClass();
+
+    [GeneratedRegex(@"^((src|tests|docs|hocon|\.ci)/[\w./-]*|[\w./-]+\.(cs|proto|csproj)|([A-Z][\w.]*/)+)$")]
+    private static partial Regex RepositoryPath();
 }

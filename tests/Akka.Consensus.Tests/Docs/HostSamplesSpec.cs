@@ -1,10 +1,11 @@
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Serialization;
+using Akka.Consensus.TestKit;
 using Akka.Consensus.Tests.Hosting;
 using Manual;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Docs;
@@ -12,23 +13,55 @@ namespace Akka.Consensus.Tests.Docs;
 /// <summary>The manual's application runs.</summary>
 public sealed class HostSamplesSpec
 {
-    [Fact(DisplayName = "The manual's host should run: its service gets the lock")]
-    public async Task The_host_should_run()
+    [Fact(DisplayName = "Three of the manual's hosts should bootstrap a group, and grant a lock")]
+    public async Task The_hosts_should_run()
     {
         var folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
+        var port = FreePorts.Take(3);
+        var hosts = Enumerable.Range(0, 3).Select(i => Build(services => Samples.Configure(services, "127.0.0.1", port + i,
+            [$"akka.tcp://shop@127.0.0.1:{port}"], $"shop-{i}", Path.Combine(folder, $"{i}")))).ToList();
+
+        foreach (var host in hosts)
+            await host.StartAsync();
+
+        await Voting.EachVoterVotesAsync(hosts[0].System());
+        await using (var held = await hosts[2].Services.GetRequiredService<IReplicatedLocks>().Get("a").AcquireAsync(Patience))
+            Assert.True(held.Token.Value > 0);
+        await Task.WhenAll(hosts.Select(host => host.StopAsync()));
+        hosts.ForEach(host => host.Dispose());
+        Directory.Delete(folder, recursive: true);
+    }
+
+    [Fact(DisplayName = "The manual's scheduled job should run as it is registered")]
+    public async Task The_scheduled_job_should_run()
+    {
         var reports = new Reports();
-        var port = FreePorts.Take(1);
-        var builder = Samples.Configure("127.0.0.1", port, [$"akka.tcp://shop@127.0.0.1:{port}"], "node-1", ["node-1"], folder);
-        builder.Logging.SetMinimumLevel(LogLevel.None);
-        builder.Services.AddSingleton<IReports>(reports);
-        using var host = builder.Build();
+        using var host = Build(services => Samples.Schedule(services.AddSingleton<IReports>(reports)));
 
         await host.StartAsync();
 
-        Assert.True((await reports.Written.Task.WaitAsync(TimeSpan.FromMinutes(1))).Value > 0);
+        await UntilAsync(() => reports.Count > 0);
         await host.StopAsync();
-        Directory.Delete(folder, recursive: true);
     }
+
+    [Fact(DisplayName = "The manual's scheduled job should not repeat its report after a deployment")]
+    public void The_scheduled_job_should_not_repeat() => ConsensusSimulation.Run(
+        new SimulationOptions { Hocon = "akka.consensus.maps.jobs.strategy = paxos" }, async sim =>
+        {
+            var (reports, grants) = (new Reports(), 0);
+            foreach (var process in new[] { sim.Process("old"), sim.Process("new") })
+            {
+                process.Run(p => p.Locks.Get("nightly-report").RunWhileHeldAsync((held, ended) =>
+                {
+                    grants++;
+                    return new Samples.NightlyReport(p.Map("jobs"), reports, p.Time).RunAsync(held, ended);
+                }, p.Stopping));
+                await sim.AdvanceAsync(TimeSpan.FromSeconds(10));
+                await process.StopAsync();
+            }
+
+            Assert.Equal((2, 1), (grants, reports.Count));
+        });
 
     [Fact(DisplayName = "The manual's further calls should all take effect")]
     public void The_further_calls_should_take_effect()
@@ -40,13 +73,22 @@ public sealed class HostSamplesSpec
         Assert.True(config.HasPath("akka.coordination.lease.consensus.lease-class"));
     }
 
+    private static IHost Build(Action<IServiceCollection> configure)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        configure(builder.Services);
+        return builder.Build();
+    }
+
     private sealed class Reports : IReports
     {
-        public TaskCompletionSource<FencingToken> Written { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private int _count;
+
+        public int Count => Volatile.Read(ref _count);
 
         public Task WriteAsync(FencingToken token, CancellationToken lost)
         {
-            Written.TrySetResult(token);
+            Interlocked.Increment(ref _count);
             return Task.CompletedTask;
         }
     }

@@ -16,7 +16,7 @@ public sealed class SamplesSpec(TestCluster cluster) : IClassFixture<TestCluster
     {
         var orders = new Orders();
 
-        await Samples.ShipAsync(cluster.Node(0), orders, CancellationToken.None);
+        await Samples.ShipAsync(Samples.LocksOf(cluster.Node(0)), orders, CancellationToken.None);
 
         Assert.True(orders.Token.Value > 0);
         await using var free = await ReplicatedLocks.Get(cluster.Node(1)).Get("orders/42").TryAcquireAsync();

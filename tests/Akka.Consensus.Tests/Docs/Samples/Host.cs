@@ -1,26 +1,28 @@
-// Packages: Akka.Consensus.Hosting, Akka.Cluster.Hosting, Microsoft.Extensions.Hosting
+// Packages: Akka.Consensus.Hosting, Akka.Cluster.Hosting
 using Akka.Cluster.Hosting;
 using Akka.Consensus.Hosting;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
-using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Manual;
 
 internal static partial class Samples
 {
-    public static HostApplicationBuilder Configure(string address, int port, string[] seeds, string nodeId, string[] voters, string folder)
+    public static void Configure(IServiceCollection services, string address, int port, string[] seeds, string name, string folder)
     {
         // sample begin
-        HostApplicationBuilder builder = Host.CreateApplicationBuilder();
-        builder.Services.AddReplicatedLocks();
-        builder.Services.AddAkka("shop", akka => akka
+        services.AddReplicatedLocks();
+        services.AddAkka("shop", akka => akka
             .WithRemoting(address, port)
             .WithClustering(new ClusterOptions { SeedNodes = seeds })
-            .WithConsensus(new ConsensusOptions { NodeId = nodeId, Members = voters, DataDirectory = folder })
+            .WithConsensus(new ConsensusOptions
+            {
+                Name = name,                                      // such as "shop-0"; the same after a restart
+                BootstrapNodes = ["shop-0", "shop-1", "shop-2"],  // the first three voters
+                DataDirectory = folder,                           // on a durable local disk
+            })
             .WithConsensusDowning());
-        builder.Services.AddLockedWorker<NightlyReport>("nightly-report");
         // sample end
-        return builder;
     }
 }
