@@ -6,10 +6,11 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 command -v dotnet > /dev/null || { echo "the .NET 10 SDK is missing: https://dotnet.microsoft.com/download"; exit 1; }
 
-# The tests start a PostgreSQL server for themselves, set the wall clock of processes, and open the console in a browser.
+# The tiers gate and long start a PostgreSQL server for themselves, set the wall clock of processes, and open the console in a browser.
 packages=()
 command -v kill > /dev/null && command -v runuser > /dev/null || packages+=(procps util-linux)
-compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || packages+=(postgresql)
+command -v initdb > /dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || packages+=(postgresql)
+command -v shellcheck > /dev/null || packages+=(shellcheck)
 command -v chromium > /dev/null || packages+=(chromium)
 compgen -G '/usr/lib*/*/faketime/libfaketimeMT.so.1' > /dev/null || compgen -G '/usr/lib*/faketime/libfaketimeMT.so.1' > /dev/null \
   || packages+=(faketime)
@@ -28,6 +29,7 @@ stop_cluster() { [ -z "$cluster" ] || { kill "$cluster" && wait "$cluster"; } ||
 trap 'stop_cluster; rm -rf "$folder"' EXIT
 touch "$results" "$folder/times"
 passed=0 failed=0
+environment=()
 
 minutes() { printf '%2d:%02d' $(($1 / 60)) $(($1 % 60)); }
 
@@ -56,7 +58,7 @@ build() {
 tests() {
   local assemblies=$1
   shift
-  dotnet test -c Release --logger trx --results-directory "$folder/trx" "$@" 2>&1 | tee -a "$results" "$folder/last" \
+  env "${environment[@]}" dotnet test -c Release --logger trx --results-directory "$folder/trx" "$@" 2>&1 | tee -a "$results" "$folder/last" \
     && [ "$(grep -c '^Passed! ' "$folder/last")" -ge "$assemblies" ]
   local status=$?
   rm "$folder/last"

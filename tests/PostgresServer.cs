@@ -12,6 +12,10 @@ namespace Akka.Consensus.Tests.Postgres;
 public sealed class PostgresServer : IAsyncLifetime
 {
     private const string Owner = "postgres";
+    private const string FolderVariable = "AKKA_CONSENSUS_POSTGRES";
+
+    // The server refuses to run as root. Only some distributions create a user for it.
+    private const string SystemUser = "nobody";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-postgres-").FullName;
     private readonly int _port = FreePorts.Take(1);
@@ -76,7 +80,7 @@ public sealed class PostgresServer : IAsyncLifetime
     public Task InitializeAsync()
     {
         if (Environment.IsPrivilegedProcess)
-            Require(Start("chown", [Owner, _folder]));
+            Require(Start("chown", [SystemUser, _folder]));
         Run("initdb", "-D", Data, "-U", Owner, "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync", "--no-instructions");
         File.AppendAllText(Path.Combine(Data, "postgresql.auto.conf"), string.Create(CultureInfo.InvariantCulture,
             $"port = {_port}\nlisten_addresses = '127.0.0.1'\nunix_socket_directories = ''\nshared_buffers = "
@@ -93,20 +97,25 @@ public sealed class PostgresServer : IAsyncLifetime
         return Task.CompletedTask;
     }
 
-    // The server refuses to run as root.
     private void Run(string program, params string[] arguments)
     {
         var path = Path.Combine(Programs(), program);
-        Require(Environment.IsPrivilegedProcess ? Start("runuser", ["-u", Owner, "--", path, .. arguments]) : Start(path, arguments));
+        Require(Environment.IsPrivilegedProcess ? Start("runuser", ["-u", SystemUser, "--", path, .. arguments]) : Start(path, arguments));
     }
 
-    private static string Programs() => Directory.Exists("/usr/lib/postgresql")
-        ? Directory.EnumerateDirectories("/usr/lib/postgresql").Select(d => Path.Combine(d, "bin"))
-        .Where(d => File.Exists(Path.Combine(d, "initdb")))
-            .MaxBy(d => int.Parse(Path.GetFileName(Path.GetDirectoryName(d)!), CultureInfo.InvariantCulture)) ?? throw Missing()
-        : throw Missing();
-
-    private static InvalidOperationException Missing() => new("PostgreSQL is missing: apt-get install postgresql, as .ci/run does it");
+    /// <summary>Debian keeps the server's programs off <c>PATH</c>, in a folder for each version.</summary>
+    private static string Programs()
+    {
+        const string Debian = "/usr/lib/postgresql";
+        var versions = Directory.Exists(Debian) ? Directory.GetDirectories(Debian) : [];
+        string[] folders = Environment.GetEnvironmentVariable(FolderVariable) is { } given ? [given] :
+        [
+            .. (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator),
+            .. versions.OrderByDescending(version => (version.Length, version)).Select(version => Path.Combine(version, "bin")),
+        ];
+        return Array.Find(folders, folder => File.Exists(Path.Combine(folder, OperatingSystem.IsWindows() ? "initdb.exe" : "initdb")))
+            ?? throw new InvalidOperationException($"PostgreSQL was not found. Put initdb on PATH, or its folder in {FolderVariable}.");
+    }
 
     private Process Start(string program, IReadOnlyList<string> arguments)
     {

@@ -25,10 +25,11 @@ public static class Tool
 
     /// <summary>Starts the tool; <see cref="EndAsync"/> reads its output. An empty timeout means the tool's default.</summary>
     public static Process Start(IEnumerable<string> arguments, string? folder = null, string? contacts = null, string timeout = "") =>
-        Start("env", [$"{Cli.ClusterQuery.TimeoutVariable}={timeout}", Executable, .. arguments], folder, contacts);
+        Start(Executable, arguments, folder, contacts, timeout);
 
     /// <summary>Starts any program.</summary>
-    public static Process Start(string program, IEnumerable<string> arguments, string? folder = null, string? contacts = null)
+    public static Process Start(string program, IEnumerable<string> arguments, string? folder = null, string? contacts = null,
+        string? timeout = null)
     {
         var start = new ProcessStartInfo(program, arguments)
         {
@@ -37,6 +38,8 @@ public static class Tool
             RedirectStandardInput = true,
             WorkingDirectory = folder ?? Path.GetTempPath(),
         };
+        if (timeout is not null)
+            start.Environment[Cli.ClusterQuery.TimeoutVariable] = timeout;
         if (contacts is not null)
             start.Environment["AKKA_CONSENSUS_CONTACT"] = contacts;
         return Process.Start(start)!;

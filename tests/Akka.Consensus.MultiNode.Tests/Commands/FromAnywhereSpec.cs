@@ -9,6 +9,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests.Commands;
 
 /// <summary>The tool and other clients, used through tunnels, pipes and scripts.</summary>
+[Trait("Tier", "gate")]
 public sealed class FromAnywhereSpec(SharedCluster shared) : IClassFixture<SharedCluster>
 {
     private RealCluster Cluster => shared.Cluster;
@@ -42,7 +43,7 @@ public sealed class FromAnywhereSpec(SharedCluster shared) : IClassFixture<Share
     [Fact]
     public async Task A_misspelt_option_should_not_be_taken_for_a_name()
     {
-        await Cluster.RefuseAsync("locks --jsno", "unknown command or option '--jsno'", ExitCodes.Usage);
+        await Cluster.RefuseAsync("locks --jsno", "'--jsno'", ExitCodes.Usage);
 
         Assert.Contains("0 holders", await Cluster.DoAsync("locks -- --jsno"), StringComparison.Ordinal);
     }

@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests.Commands;
 
 /// <summary><c>akka-consensus health</c>, as used by a container health check. For a lost journal, see <see cref="AmnesiaSpec"/>.</summary>
+[Trait("Tier", "gate")]
 public sealed class HealthSpec(HealedCluster healed) : HealedSpec(healed)
 {
     [Fact(DisplayName = "A node should be healthy while it reaches a quorum, and unhealthy when it is alone or down")]
@@ -46,7 +47,6 @@ public sealed class HealthSpec(HealedCluster healed) : HealedSpec(healed)
     }
 
     [Fact(DisplayName = "The first node of a new group should be unhealthy with exit code 1, and log which nodes it waits for")]
-    [Trait("Tier", "gate")]
     public async Task The_first_node_of_a_new_group_should_be_unhealthy()
     {
         var folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;

@@ -24,6 +24,27 @@ public sealed partial class HelpSpec
     public void Examples_of_the_tool_should_be_understood() =>
         Assert.All(ExamplesIn(HelpTexts.For("")), e => Assert.Empty(CommandTree.Build().Parse(e).Errors));
 
+    [Fact]
+    public void The_overview_should_list_every_command_in_a_group()
+    {
+        var overview = OutputOf("--help");
+
+        Assert.All(["Run:", "Use:", "Inspect:", "Operate:", "Measure:"],
+            title => Assert.Contains(title, overview.Split(Environment.NewLine)));
+        Assert.All(CommandTree.Build().Subcommands.Where(c => !c.Hidden), c => Assert.Matches($@"\n  {c.Name} +\w", overview));
+    }
+
+    [Fact]
+    public void The_version_should_name_the_release_and_the_format() =>
+        Assert.Matches($@"^0\.4\.0(\.\d+)?(\+[0-9a-f]{{8}})? \(format {Core.Members.Versions.Current}\)", OutputOf("--version"));
+
+    private static string OutputOf(string arguments)
+    {
+        using var output = new StringWriter();
+        Assert.Equal(0, CommandTree.Build().Parse(arguments).Invoke(new InvocationConfiguration { Output = output }));
+        return output.ToString();
+    }
+
     /// <summary>The arguments of each example, without trailing shell syntax or description.</summary>
     private static List<string> ExamplesIn(string help) => [.. Example().Matches(help).Select(m => m.Groups["arguments"].Value.Trim())];
 

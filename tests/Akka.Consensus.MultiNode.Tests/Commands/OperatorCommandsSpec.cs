@@ -52,7 +52,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
 
         var taken = await _cluster.RunAsync("release", "twice", "--force");
 
-        Assert.Contains("it is kept back", taken.Error, StringComparison.Ordinal);
+        Assert.Contains("lock delay", taken.Error, StringComparison.Ordinal);
         Assert.Equal(0, (await _cluster.RunAsync("release", "twice", "--force")).ExitCode);
     }
 
@@ -93,7 +93,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
 
         Assert.Equal((64, 1, 0, 1), (meant.ExitCode, wrong.ExitCode, taken.ExitCode, again.ExitCode));
         Assert.Contains("--force", meant.Error, StringComparison.Ordinal);
-        Assert.Contains("nobody holds it", again.Error, StringComparison.Ordinal);
+        Assert.Contains("is not held", again.Error, StringComparison.Ordinal);
         Assert.Contains(token!, taken.Output, StringComparison.Ordinal);
         Assert.Contains("Count: 1 taken", taken.Output, StringComparison.Ordinal);
         Assert.Equal((74, "ended"), (ended.ExitCode, ended.Output.Trim()));

@@ -10,6 +10,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests.Commands;
 
 /// <summary><c>akka-consensus state-machines</c>, and what other commands say about them. The only voter runs in this process.</summary>
+[Trait("Tier", "gate")]
 public sealed class StateMachinesCommandSpec : IAsyncLifetime
 {
     private const string Map = "akka.consensus.maps/prices";
@@ -31,7 +32,6 @@ public sealed class StateMachinesCommandSpec : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Tier", "gate")]
     public async Task A_map_that_is_no_longer_configured_should_fail_health_until_it_is_retired()
     {
         await (await StartAsync(Map)).ApplyAsync(Map, default, Patience);

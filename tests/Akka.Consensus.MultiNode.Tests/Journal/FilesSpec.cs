@@ -9,6 +9,7 @@ namespace Akka.Consensus.MultiNode.Tests.Journal;
 
 /// <summary>The permissions of a node's files, and symbolic links in their place.</summary>
 [UnsupportedOSPlatform("windows")]
+[Trait("Tier", "gate")]
 public sealed class FilesSpec : IDisposable
 {
     private const UnixFileMode OwnerFile = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -66,7 +66,7 @@ public sealed class WhoIsWhoSpec
         var second = await RestoreAndGrantAsync("second", grants: 1, () => Task.CompletedTask);
 
         Assert.True(second > first, $"{second} after {first}");
-        await tail.SaidAsync("its log begins anew");
+        await tail.SaidAsync("in epoch 1");
 
         async Task<long> RestoreAndGrantAsync(string id, int grants, Func<Task> then)
         {

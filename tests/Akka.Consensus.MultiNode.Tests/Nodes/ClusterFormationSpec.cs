@@ -5,6 +5,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests.Nodes;
 
 /// <summary>When a leader may form an Akka cluster: never while a voter may already be in one.</summary>
+[Trait("Tier", "gate")]
 public sealed class ClusterFormationSpec
 {
     [Theory(DisplayName = "A cluster should form at once if no voter is in one, after a wait if a minority is silent, and otherwise never")]

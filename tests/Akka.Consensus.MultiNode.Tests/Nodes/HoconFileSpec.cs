@@ -54,9 +54,9 @@ public sealed class HoconFileSpec : IDisposable
 
     [Theory]
     [InlineData("a.b = ${UNSET}", "a.b: UNSET is neither")]
-    [InlineData("a = ${b}\nb = ${a}", "in a circle")]
-    [InlineData("a { b = ${a} }", "in a circle")]
-    [InlineData("include \"node.conf\"", "and so itself")]
+    [InlineData("a = ${b}\nb = ${a}", "cycle")]
+    [InlineData("a { b = ${a} }", "cycle")]
+    [InlineData("include \"node.conf\"", "includes itself")]
     [InlineData("a {\n b = 1", "the { of a is not closed")]
     [InlineData("a = 1\n}", "line 2")]
     [InlineData("a = [1, 2\nb = 3", "value of a do not match")]

@@ -7,6 +7,7 @@ using Xunit;
 namespace Akka.Consensus.MultiNode.Tests.Nodes;
 
 /// <summary>Nodes that are misconfigured or disrupted. For damaged journals, see <see cref="JournalIntegritySpec"/>.</summary>
+[Trait("Tier", "gate")]
 public sealed class NodeSpec(HealedCluster healed) : HealedSpec(healed)
 {
     [Fact(DisplayName = "A second process on a node's folder should be refused in one line, and the first should keep running")]
@@ -23,7 +24,6 @@ public sealed class NodeSpec(HealedCluster healed) : HealedSpec(healed)
     }
 
     [Fact(DisplayName = "Another node's journal should be refused and left unchanged")]
-    [Trait("Tier", "gate")]
     public async Task Another_nodes_journal_should_be_refused()
     {
         var cluster = await WholeAsync();
@@ -96,7 +96,6 @@ public sealed class NodeSpec(HealedCluster healed) : HealedSpec(healed)
     }
 
     [Fact(DisplayName = "Ctrl+C should stop up and all its nodes, with exit code 0 and nothing left running")]
-    [Trait("Tier", "gate")]
     public async Task Ctrl_C_should_end_up_and_all_its_nodes()
     {
         await using var cluster = await RealCluster.StartAsync(nodes: 2);

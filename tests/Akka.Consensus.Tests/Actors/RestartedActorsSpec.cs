@@ -41,6 +41,7 @@ public sealed class RestartedActorsSpec : IAsyncLifetime
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
+    [Trait("Tier", "gate")]
     public async Task A_follower_should_vote_again_after_a_failed_write()
     {
         var follower = (await _cluster.LeaderAsync() + 1) % 3;

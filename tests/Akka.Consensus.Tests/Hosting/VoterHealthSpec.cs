@@ -20,6 +20,7 @@ public sealed class VoterHealthSpec : IAsyncLifetime
     public Task DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact]
+    [Trait("Tier", "gate")]
     public async Task A_voter_should_be_unhealthy_while_it_cannot_write_and_while_it_lacks_a_state_machine()
     {
         var ill = (await _cluster.LeaderAsync() + 1) % 3;

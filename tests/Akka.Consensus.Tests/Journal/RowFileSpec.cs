@@ -101,6 +101,7 @@ public sealed class RowFileSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "gate")]
     public void After_a_failed_write_the_same_row_should_be_written_again()
     {
         List<LogRecord> rows = [Row("a", 1, 10), Row("a", 2, 10)];

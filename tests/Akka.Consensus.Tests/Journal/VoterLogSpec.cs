@@ -41,6 +41,7 @@ public sealed class VoterLogSpec : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "gate")]
     public async Task A_voter_should_grant_nothing_while_its_file_cannot_be_written_and_go_on_afterwards()
     {
         await using (var voter = new SoleVoter(_folder.Path))

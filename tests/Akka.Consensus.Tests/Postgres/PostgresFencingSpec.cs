@@ -9,6 +9,7 @@ namespace Akka.Consensus.Tests.Postgres;
 
 /// <summary>The SQL fencing guard, on PostgreSQL.</summary>
 [Collection(PostgresVoters.Name)]
+[Trait("Tier", "gate")]
 public sealed class PostgresFencingSpec : IAsyncLifetime
 {
     private const string Resource = "orders/42";

@@ -12,6 +12,7 @@ namespace Akka.Consensus.Tests.Postgres;
 
 /// <summary>Two processes of one voter: one is cut off from the database, and the other takes it over.</summary>
 [Collection(PostgresVoters.Name)]
+[Trait("Tier", "gate")]
 public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
@@ -45,7 +46,6 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact(DisplayName = "A hold on an unreachable database should lapse, and be confirmed again if no other process has taken over")]
-    [Trait("Tier", "gate")]
     public async Task A_process_whose_database_is_away_should_not_answer()
     {
         await using var proxy = new TcpProxy(server.Port);
@@ -61,8 +61,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
         Assert.False(store.Hold.Taken.IsCompleted);
     }
 
-    [Fact(DisplayName = "A process should wait before it reads a database only if the previous holder did not release")]
-    [Trait("Tier", "gate")]
+    [Fact(DisplayName = "A process should wait before it reads a database only if the previous holder did not release it")]
     public void A_process_should_wait_for_a_database_that_was_not_given_back()
     {
         using (var first = PostgresStore.Open(Settings("first", server.Port)))

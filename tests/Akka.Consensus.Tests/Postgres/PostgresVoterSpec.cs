@@ -8,6 +8,7 @@ namespace Akka.Consensus.Tests.Postgres;
 
 /// <summary>A voter whose journal is a PostgreSQL database.</summary>
 [Collection(PostgresVoters.Name)]
+[Trait("Tier", "gate")]
 public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
@@ -37,7 +38,6 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
     }
 
     [Fact(DisplayName = "A voter should start although its server stalls for a few seconds")]
-    [Trait("Tier", "gate")]
     public async Task A_voter_should_start_on_a_slow_server()
     {
         await using (var voter = Voter())
@@ -68,7 +68,6 @@ public sealed class PostgresVoterSpec(PostgresServer server) : IDisposable
     }
 
     [Fact(DisplayName = "A voter should survive the loss of its database sessions and still hold the database exclusively")]
-    [Trait("Tier", "gate")]
     public async Task A_voter_should_outlive_the_end_of_its_sessions()
     {
         await using var voter = Voter();

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Inspection;
-using Akka.Consensus.Locks;
 using Akka.Consensus.Transactions;
 using Xunit;
 using AtomicCommit = Akka.Consensus.Transactions.AtomicCommit;

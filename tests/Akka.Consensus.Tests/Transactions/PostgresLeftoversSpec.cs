@@ -6,6 +6,7 @@ namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>What a participant does with transactions that its other incarnations have prepared.</summary>
 [Collection(PostgresSpecs.Name)]
+[Trait("Tier", "gate")]
 public sealed class PostgresLeftoversSpec(PostgresServer server, TransactionNode node) : IClassFixture<TransactionNode>
 {
     [Fact(DisplayName = "A participant should prepare nothing until earlier attempts without a vote are rolled back")]

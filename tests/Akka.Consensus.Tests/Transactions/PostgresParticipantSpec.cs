@@ -11,6 +11,7 @@ namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>Transactions over PostgreSQL databases.</summary>
 [Collection(PostgresSpecs.Name)]
+[Trait("Tier", "gate")]
 public sealed partial class PostgresParticipantSpec(PostgresServer server, TransactionNode node)
     : IClassFixture<TransactionNode>, IAsyncLifetime
 {
@@ -121,7 +122,6 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
     }
 
     [Fact(DisplayName = "A participant that starts while its database is down should apply the decision and vote once it is back")]
-    [Trait("Tier", "gate")]
     public async Task A_participant_should_go_on_when_its_database_is_there()
     {
         var bank = Bank();

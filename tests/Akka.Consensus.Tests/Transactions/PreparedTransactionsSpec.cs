@@ -11,6 +11,7 @@ namespace Akka.Consensus.Tests.Transactions;
 
 /// <summary>The statements that a participant sends to PostgreSQL.</summary>
 [Collection(PostgresSpecs.Name)]
+[Trait("Tier", "gate")]
 public sealed class PreparedTransactionsSpec : IAsyncLifetime
 {
     private readonly PostgresServer _server;
