@@ -10,8 +10,7 @@ internal static class MembersCommand
     public static Command Create()
     {
         var json = ClusterQuery.JsonOption();
-        var learner = new Option<bool>("--learner") { Description =
-            "Add the nodes as learners, which keep a copy of the log but do not vote." };
+        var learner = new Option<bool>("--learner") { Description = "Add the nodes as learners, which copy the log but do not vote." };
         var with = new Option<string[]>("--with")
         {
             Description = "A new node or a learner that votes instead; repeatable.",

@@ -19,8 +19,10 @@ internal sealed class MapAdmin(Func<string, IReplicatedMap> find, ClientSecret s
         if (message is not AdminRequest request)
             Unhandled(message);
         else if (!secret.IsNone && !secret.Matches(new ClientSecret(request.SecretHigh, request.SecretLow)))
-            Sender.Tell(new AdminReply { Error = "This operation requires the operator secret. "
-                + "Set AKKA_CONSENSUS_OPERATOR_SECRET to the voters' secret." });
+            Sender.Tell(new AdminReply
+            {
+                Error = "This operation requires the operator secret. Set AKKA_CONSENSUS_OPERATOR_SECRET to the voters' secret.",
+            });
         else if (_running is { IsCompleted: false })
             Sender.Tell(new AdminReply { Error = "Another operator's request is in progress. Try again.", IsUnavailable = true });
         else
