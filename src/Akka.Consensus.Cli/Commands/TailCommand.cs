@@ -36,7 +36,7 @@ internal static class TailCommand
         var reader = new EventReader(locks, name);
         var clients = new ClientNames(locks);
         var after = await reader.EndAsync(stop);
-        Failures.Warn($"Following {name ?? "all locks"} after log index {after.Index}. Press Ctrl+C to stop.");
+        Failures.Warn($"following {name ?? "all locks"} after log index {after.Index}. Press Ctrl+C to stop.");
         var (isAway, epoch) = (false, EpochOf(locks));
         while (true)
         {
