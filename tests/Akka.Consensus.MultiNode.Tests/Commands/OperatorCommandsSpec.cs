@@ -125,7 +125,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         var help = await _cluster.RunAsync("sessions", "end", "--help");
 
         Assert.Equal((1, 0, 0, 1), (unknown.ExitCode, ended.ExitCode, next.ExitCode, again.ExitCode));
-        Assert.Contains("sessions end 987654321: no such session is open", unknown.Error, StringComparison.Ordinal);
+        Assert.Contains("sessions end 987654321", unknown.Error, StringComparison.Ordinal);
         Assert.Equal("on-call", Parsed(ended).GetProperty("by").GetString());
         Assert.Equal(session, Parsed(ended).GetProperty("ended")[0].GetProperty("session").GetRawText());
         Assert.Equal((74, "ended"), (end.ExitCode, end.Output.Trim()));

@@ -157,7 +157,7 @@ public sealed class FilesSpec : IDisposable
         var refused = await Tool.RunAsync(["node", "--id", "node-1", "--data", data]);
 
         Assert.Equal(1, refused.ExitCode);
-        Assert.Contains("cannot be written to", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("not writable", refused.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("already runs", refused.Error, StringComparison.Ordinal);
     }
 
@@ -187,7 +187,7 @@ public sealed class FilesSpec : IDisposable
 
         Assert.Equal(OwnerFolder, File.GetUnixFileMode(made));
         var warnings = other.Lines.Where(l => l.StartsWith("akka-consensus: ", StringComparison.Ordinal));
-        Assert.Equal([$"chmod 700 '{open}'.", $"chmod 600 '{secret}'."], warnings.Select(w => w[(w.LastIndexOf(';') + 2)..]));
+        Assert.Equal([$"chmod 700 '{open}'.", $"chmod 600 '{secret}'."], warnings.Select(w => w[w.IndexOf("chmod", StringComparison.Ordinal)..]));
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

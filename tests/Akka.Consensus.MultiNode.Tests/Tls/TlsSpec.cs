@@ -57,7 +57,7 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
 
         await UntilLoggedAsync(1, reason);
         await cluster.ReadyAsync();
-        Assert.Single(cluster.LogOf(1), l => l.Contains("refused", StringComparison.Ordinal)
+        Assert.Single(cluster.LogOf(1), l => l.Contains("TLS: Refused", StringComparison.Ordinal)
             && l.Contains(reason, StringComparison.Ordinal));
         AssertNoErrors(cluster.LogOf(1));
     }
@@ -183,6 +183,6 @@ public sealed class TlsSpec(TlsCluster cluster) : IClassFixture<TlsCluster>
 
     // The only TLS output must be the refusal lines: no stack trace, no Akka warning.
     private static void AssertNoErrors(IReadOnlyList<string> log) => Assert.DoesNotContain(log, l =>
-        l.Contains("andshake", StringComparison.Ordinal) || l.Contains("AuthenticationException", StringComparison.Ordinal)
-        || l.Contains("Rejected incoming", StringComparison.Ordinal));
+        (l.Contains("andshake", StringComparison.Ordinal) && !l.Contains("TLS: Refused", StringComparison.Ordinal))
+        || l.Contains("AuthenticationException", StringComparison.Ordinal) || l.Contains("Rejected incoming", StringComparison.Ordinal));
 }

@@ -39,7 +39,7 @@ public sealed class BrowserSpec(ITestOutputHelper output)
         var forged = page.APIRequest.CreateFormData().Set("secret", ShopInBrowser.Secret);
         Assert.Equal(400, (await page.APIRequest.PostAsync(action, new() { Form = forged })).Status);
         await page.GotoAsync(action);
-        await ConfirmAsync(page, "a guess", "That is not the operator secret");
+        await ConfirmAsync(page, "a guess", "The operator secret is wrong");
         Assert.False(next.IsCompleted);
 
         await page.GotoAsync(action);

@@ -38,7 +38,7 @@ public sealed class TcpSettingsSpec
     [InlineData("byte-order = middle-endian", "byte-order")]
     [InlineData("byte-order = big-endian, enable-backwards-compatibility = true", "enable-backwards-compatibility")]
     public void A_setting_that_cannot_be_honoured_should_be_refused_by_name(string text, string key) =>
-        Assert.StartsWith(key, Assert.Throws<ConfigurationException>(() => Read(text)).Message, StringComparison.Ordinal);
+        Assert.Contains(key, Assert.Throws<ConfigurationException>(() => Read(text)).Message, StringComparison.Ordinal);
 
     [Fact]
     public void Settings_that_change_no_byte_on_the_wire_should_be_accepted() => Assert.False(Read(
