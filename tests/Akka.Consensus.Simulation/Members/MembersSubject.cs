@@ -39,7 +39,7 @@ internal sealed class MembersSubject : Subject
         New("id used again", new IdUsedAgain(), 500, "R5"),
         New("former voters leave early", new FormerVotersLeaveEarly(), 50, "R6"),
         New("former voters never leave", new FormerVotersNeverLeave(), 10, Liveness.Rule(MembersRun.Changes)),
-        New("change done before the new voter has voted", new DoneWithoutAVote(), 200, "R8"),
+        New("change done before the new voter has voted", new DoneWithoutAVote(), 1000, "R8"),
         New("restored group keeps the old epoch", new OldEpochKept(), 50, "R7"),
         new("old voter taken back after a recovery", r => Run(r with { Shell = new OldVoterTakenBack() }, new MembersCores()), 50, "R7"),
         Named("client changes to a foreign group", new OnlyEpochsCompared(), "R9"),

@@ -71,8 +71,8 @@ internal sealed class TemplateRun
         else
             _world.Pass(Random.Between(1, 8 * Second));
         injector.Begin();
-        var end = _world.Schedule.Now + _world.Plan.FaultyTime + 5 * Second;
-        for (var i = 0; i < 4; i++)
+        var end = _world.Schedule.Now + _world.Plan.FaultyTime + 12 * Second;
+        for (var i = 0; i < 6; i++)
             _world.Schedule.At(Random.Between(_world.Schedule.Now + 1, end), Random.Percent(60) ? LoseVolumes : Resize);
         _world.PassUntil(end);
         injector.Heal();
@@ -97,7 +97,7 @@ internal sealed class TemplateRun
 
     private void LoseVolumes()
     {
-        foreach (var successor in HasTwoGroups ? [] : _faults.LoseVolumes(percent: 35))
+        foreach (var successor in HasTwoGroups ? [] : _faults.LoseVolumes(percent: 40))
             _world.Schedule.After(Random.Between(1, Second), successor.Start);
     }
 

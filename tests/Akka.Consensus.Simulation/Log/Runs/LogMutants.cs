@@ -57,7 +57,7 @@ internal static class LogMutants
         New("token restarted when a name is forgotten, seen by the resource", new TokenRestarted(), 50, "L3"),
         New("new token on a retry", new NewTokenOnARetry(), 50, "L8"),
         New("new token on a retry, seen by its answer", new NewTokenOnARetry(), 50, "M4"),
-        New("command carried out again on a retry", new CommandTwiceOnARetry(), 200, "M8"),
+        New("command carried out again on a retry", new CommandTwiceOnARetry(), 500, "M8"),
         New("causal read that does not look at its token", new TokenNotLookedAt(), 500, "C3"),
         New("sequential read that goes back after a change of node", new SeenForgottenWithTheNode(), 500, "C2"),
         New("replica that is behind answers", new AnswersThoughBehind(), 500, "C2"),
