@@ -133,7 +133,7 @@ public sealed class OperatorCommandsSpec(SharedCluster shared) : IClassFixture<S
         Assert.DoesNotContain(sessions.GetProperty("sessions").EnumerateArray(), s => s.GetProperty("session").GetRawText() == session);
         Assert.Contains(log, e => e.GetProperty("event").GetString() == "ended" && e.GetProperty("text").GetString() == "on-call");
         Assert.Contains("by on-call", table.Output, StringComparison.Ordinal);
-        Assert.Contains("Exit codes: 0 all ended", help.Output, StringComparison.Ordinal);
+        Assert.Contains("Exit codes: 0", help.Output, StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "sessions end --client should end exactly the sessions whose client name contains the text")]

@@ -37,7 +37,7 @@ public sealed class UsageSpec
 
     [Theory(DisplayName = "A usage error should give exit code 64 and a one-line error")]
     [InlineData("lock")]
-    [InlineData("lock", "", "--", "true")]
+    [InlineData("lock", "", "--", "dotnet")]
     [InlineData("release", "x", "--force", "--by", "")]
     [InlineData("sessions", "end", "1", "--by", "")]
     [InlineData("locks", "")]

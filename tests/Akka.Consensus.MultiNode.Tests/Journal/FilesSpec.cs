@@ -187,7 +187,8 @@ public sealed class FilesSpec : IDisposable
 
         Assert.Equal(OwnerFolder, File.GetUnixFileMode(made));
         var warnings = other.Lines.Where(l => l.StartsWith("akka-consensus: ", StringComparison.Ordinal));
-        Assert.Equal([$"chmod 700 '{open}'.", $"chmod 600 '{secret}'."], warnings.Select(w => w[w.IndexOf("chmod", StringComparison.Ordinal)..]));
+        Assert.Equal([$"chmod 700 '{open}'.", $"chmod 600 '{secret}'."],
+            warnings.Select(w => w[w.IndexOf("chmod", StringComparison.Ordinal)..]));
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

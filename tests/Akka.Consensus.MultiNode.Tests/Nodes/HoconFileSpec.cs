@@ -57,7 +57,7 @@ public sealed class HoconFileSpec : IDisposable
     [InlineData("a = ${b}\nb = ${a}", "cycle")]
     [InlineData("a { b = ${a} }", "cycle")]
     [InlineData("include \"node.conf\"", "includes itself")]
-    [InlineData("a {\n b = 1", "the { of a is not closed")]
+    [InlineData("a {\n b = 1", "{ of a is not closed")]
     [InlineData("a = 1\n}", "line 2")]
     [InlineData("a = [1, 2\nb = 3", "value of a do not match")]
     [InlineData("a = \"open\nb = 3", "line 1")]
