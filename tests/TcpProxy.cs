@@ -28,9 +28,10 @@ internal sealed class TcpProxy : IAsyncDisposable
     }
 
     /// <summary>
-    /// Decides from a connection's first bytes whether it is cut now. A cut connection loses bytes, so it never works again.
+    /// Decides from a connection's first bytes whether one direction is cut now: the server's if the flag is set. A cut direction loses
+    /// bytes, so it never works again.
     /// </summary>
-    public Func<byte[], bool> IsCut { get; init; } = _ => false;
+    public Func<byte[], bool, bool> IsCut { get; init; } = (_, _) => false;
 
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
@@ -88,8 +89,8 @@ internal sealed class TcpProxy : IAsyncDisposable
             try
             {
                 await server.ConnectAsync(IPAddress.Loopback, _target, _end.Token);
-                await Task.WhenAny(CopyAsync(connection, client.GetStream(), server.GetStream()),
-                    CopyAsync(connection, server.GetStream(), client.GetStream()));
+                await Task.WhenAny(CopyAsync(connection, client.GetStream(), server.GetStream(), isAnswer: false),
+                    CopyAsync(connection, server.GetStream(), client.GetStream(), isAnswer: true));
                 while (_isBlackhole)
                     await Task.Delay(100, _end.Token);
             }
@@ -100,16 +101,16 @@ internal sealed class TcpProxy : IAsyncDisposable
         }
     }
 
-    private async Task CopyAsync(Connection connection, NetworkStream from, NetworkStream to)
+    private async Task CopyAsync(Connection connection, NetworkStream from, NetworkStream to, bool isAnswer)
     {
-        var buffer = new byte[16384];
+        var (buffer, wasCut) = (new byte[16384], false);
         try
         {
             while (await from.ReadAsync(buffer, _end.Token) is var count and > 0)
             {
                 connection.Opening ??= buffer[..count];
-                connection.WasCut |= IsCut(connection.Opening);
-                if (!_isBlackhole && connection.Number > _frozen && !connection.WasCut)
+                wasCut |= IsCut(connection.Opening, isAnswer);
+                if (!_isBlackhole && connection.Number > _frozen && !wasCut)
                     await to.WriteAsync(buffer.AsMemory(0, count), _end.Token);
             }
         }
@@ -121,16 +122,8 @@ internal sealed class TcpProxy : IAsyncDisposable
 
     private sealed class Connection(int number)
     {
-        private volatile bool _wasCut;
-
         public int Number => number;
 
         public byte[]? Opening { get; set; }
-
-        public bool WasCut
-        {
-            get => _wasCut;
-            set => _wasCut = value;
-        }
     }
 }

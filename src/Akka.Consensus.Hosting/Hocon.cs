@@ -5,7 +5,7 @@ using Akka.Configuration;
 namespace Akka.Consensus.Hosting;
 
 /// <summary>Builds the HOCON settings of one section. Null values are omitted.</summary>
-/// <param name="section">The section's path.</param>
+/// <param name="section">The section's path; empty for the root.</param>
 internal sealed class Hocon(string section)
 {
     private readonly StringBuilder _text = new();
@@ -28,7 +28,7 @@ internal sealed class Hocon(string section)
 
     private Hocon AddText(string key, string value)
     {
-        _text.Append(section).Append('.').Append(key).Append(" = ").Append(value).Append('\n');
+        _text.Append(section).Append(section.Length > 0 ? "." : "").Append(key).Append(" = ").Append(value).Append('\n');
         return this;
     }
 

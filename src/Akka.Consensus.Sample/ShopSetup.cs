@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Hosting;
@@ -10,14 +9,13 @@ namespace Shop;
 internal static class ShopSetup
 {
     public static AkkaConfigurationBuilder WithShop(this AkkaConfigurationBuilder akka) => akka
-        .WithConsensusDowning()
-        .WithConsensusLease()
+        .WithConsensusClustering()
         .WithConsensusHealthChecks()
         .WithAkkaClusterReadinessCheck()
-        .WithSingleton<Tickets>("tickets", Props.Create<Tickets>(),
-            new ClusterSingletonOptions { LeaseImplementation = new ConsensusLeaseOption(), LogSingletonIdentificationFailure = false })
-        .WithShardRegion<Cart>("carts", _ => Props.Create<Cart>(), HashCodeMessageExtractor.Create(10, customer => customer as string),
-            new ShardOptions { LeaseImplementation = new ConsensusLeaseOption(), StateStoreMode = StateStoreMode.DData });
+        .WithSingleton<Tickets>("tickets", (_, _, services) => services.Props<Tickets>(),
+            new ClusterSingletonOptions { LogSingletonIdentificationFailure = false })
+        .WithShardRegion<Cart>("carts", (_, _, services) => customer => services.Props<Cart>(customer),
+            HashCodeMessageExtractor.Create(10, customer => customer as string), new ShardOptions { StateStoreMode = StateStoreMode.DData });
 
     /// <summary>Call it after <c>AddAkka</c>.</summary>
     public static IServiceCollection AddShop(this IServiceCollection services, Stock stock) => services

@@ -23,6 +23,9 @@ public sealed class LoggedProcess : IAsyncDisposable
 
     public bool HasExited => _process.HasExited;
 
+    /// <summary>When the process exited, in UTC; null while it runs.</summary>
+    public DateTime? ExitTime => _process.HasExited ? _process.ExitTime.ToUniversalTime() : null;
+
     /// <summary>The CPU time that the process has used.</summary>
     public TimeSpan ProcessorTime => _process.TotalProcessorTime;
 

@@ -5,14 +5,15 @@ using Google.Protobuf;
 namespace Akka.Consensus.MultiNode.Tests;
 
 /// <summary>
-/// A proxy in front of Akka.Remote processes that can partition them into two sides. All processes keep running, and nothing passes between
-/// the sides, not even the close of a connection.
+/// A proxy in front of Akka.Remote processes that can partition them into two sides, or cut single links. All processes keep running, and
+/// nothing passes between the sides, not even the close of a connection.
 /// </summary>
 internal sealed class Partition : IAsyncDisposable
 {
     private readonly List<TcpProxy> _proxies = [];
     private readonly ConcurrentDictionary<int, int> _ownPorts = [];
     private volatile HashSet<int> _side = [];
+    private volatile HashSet<(int From, int To)> _links = [];
 
     /// <summary>Whether processes without a proxy can reach both sides.</summary>
     public bool SparesClients { get; init; }
@@ -31,7 +32,10 @@ internal sealed class Partition : IAsyncDisposable
     {
         var own = FreePorts.Take(1);
         _ownPorts[port] = own;
-        _proxies.Add(new TcpProxy(own, port) { IsCut = opening => IsCut(PortIn(opening), port) });
+        _proxies.Add(new TcpProxy(own, port)
+        {
+            IsCut = (opening, isAnswer) => isAnswer ? IsCut(port, PortIn(opening)) : IsCut(PortIn(opening), port),
+        });
         return own;
     }
 
@@ -44,8 +48,11 @@ internal sealed class Partition : IAsyncDisposable
     /// <summary>Partitions the processes at these ports from all others. Outside clients have no port, and are among those.</summary>
     public void Cut(params IEnumerable<int> ports) => _side = [.. ports];
 
-    /// <summary>Heals the partition.</summary>
-    public void Heal() => _side = [];
+    /// <summary>Drops what the process at one port sends to that at another, whichever of them has connected.</summary>
+    public void CutOneWay(int from, int to) => _links = [.. _links, (from, to)];
+
+    /// <summary>Heals the partition and all links.</summary>
+    public void Heal() => (_side, _links) = ([], []);
 
     public async ValueTask DisposeAsync()
     {
@@ -53,7 +60,8 @@ internal sealed class Partition : IAsyncDisposable
             await proxy.DisposeAsync();
     }
 
-    private bool IsCut(int from, int to) => _side.Contains(from) != _side.Contains(to) && (!SparesClients || _ownPorts.ContainsKey(from));
+    private bool IsCut(int from, int to) => _links.Contains((from, to))
+        || (_side.Contains(from) != _side.Contains(to) && (!SparesClients || (_ownPorts.ContainsKey(from) && _ownPorts.ContainsKey(to))));
 
     /// <summary>The port of the connecting process. Akka's handshake starts with the sender's host, followed by its port.</summary>
     private static int PortIn(byte[] opening)

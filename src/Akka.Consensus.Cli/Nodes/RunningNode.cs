@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus.Clustering;
 
 namespace Akka.Consensus.Cli;
 
@@ -10,13 +11,11 @@ internal sealed class RunningNode
 
     private const int AttemptsForEachNotice = 30;
 
-    private readonly string _id;
     private readonly ActorSystem _system;
     private readonly Consensus _consensus;
 
-    private RunningNode(string id, ActorSystem system, Consensus consensus)
+    private RunningNode(ActorSystem system, Consensus consensus)
     {
-        _id = id;
         _system = system;
         _consensus = consensus;
     }
@@ -37,7 +36,7 @@ internal sealed class RunningNode
         {
             if (system.Settings.Config.GetConfig("akka.consensus.maps").AsEnumerable().Any())
                 Replication.ReplicatedMaps.Get(system);
-            return new RunningNode(settings.Id, system, Consensus.Get(system));
+            return new RunningNode(system, Consensus.Get(system));
         }
         catch
         {
@@ -52,7 +51,7 @@ internal sealed class RunningNode
         var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var registration = stop.Register(stopped.SetResult);
         _system.ActorOf(Props.Create<Successors>(), "consensus-successors");
-        _ = ClusterFormation.RunAsync(_system, _id, stop); // completes by itself, at the latest when the process ends
+        _ = new ClusterFormation(_system, Terminal.Out.Line).RunAsync(stop); // completes by itself, at the latest when the process ends
         _ = SecondCluster.WatchAsync(_system, stop);
         var first = await Task.WhenAny(stopped.Task, _consensus.Failed, _system.WhenTerminated);
         await StopAsync(_system);

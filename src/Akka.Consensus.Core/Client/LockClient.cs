@@ -182,8 +182,8 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     }
 
     /// <summary>Asks a node for its view of the group.</summary>
-    public void QueryStatus(TimeSpan now, long query, TimeSpan timeout, Effects effects) =>
-        _queries.Add(query, new StatusQuery(self, query) { Secret = secret }, Support.Deadline.After(now, timeout), effects);
+    public void QueryStatus(TimeSpan now, long query, TimeSpan timeout, Effects effects, NodeId? only = null) =>
+        _queries.Add(query, new StatusQuery(self, query) { Secret = secret }, Support.Deadline.After(now, timeout), effects, only);
 
     /// <summary>Ends the session. No further requests are accepted. Locks that are still held are lost, so their delays apply.</summary>
     public void Close(TimeSpan now, Effects effects)

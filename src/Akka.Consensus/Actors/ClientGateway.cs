@@ -12,8 +12,9 @@ using RoleAddress = Akka.Consensus.Core.RoleAddress;
 namespace Akka.Consensus.Actors;
 
 /// <summary>
-/// Serves clients outside the cluster. Forwards a client's request to the role of this node that answers it, and drops everything else.
-/// Transactions are not available outside the cluster. Runs as long as the voter, even if the node has not joined the cluster.
+/// Serves clients outside the cluster, and members that cannot reach the leader. Forwards a client's request to the role of this node that
+/// answers it, and drops everything else. Transactions are not available through it. Runs as long as the voter, even if the node has not
+/// joined the cluster.
 /// </summary>
 internal sealed class ClientGateway : UntypedActor, IWithTimers
 {
@@ -53,12 +54,12 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers
             Sender.Tell(_latency.Report());
         else if (message is Packet { Message: CoordinatorRequest } fromOutside)
             _refusals.Log(fromOutside, Sender);
-        else if (message is not Packet { Message: ClientMessage { IsSound: true } asked })
+        else if (message is not Packet { Message: ClientMessage { IsSound: true } asked } packet)
             Unhandled(message);
         else if (_cell.NumberOfMessages >= _limit)
             Sender.Tell(new Packet(_self, new Overloaded(Taken: 0)).Local().For(RoleAddress.Client(asked.Client)).ForOutside());
         else
-            _router.Local(RoleFor(asked))?.Tell(message, _tunnels.To(Sender));
+            _router.Local(RoleFor(asked))?.Tell(message, _tunnels.To(Sender, packet.IsSealed));
     }
 
     private static Role RoleFor(ClientMessage asked) => asked switch

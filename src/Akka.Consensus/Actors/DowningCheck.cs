@@ -35,8 +35,8 @@ internal sealed class DowningCheck(Config config, string role, ILoggingAdapter l
         if (_hasWarned)
         {
             log.Warning("In a network partition, the downing strategy {0} can shut down the side that has the majority of the voters, "
-                + "after which no lock is granted. Call WithConsensusDowning() on every member, or set {1}.active-strategy = "
-                + "lease-majority with the lease akka.coordination.lease.consensus.", strategy, Resolver);
+                + "after which no lock is granted. Call WithConsensusClustering() on every member, or select ConsensusDowningProvider in "
+                + "akka.cluster.downing-provider-class.", strategy);
         }
     }
 }

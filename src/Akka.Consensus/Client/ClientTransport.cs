@@ -1,8 +1,5 @@
 using Akka.Actor;
-using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Authorization;
-using Akka.Consensus.Core.Client;
 using Akka.Consensus.Serialization;
 using RoleAddress = Akka.Consensus.Core.RoleAddress;
 
@@ -33,29 +30,6 @@ internal interface IClientTransport
     int Epoch => 0;
 }
 
-/// <summary>Used by members of the cluster: sends directly to the target node.</summary>
-internal sealed class MemberTransport(Peers peers, Action<string> complain) : IClientTransport
-{
-    private readonly OwnGroup _group = new(complain);
-
-    public void Send(RoleAddress target, Packet packet, IActorRef sender)
-    {
-        if (target.Node != LockClient.AnyNode && peers.Find(target.Node, target.Role) is { } meant)
-            meant.Tell(packet.For(target), sender);
-        else
-            peers.Any(target.Role)?.Tell(packet.For(target with { Name = "" }), sender);
-    }
-
-    public bool IsAuthentic(Packet packet, IActorRef sender, RoleAddress self) =>
-        peers.OriginOf(packet, sender, self) is Origin.OwnNode or Origin.ItsVoter && _group.Admits(packet, sender.Path.Address);
-
-    public NodeId? Disconnected(Address address) => peers.Disconnected(address);
-
-    public NodeId? LocalLearner => peers.OwnLearner;
-
-    public int Epoch => _group.Epoch;
-}
-
 /// <summary>The transport between an ActorSystem and the voters, shared by all its clients.</summary>
 internal sealed class ClientTransports : IExtension
 {
@@ -80,7 +54,7 @@ internal sealed class ClientTransports : IExtension
             if (settings.ContactPoints.IsEmpty)
             {
                 return system.Settings.HasCluster
-                    ? new ClientTransports(new MemberTransport(consensus.Peers, text => system.Log.Error("{0}", text)))
+                    ? new ClientTransports(new MemberTransport(consensus.Peers, settings, text => system.Log.Error("{0}", text)))
                     : throw new ConsensusConfigurationException(
                         "This ActorSystem is not a member of a cluster. "
                         + "Set akka.consensus.client.contact-points to the addresses of some voters.");

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Sessions;
@@ -39,10 +40,16 @@ public sealed class ConsensusInspector
     internal static async Task<GroupSummary> SummarizeAsync(Source source)
     {
         // Only an answer to a query shows that there is a quorum.
+        var downed = await source.SearchAsync(ClusterLocks.DownedPrefix, after: "").ConfigureAwait(false);
         var contention = await FindContentionAsync(source).ConfigureAwait(false);
-        if (contention is null)
-            await source.DescribeAsync("").ConfigureAwait(false);
-        return Diagnosis.Of(source.Status, hasQuorum: source.Only is null, contention);
+        return Diagnosis.Of(source.Status, hasQuorum: source.Only is null, contention) with
+        {
+            Downed =
+            [
+                .. downed.Items.OrderByDescending(l => l.Token.Value)
+                    .Select(l => new DownedMember(ClusterLocks.AddressOf(l.Name[ClusterLocks.DownedPrefix.Length..]), l.Value ?? "")),
+            ],
+        };
     }
 
     internal static async Task<LockActivity?> FindActivityAsync(Source source)
@@ -95,9 +102,9 @@ public sealed class ConsensusInspector
                 [.. l.Obstacles.Select(o => new BlockingClaim(StatusMapping.Of(o.Claimant), o.WaitsFor))])),
         ];
 
-        // A node that has started from a snapshot does not know which waiters are standbys. All candidates are.
-        var elections = locks.RemoveAll(l => ElectionName.IsReserved(l.Name));
-        return new Contention(RootBlockers.Of(locks), locks, answer.Count - elections);
+        // A node that has started from a snapshot does not know which waiters are standbys. At these locks all are.
+        var standbys = locks.RemoveAll(l => ElectionName.IsReserved(l.Name) || ClusterLocks.IsReserved(l.Name));
+        return new Contention(RootBlockers.Of(locks), locks, answer.Count - standbys);
     }
 
     private static OperationRefusedException TooOld() =>

@@ -46,6 +46,8 @@ internal static class Diagnosis
         _ => "No requests are waiting for a lock.",
     };
 
+    public static string Of(DownedMember member) => $"{member.Address} was downed. {member.Reason}";
+
     public static string Who(RootBlocker blocker) => blocker.Holder is { } holder
         ? Words.Who(holder) + (blocker.IsInCycle ? " (in a deadlock)" : "")
         : "a lock delay";

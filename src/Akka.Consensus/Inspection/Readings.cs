@@ -74,4 +74,16 @@ public sealed record Incident(IncidentKind Kind, DateTimeOffset Time, string Nam
 /// <param name="Status">The voters and state machines.</param>
 /// <param name="Contention">The lock contention; null until all voters are upgraded.</param>
 public sealed record GroupSummary(bool IsHealthy, string Health, IReadOnlyList<string> Problems, GroupStatus Status,
-    Contention? Contention);
+    Contention? Contention)
+{
+    /// <summary>
+    /// The members of Akka clusters that <c>ConsensusDowningProvider</c> has downed, newest first. A decision is listed for ten minutes, or
+    /// until the member that made it stops.
+    /// </summary>
+    public IReadOnlyList<DownedMember> Downed { get; init; } = [];
+}
+
+/// <summary>A decision to down a member of an Akka cluster.</summary>
+/// <param name="Address">The member, as <c>system@host:port</c>.</param>
+/// <param name="Reason">Why it was downed.</param>
+public sealed record DownedMember(string Address, string Reason);

@@ -30,6 +30,8 @@ public sealed class ConsensusLease : Coordination.Lease
     private LeaseGrant? _grant;
     private LeaseAttempt? _attempt;
     private Task _ending = Task.CompletedTask;
+    private volatile LockHandle? _lastHandle;
+    private volatile IActorRef? _owner;
 
     /// <summary>Called by Akka's <see cref="LeaseProvider"/>. Sends nothing and starts nothing: the first acquire does.</summary>
     /// <exception cref="ArgumentException">The lease's name is empty or too long.</exception>
@@ -64,6 +66,9 @@ public sealed class ConsensusLease : Coordination.Lease
     /// </summary>
     public FencingToken? Token => Volatile.Read(ref _grant) is { IsHeld: true } held ? held.Handle.Token : null;
 
+    /// <summary>The token of the latest grant, whether or not it is still held.</summary>
+    internal FencingToken? LastToken => _lastHandle?.Token;
+
     /// <inheritdoc cref="Acquire(Action{Exception})"/>
     public override Task<bool> Acquire() => Acquire(null);
 
@@ -78,6 +83,8 @@ public sealed class ConsensusLease : Coordination.Lease
     /// <exception cref="LeaseException">The locks cannot be used: they are misconfigured, or closed.</exception>
     public override Task<bool> Acquire(Action<Exception>? leaseLostCallback)
     {
+        if (ActorCell.GetCurrentSelfOrNoSender() is { } caller)
+            LeaseOwners.Of(_system).Add(_owner = caller, this);
         lock (_gate)
         {
             if (_grant?.TryTell(leaseLostCallback) == true)
@@ -99,6 +106,7 @@ public sealed class ConsensusLease : Coordination.Lease
     /// <c>lease-operation-timeout</c>; the client keeps sending the request, and <see cref="CheckLease"/> is false already.</returns>
     public override Task<bool> Release()
     {
+        var users = LeaseOwners.Of(_system).IsDowned ? LeaseOwners.WhenChildrenStoppedAsync(_owner) : Task.CompletedTask;
         lock (_gate)
         {
             if (_attempt is { IsWanted: true } running)
@@ -108,7 +116,7 @@ public sealed class ConsensusLease : Coordination.Lease
             }
             else if (_grant?.TryRelease() == true)
             {
-                _ending = _grant.Handle.ReleaseAsync();
+                _ending = users.IsCompleted ? _grant.Handle.ReleaseAsync() : ReleaseAfterAsync(users, _grant.Handle);
             }
 
             return ConfirmAsync(_ending);
@@ -117,6 +125,12 @@ public sealed class ConsensusLease : Coordination.Lease
 
     /// <summary>Whether the lease is certainly held, by the client's own deadline. Sends no request.</summary>
     public override bool CheckLease() => Volatile.Read(ref _grant) is { IsHeld: true };
+
+    private static async Task ReleaseAfterAsync(Task users, LockHandle handle)
+    {
+        await users.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await handle.ReleaseAsync().ConfigureAwait(false);
+    }
 
     private async Task RunAsync(LeaseAttempt attempt, Task before)
     {
@@ -163,6 +177,7 @@ public sealed class ConsensusLease : Coordination.Lease
             if (!attempt.IsWanted)
                 return null;
             var grant = granted is null ? null : new LeaseGrant(granted, attempt.OnLost);
+            _lastHandle = granted ?? _lastHandle;
             Volatile.Write(ref _grant, grant);
             return grant;
         }

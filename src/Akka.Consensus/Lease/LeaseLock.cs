@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus.Clustering;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
@@ -52,6 +53,7 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
     {
         while (true)
         {
+            await Admission.Of(system).WaitAsync(timeout).ConfigureAwait(false);
             var mayBlockItself = _isUnanswered && await client.HasUnfinishedAsync(name).WaitAsync(timeout).ConfigureAwait(false);
             _isUnanswered = true;
             var answer = await client.AcquireAsync(new Acquire(name, Waits: false), LockOptions.Default, timeout: null, queued: null,

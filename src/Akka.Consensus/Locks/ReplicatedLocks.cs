@@ -165,9 +165,13 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
         Client.ResolveAsync(request, timeout, cancellationToken);
 
     /// <inheritdoc/>
-    public async Task<GroupStatus> GetStatusAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    public Task<GroupStatus> GetStatusAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        GetStatusAsync(only: null, timeout, cancellationToken);
+
+    /// <summary>Asks one node, or any.</summary>
+    internal async Task<GroupStatus> GetStatusAsync(NodeId? only, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        var status = await Client.StatusAsync(timeout, cancellationToken).ConfigureAwait(false);
+        var status = await Client.StatusAsync(timeout, cancellationToken, only).ConfigureAwait(false);
         var leader = status.IsLeaderHeard ? status.Leader.Node.Value : null;
         var members = status.Voters.Select(v => new MemberStatus(v.Node.Value, v.Location, v.IsHeard, v.IsMember,
             v.Node.Value == leader ? "leader" : "follower")

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Support;
 
@@ -17,10 +18,13 @@ internal static class LockNames
             throw new ArgumentException($"'{name}' is the lock of an Akka.Coordination lease. Use the lease.", parameter);
         if (ElectionName.IsReserved(name))
             throw new ArgumentException($"'{name}' is the lock of an election. Use GetElection.", parameter);
+        if (ClusterLocks.IsReserved(name))
+            throw new ArgumentException($"Names that begin with '{ClusterLocks.Prefix}' are reserved for the downing provider.", parameter);
     }
 
-    /// <summary>Whether the name is that of a lease or an election, which <see cref="Check"/> refuses.</summary>
-    public static bool IsReserved(string name) => LeaseName.IsReserved(name) || ElectionName.IsReserved(name);
+    /// <summary>Whether the name is that of a lease, an election or the downing provider, which <see cref="Check"/> refuses.</summary>
+    public static bool IsReserved(string name) =>
+        LeaseName.IsReserved(name) || ElectionName.IsReserved(name) || ClusterLocks.IsReserved(name);
 
     /// <summary>Checks several locks that are to be acquired together, and returns them.</summary>
     /// <exception cref="ArgumentException">They cannot be acquired together.</exception>

@@ -1,4 +1,4 @@
-using Akka.Consensus.Cli;
+using Akka.Consensus.Clustering;
 using Akka.Consensus.Locks;
 using Xunit;
 

@@ -1,13 +1,15 @@
 using System.Buffers;
 using System.Net;
+using System.Text.RegularExpressions;
 using Akka.Actor;
+using Akka.Consensus.Inspection;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Akka.Consensus.MultiNode.Tests.Sample;
 
-/// <summary>Three processes of the sample shop, with Akka's defaults and downing on. They differ only in their arguments.</summary>
-internal sealed class Replicas : IAsyncDisposable
+/// <summary>Three processes of the sample shop, without seed nodes. They differ only in their arguments.</summary>
+internal sealed partial class Replicas : IAsyncDisposable
 {
     public const int Count = 3;
 
@@ -16,8 +18,12 @@ internal sealed class Replicas : IAsyncDisposable
         "Akka.Consensus.Sample");
 
     private static readonly SearchValues<string> AboutLinks =
-        SearchValues.Create(["SBR", "associat", "quarantin", "Remoting started", "Welcome from"], StringComparison.OrdinalIgnoreCase);
+        SearchValues.Create(["Downing", "Stopping the host", "with token", "quarantin", "Welcome from"], StringComparison.OrdinalIgnoreCase);
 
+    // Ten shards, so these customers are enough to reach each.
+    private static readonly string[] Actors = ["tickets", .. "abcdefghijklmnopqrstuvwxyz".Select(customer => $"carts/{customer}")];
+
+    private readonly List<(LoggedProcess Process, DateTime From, DateTime To)> _pauses = [];
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
     private readonly Partition _network = new() { SparesClients = true };
     private readonly List<LoggedProcess> _started = [];
@@ -39,6 +45,11 @@ internal sealed class Replicas : IAsyncDisposable
     /// <summary>Further environment variables of the processes, as NAME=VALUE.</summary>
     public IReadOnlyList<string> Variables { get; init; } = [];
 
+    /// <summary>Further arguments of the processes.</summary>
+    public IReadOnlyList<string> Arguments { get; init; } = [];
+
+    public string Database => $"Data Source={Path.Combine(_folder, "shop.db")}";
+
     public HttpClient Http { get; } = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Patience };
 
     /// <summary>The present process of a replica.</summary>
@@ -48,24 +59,62 @@ internal sealed class Replicas : IAsyncDisposable
     public IEnumerable<string> Warnings =>
         _started.SelectMany(process => process.Lines).Where(line => line.Split(':')[0] is "warn" or "fail" or "crit");
 
+    /// <summary>The addresses that any process has logged a decision to down, once for each such line.</summary>
+    public IEnumerable<string> Decisions =>
+        _started.SelectMany(process => process.Lines).Select(line => Decision().Match(line)).Where(m => m.Success).Select(m => m.Groups[1].Value);
+
+    /// <summary>The singletons and entities that have run twice at once.</summary>
+    public IEnumerable<string> Overlaps => Instance.Violations([.. _started.SelectMany(Instance.In)],
+        (process, time) => _pauses.Exists(pause => pause.Process == process && pause.From <= time && time <= pause.To));
+
+    public int HostOfSingleton =>
+        Array.IndexOf(_processes, _processes.SelectMany(Instance.In).Where(i => i.Actor == "tickets").MaxBy(i => i.Token)!.Process);
+
     public Uri UriOf(int replica, string path) => new($"http://127.0.0.1:{_ports[replica].Http}/{path}");
 
-    public async Task StartAllAsync()
-    {
-        // Alone, the first seed node forms the cluster at once.
-        Start(0, seeds: [0]);
-        await OpenPortAsync(0);
-        await this[0].SaidAsync("Application started");
-        await Task.WhenAll(StartAsync(1), StartAsync(2), UntilReadyAsync(0));
-    }
+    public Task StartAllAsync() => Task.WhenAll(Enumerable.Range(0, Count).Select(StartAsync));
 
     /// <summary>Starts a replica, and waits until its readiness probe passes.</summary>
     public async Task StartAsync(int replica)
     {
-        Start(replica, seeds: Enumerable.Range(0, Count).Where(other => other != replica));
+        Start(replica);
         await OpenPortAsync(replica);
         await UntilReadyAsync(replica);
     }
+
+    public Task KillAsync(int replica)
+    {
+        ClosePort(replica);
+        return this[replica].KillAsync();
+    }
+
+    public void Pause(int replica)
+    {
+        _pauses.Add((this[replica], DateTime.UtcNow, DateTime.MaxValue));
+        this[replica].Signal("STOP");
+    }
+
+    public void Resume(int replica)
+    {
+        this[replica].Signal("CONT");
+
+        // The process needs a moment to notice its loss, and to stop its actors.
+        var pause = _pauses.FindLastIndex(p => p.Process == this[replica]);
+        _pauses[pause] = _pauses[pause] with { To = DateTime.UtcNow.AddSeconds(2) };
+    }
+
+    /// <summary>Waits until the singleton and every shard answer through a replica. Akka drops messages while they move.</summary>
+    public Task UntilActorsAnswerAsync(int replica) => Task.WhenAll(Actors.Select(path => UntilAsync(async () =>
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(1));
+        var answer = Http.PostAsync(UriOf(replica, path), content: null, patience.Token);
+        await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        return answer.IsCompletedSuccessfully && (await answer).IsSuccessStatusCode;
+    }, () => $"{path}: {this[replica]}")));
+
+    /// <summary>Waits until a replica sells an article, which needs only a lock.</summary>
+    public Task UntilQuorumAsync(int replica) =>
+        UntilAsync(async () => (await Http.PostAsync(UriOf(replica, "articles/pear/sales"), content: null)).IsSuccessStatusCode);
 
     /// <summary>
     /// Makes a replica's proxy refuse connections until its next start. If a connection is accepted and closed at once, Akka may wait 15 s
@@ -86,9 +135,46 @@ internal sealed class Replicas : IAsyncDisposable
         _network.Cut(_ports[replica].Public);
     }
 
+    public void CutOneWay(int from, int to) => _network.CutOneWay(_ports[from].Public, _ports[to].Public);
+
     public void Heal() => _network.Heal();
 
-    public async Task EachVoterVotesAsync()
+    public Task EachVoterVotesAsync() => AskAsync(async client =>
+    {
+        await Voting.EachVoterVotesAsync(client);
+        return true;
+    });
+
+    public Task<int> LeaderAsync() => AskAsync(async client =>
+    {
+        var leader = (await ReplicatedLocks.Get(client).GetStatusAsync(Patience)).Members.Single(m => m.Role == "leader");
+        return Enumerable.Range(0, Count).Single(replica => AddressOf(replica) == leader.Address);
+    });
+
+    /// <summary>What <c>status</c> and the console show.</summary>
+    public Task<IReadOnlyList<DownedMember>> DownedAsync() =>
+        AskAsync(async client => (await new ConsensusInspector(ReplicatedLocks.Get(client)).GetSummaryAsync()).Value.Downed);
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var process in _started)
+            await process.DisposeAsync();
+        if (Environment.GetEnvironmentVariable("SHOPLOGS") is { } d) foreach (var p in _started) File.WriteAllLines($"{d}/{_ports[0].Http}-{_started.IndexOf(p)}.log", p.Lines);
+        foreach (var line in _started.SelectMany(process => process.Lines).Where(line => line.ContainsAny(AboutLinks)))
+            _output.WriteLine(line.Split("    at ")[0]);
+        await _network.DisposeAsync();
+        Http.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    public string NameOf(int replica) => $"shop@127.0.0.1:{_ports[replica].Public}";
+
+    public string AddressOf(int replica) => $"akka.tcp://{NameOf(replica)}";
+
+    [GeneratedRegex(@"Downing (?:this node, )?(shop@[\d.]+:\d+)\. ")]
+    private static partial Regex Decision();
+
+    private async Task<T> AskAsync<T>(Func<ActorSystem, Task<T>> ask)
     {
         using var client = ActorSystem.Create("client", $$"""
             akka {
@@ -99,32 +185,18 @@ internal sealed class Replicas : IAsyncDisposable
               consensus.client.contact-points = [{{string.Join(", ", Enumerable.Range(0, Count).Select(r => $"\"{AddressOf(r)}\""))}}]
             }
             """);
-        await Voting.EachVoterVotesAsync(client);
+        var answer = await ask(client);
         await CoordinatedShutdown.Get(client).Run(CoordinatedShutdown.ClrExitReason.Instance);
+        return answer;
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        foreach (var process in _started)
-            await process.DisposeAsync();
-        foreach (var line in _started.SelectMany(process => process.Lines).Where(line => line.ContainsAny(AboutLinks)))
-            _output.WriteLine(line.Split("    at ")[0]);
-        await _network.DisposeAsync();
-        Http.Dispose();
-        Directory.Delete(_folder, recursive: true);
-    }
-
-    public string AddressOf(int replica) => $"akka.tcp://shop@127.0.0.1:{_ports[replica].Public}";
-
-    private void Start(int replica, IEnumerable<int> seeds) => _started.Add(_processes[replica] = LoggedProcess.Start("env",
+    private void Start(int replica) => _started.Add(_processes[replica] = LoggedProcess.Start("env",
     [
-        "--ignore-signal=XFSZ", .. Variables, Executable,
-        $"--Urls={UriOf(replica, "")}", $"--ConnectionStrings:Shop=Data Source={Path.Combine(_folder, "shop.db")}",
+        "--ignore-signal=XFSZ", .. Variables, Executable, $"--Urls={UriOf(replica, "")}", $"--ConnectionStrings:Shop={Database}",
         "--Logging:Console:FormatterName=simple", "--Logging:Console:FormatterOptions:SingleLine=true",
         $"--Remote:Port={_ports[replica].Own}", "--Remote:PublicHostName=127.0.0.1", $"--Remote:PublicPort={_ports[replica].Public}",
-        .. seeds.Select((seed, i) => $"--Cluster:SeedNodes:{i}={AddressOf(seed)}"),
-        "--Consensus:Members=node-1,node-2,node-3",
-        $"--Consensus:NodeId=node-{replica + 1}", $"--Consensus:DataDirectory={Path.Combine(_folder, $"node-{replica + 1}")}",
+        $"--Consensus:Peers={string.Join(',', _ports.Select(ports => $"127.0.0.1:{ports.Public}"))}", $"--Consensus:Voters={Count}",
+        $"--Consensus:Name=shop-{replica}", $"--Consensus:DataDirectory={Path.Combine(_folder, $"shop-{replica}")}", .. Arguments,
     ]));
 
     private async Task OpenPortAsync(int replica)

@@ -28,7 +28,7 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
         await using var replicas = new Replicas(output);
         var customers = await OpenAsync(replicas);
 
-        // The first replica's singleton asks for its lease before the other voters have started, and may time out.
+        // A voter warns while it waits for the others to start.
         var beforeQuorum = replicas.Warnings.ToList();
 
         foreach (var replica in All)
@@ -89,7 +89,7 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
     private static async Task<Customers> OpenAsync(Replicas replicas)
     {
         await replicas.StartAllAsync();
-        await ActorsAnswerAsync(replicas);
+        await Task.WhenAll(All.Select(replicas.UntilActorsAnswerAsync));
         var customers = new Customers(replicas);
         await customers.UntilServedAsync(All);
         return customers;
@@ -99,13 +99,21 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
     private static async Task InjectAsync(Fault fault, int replica, Replicas replicas, Customers customers)
     {
         var (process, others) = (replicas[replica], All.Except([replica]));
+        var decisions = Decisions();
         customers.Excuse(replica);
         switch (fault)
         {
             case Fault.Pause:
-                process.Signal("STOP");
-                await customers.UntilServedAsync(others);
-                process.Signal("CONT");
+                replicas.Pause(replica);
+                await UntilReplacedAsync();
+                replicas.Resume(replica);
+                await RestartDownedAsync();
+                break;
+            case Fault.Partition:
+                replicas.Cut(replica);
+                await UntilReplacedAsync();
+                replicas.Heal();
+                await RestartDownedAsync();
                 break;
             case Fault.FailedWrite:
                 var earlier = process.Lines.Count;
@@ -116,27 +124,30 @@ public sealed partial class ShopSpec(ITestOutputHelper output)
                 break;
             default:
                 replicas.ClosePort(replica);
-
-                // A replica that is cut off downs itself, which ends its host.
-                if (fault == Fault.Partition)
-                    replicas.Cut(replica);
-                else
-                    process.Signal(fault == Fault.Stop ? "TERM" : "KILL");
+                process.Signal(fault == Fault.Stop ? "TERM" : "KILL");
                 Assert.True(await process.EndAsync() == 0 || fault != Fault.Stop, $"{process}");
                 await customers.UntilServedAsync(others);
-                replicas.Heal();
                 await replicas.StartAsync(replica);
                 break;
         }
 
         await customers.UntilServedAsync(All);
-        await ActorsAnswerAsync(replicas);
-    }
+        await Task.WhenAll(All.Select(replicas.UntilActorsAnswerAsync));
+        Assert.Empty(replicas.Overlaps);
 
-    /// <summary>Waits until the singleton and a shard answer through each replica. Akka drops messages while they move.</summary>
-    private static Task ActorsAnswerAsync(Replicas replicas) => Task.WhenAll(
-        from replica in All
-        from path in (string[])["tickets", "carts/ada"]
-        select UntilAsync(async () => (await replicas.Http.PostAsync(replicas.UriOf(replica, path), content: null)).IsSuccessStatusCode,
-            () => $"{path}: {replicas[replica]}"));
+        async Task UntilReplacedAsync()
+        {
+            await UntilAsync(() => Decisions() > decisions);
+            await customers.UntilServedAsync(others);
+        }
+
+        async Task RestartDownedAsync()
+        {
+            Assert.NotEqual(0, await process.EndAsync());
+            replicas.ClosePort(replica);
+            await replicas.StartAsync(replica);
+        }
+
+        int Decisions() => replicas.Decisions.Count(replicas.NameOf(replica).Equals);
+    }
 }

@@ -22,8 +22,9 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
     private readonly TcpSettings _tcp = TcpSettings.Create(system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
     private Dictionary<NodeAddress, (NodeAddress Announced, TimeSpan At)> _known = [];
 
+    /// <summary>Searches until the ActorSystem ends, or <paramref name="isNeeded"/> is false.</summary>
     /// <exception cref="ConsensusConfigurationException">The ActorSystem's transport cannot be asked in this way.</exception>
-    public static void Start(ExtendedActorSystem system, IReadOnlyList<HostAndPort> names, Peers peers)
+    public static void Start(ExtendedActorSystem system, IReadOnlyList<HostAndPort> names, Peers peers, Func<bool> isNeeded)
     {
         if (!Association.Suits(system))
         {
@@ -31,10 +32,10 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
                 + "Akka's own TLS or a transport adapter. Use akka.cluster.seed-nodes or Cluster Bootstrap instead.");
         }
 
-        TcpConnection.Start("akka.consensus.peers", new PeerSearch(system, names, peers).Run);
+        TcpConnection.Start("akka.consensus.peers", () => new PeerSearch(system, names, peers).Run(isNeeded));
     }
 
-    private void Run()
+    private void Run(Func<bool> isNeeded)
     {
         var dueAt = TimeSpan.MinValue;
         do
@@ -44,7 +45,7 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
             peers.Found = Look();
             dueAt = Clock.Now + ForeignMembers.SearchInterval;
         }
-        while (Task.WaitAny([system.WhenTerminated], Pause) < 0);
+        while (Task.WaitAny([system.WhenTerminated], Pause) < 0 && isNeeded());
     }
 
     private FoundPeers Look()

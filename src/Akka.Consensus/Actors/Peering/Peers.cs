@@ -19,6 +19,9 @@ namespace Akka.Consensus.Actors.Peering;
 /// </summary>
 internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settings)
 {
+    /// <summary>Stands for a voter's <see cref="ClientGateway"/> where a role is expected. A voter has no role of that kind.</summary>
+    public const Role Gateway = Role.Client;
+
     // A few for each voter. There are more only if voters change their addresses.
     private const int MaxReferences = 1024;
 
@@ -250,13 +253,14 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     public NodeId? Disconnected(NodeAddress address)
     {
         _presence.Disconnected(address);
-
-        // A replaced voter keeps its last address, which its successor may have now.
-        List<NodeId> there = [.. _places.Where(p => p.Value.Address == address).Select(p => p.Key)];
-        foreach (var node in there)
+        foreach (var node in NodesAt(address))
             _avoidedUntil[node] = Clock.Now + settings.Limits.ElectionTimeout;
-        return Prefer(Prefer(there, Identity.Membership.IsVoter), IsPresent) is [var found, ..] ? found : null;
+        return VoterAt(address);
     }
+
+    /// <summary>The voter at an address; null if none is known.</summary>
+    public NodeId? VoterAt(NodeAddress address) =>
+        Prefer(Prefer(NodesAt(address), Identity.Membership.IsVoter), IsPresent) is [var found, ..] ? found : null;
 
     /// <summary>The role on some voter, a different one with each call; null if no voter's address is known.</summary>
     public IActorRef? Any(Role role)
@@ -301,6 +305,9 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
         Role.Coordinator => "coordinator",
         _ => throw new ArgumentOutOfRangeException(nameof(role)),
     };
+
+    // A replaced voter keeps its last address, which its successor may have now.
+    private List<NodeId> NodesAt(NodeAddress address) => [.. _places.Where(p => p.Value.Address == address).Select(p => p.Key)];
 
     private static List<NodeId> Prefer(List<NodeId> nodes, Predicate<NodeId> better) =>
         nodes.FindAll(better) is { Count: > 0 } preferred ? preferred : nodes;
@@ -376,7 +383,8 @@ internal sealed class Peers(ExtendedActorSystem system, ConsensusSettings settin
     private IActorRef Resolve((NodeAddress Address, Role Role) key) =>
         system.Provider.ResolveActorRef(ActorPath.Parse(PathOf(key.Address, key.Role)));
 
-    private string PathOf(NodeAddress address, Role role) => address + PathOf(settings.Group, role);
+    private string PathOf(NodeAddress address, Role role) =>
+        address + (role == Gateway ? GatewayOf(settings.Group) : PathOf(settings.Group, role));
 }
 
 /// <summary>The result of asking the hosts of <c>akka.consensus.peers</c>.</summary>

@@ -4,7 +4,7 @@ using Akka.Consensus.Serialization;
 namespace Akka.Consensus.Actors.Peering;
 
 /// <summary>
-/// Return paths to clients outside the cluster. Another node sends its answer to a tunnel, a child actor on this node, which forwards it to
+/// Return paths to clients that use a gateway. Another node sends its answer to a tunnel, a child actor on this node, which forwards it to
 /// the client. So a client can be served if it reaches only one node and not the leader, and if no node can connect to it. Not thread-safe:
 /// used by one actor.
 /// </summary>
@@ -25,7 +25,9 @@ internal sealed class Tunnels(IActorContext context, int most, Func<Packet, IAct
     public int Count => _tunnels.Count;
 
     /// <summary>The return path to a client. A client in this process is its own return path.</summary>
-    public IActorRef To(IActorRef client)
+    /// <param name="client">The client.</param>
+    /// <param name="isMember">Whether it has the group key. It then accepts only sealed answers.</param>
+    public IActorRef To(IActorRef client, bool isMember = false)
     {
         if (client is IActorRefScope { IsLocal: true })
             return client;
@@ -34,7 +36,8 @@ internal sealed class Tunnels(IActorContext context, int most, Func<Packet, IAct
         if (_tunnels.Count >= most)
             Stop(_tunnels.OrderBy(t => t.Value.UsedAt).Take((most + 1) / 2).Select(t => t.Key));
         var through = passes;
-        return Use(client, context.ActorOf(Props.Create(() => new Tunnel(client, through)).WithDispatcher("akka.consensus.dispatcher")));
+        var props = Props.Create(() => new Tunnel(client, through, isMember)).WithDispatcher("akka.consensus.dispatcher");
+        return Use(client, context.ActorOf(props));
     }
 
     /// <summary>Stops the tunnels of clients that have been silent for a minute.</summary>
@@ -55,12 +58,12 @@ internal sealed class Tunnels(IActorContext context, int most, Func<Packet, IAct
         return tunnel;
     }
 
-    private sealed class Tunnel(IActorRef client, Func<Packet, IActorRef, bool> passes) : UntypedActor
+    private sealed class Tunnel(IActorRef client, Func<Packet, IActorRef, bool> passes, bool isMember) : UntypedActor
     {
         protected override void OnReceive(object message)
         {
             if (message is Packet packet && passes(packet, Sender))
-                client.Tell(packet.ForOutside(), Self);
+                client.Tell(isMember ? packet : packet.ForOutside(), Self);
             else
                 Unhandled(message);
         }

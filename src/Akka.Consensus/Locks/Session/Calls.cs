@@ -76,7 +76,7 @@ internal sealed record QueryCall(Query Query, TimeSpan Timeout, TaskCompletionSo
     : QuestionCall(Query.Id, Timeout, Result);
 
 /// <summary>Asks a node what it knows of the group.</summary>
-internal sealed record StatusCall(long Query, TimeSpan Timeout, TaskCompletionSource<IQueryAnswer?> Result)
+internal sealed record StatusCall(long Query, TimeSpan Timeout, TaskCompletionSource<IQueryAnswer?> Result, NodeId? Only = null)
     : QuestionCall(Query, Timeout, Result);
 
 /// <summary>Asks the client itself whether a request for a lock is unfinished: see <see cref="LockClient.HasUnfinished"/>.</summary>

@@ -171,7 +171,7 @@ internal sealed class LockClientShell : IClientShell
                 break;
             case StatusCall status:
                 _calls.Add(status);
-                _core.QueryStatus(now, status.Query, status.Timeout, _effects);
+                _core.QueryStatus(now, status.Query, status.Timeout, _effects, status.Only);
                 break;
             case UnfinishedCall unfinished:
                 unfinished.Result.TrySetResult(_core.HasUnfinished(unfinished.Name));

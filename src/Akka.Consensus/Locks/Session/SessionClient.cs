@@ -138,11 +138,11 @@ internal sealed class SessionClient
         return new RequestOutcome(answer.State, answer.Token, answer.IsSessionOpen, answer.WasGranted, answer.IsRemembered);
     }
 
-    /// <summary>Asks any node what it knows of the group.</summary>
-    public async Task<StatusAnswer> StatusAsync(TimeSpan? timeout, CancellationToken cancellationToken)
+    /// <summary>Asks one node, or any, what it knows of the group.</summary>
+    public async Task<StatusAnswer> StatusAsync(TimeSpan? timeout, CancellationToken cancellationToken, NodeId? only = null)
     {
         var limit = Limit(timeout);
-        var answer = await Ask((id, result) => new StatusCall(id, limit, result), limit, cancellationToken).ConfigureAwait(false);
+        var answer = await Ask((id, result) => new StatusCall(id, limit, result, only), limit, cancellationToken).ConfigureAwait(false);
         return answer as StatusAnswer ?? throw new ConsensusUnavailableException($"No node responded {Within(limit)}.");
     }
 

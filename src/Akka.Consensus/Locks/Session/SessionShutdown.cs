@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus.Lease;
 
 namespace Akka.Consensus.Locks.Session;
 
@@ -8,7 +9,8 @@ namespace Akka.Consensus.Locks.Session;
 /// <remarks>
 /// Runs in the phase cluster-exiting-done. By then the application's actors have stopped, and singletons and shards, which may hold leases,
 /// have been handed over. The node is still a member, and its voter roles still run. Outside a cluster, the same phase also comes after the
-/// application's own phases.
+/// application's own phases. A downed member hands nothing over: if its singletons and entities do not stop in time, its session is left
+/// to expire.
 /// </remarks>
 internal static class SessionShutdown
 {
@@ -16,7 +18,10 @@ internal static class SessionShutdown
     public static void BeforeLeaving(ActorSystem system, SessionClient client, TimeSpan limit) => CoordinatedShutdown.Get(system)
         .AddTask(CoordinatedShutdown.PhaseClusterExitingDone, "consensus-close-session", async () =>
         {
-            await client.CloseAsync(limit).ConfigureAwait(false);
+            var users = LeaseOwners.Of(system) is { IsDowned: true } owners ? owners.WhenAllStoppedAsync() : Task.CompletedTask;
+            await users.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (users.IsCompleted)
+                await client.CloseAsync(limit).ConfigureAwait(false);
             return Done.Instance;
         });
 }

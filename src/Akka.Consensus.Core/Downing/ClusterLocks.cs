@@ -1,0 +1,44 @@
+namespace Akka.Consensus.Core.Downing;
+
+/// <summary>
+/// The reserved locks through which the members of an Akka cluster agree on their membership. Members of different versions share them, so
+/// the names and values are part of the protocol. A member's id is <c>system@host:port#uid</c>.
+/// </summary>
+internal static class ClusterLocks
+{
+    public const string Prefix = "akka.cluster/";
+    public const string MemberPrefix = Prefix + "member/";
+    public const string LinkPrefix = Prefix + "link/";
+    public const string DownedPrefix = Prefix + "downed/";
+
+    private const string Up = "up";
+
+    public static bool IsReserved(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
+
+    /// <summary>Held by the member itself, with <see cref="ValueOf"/>. Others wait for it while that member is unreachable.</summary>
+    public static string Member(string id) => MemberPrefix + id;
+
+    /// <summary>Held by a member that cannot reach another. The value is the id of the other.</summary>
+    public static string Link(string from, string to) => $"{LinkPrefix}{from}/{to[(to.LastIndexOf('#') + 1)..]}";
+
+    /// <summary>Its grant is the decision to down a member. The value is the reason.</summary>
+    public static string Downed(string id) => DownedPrefix + id;
+
+    /// <summary>Held while one end of a dead link is chosen.</summary>
+    public static string Arbiter(string system) => $"{Prefix}arbiter/{system}";
+
+    /// <summary>Held by the node that forms the cluster, until it holds its member lock.</summary>
+    public static string Formation(string system) => $"{Prefix}formation/{system}";
+
+    /// <summary>The value with which a member holds its own lock. It names the member's consensus node, if it has one.</summary>
+    public static string ValueOf(NodeId? node) => node is null ? Up : $"{Up} {node}";
+
+    /// <summary>Reads a value of <see cref="ValueOf"/>.</summary>
+    public static NodeId? NodeIn(string value) => value.Length > Up.Length ? new NodeId(value[(Up.Length + 1)..]) : null;
+
+    /// <summary>The name of a member's ActorSystem. Clusters with different names may share one group.</summary>
+    public static string SystemOf(string id) => id[..Math.Max(0, id.IndexOf('@'))];
+
+    /// <summary>A member's address, <c>system@host:port</c>.</summary>
+    public static string AddressOf(string id) => id.LastIndexOf('#') is >= 0 and var uid ? id[..uid] : id;
+}

@@ -1,0 +1,247 @@
+namespace Akka.Consensus.Core.Downing;
+
+/// <summary>
+/// Decides, through the log, which members of an Akka cluster are downed. Every member runs it. Call <see cref="Step"/> after each input,
+/// and several times a second. Not thread-safe.
+/// </summary>
+/// <remarks>
+/// Each member holds a lock of its own, so its session proves that it is alive. A member is downed if it is unreachable and another member
+/// is granted its lock, or if it is the chosen end of a dead link. Either way the decision is the grant of <see
+/// cref="ClusterLocks.Downed"/>, and members act on it only when they have read it. docs/internals/protocols.md has the safety argument.
+/// </remarks>
+/// <param name="self">This member.</param>
+/// <param name="settings">The times.</param>
+/// <param name="links">Chooses the end of a dead link.</param>
+internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLinks links)
+{
+    // Bounds the locks of a cluster that has split in two. A member with so many dead links is downed first anyway.
+    private const int MaxReports = 16;
+
+    private readonly LockSet _locks = new(settings.ReadInterval);
+    private readonly string _ownLock = ClusterLocks.Member(self.Id);
+    private readonly SortedDictionary<string, (string Reason, TimeSpan Until)> _decisions = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _quarantinedBy = [];
+    private readonly HashSet<Link> _unresolved = [];
+    private Dictionary<string, Peer> _peers = [];
+    private Registry? _registry;
+    private TimeSpan _steppedAt;
+    private TimeSpan _confirmedSince;
+    private TimeSpan _readAt = TimeSpan.MinValue;
+    private bool _isReading;
+    private bool _isNewlyRead;
+    private bool _isDown;
+
+    // A decision needs a registry that was read after the latest grant: only that includes the decisions of the previous holder.
+    private long _grants;
+    private long _grantsAtRequest;
+    private long _grantsInRegistry;
+
+    public DowningRule(ClusterMember self, DowningSettings settings)
+        : this(self, settings, new DeadLinks(settings.SessionTimeToLive))
+    {
+    }
+
+    /// <summary>What this member remembers about another.</summary>
+    private sealed class Peer(TimeSpan knownSince)
+    {
+        public TimeSpan KnownSince { get; } = knownSince;
+
+        public TimeSpan ReachableAt { get; set; } = knownSince;
+
+        /// <summary>Whether it was ever seen to hold its lock. If not, it may use another downing provider, and no leases.</summary>
+        public bool IsRegistered { get; set; }
+
+        public bool IsDowned { get; set; }
+    }
+
+    /// <summary>Whether this member holds its lock, and has read since then that it is not downed. Only then may it take leases.</summary>
+    public bool IsAdmitted { get; private set; }
+
+    private Registry? Current => _grantsInRegistry == _grants ? _registry : null;
+
+    /// <summary>A lock of <see cref="TakeLock"/> was granted.</summary>
+    public void Granted(long operation)
+    {
+        if (_locks.Granted(operation) is not null)
+            (_grants, _readAt) = (_grants + 1, TimeSpan.MinValue);
+    }
+
+    /// <summary>A lock of <see cref="TakeLock"/> was refused or lost.</summary>
+    public void Ended(TimeSpan now, long operation)
+    {
+        var name = _locks.Ended(now, operation);
+        IsAdmitted &= name != _ownLock;
+        if (name?.StartsWith(ClusterLocks.DownedPrefix, StringComparison.Ordinal) == true)
+            _decisions.Remove(name[ClusterLocks.DownedPrefix.Length..]);
+    }
+
+    /// <summary>The answer to <see cref="ReadRegistry"/>; null if the read failed.</summary>
+    public void Read(Registry? registry) =>
+        (_registry, _grantsInRegistry, _isReading, _isNewlyRead) = (registry, _grantsAtRequest, false, true);
+
+    /// <summary>A member refuses all connections from this process. Akka does that to a member that was downed and removed.</summary>
+    public void QuarantinedBy(string id) => _quarantinedBy.Add(id);
+
+    /// <param name="now">The time on the member's monotonic clock.</param>
+    /// <param name="others">The other members of the cluster.</param>
+    /// <param name="isConfirmed">Whether the group has confirmed this member's session within the last half of its time to live.</param>
+    /// <param name="effects">Receives the outcomes.</param>
+    public void Step(TimeSpan now, IReadOnlyList<ClusterMember> others, bool isConfirmed, Effects effects)
+    {
+        if (_isDown)
+            return;
+        var holdsOwn = _locks.Want(now, _ownLock, ClusterLocks.ValueOf(self.Node), waits: true, effects);
+        if (!holdsOwn || !isConfirmed || now - _steppedAt > settings.SessionTimeToLive / 2)
+            _confirmedSince = now;
+        _steppedAt = now;
+        var mayJudge = MayJudge(now - _confirmedSince);
+        Remember(now, others);
+        if (ReasonToStop(mayJudge) is { } reason)
+        {
+            (_isDown, IsAdmitted) = (true, false);
+            effects.Tell(new DownMember(self.Id, reason));
+            return;
+        }
+
+        IsAdmitted |= holdsOwn && Current is not null;
+        if (mayJudge)
+        {
+            foreach (var member in others.Where(m => m is { IsUnreachable: true, IsGoing: false }))
+                Judge(now, member, others, effects);
+            JudgeLinks(now, others, effects);
+        }
+        else
+        {
+            links.Reset();
+        }
+
+        KeepDecisions(now, effects);
+        _locks.DropOthers(effects);
+        ApplyDecisions(others, effects);
+        ReadIfDue(now, others, effects);
+        _isNewlyRead = false;
+    }
+
+    /// <summary>
+    /// An outage of the quorum ends every session. So a member judges others only when it has been in contact with a quorum for a whole
+    /// time to live, in which they could all have come back.
+    /// </summary>
+    protected virtual bool MayJudge(TimeSpan confirmedFor) => confirmedFor >= settings.SessionTimeToLive;
+
+    /// <summary>Why this member must stop; null if it need not. A quarantined member may be unable to read the decision.</summary>
+    protected virtual string? ReasonToStop(bool mayJudge) => _registry?.Downed.GetValueOrDefault(self.Id)
+        ?? (!mayJudge && _quarantinedBy.Order(StringComparer.Ordinal).FirstOrDefault() is { } other
+            ? $"It was out of contact with the quorum, and {ClusterLocks.AddressOf(other)} has quarantined it."
+            : null);
+
+    /// <summary>Waits for the lock of an unreachable member.</summary>
+    /// <returns>Whether it is granted. Then the member's own clock has already told it that its locks and leases are lost.</returns>
+    protected virtual bool Claim(TimeSpan now, string id, Effects effects) =>
+        _locks.Want(now, ClusterLocks.Member(id), value: null, waits: true, effects);
+
+    /// <returns>Whether no other member is choosing the end of a dead link.</returns>
+    protected virtual bool Arbitrate(TimeSpan now, Effects effects) =>
+        _locks.Want(now, ClusterLocks.Arbiter(ClusterLocks.SystemOf(self.Id)), value: null, waits: true, effects);
+
+    /// <summary>The members that this one cannot reach. It never hears from one that holds its lock but is in another cluster.</summary>
+    protected virtual IEnumerable<string> OutOfReach(IReadOnlyList<ClusterMember> others, IEnumerable<string> registered) =>
+        others.Where(m => m is { IsSuspectedHere: true, IsGoing: false }).Select(m => m.Id)
+            .Concat(registered.Where(id => id != self.Id && !_peers.ContainsKey(id)));
+
+    private void Remember(TimeSpan now, IReadOnlyList<ClusterMember> others)
+    {
+        _peers = others.ToDictionary(m => m.Id, m => _peers.GetValueOrDefault(m.Id) ?? new Peer(now));
+        _quarantinedBy.IntersectWith(others.Where(m => !m.IsGoing).Select(m => m.Id));
+        foreach (var member in others)
+        {
+            var peer = _peers[member.Id];
+            peer.IsRegistered |= _registry?.Members.ContainsKey(member.Id) == true;
+            if (!member.IsUnreachable)
+                peer.ReachableAt = now;
+        }
+    }
+
+    private void Judge(TimeSpan now, ClusterMember member, IReadOnlyList<ClusterMember> others, Effects effects)
+    {
+        var peer = _peers[member.Id];
+        if (peer.IsRegistered && SuccessorOf(member, others) is { } successor)
+        {
+            Decide(now, member.Id, $"Its node {member.Node} has restarted at {ClusterLocks.AddressOf(successor.Id)}.");
+        }
+        else if ((peer.IsRegistered || now - peer.ReachableAt >= settings.UnregisteredWait) && Claim(now, member.Id, effects)
+            && Current?.MayBeVoting(member) == false)
+        {
+            Decide(now, member.Id, peer.IsRegistered
+                ? "It is unreachable, and its session has expired."
+                : "It has been unreachable for a long time, and was never seen to hold a member lock.");
+        }
+    }
+
+    /// <summary>A node's data directory is used by one process at a time, so a node that runs elsewhere has ended here.</summary>
+    private ClusterMember? SuccessorOf(ClusterMember member, IReadOnlyList<ClusterMember> others) =>
+        member.Node is null || _registry is not { } registry ? null : others.Append(self).FirstOrDefault(m => m.Node == member.Node
+            && m is { IsUnreachable: false, IsGoing: false } && registry.Members.TryGetValue(m.Id, out var successor)
+            && successor.Token.Value > registry.Members.GetValueOrDefault(member.Id).Token.Value);
+
+    private void JudgeLinks(TimeSpan now, IReadOnlyList<ClusterMember> others, Effects effects)
+    {
+        if (_registry is not { } registry)
+            return;
+        foreach (var id in OutOfReach(others, registry.Members.Keys.Except(registry.Downed.Keys)).Take(MaxReports))
+            _locks.Want(now, ClusterLocks.Link(self.Id, id), id, waits: true, effects);
+        if (_isNewlyRead)
+            links.Observe(now, registry, others.Where(m => !_peers[m.Id].IsRegistered && registry.MayBeVoting(m)));
+
+        // A decision lasts as long as the session of its maker, so the chosen member leaves it to the others if it can.
+        var choice = links.Choice is { } end && (end.Id != self.Id || registry.Members.Count == 1) ? links.Choice : null;
+        var isDeciding = _decisions.Keys.Any(id => !_locks.Holds(ClusterLocks.Downed(id)));
+        if (choice is var (chosen, peer) && Arbitrate(now, effects) && !isDeciding)
+            Decide(now, chosen, $"It cannot exchange messages with {ClusterLocks.AddressOf(peer)}.");
+        else if (isDeciding && _locks.Holds(ClusterLocks.Arbiter(ClusterLocks.SystemOf(self.Id))))
+            Arbitrate(now, effects);
+
+        _unresolved.IntersectWith(links.Due);
+        foreach (var link in links.Due.Where(l => links.Choice is null && l.Has(self.Id) && _unresolved.Add(l)))
+            effects.Tell(new LinkUnresolved(link));
+    }
+
+    private void Decide(TimeSpan now, string id, string reason)
+    {
+        if (Current?.Downed.ContainsKey(id) == false)
+            _decisions.TryAdd(id, (reason, now + settings.Retention));
+    }
+
+    private void KeepDecisions(TimeSpan now, Effects effects)
+    {
+        foreach (var (id, (reason, until)) in _decisions.ToList())
+        {
+            if (now < until)
+                _locks.Want(now, ClusterLocks.Downed(id), reason, waits: false, effects);
+            else
+                _decisions.Remove(id);
+        }
+    }
+
+    /// <summary>A member that still has its session downs itself. It needs its connections to release its leases.</summary>
+    private void ApplyDecisions(IReadOnlyList<ClusterMember> others, Effects effects)
+    {
+        foreach (var member in others)
+        {
+            if (_registry?.Downed.GetValueOrDefault(member.Id) is not { } reason || _peers[member.Id].IsDowned
+                || (_registry.Members.ContainsKey(member.Id) && !member.IsGoing && SuccessorOf(member, others) is null))
+                continue;
+            _peers[member.Id].IsDowned = true;
+            effects.Tell(new DownMember(member.Id, reason));
+        }
+    }
+
+    private void ReadIfDue(TimeSpan now, IReadOnlyList<ClusterMember> others, Effects effects)
+    {
+        var isCalm = IsAdmitted && _registry is { Reports.Count: 0 } && others.All(m => !m.IsUnreachable
+            && _peers[m.Id] is var peer && (peer.IsRegistered || now - peer.KnownSince > settings.SessionTimeToLive));
+        if (_isReading || (_readAt != TimeSpan.MinValue && now - _readAt < (isCalm ? settings.SessionTimeToLive : settings.ReadInterval)))
+            return;
+        (_isReading, _readAt, _grantsAtRequest) = (true, now, _grants);
+        effects.Tell(new ReadRegistry());
+    }
+}

@@ -1,0 +1,43 @@
+namespace Akka.Consensus.Core.Downing;
+
+/// <summary>A member of the Akka cluster, as this process sees it.</summary>
+/// <param name="Id">Its unique address: see <see cref="ClusterLocks"/>.</param>
+/// <param name="Node">Its consensus node; null if it has none.</param>
+internal sealed record ClusterMember(string Id, NodeId? Node)
+{
+    /// <summary>Whether some member's failure detector reports it, according to gossip.</summary>
+    public bool IsUnreachable { get; init; }
+
+    /// <summary>Whether this process's own failure detector reports it.</summary>
+    public bool IsSuspectedHere { get; init; }
+
+    /// <summary>Whether it is exiting or down. Akka then removes it without a decision.</summary>
+    public bool IsGoing { get; init; }
+}
+
+/// <summary>The times of the <see cref="DowningRule"/>.</summary>
+/// <param name="SessionTimeToLive">The time to live of a member's session.</param>
+/// <param name="UnregisteredWait">How long a member without this rule must be unreachable before it is downed.</param>
+internal sealed record DowningSettings(TimeSpan SessionTimeToLive, TimeSpan UnregisteredWait)
+{
+    /// <summary>How long a decision stays visible, for operators and for a downed member that was cut off or paused.</summary>
+    public TimeSpan Retention { get; init; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>The time between two reads of the registry while a decision may be due.</summary>
+    public TimeSpan ReadInterval { get; init; } = TimeSpan.FromMilliseconds(500);
+}
+
+/// <summary>Acquire a lock. Report its grant, and report when the acquire fails or the lock is lost.</summary>
+internal sealed record TakeLock(long Operation, string Name, string? Value, bool Waits) : IOutcome;
+
+/// <summary>Cancel an acquire, or release its lock.</summary>
+internal sealed record DropLock(long Operation) : IOutcome;
+
+/// <summary>Read the <see cref="Registry"/>, and report it or the failure.</summary>
+internal sealed record ReadRegistry : IOutcome;
+
+/// <summary>Down a member, which may be this one.</summary>
+internal sealed record DownMember(string Id, string Reason) : IOutcome;
+
+/// <summary>A link is dead, but neither end can be downed.</summary>
+internal sealed record LinkUnresolved(Link Link) : IOutcome;

@@ -1,0 +1,55 @@
+using Akka.Consensus.Core.Locks;
+
+namespace Akka.Consensus.Core.Downing;
+
+/// <summary>A member that holds its own lock.</summary>
+/// <param name="Node">Its consensus node; null if it has none.</param>
+/// <param name="Token">The token of the grant. A higher one was granted later.</param>
+internal readonly record struct Registration(NodeId? Node, FencingToken Token);
+
+/// <summary>What the log says about the members of one Akka cluster: the held <see cref="ClusterLocks"/>, and the voters.</summary>
+internal sealed class Registry
+{
+    /// <param name="system">The name of the cluster's ActorSystems.</param>
+    /// <param name="locks">Held locks, from a linearizable read. Those of other clusters and of applications are ignored.</param>
+    /// <param name="voters">The voters, as the leader judges them.</param>
+    public Registry(string system, IEnumerable<HeldLock> locks, IReadOnlyList<VoterStatus> voters)
+    {
+        Voters = voters;
+        foreach (var held in locks)
+        {
+            if (held.Value is not { } value)
+                continue;
+            if (IdIn(ClusterLocks.MemberPrefix) is { } member)
+                Members[member] = new Registration(ClusterLocks.NodeIn(value), held.Token);
+            else if (IdIn(ClusterLocks.DownedPrefix) is { } downed)
+                Downed[downed] = value;
+            else if (IdIn(ClusterLocks.LinkPrefix) is { } reporter)
+                Reports.Add((reporter.Split('/')[0], value));
+
+            string? IdIn(string prefix) =>
+                held.Name.StartsWith($"{prefix}{system}@", StringComparison.Ordinal) ? held.Name[prefix.Length..] : null;
+        }
+    }
+
+    /// <summary>The members that hold their own locks, by id.</summary>
+    public SortedDictionary<string, Registration> Members { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The reasons of the recent decisions, by the id of the downed member.</summary>
+    public SortedDictionary<string, string> Downed { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Which members cannot reach which.</summary>
+    public List<(string From, string To)> Reports { get; } = [];
+
+    public IReadOnlyList<VoterStatus> Voters { get; }
+
+    /// <summary>Whether a voter may be running at a member's address. It may until a leader has found it silent.</summary>
+    public bool MayBeVoting(ClusterMember member) => Voters.Any(v => v.Node == member.Node && v.Health != MemberHealth.Silent
+        && v.Location?.EndsWith($"/{ClusterLocks.AddressOf(member.Id)}", StringComparison.Ordinal) != false);
+
+    public bool IsVoter(NodeId? node) => Voters.Any(v => v.Node == node);
+
+    /// <summary>Whether the leader receives the votes of a node.</summary>
+    public bool Votes(NodeId? node) =>
+        Voters.Any(v => v is { Health: MemberHealth.Healthy or MemberHealth.NotApplying } && v.Node == node);
+}

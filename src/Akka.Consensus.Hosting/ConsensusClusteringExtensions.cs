@@ -1,0 +1,62 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Consensus.Clustering;
+using Akka.Hosting;
+
+namespace Akka.Consensus.Hosting;
+
+/// <summary>Lets the replicated log decide the membership of an application's Akka cluster.</summary>
+public static class ConsensusClusteringExtensions
+{
+    // Each of these intervals adds to every failover.
+    private static readonly (string Key, int Akkas, int Ours)[] Milliseconds =
+    [
+        ("akka.cluster.leader-actions-interval", 1000, 250),
+        ("akka.cluster.unreachable-nodes-reaper-interval", 1000, 250),
+        ("akka.cluster.singleton-proxy.singleton-identification-interval", 1000, 250),
+        ("akka.cluster.sharding.retry-interval", 2000, 500),
+        .. LeaseCheck.Sections.Select(section => ($"{section}.lease-retry-interval", 5000, 500)),
+    ];
+
+    /// <summary>
+    /// Makes singletons and shards fail over as soon as their node's session has expired. Call it on every member, after
+    /// <c>WithClustering</c>. It selects <see cref="ConsensusDowningProvider"/>, gives every singleton, shard and shard coordinator a
+    /// lease, and shortens the intervals that delay a failover, unless the application has changed them. With <c>Peers</c> and no seed
+    /// nodes, the cluster forms by itself. The host stops with a non-zero exit code if its node is downed or removed.
+    /// </summary>
+    /// <remarks>A process that pauses for longer than <c>akka.consensus.client.session-ttl</c> is downed.</remarks>
+    public static AkkaConfigurationBuilder WithConsensusClustering(this AkkaConfigurationBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        builder.AddHocon(SettingsOver(builder.Configuration.GetOrElse(Config.Empty)), HoconAddMode.Prepend);
+        return builder.AddStartup((system, _) => Start(system)).WithConsensusLease();
+    }
+
+    // Akka.Hosting appends Akka's defaults before this call, so an appended value would never apply.
+    private static Config SettingsOver(Config present)
+    {
+        var provider = typeof(ConsensusDowningProvider);
+        var settings = new Hocon("").Add("akka.cluster.downing-provider-class", $"{provider.FullName}, {provider.Assembly.GetName().Name}");
+        foreach (var key in LeaseCheck.Sections.Select(section => $"{section}.use-lease").Where(k => present.GetString(k, "").Length == 0))
+            settings.Add(key, LeaseCheck.LeasePath);
+        foreach (var (key, akkas, ours) in Milliseconds)
+        {
+            if (!present.HasPath(key) || present.GetTimeSpan(key) == TimeSpan.FromMilliseconds(akkas))
+                settings.Add(key, TimeSpan.FromMilliseconds(ours));
+        }
+
+        return settings.ToConfig();
+    }
+
+    private static void Start(ActorSystem system)
+    {
+        if (!ConsensusDowningProvider.IsUsedBy(system))
+        {
+            throw new ConsensusConfigurationException("WithConsensusClustering must be called after WithClustering, and cannot be combined "
+                + "with WithConsensusDowning or another downing provider.");
+        }
+
+        new LeaseCheck(system).Require();
+        HostStop.WhenNodeEnds(system);
+    }
+}

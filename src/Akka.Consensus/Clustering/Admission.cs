@@ -1,0 +1,38 @@
+using Akka.Actor;
+using Akka.Consensus.Locks;
+
+namespace Akka.Consensus.Clustering;
+
+/// <summary>
+/// Whether this process may take leases. A downed member can open a new session before it learns of the decision. It would then start its
+/// singletons again, and keep them from their new host. Always open without <see cref="ConsensusDowningProvider"/>. Thread-safe.
+/// </summary>
+internal sealed class Admission : IExtension
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+
+    private volatile bool _isRequired;
+    private volatile LockHandle? _memberLock;
+
+    /// <summary>Why this member was downed; null if it was not, or if the reason is unknown.</summary>
+    public string? DownReason { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    public static Admission Of(ActorSystem system) => system.WithExtension<Admission, Provider>();
+
+    /// <summary>From now on, leases are taken only while this lock is held; none while it is null.</summary>
+    public void DependOn(LockHandle? memberLock) => (_memberLock, _isRequired) = (memberLock, true);
+
+    /// <summary>Completes when a lease may be taken.</summary>
+    public Task WaitAsync(CancellationToken timeout) => _isRequired ? WaitForMemberLockAsync(timeout) : Task.CompletedTask;
+
+    public async Task WaitForMemberLockAsync(CancellationToken timeout)
+    {
+        while (_memberLock is not { State: LockState.Held or LockState.Suspended })
+            await Task.Delay(Pause, timeout).ConfigureAwait(false);
+    }
+
+    private sealed class Provider : ExtensionIdProvider<Admission>
+    {
+        public override Admission CreateExtension(ExtendedActorSystem system) => new();
+    }
+}

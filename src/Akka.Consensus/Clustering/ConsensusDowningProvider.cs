@@ -1,0 +1,32 @@
+using Akka.Actor;
+using Akka.Cluster;
+
+namespace Akka.Consensus.Clustering;
+
+/// <summary>
+/// A downing provider that downs a member only by a decision in the replicated log: when it is unreachable and its session has expired, or
+/// when it is the chosen end of a dead link. Without a quorum, no member is downed. Select it with <c>WithConsensusClustering</c>, or in
+/// <c>akka.cluster.downing-provider-class</c>. Every singleton and shard region must use a lease.
+/// </summary>
+public sealed class ConsensusDowningProvider : IDowningProvider
+{
+    private const string MarginKey = "akka.cluster.down-removal-margin";
+
+    /// <summary>Called by Akka.Cluster.</summary>
+    public ConsensusDowningProvider(ActorSystem system, Cluster.Cluster cluster)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        var config = system.Settings.Config;
+        DownRemovalMargin = config.GetString(MarginKey, "off") is "off" or "false" or "no" ? TimeSpan.Zero : config.GetTimeSpan(MarginKey);
+        DowningActorProps = Props.Create(() => new DowningActor(cluster));
+    }
+
+    /// <summary>Zero, unless <c>akka.cluster.down-removal-margin</c> is set. The leases prevent two instances from running.</summary>
+    public TimeSpan DownRemovalMargin { get; }
+
+    /// <inheritdoc/>
+    public Props DowningActorProps { get; }
+
+    internal static bool IsUsedBy(ActorSystem system) =>
+        system.Settings.HasCluster && Cluster.Cluster.Get(system).Settings.DowningProviderType == typeof(ConsensusDowningProvider);
+}

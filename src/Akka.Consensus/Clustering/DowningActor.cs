@@ -1,0 +1,186 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Downing;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Locks;
+using Akka.Consensus.Locks.Session;
+using Akka.Event;
+
+namespace Akka.Consensus.Clustering;
+
+/// <summary>The shell of the <see cref="DowningRule"/>. It starts the rule when this node has joined the cluster.</summary>
+internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWithTimers
+{
+    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
+
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly Admission _admission = Admission.Of(Context.System);
+    private readonly LeaseCheck _leases = new(Context.System);
+    private readonly ClusterView _view = new(cluster);
+    private readonly Effects _effects = new();
+    private readonly Dictionary<long, CancellationTokenSource> _requests = [];
+    private readonly string _id = ClusterView.IdOf(cluster.SelfUniqueAddress);
+    private bool _hasJoined;
+    private Started? _started;
+    private LockHandle? _memberLock;
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    protected override void PreStart()
+    {
+        cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
+            typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
+        Context.System.EventStream.Subscribe(Self, typeof(Remote.ThisActorSystemQuarantinedEvent));
+    }
+
+    protected override void PreRestart(Exception reason, object message)
+    {
+        DropAll();
+        base.PreRestart(reason, message);
+    }
+
+    /// <summary>In a shutdown the locks stay until the session closes, which is after the singletons and shards have stopped.</summary>
+    protected override void PostStop()
+    {
+        _admission.DependOn(null);
+        cluster.Unsubscribe(Self);
+        Context.System.EventStream.Unsubscribe(Self);
+        if (!cluster.Settings.RunCoordinatedShutdownWhenDown)
+            DropAll();
+    }
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case ClusterEvent.IClusterDomainEvent happened:
+                Observe(happened);
+                break;
+            case Started started:
+                _started = started;
+                Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, TickInterval);
+                break;
+            case Status.Failure { Cause: var failure }:
+                _log.Error("The downing provider cannot start, so this node leaves the cluster. {0}", failure.GetBaseException().Message);
+                cluster.Down(cluster.SelfAddress);
+                break;
+            case Granted granted when _requests.ContainsKey(granted.Operation):
+                _memberLock = granted.Handle.Name == ClusterLocks.Member(_id) ? granted.Handle : _memberLock;
+                _started!.Rule.Granted(granted.Operation);
+                break;
+            case Ended ended when _requests.Remove(ended.Operation, out var request):
+                request.Dispose();
+                _started!.Rule.Ended(Clock.Now, ended.Operation);
+                break;
+            case Read read:
+                _started?.Rule.Read(read.Registry);
+                break;
+            case Remote.ThisActorSystemQuarantinedEvent quarantine when _view.IdAt(quarantine.RemoteAddress) is { } by:
+                _started?.Rule.QuarantinedBy(by);
+                break;
+        }
+
+        if (_started is { } running && _view.Self is not null)
+            Step(running);
+    }
+
+    private void Observe(ClusterEvent.IClusterDomainEvent happened)
+    {
+        _view.Observe(happened);
+        if (happened is ClusterEvent.MemberUp)
+            _leases.Report(_log);
+        if (_hasJoined || _view.Self is not { } self)
+            return;
+        _hasJoined = true;
+        _admission.DependOn(null);
+
+        // The first use of the locks may open a journal, which blocks.
+        var system = Context.System;
+        Task.Run(() => Start(system, self)).PipeTo(Self);
+    }
+
+    private static Started Start(ActorSystem system, Member self)
+    {
+        var settings = Consensus.Get(system).Settings;
+        var client = system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client;
+
+        // As long as Akka's resolver takes to down a member, and then waits for it to stop.
+        var resolver = system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after");
+        var times = new DowningSettings(settings.Client.SessionTimeToLive, UnregisteredWait: 2 * resolver + TimeSpan.FromSeconds(5));
+        return new Started(new DowningRule(ClusterView.Describe(self, settings), times), client, settings);
+    }
+
+    private void Step(Started running)
+    {
+        running.Rule.Step(Clock.Now, _view.Others(running.Settings), _memberLock?.State == LockState.Held, _effects);
+        _admission.DependOn(running.Rule.IsAdmitted ? _memberLock : null);
+        foreach (var effect in _effects.Items)
+            Execute(effect.Outcome, running.Client);
+        _effects.Clear();
+    }
+
+    private void Execute(IOutcome? outcome, SessionClient client)
+    {
+        switch (outcome)
+        {
+            case TakeLock take:
+                _ = HoldAsync(client, take, Self, (_requests[take.Operation] = new CancellationTokenSource()).Token);
+                break;
+            case DropLock drop:
+                _requests[drop.Operation].Cancel();
+                break;
+            case ReadRegistry:
+                RegistryReader.TryReadAsync(client, Context.System.Name).PipeTo(Self, success: r => new Read(r), failure: _ => new Read(null));
+                break;
+            case DownMember down when down.Id == _id:
+                _admission.DownReason = down.Reason;
+                _log.Warning("Downing this node, {0}. {1}", ClusterLocks.AddressOf(_id), down.Reason);
+                cluster.Down(cluster.SelfAddress);
+                break;
+            case DownMember down when _view.Find(down.Id) is { } member:
+                _log.Warning("Downing {0}. {1}", ClusterLocks.AddressOf(down.Id), down.Reason);
+                if (member.Status != Cluster.MemberStatus.Down)
+                    cluster.Down(member.Address);
+                break;
+            case LinkUnresolved { Link: var link }:
+                _log.Warning("{0} and {1} cannot exchange messages, and neither can be downed without losing the quorum. No member can "
+                    + "join or leave until the network is repaired.", ClusterLocks.AddressOf(link.One), ClusterLocks.AddressOf(link.Other));
+                break;
+        }
+    }
+
+    private void DropAll()
+    {
+        foreach (var request in _requests.Values)
+            request.Cancel();
+    }
+
+    /// <summary>Acquires a lock, and holds it until it is dropped or lost.</summary>
+    private static async Task HoldAsync(SessionClient client, TakeLock take, IActorRef self, CancellationToken dropped)
+    {
+        var options = new LockOptions { Value = take.Value, IsStandby = true };
+        var acquire = client.AcquireAsync(new Acquire(take.Name, take.Waits), options, timeout: null, queued: null, dropped);
+        await ((Task)acquire).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (acquire.IsCompletedSuccessfully && (await acquire.ConfigureAwait(false)).Handle is { } handle)
+        {
+            self.Tell(new Granted(take.Operation, handle));
+            using var end = CancellationTokenSource.CreateLinkedTokenSource(dropped, handle.Lost);
+            await Task.Delay(Timeout.Infinite, end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _ = handle.ReleaseAsync(CancellationToken.None);
+        }
+
+        self.Tell(new Ended(take.Operation));
+    }
+
+    private interface ILocal : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
+    private sealed record Started(DowningRule Rule, SessionClient Client, ConsensusSettings Settings) : ILocal;
+
+    private sealed record Granted(long Operation, LockHandle Handle) : ILocal;
+
+    private sealed record Ended(long Operation) : ILocal;
+
+    private sealed record Read(Registry? Registry) : ILocal;
+}
