@@ -33,6 +33,9 @@ internal sealed class TcpProxy : IAsyncDisposable
     /// </summary>
     public Func<byte[], bool, bool> IsCut { get; init; } = (_, _) => false;
 
+    /// <summary>Whether a cut direction delivers its bytes when the cut ends, as TCP does, instead of losing them.</summary>
+    public bool Retransmits { get; init; }
+
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
     /// <summary>While true, drops all traffic on every connection. Once it is reset, new connections work again.</summary>
@@ -109,7 +112,9 @@ internal sealed class TcpProxy : IAsyncDisposable
             while (await from.ReadAsync(buffer, _end.Token) is var count and > 0)
             {
                 connection.Opening ??= buffer[..count];
-                wasCut |= IsCut(connection.Opening, isAnswer);
+                while (Retransmits && IsCut(connection.Opening, isAnswer))
+                    await Task.Delay(100, _end.Token);
+                wasCut |= !Retransmits && IsCut(connection.Opening, isAnswer);
                 if (!_isBlackhole && connection.Number > _frozen && !wasCut)
                     await to.WriteAsync(buffer.AsMemory(0, count), _end.Token);
             }

@@ -11,6 +11,7 @@ public static class ConsensusClusteringExtensions
     // Each of these intervals adds to every failover.
     private static readonly (string Key, int Akkas, int Ours)[] Milliseconds =
     [
+        ("akka.cluster.gossip-interval", 1000, 500),
         ("akka.cluster.leader-actions-interval", 1000, 250),
         ("akka.cluster.unreachable-nodes-reaper-interval", 1000, 250),
         ("akka.cluster.singleton-proxy.singleton-identification-interval", 1000, 250),

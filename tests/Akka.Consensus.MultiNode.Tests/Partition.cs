@@ -18,6 +18,9 @@ internal sealed class Partition : IAsyncDisposable
     /// <summary>Whether processes without a proxy can reach both sides.</summary>
     public bool SparesClients { get; init; }
 
+    /// <inheritdoc cref="TcpProxy.Retransmits"/>
+    public bool Retransmits { get; init; }
+
     /// <summary>Returns the HOCON that makes a process reachable at the given port only through the proxy.</summary>
     public string Before(int port)
     {
@@ -34,6 +37,7 @@ internal sealed class Partition : IAsyncDisposable
         _ownPorts[port] = own;
         _proxies.Add(new TcpProxy(own, port)
         {
+            Retransmits = Retransmits,
             IsCut = (opening, isAnswer) => isAnswer ? IsCut(port, PortIn(opening)) : IsCut(PortIn(opening), port),
         });
         return own;

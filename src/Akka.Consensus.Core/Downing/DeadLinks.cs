@@ -57,13 +57,11 @@ internal class DeadLinks(TimeSpan timeToLive)
 
     protected virtual bool IsCostly(Registry registry, NodeId? node) => registry.IsVoter(node);
 
-    /// <summary>Whether, without this member, some voter still reaches a majority of working voters.</summary>
-    protected virtual bool CanSpare(Registry registry, string id)
-    {
-        if (!registry.IsVoter(_alive[id]))
-            return true;
-        var rest = _alive.Where(m => m.Value != _alive[id] && registry.Votes(m.Value)).ToList();
-        return rest.Exists(leader => 2 * rest.Where(v => !_since.ContainsKey(Link.Between(leader.Key, v.Key))).DistinctBy(v => v.Value)
-            .Count() > registry.Voters.Count);
-    }
+    /// <summary>Whether, without this member, a majority of working voters remains that all reach each other.</summary>
+    protected virtual bool CanSpare(Registry registry, string id) => !registry.IsVoter(_alive[id]) || HasConnected(
+        [.. _alive.Where(m => m.Value != _alive[id] && registry.Works(m.Key, m.Value)).Select(m => m.Key)], registry.Voters.Count / 2 + 1);
+
+    private bool HasConnected(List<string> voters, int count) => count == 0 || voters.Index().Any(first => HasConnected(
+        [.. voters.Skip(first.Index + 1).Where(v => _alive[v] != _alive[first.Item] && !_since.ContainsKey(Link.Between(first.Item, v)))],
+        count - 1));
 }

@@ -51,6 +51,9 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
         /// <summary>Whether it was ever seen to hold its lock. If not, it may use another downing provider, and no leases.</summary>
         public bool IsRegistered { get; set; }
 
+        /// <summary>When the decision to down it was first read.</summary>
+        public TimeSpan? DecidedAt { get; set; }
+
         public bool IsDowned { get; set; }
     }
 
@@ -117,7 +120,7 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
 
         KeepDecisions(now, effects);
         _locks.DropOthers(effects);
-        ApplyDecisions(others, effects);
+        ApplyDecisions(now, others, effects);
         ReadIfDue(now, others, effects);
         _isNewlyRead = false;
     }
@@ -222,16 +225,19 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
         }
     }
 
-    /// <summary>A member that still has its session downs itself. It needs its connections to release its leases.</summary>
-    private void ApplyDecisions(IReadOnlyList<ClusterMember> others, Effects effects)
+    /// <summary>A member that still has its session gets time to down itself. It needs its connections to release its leases.</summary>
+    private void ApplyDecisions(TimeSpan now, IReadOnlyList<ClusterMember> others, Effects effects)
     {
         foreach (var member in others)
         {
-            if (_registry?.Downed.GetValueOrDefault(member.Id) is not { } reason || _peers[member.Id].IsDowned
-                || (_registry.Members.ContainsKey(member.Id) && !member.IsGoing && SuccessorOf(member, others) is null))
+            var peer = _peers[member.Id];
+            if (_registry?.Downed.GetValueOrDefault(member.Id) is not { } reason || peer.IsDowned)
                 continue;
-            _peers[member.Id].IsDowned = true;
-            effects.Tell(new DownMember(member.Id, reason));
+            peer.DecidedAt ??= now;
+            peer.IsDowned = !_registry.Members.ContainsKey(member.Id) || member.IsGoing || SuccessorOf(member, others) is not null
+                || now - peer.DecidedAt >= settings.SessionTimeToLive;
+            if (peer.IsDowned)
+                effects.Tell(new DownMember(member.Id, reason));
         }
     }
 

@@ -49,7 +49,11 @@ internal sealed class Registry
 
     public bool IsVoter(NodeId? node) => Voters.Any(v => v.Node == node);
 
-    /// <summary>Whether the leader receives the votes of a node.</summary>
-    public bool Votes(NodeId? node) =>
-        Voters.Any(v => v is { Health: MemberHealth.Healthy or MemberHealth.NotApplying } && v.Node == node);
+    /// <summary>Whether a member's node votes. One that the leader cannot hear counts only if it has reported a dead link itself.</summary>
+    public bool Works(string id, NodeId? node) => Voters.FirstOrDefault(v => v.Node == node)?.Health switch
+    {
+        MemberHealth.Healthy or MemberHealth.NotApplying => true,
+        MemberHealth.Silent => Reports.Exists(report => report.From == id),
+        _ => false,
+    };
 }

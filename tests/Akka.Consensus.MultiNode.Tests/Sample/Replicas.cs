@@ -25,7 +25,7 @@ internal sealed partial class Replicas : IAsyncDisposable
 
     private readonly List<(LoggedProcess Process, DateTime From, DateTime To)> _pauses = [];
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
-    private readonly Partition _network = new() { SparesClients = true };
+    private readonly Partition _network = new() { SparesClients = true, Retransmits = true };
     private readonly List<LoggedProcess> _started = [];
     private readonly LoggedProcess[] _processes = new LoggedProcess[Count];
     private readonly (int Http, int Public, int Own)[] _ports;

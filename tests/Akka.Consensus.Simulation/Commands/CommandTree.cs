@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Simulation.Downing;
 using Akka.Consensus.Simulation.Log.Hostile;
 using Akka.Consensus.Simulation.Log.Runs;
 using Akka.Consensus.Simulation.Members;
@@ -12,8 +13,8 @@ namespace Akka.Consensus.Simulation.Commands;
 
 /// <summary>
 /// The command line: <c>run</c>, <c>replay</c>, <c>shrink</c>, <c>verify</c>, <c>mutants</c>, <c>check</c>, <c>fuzz</c>, <c>explore</c>,
-/// <c>registers</c>, <c>transactions</c>, <c>hostile</c>, <c>together</c> and <c>members</c>. The exit code is 1 if a check fails, 64 if
-/// the command line is wrong, and 130 if the work was interrupted.
+/// <c>registers</c>, <c>transactions</c>, <c>hostile</c>, <c>together</c>, <c>members</c> and <c>downing</c>. The exit code is 1 if a check
+/// fails, 64 if the command line is wrong, and 130 if the work was interrupted.
 /// </summary>
 internal static class CommandTree
 {
@@ -49,6 +50,8 @@ internal static class CommandTree
             .All("Runs the log, registers and transactions on the same nodes, in many seeds; fails on a violation"));
         root.Add(new SubjectCommands(new MembersSubject(), output)
             .All("Changes the members under load, and restores lost groups, in many seeds; fails on a violation"));
+        root.Add(new SubjectCommands(new DowningSubject(), output)
+            .All("Runs the downing rule of an Akka cluster under crashes and dead links, in many seeds; fails on a violation"));
         return root;
     }
 

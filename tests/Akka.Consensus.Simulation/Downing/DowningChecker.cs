@@ -1,0 +1,64 @@
+using Akka.Consensus.Core.Downing;
+using Akka.Consensus.Core.Locks;
+
+namespace Akka.Consensus.Simulation.Downing;
+
+/// <summary>What a fault may cost.</summary>
+/// <param name="Suspects">The members that may be downed.</param>
+/// <param name="Most">How many of them.</param>
+internal sealed record Budget(IReadOnlyList<SimulatedMember> Suspects, int Most)
+{
+    /// <summary>Whether the fault is a set of dead links, which must leave a majority of the voters.</summary>
+    public bool KeepsQuorum { get; init; }
+
+    public static Budget Of(params IEnumerable<Host> hosts) => new([.. hosts.Select(host => host.Member)], int.MaxValue);
+}
+
+/// <summary>Judges each downing against the log, and against the budget of the present fault.</summary>
+internal sealed class DowningChecker(AkkaCluster cluster)
+{
+    public const string Decided = "downed by the log";
+    public const string Innocent = "only a suspect is downed";
+    public const string Cost = "one member for a dead link";
+    public const string Quorum = "the quorum is kept";
+
+    private readonly HashSet<string> _decided = [];
+    private readonly HashSet<SimulatedMember> _downed = [];
+    private readonly HashSet<SimulatedMember> _astray = [];
+    private Budget _budget = Budget.Of();
+    private int _spent;
+
+    public int Count => _downed.Count;
+
+    public bool IsDowned(SimulatedMember member) => _downed.Contains(member);
+
+    public void Allow(Budget budget) => (_budget, _spent) = (budget, 0);
+
+    /// <summary>Takes the answer to a linearizable read.</summary>
+    public void Read(IEnumerable<HeldLock> locks) => _decided.UnionWith(locks.Select(held => held.Name));
+
+    /// <summary>The manual names this: a process that joins through a downed member is in a cluster of its own, and is downed.</summary>
+    public void Joins(SimulatedMember member, SimulatedMember through)
+    {
+        if (IsDowned(through) || _astray.Contains(through))
+            _astray.Add(member);
+    }
+
+    public void Downs(SimulatedMember by, SimulatedMember member, string reason)
+    {
+        var world = cluster.World;
+        world.Trace.Note(by.Id, $"downs {member.Id}: {reason}");
+        if (!_decided.Contains(ClusterLocks.Downed(member.Id)))
+            world.Violate(Decided, $"{by.Id} downs {member.Id} without a decision: {reason}");
+        foreach (var (_, probe) in DowningProbes.ByReason.Where(p => reason.Contains(p.Words, StringComparison.Ordinal)))
+            world.Probes.Hit(probe);
+        if (!_downed.Add(member) || _astray.Contains(member))
+            return;
+        if (!_budget.Suspects.Contains(member))
+            world.Violate(Innocent, $"{by.Id} downs {member.Id}: {reason}");
+        if (++_spent > _budget.Most)
+            world.Violate(Cost, $"{member.Id} is number {_spent} of at most {_budget.Most}: {reason}");
+        if (_budget.KeepsQuorum && cluster.Voters.Count(host => !IsDowned(host.Member)) < cluster.Majority)
+            world.Violate(Quorum, $"the quorum needs {member.Id}: {reason}");
+    }
+}

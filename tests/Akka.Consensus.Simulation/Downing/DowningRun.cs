@@ -1,0 +1,213 @@
+using Akka.Consensus.Core.Client;
+using Akka.Consensus.Core.Downing;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Simulation.Kit;
+using Akka.Consensus.Simulation.Log;
+
+namespace Akka.Consensus.Simulation.Downing;
+
+/// <summary>
+/// One run: three or five voters and up to three other members suffer a few faults, one after another. Each fault has a budget of members
+/// that it may cost. After each, the links heal, stopped processes restart, and the cluster must become whole again.
+/// </summary>
+internal sealed class DowningRun
+{
+    public const string Removed = "a member that is gone is removed";
+    public const string Resolved = "dead links are resolved";
+    public const string Whole = "there is one whole cluster";
+
+    private const int Episodes = 2;
+
+    private readonly AkkaCluster _cluster;
+    private readonly World _world;
+    private readonly Prng _random;
+
+    public DowningRun(RunRequest request, Func<ClusterMember, DowningSettings, DowningRule> newRule)
+    {
+        _random = new Prng(request.Seed, RandomStream.Plan);
+        var faults = request.Changes.Apply(new FaultPlan
+        {
+            Rates = FaultRates.None.With(Fault.Doubling, _random.Between(50_000, 300_000)).With(Fault.Loss, _random.Pick([0, 2_000]))
+                .With(Fault.Overtaking, 100_000),
+            Drift = 10_000,
+            DelayMax = _random.Pick([3, 10, 30]) * Schedule.Millisecond,
+        });
+        var plan = LogPlan.Draw(_random) with
+        {
+            Faults = faults,
+            Nodes = _random.Pick([3, 5]),
+            IsNewGroup = false,
+            Group = new GroupSettings(),
+            Client = new ClientSettings { SessionTimeToLive = TimeSpan.FromSeconds(_random.Pick([6, 10])) },
+            Limits = TableLimits.Standard,
+        };
+        _world = new World(request, faults, maxNodes: 8) { Serializes = false };
+        _cluster = new AkkaCluster(new LogCluster(_world, plan, LogCores.Correct, _world.AddNodes(plan.Nodes)), (int)_random.Below(4), newRule);
+    }
+
+    private long TimeToLive => _cluster.TimeToLive;
+
+    private IReadOnlyList<Host> Hosts => _cluster.Hosts;
+
+    public RunResult Run(ulong seed) => RunResult.Of(seed, _world,
+        [$"{_cluster.Voters.Count} voters among {Hosts.Count} members; sessions live {TimeToLive / Schedule.Second} s; {_world.Plan.Rates}"],
+        Play, () => _cluster.Checker.Count);
+
+    private void Play()
+    {
+        foreach (var host in Hosts)
+            _cluster.Start(host);
+        _random.Pick(_cluster.Voters).Member.Form();
+        Recover();
+        for (var i = 0; i < Episodes; i++)
+        {
+            // A member judges others only after a whole time to live.
+            _cluster.Checker.Allow(Budget.Of());
+            _world.Pass(_random.Between(TimeToLive, 2 * TimeToLive));
+            _random.Pick<Action>([CutLinks, CutLinks, CutLinks, LoseMembers, Restart, Hiccup, LoseQuorum, FormSecondCluster])();
+            Recover();
+        }
+
+        _world.Pass(2 * TimeToLive);
+    }
+
+    /// <summary>Any links, each dead in one direction or in both.</summary>
+    private void CutLinks()
+    {
+        var all = Hosts.SelectMany(one => Hosts.Skip(one.Number + 1), (one, other) => new[] { one, other }).ToList();
+        var links = Some(all, _random.Pick([1, 1, 2, 2, 3, (int)_random.Between(1, all.Count)]));
+        var ends = links.SelectMany(link => link).Distinct().ToList();
+        var suspects = links.Count == 1 && ends.Exists(end => end.Node is null) ? ends.Where(end => end.Node is null) : ends;
+        _cluster.Checker.Allow(Budget.Of(suspects) with { Most = links.Count, KeepsQuorum = true });
+        foreach (var link in links.Select(link => Some(link, 2)))
+            Cut(link[0], link[1], isOneWay: _random.Percent(40));
+        _world.Pass(TimeToLive / 2);
+        if (HasConnectedMajority(_cluster.Voters))
+            Demand(Resolved, 20 * TimeToLive, () => AkkaCluster.IsSettled([.. Hosts.Where(h => !_cluster.Checker.IsDowned(h.Member))]));
+        else
+            _world.Pass(_random.Between(0, 8 * TimeToLive));
+    }
+
+    /// <summary>Members that the quorum does not need crash, pause or are cut off, until the others have removed them.</summary>
+    private void LoseMembers()
+    {
+        var lost = Some(Hosts, (int)_random.Between(1, _cluster.Voters.Count / 2));
+        _cluster.Checker.Allow(Budget.Of(lost));
+        foreach (var host in lost)
+            _random.Pick<Action<Host>>([Crash, Pause, Isolate])(host);
+        Demand(Removed, 3 * TimeToLive, () => AkkaCluster.IsSettled([.. Hosts.Except(lost)]));
+        _world.Pass(_random.Between(0, TimeToLive));
+    }
+
+    private void Restart()
+    {
+        var host = _random.Pick(Hosts);
+        _cluster.Checker.Allow(Budget.Of(host));
+        Crash(host);
+        _world.Pass(_random.Between(0, TimeToLive / 2));
+    }
+
+    /// <summary>Long enough to be unreachable, but not to lose the session.</summary>
+    private void Hiccup()
+    {
+        _random.Pick<Action<Host>>([Pause, Isolate])(_random.Pick(Hosts));
+        _world.Pass(_random.Between(TimeToLive / 4, 2 * TimeToLive / 5));
+    }
+
+    /// <summary>Only the processes that have crashed may be downed. The links heal within a moment, but not all at once.</summary>
+    private void LoseQuorum()
+    {
+        var away = Some(_cluster.Voters, (int)_random.Between(_cluster.Majority, _cluster.Voters.Count - 1));
+        var crashes = _random.Percent(30);
+        _cluster.Checker.Allow(Budget.Of(crashes ? away : []));
+        foreach (var host in away)
+            (crashes ? Crash : _random.Pick<Action<Host>>([Pause, Isolate]))(host);
+        _world.Pass(_random.Between(0, 4 * TimeToLive));
+        _cluster.Heal();
+        Isolate(_random.Pick(Hosts));
+        StartStopped();
+        _world.Pass(_random.Between(0, TimeToLive / 3));
+    }
+
+    /// <summary>A majority restarts while it is cut off from the other members, and so cannot know of their cluster.</summary>
+    private void FormSecondCluster()
+    {
+        var majority = Some(_cluster.Voters, _cluster.Majority);
+        var former = Budget.Of(Hosts).Suspects;
+        majority.ForEach(Crash);
+        foreach (var (one, other) in majority.SelectMany(_ => Hosts.Except(majority), (one, other) => (one, other)))
+            Cut(one, other, isOneWay: false);
+        StartStopped();
+        majority[0].Member.Form();
+        _world.Probes.Hit(DowningProbe.SecondClusterWasFormed);
+        _cluster.Checker.Allow(new Budget([.. former, .. Budget.Of(majority).Suspects], int.MaxValue));
+        _world.Pass(_random.Between(TimeToLive, 3 * TimeToLive));
+        _cluster.Heal();
+        Demand(Whole, 20 * TimeToLive, () => AkkaCluster.IsSettled([.. Hosts.Where(h => h.IsRunning)]));
+    }
+
+    private void Recover()
+    {
+        _world.Trace.Note("faults", "heal");
+        _cluster.Heal();
+        Demand(Whole, 12 * TimeToLive, () =>
+        {
+            StartStopped();
+            return _cluster.IsWhole;
+        });
+
+        // A decision that was made before the healing may still take effect.
+        _world.Pass(TimeToLive);
+        if (!_cluster.IsWhole)
+            Recover();
+    }
+
+    private void StartStopped()
+    {
+        foreach (var host in Hosts.Where(host => !host.Member.Client.IsUp))
+        {
+            host.Port += (int)_random.Below(2);
+            _cluster.Start(host);
+        }
+    }
+
+    private void Demand(string what, long within, Func<bool> condition)
+    {
+        _world.Liveness.Demand(what, within, condition, missing: () => string.Join("; ", Hosts.Select(host =>
+            $"{host.Member.Id}{(host.IsRunning ? "" : " (stopped)")} sees {string.Join(' ', host.Member.Gossip.Members)}")));
+        _world.RunUntilLive();
+    }
+
+    private bool HasConnectedMajority(IReadOnlyList<Host> voters) => voters.Count >= _cluster.Majority
+        && (voters.All(one => voters.All(other => _cluster.AreLinked(one, other)))
+            || voters.Any(without => HasConnectedMajority([.. voters.Except([without])])));
+
+    private List<T> Some<T>(IEnumerable<T> items, int count) => [.. items.OrderBy(_ => _random.Next()).Take(count)];
+
+    private void Crash(Host host)
+    {
+        _world.Faults.Note(Fault.NodeCrash, host.Member.Id, "crashes");
+        _cluster.Crash(host);
+    }
+
+    private void Pause(Host host)
+    {
+        _world.Faults.Note(Fault.NodePause, host.Member.Id, "is paused");
+        _cluster.Pause(host);
+    }
+
+    private void Isolate(Host host)
+    {
+        foreach (var other in Hosts.Except([host]))
+            Cut(host, other, isOneWay: false);
+    }
+
+    private void Cut(Host from, Host to, bool isOneWay)
+    {
+        _world.Faults.Note(isOneWay ? Fault.OneWay : Fault.Partial, from.Member.Id, $"is cut from {to.Member.Id}");
+        _cluster.Cut(from, to);
+        if (!isOneWay)
+            _cluster.Cut(to, from);
+    }
+}
