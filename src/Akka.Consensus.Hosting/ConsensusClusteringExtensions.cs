@@ -34,7 +34,7 @@ public static class ConsensusClusteringExtensions
     }
 
     // Akka.Hosting appends Akka's defaults before this call, so an appended value would never apply.
-    private static Config SettingsOver(Config present)
+    internal static Config SettingsOver(Config present)
     {
         var provider = typeof(ConsensusDowningProvider);
         var settings = new Hocon("").Add("akka.cluster.downing-provider-class", $"{provider.FullName}, {provider.Assembly.GetName().Name}");
@@ -57,6 +57,7 @@ public static class ConsensusClusteringExtensions
                 + "with WithConsensusDowning or another downing provider.");
         }
 
+        LeaseCheck.Require(system.Settings.Config);
         new LeaseCheck(system).Require();
         HostStop.WhenNodeEnds(system);
     }

@@ -43,6 +43,7 @@ public static class ConsensusLeaseExtensions
     /// Akka's default keeps the larger side, where no lock may be granted. Call it on every member, after <c>WithClustering</c>. It
     /// selects the strategy <c>lease-majority</c> with our lease.
     /// </summary>
+    /// <remarks>Prefer <c>WithConsensusClustering</c>, which fails over sooner and never shuts down a whole cluster.</remarks>
     public static AkkaConfigurationBuilder WithConsensusDowning(this AkkaConfigurationBuilder builder)
     {
         ArgumentNullException.ThrowIfNull(builder);

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Consensus.Clustering;
+using Akka.Consensus.Locks.Session;
 using Akka.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 

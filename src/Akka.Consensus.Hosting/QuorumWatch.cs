@@ -38,7 +38,7 @@ internal static class QuorumWatch
         if (!system.WhenTerminated.IsCompleted)
         {
             system.Log.Error("No quorum of the voters has responded within {0:0.#} s of the start. No lease can be granted, so singletons, "
-                + "shards and lease-majority are blocked. "
+                + "shards and downing are blocked. "
                 + "Start a majority of {1}, and check that this node can reach them.", limit?.TotalSeconds,
                     Voters(system));
         }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Fencing;
 
@@ -10,7 +11,9 @@ internal sealed class Tickets(Stock stock, ILogger<Tickets> log) : Counter("tick
 /// <summary>A sharded entity that counts the articles in one customer's cart.</summary>
 internal sealed class Cart(string customer, Stock stock, ILogger<Cart> log) : Counter($"carts/{customer}", stock, log);
 
-/// <summary>Counts in the shared database. The database refuses an instance that has been replaced, for example while it was paused.</summary>
+/// <summary>
+/// Counts in the shared database. The database refuses an instance that has been replaced, for example while it was paused.
+/// </summary>
 internal abstract partial class Counter : ReceiveActor
 {
     private readonly string _name;

@@ -15,7 +15,8 @@ internal static class ShopSetup
         .WithSingleton<Tickets>("tickets", (_, _, services) => services.Props<Tickets>(),
             new ClusterSingletonOptions { LogSingletonIdentificationFailure = false })
         .WithShardRegion<Cart>("carts", (_, _, services) => customer => services.Props<Cart>(customer),
-            HashCodeMessageExtractor.Create(10, customer => customer as string), new ShardOptions { StateStoreMode = StateStoreMode.DData });
+            HashCodeMessageExtractor.Create(10, customer => customer as string),
+                new ShardOptions { StateStoreMode = StateStoreMode.DData });
 
     /// <summary>Call it after <c>AddAkka</c>.</summary>
     public static IServiceCollection AddShop(this IServiceCollection services, Stock stock) => services

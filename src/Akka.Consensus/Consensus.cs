@@ -4,7 +4,6 @@ using Akka.Configuration;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Metrics;
 using Akka.Consensus.Actors.Peering;
-using Akka.Consensus.Clustering;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Telemetry;
@@ -43,8 +42,6 @@ public sealed class Consensus : IExtension
             return Task.FromResult(Done.Instance);
         });
         var cluster = Cluster.Cluster.Get(system);
-        if (ConsensusDowningProvider.IsUsedBy(system))
-            LeaseCheck.Require(system.Settings.Config);
         var isVoter = IsVoter = cluster.SelfRoles.Contains(Settings.Role);
         if (!isVoter && Settings.Name.Length > 0)
             Settings.CheckVoter();
@@ -70,8 +67,6 @@ public sealed class Consensus : IExtension
         var guardian = system.SystemActorOf(Props.Create(() => new Guardian(this, isVoter)), "consensus");
         IActorRef[] watched = [guardian, Transactions];
         system.SystemActorOf(Props.Create(() => new Watchdog(this, isVoter, watched)), "consensus-watchdog");
-        if (ClusterFormation.IsWantedBy(system, Settings))
-            FormCluster(system);
         if (!isVoter)
             return;
         _failed.Task.ContinueWith(_ => guardian.Tell(Guardian.StopVoting.Instance), TaskScheduler.Default);
@@ -134,25 +129,6 @@ public sealed class Consensus : IExtension
 
     /// <summary>Permanently stops this node's votes. Called by a role that finds its own state invalid.</summary>
     internal void Fail(string reason) => _failed.TrySetResult(reason);
-
-    private void FormCluster(ExtendedActorSystem system)
-    {
-        var formation = new ClusterFormation(system, line => system.Log.Info("{0}", line));
-        if (!IsVoter)
-            PeerSearch.Start(system, Settings.PeerNames, Peers, isNeeded: () => formation.IsOutside);
-        _ = Task.Run(async () =>
-        {
-            try
-            {
-                await formation.RunAsync(CancellationToken.None).ConfigureAwait(false);
-            }
-            catch (Exception failure)
-            {
-                if (!Watchdog.IsShuttingDown(system))
-                    system.Log.Error(failure, "This node cannot join an Akka cluster. Restart it. {0}", failure.Message);
-            }
-        });
-    }
 
     private void GiveUp(ActorSystem system, JournalException taken)
     {

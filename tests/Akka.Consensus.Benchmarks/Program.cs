@@ -13,11 +13,17 @@ if (args is ["node", ..])
     return Akka.Consensus.Cli.Program.Main(args);
 
 // So are the applications of `peers`.
-if (args is [Embedded.WithDefaults or Embedded.WithThreads or DotNextRaft.Kind, var index, var port, var folder])
+if (args is [Embedded.WithDefaults or Embedded.WithThreads or DotNextRaft.Kind or ShardedApplication.Plain or ShardedApplication.Ours,
+    var index, var port, var folder])
 {
     var invariant = CultureInfo.InvariantCulture;
     var place = new Applications.Place(int.Parse(index, invariant), int.Parse(port, invariant), folder);
-    await (args[0] == DotNextRaft.Kind ? DotNextRaft.RunAsync(place) : Embedded.RunAsync(args[0], place));
+    await (args[0] switch
+    {
+        DotNextRaft.Kind => DotNextRaft.RunAsync(place),
+        ShardedApplication.Plain or ShardedApplication.Ours => ShardedApplication.RunAsync(args[0], place),
+        _ => Embedded.RunAsync(args[0], place),
+    });
     return ExitCodes.Success;
 }
 
@@ -27,6 +33,9 @@ var picture = new Argument<FileInfo>("FILE") { Description = "The PNG file to wr
 
 var peers = new Command("peers", "Measure Akka.Consensus, etcd, ZooKeeper and dotNext in turn, three members each.") { seconds, rounds };
 peers.SetAction((parsed, stop) => PeerComparison.RunAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
+
+var failover = new Command("failover", "Measure a crash and a rolling restart of singletons and shards, beside plain Akka.") { rounds };
+failover.SetAction((parsed, stop) => SingletonFailover.RunAsync(parsed.GetValue(rounds), stop));
 
 var scaling = new Command("scaling", "Draw throughput by clients, and latency by voters.") { picture, seconds };
 scaling.SetAction((parsed, stop) => Scaling.RunAsync(parsed.GetRequiredValue(picture), parsed.GetValue(seconds), stop));
@@ -47,5 +56,5 @@ micro.SetAction(_ =>
     return summaries.All(s => !s.HasCriticalValidationErrors && s.Reports.All(r => r.Success)) ? ExitCodes.Success : ExitCodes.Failure;
 });
 
-return await new RootCommand("The benchmarks of Akka.Consensus, for Linux.") { peers, scaling, machines, console, micro }
+return await new RootCommand("The benchmarks of Akka.Consensus, for Linux.") { peers, failover, scaling, machines, console, micro }
     .Parse(args).InvokeAsync();

@@ -1,10 +1,13 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Locks.Session;
 
 namespace Akka.Consensus.Clustering;
 
@@ -33,13 +36,36 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
     private HashSet<Address> _asked = [];
     private int _queries;
 
-    /// <summary>Whether an application leaves the formation to this class: it has peers, and no other way to join.</summary>
-    public static bool IsWantedBy(ActorSystem system, ConsensusSettings settings) =>
-        !settings.PeerNames.IsEmpty && ConsensusDowningProvider.IsUsedBy(system) && Cluster.Cluster.Get(system).Settings.SeedNodes.IsEmpty
-        && !system.Settings.Config.HasPath("akka.management.cluster.bootstrap");
-
     /// <summary>Whether this node has not joined a cluster yet, and still runs.</summary>
-    public bool IsOutside => _cluster is { IsTerminated: false, SelfMember.Status: Cluster.MemberStatus.Removed };
+    private bool IsOutside => _cluster is { IsTerminated: false, SelfMember.Status: Cluster.MemberStatus.Removed };
+
+    private ReplicatedLocks Locks => system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>();
+
+    /// <summary>Joins or forms the cluster of an application that has peers, and no other way to join. Never throws.</summary>
+    public static async Task RunInApplicationAsync(ExtendedActorSystem system, Cluster.Cluster cluster)
+    {
+        try
+        {
+            var config = system.Settings.Config;
+            if (!cluster.Settings.SeedNodes.IsEmpty || config.HasPath("akka.management.cluster.bootstrap"))
+                return;
+
+            // The cluster starts before the ActorSystem is complete, and the application may prepare something before consensus starts.
+            for (var waited = TimeSpan.Zero; waited < Silence && !system.HasExtension<Consensus>(); waited += Pause)
+                await Task.Delay(Pause).ConfigureAwait(false);
+            if (HostAndPort.ListOf(config, "akka.consensus.peers").IsEmpty)
+                return;
+            var (consensus, formation) = (Consensus.Get(system), new ClusterFormation(system, line => system.Log.Info("{0}", line)));
+            if (!consensus.IsVoter)
+                PeerSearch.Start(system, consensus.Settings.PeerNames, consensus.Peers, isNeeded: () => formation.IsOutside);
+            await formation.RunAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            if (!Watchdog.IsShuttingDown(system))
+                system.Log.Error("This node cannot join an Akka cluster. {0}", failure.Message);
+        }
+    }
 
     /// <summary>Returns when this node is in a cluster, or has formed one.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -67,14 +93,13 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         status.Members.All(m => outside.Contains(m.Id))
         || (sure > Silence && outside.Count * 2 > status.Members.Count && status.Members.All(m => !m.Reachable || outside.Contains(m.Id)));
 
-    private ReplicatedLocks Locks => system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>();
-
     /// <summary>Each query goes to another voter, which reports the members as it sees them itself.</summary>
     private async Task<GroupStatus?> TryGetStatusAsync(ImmutableArray<NodeId> voters, CancellationToken stop)
     {
         try
         {
-            return await Locks.GetStatusAsync(voters.IsEmpty ? null : voters[_queries++ % voters.Length], Patience, stop).ConfigureAwait(false);
+            return await Locks.GetStatusAsync(voters.IsEmpty ? null : voters[_queries++ % voters.Length], Patience, stop)
+                .ConfigureAwait(false);
         }
         catch (Exception unanswered) when (unanswered is ConsensusUnavailableException or ConsensusOverloadedException)
         {

@@ -4,7 +4,9 @@ using Akka.Consensus.Core.Downing;
 
 namespace Akka.Consensus.Clustering;
 
-/// <summary>The members of the Akka cluster, built from its events, in the terms of the <see cref="DowningRule"/>. Not thread-safe.</summary>
+/// <summary>
+/// The members of the Akka cluster, built from its events, in the terms of the <see cref="DowningRule"/>. Not thread-safe.
+/// </summary>
 internal sealed class ClusterView(Cluster.Cluster cluster)
 {
     private readonly Dictionary<string, Member> _members = [];

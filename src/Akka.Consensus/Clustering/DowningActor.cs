@@ -33,6 +33,8 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
             typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
         Context.System.EventStream.Subscribe(Self, typeof(Remote.ThisActorSystemQuarantinedEvent));
+        var system = (ExtendedActorSystem)Context.System;
+        _ = Task.Run(() => ClusterFormation.RunInApplicationAsync(system, cluster)); // ends when the node has joined or has stopped
     }
 
     protected override void PreRestart(Exception reason, object message)
@@ -132,7 +134,8 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
                 _requests[drop.Operation].Cancel();
                 break;
             case ReadRegistry:
-                RegistryReader.TryReadAsync(client, Context.System.Name).PipeTo(Self, success: r => new Read(r), failure: _ => new Read(null));
+                RegistryReader.TryReadAsync(client, Context.System.Name)
+                    .PipeTo(Self, success: r => new Read(r), failure: _ => new Read(null));
                 break;
             case DownMember down when down.Id == _id:
                 _admission.DownReason = down.Reason;

@@ -26,7 +26,8 @@ internal sealed class LeaseCheck(ActorSystem system)
     public static void Require(Config config)
     {
         var coordinator = config.GetString("akka.cluster.sharding.coordinator-singleton", Sections[0]);
-        if (Sections.Append(coordinator).FirstOrDefault(section => config.GetString($"{section}.use-lease", "").Length == 0) is { } unleased)
+        if (Sections.Append(coordinator)
+            .FirstOrDefault(section => config.GetString($"{section}.use-lease", "").Length == 0) is { } unleased)
         {
             throw new ConsensusConfigurationException($"{nameof(ConsensusDowningProvider)} requires a lease for every singleton and shard. "
                 + $"Set {unleased}.use-lease = \"{LeasePath}\".");

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Names;
 using Akka.Coordination;
 
@@ -66,9 +67,6 @@ public sealed class ConsensusLease : Coordination.Lease
     /// </summary>
     public FencingToken? Token => Volatile.Read(ref _grant) is { IsHeld: true } held ? held.Handle.Token : null;
 
-    /// <summary>The token of the latest grant, whether or not it is still held.</summary>
-    internal FencingToken? LastToken => _lastHandle?.Token;
-
     /// <inheritdoc cref="Acquire(Action{Exception})"/>
     public override Task<bool> Acquire() => Acquire(null);
 
@@ -84,7 +82,7 @@ public sealed class ConsensusLease : Coordination.Lease
     public override Task<bool> Acquire(Action<Exception>? leaseLostCallback)
     {
         if (ActorCell.GetCurrentSelfOrNoSender() is { } caller)
-            LeaseOwners.Of(_system).Add(_owner = caller, this);
+            LeaseOwners.Of(_system).Add(_owner = caller, () => _lastHandle?.Token);
         lock (_gate)
         {
             if (_grant?.TryTell(leaseLostCallback) == true)
@@ -103,10 +101,11 @@ public sealed class ConsensusLease : Coordination.Lease
 
     /// <summary>Releases the lease. Further calls have no effect. Needs no thread of the caller's dispatcher.</summary>
     /// <returns>True if this object certainly does not hold the lease. False if the cluster did not confirm it within
-    /// <c>lease-operation-timeout</c>; the client keeps sending the request, and <see cref="CheckLease"/> is false already.</returns>
+    /// <c>lease-operation-timeout</c>; the client keeps sending the request, and <see cref="CheckLease"/> is false already. An actor that
+    /// calls this in its <c>PostStop</c> gets true without waiting for the confirmation.</returns>
     public override Task<bool> Release()
     {
-        var users = LeaseOwners.Of(_system).IsDowned ? LeaseOwners.WhenChildrenStoppedAsync(_owner) : Task.CompletedTask;
+        var users = Admission.Of(_system).IsDowned ? LeaseOwners.WhenChildrenStoppedAsync(_owner) : Task.CompletedTask;
         lock (_gate)
         {
             if (_attempt is { IsWanted: true } running)
@@ -119,12 +118,19 @@ public sealed class ConsensusLease : Coordination.Lease
                 _ending = users.IsCompleted ? _grant.Handle.ReleaseAsync() : ReleaseAfterAsync(users, _grant.Handle);
             }
 
-            return ConfirmAsync(_ending);
+            return IsCallerStopping ? Task.FromResult(true) : ConfirmAsync(_ending);
         }
     }
 
     /// <summary>Whether the lease is certainly held, by the client's own deadline. Sends no request.</summary>
     public override bool CheckLease() => Volatile.Read(ref _grant) is { IsHeld: true };
+
+    /// <summary>
+    /// A shard blocks a thread of the pool in its PostStop until the release completes. Hundreds of shards that stop together would leave
+    /// no thread for the answers.
+    /// </summary>
+    private static bool IsCallerStopping =>
+        ActorCell.GetCurrentSelfOrNoSender() is ActorRefWithCell { Underlying.ChildrenContainer.IsTerminating: true };
 
     private static async Task ReleaseAfterAsync(Task users, LockHandle handle)
     {

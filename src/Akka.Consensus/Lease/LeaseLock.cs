@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Consensus.Clustering;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;

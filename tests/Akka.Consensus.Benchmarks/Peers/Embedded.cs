@@ -40,7 +40,7 @@ internal sealed class Embedded(string kind) : Applications(kind)
             akka.WithRemoting(Host, place.FirstPort + place.Index)
                 .WithClustering(new ClusterOptions { SeedNodes = [.. Indexes.Select(i => AddressOf(place.FirstPort + i))] })
                 .WithConsensus(options)
-                .WithConsensusDowning();
+                .WithConsensusClustering();
             if (kind == WithThreads)
                 akka.WithConsensusThreads();
         });

@@ -56,6 +56,8 @@ internal static class PeerComparison
                 }
             }
 
+            foreach (var (system, kind) in new[] { ("plain Akka", ShardedApplication.Plain), (Default, ShardedApplication.Ours) })
+                Report(new Figure(round, system, SingletonFailover.Figure, await SingletonFailover.MeasureKillAsync(kind, stop)));
             using var large = new Embedded(Embedded.WithDefaults);
             await large.StartAsync(stop);
             Report(new Figure(round, Default, "a million locks, all killed until a read, s", await large.MeasureRestartAsync(stop)));

@@ -5,7 +5,9 @@ using Xunit.Abstractions;
 
 namespace Akka.Consensus.MultiNode.Tests.Sample;
 
-/// <summary>The sample's singleton and shards on real processes, while the log decides who is a member. Times are printed, not judged.</summary>
+/// <summary>
+/// The sample's singleton and shards on real processes, while the log decides who is a member. Times are printed, not judged.
+/// </summary>
 [Collection(Alone.Name)]
 public sealed class FailoverSpec(ITestOutputHelper output)
 {

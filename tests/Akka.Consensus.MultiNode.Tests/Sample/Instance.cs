@@ -10,7 +10,8 @@ internal sealed partial record Instance(string Actor, long Token, DateTime Start
     public static IEnumerable<Instance> In(LoggedProcess process) =>
         from record in process.Lines.Select(line => Record().Match(line)).Where(match => match.Success)
         group DateTime.Parse(record.Groups["time"].Value, CultureInfo.InvariantCulture, DateTimeStyles.RoundtripKind)
-            by (Actor: record.Groups["actor"].Value, Token: long.Parse(record.Groups["token"].Value, CultureInfo.InvariantCulture)) into times
+            by (Actor: record.Groups["actor"].Value, Token: long.Parse(record.Groups["token"].Value, CultureInfo.InvariantCulture))
+                into times
         from life in times.Chunk(2)
         select new Instance(times.Key.Actor, times.Key.Token, life[0], life is [_, var end] ? end : process.ExitTime ?? DateTime.MaxValue,
             process);
@@ -23,7 +24,7 @@ internal sealed partial record Instance(string Actor, long Token, DateTime Start
         from later in instances
         where earlier.Actor == later.Actor && earlier.Start < later.Start
         where (earlier.End > later.Start && !wasPaused(earlier.Process, later.Start)) || earlier.Token > later.Token
-        select $"{earlier.Actor}: token {earlier.Token} from {earlier.Start:O} to {earlier.End:O}, token {later.Token} from {later.Start:O}";
+        select $"{earlier.Actor}: token {earlier.Token} until {earlier.End:O}, token {later.Token} from {later.Start:O}";
 
     [GeneratedRegex(@"(?<actor>\S+) (started|stopped) with token (?<token>\d+) at (?<time>\S+)")]
     private static partial Regex Record();

@@ -18,7 +18,8 @@ internal sealed partial class Replicas : IAsyncDisposable
         "Akka.Consensus.Sample");
 
     private static readonly SearchValues<string> AboutLinks =
-        SearchValues.Create(["Downing", "Stopping the host", "with token", "quarantin", "Welcome from"], StringComparison.OrdinalIgnoreCase);
+        SearchValues.Create(["Downing", "Stopping the host", "with token", "quarantin", "Welcome from"],
+            StringComparison.OrdinalIgnoreCase);
 
     // Ten shards, so these customers are enough to reach each.
     private static readonly string[] Actors = ["tickets", .. "abcdefghijklmnopqrstuvwxyz".Select(customer => $"carts/{customer}")];
@@ -61,7 +62,8 @@ internal sealed partial class Replicas : IAsyncDisposable
 
     /// <summary>The addresses that any process has logged a decision to down, once for each such line.</summary>
     public IEnumerable<string> Decisions =>
-        _started.SelectMany(process => process.Lines).Select(line => Decision().Match(line)).Where(m => m.Success).Select(m => m.Groups[1].Value);
+        _started.SelectMany(process => process.Lines).Select(line => Decision().Match(line)).Where(m => m.Success)
+            .Select(m => m.Groups[1].Value);
 
     /// <summary>The singletons and entities that have run twice at once.</summary>
     public IEnumerable<string> Overlaps => Instance.Violations([.. _started.SelectMany(Instance.In)],
@@ -159,7 +161,6 @@ internal sealed partial class Replicas : IAsyncDisposable
     {
         foreach (var process in _started)
             await process.DisposeAsync();
-        if (Environment.GetEnvironmentVariable("SHOPLOGS") is { } d) foreach (var p in _started) File.WriteAllLines($"{d}/{_ports[0].Http}-{_started.IndexOf(p)}.log", p.Lines);
         foreach (var line in _started.SelectMany(process => process.Lines).Where(line => line.ContainsAny(AboutLinks)))
             _output.WriteLine(line.Split("    at ")[0]);
         await _network.DisposeAsync();

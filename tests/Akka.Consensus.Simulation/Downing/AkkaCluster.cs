@@ -97,7 +97,8 @@ internal sealed class AkkaCluster
     {
         foreach (var (host, voter) in Hosts.Where(host => host.Member is not null).SelectMany(_ => Voters, (host, voter) => (host, voter)))
         {
-            var hasDetour = Voters.Any(relay => relay.Node is { IsUp: true, IsPaused: false } && AreLinked(host, relay) && AreLinked(relay, voter));
+            var hasDetour = Voters.Any(relay => relay.Node is { IsUp: true, IsPaused: false } && AreLinked(host, relay)
+                && AreLinked(relay, voter));
             Set(host.Member.Client, voter.Node!, Sends(host, voter) || hasDetour);
             Set(voter.Node!, host.Member.Client, Sends(voter, host) || hasDetour);
             if (host.Node is { } node)

@@ -43,7 +43,8 @@ internal sealed class DowningRun
             Limits = TableLimits.Standard,
         };
         _world = new World(request, faults, maxNodes: 8) { Serializes = false };
-        _cluster = new AkkaCluster(new LogCluster(_world, plan, LogCores.Correct, _world.AddNodes(plan.Nodes)), (int)_random.Below(4), newRule);
+        _cluster = new AkkaCluster(new LogCluster(_world, plan, LogCores.Correct, _world.AddNodes(plan.Nodes)), (int)_random.Below(4),
+            newRule);
     }
 
     private long TimeToLive => _cluster.TimeToLive;
@@ -51,7 +52,8 @@ internal sealed class DowningRun
     private IReadOnlyList<Host> Hosts => _cluster.Hosts;
 
     public RunResult Run(ulong seed) => RunResult.Of(seed, _world,
-        [$"{_cluster.Voters.Count} voters among {Hosts.Count} members; sessions live {TimeToLive / Schedule.Second} s; {_world.Plan.Rates}"],
+        [$"{_cluster.Voters.Count} voters among {Hosts.Count} members; sessions live {TimeToLive / Schedule.Second} s",
+            $"{_world.Plan.Rates}"],
         Play, () => _cluster.Checker.Count);
 
     private void Play()

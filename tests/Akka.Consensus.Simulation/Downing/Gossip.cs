@@ -42,5 +42,6 @@ internal sealed class Gossip
             Raise(id, GossipStatus.Removed);
     }
 
-    private bool IsReported(string id, Predicate<GossipStatus?> by) => _reports.Any(r => by(StatusOf(r.Key)) && r.Value.Unreachable.Contains(id));
+    private bool IsReported(string id, Predicate<GossipStatus?> by) =>
+        _reports.Any(r => by(StatusOf(r.Key)) && r.Value.Unreachable.Contains(id));
 }

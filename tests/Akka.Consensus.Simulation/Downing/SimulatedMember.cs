@@ -6,7 +6,9 @@ using Akka.Consensus.Simulation.Log;
 
 namespace Akka.Consensus.Simulation.Downing;
 
-/// <summary>One process of the application: a model of Akka's heartbeats and gossip, and the shell of its <see cref="DowningRule"/>.</summary>
+/// <summary>
+/// One process of the application: a model of Akka's heartbeats and gossip, and the shell of its <see cref="DowningRule"/>.
+/// </summary>
 internal sealed class SimulatedMember
 {
     private const long TickInterval = 250 * Schedule.Millisecond;
@@ -47,17 +49,16 @@ internal sealed class SimulatedMember
 
     public void Form() => Gossip.Raise(Id, GossipStatus.Up);
 
-    private void TickLater() => _cluster.World.Schedule.After(_cluster.World.Random.Between(TickInterval / 2, 3 * TickInterval / 2), () =>
-        Client.Run(() =>
-        {
-            if (!Client.IsUp || _isDown)
-                return;
-            if (HasJoined)
-                Tick();
-            else
-                TryJoin();
-            TickLater();
-        }));
+    private void TickLater() => Later(_cluster.World.Random.Between(TickInterval / 2, 3 * TickInterval / 2), () =>
+    {
+        if (_isDown)
+            return;
+        if (HasJoined)
+            Tick();
+        else
+            TryJoin();
+        TickLater();
+    });
 
     private void TryJoin()
     {
@@ -191,17 +192,23 @@ internal sealed class SimulatedMember
                 return;
         }
 
-        _cluster.World.Schedule.After(1, () => Client.Run(() => { if (Client.IsUp) Step(); }));
+        Later(1, Step);
     }
 
     /// <summary>The process takes a while to stop, and its voter votes meanwhile. It does not always manage to close its session.</summary>
     private void ShutDown()
     {
         _isDown = true;
-        var (schedule, random) = (_cluster.World.Schedule, _cluster.World.Random);
-        var lasts = random.Between(Schedule.Second / 2, _cluster.TimeToLive);
-        if (random.Percent(70))
-            schedule.After(lasts - Schedule.Second / 4, () => Client.Run(() => { if (Client.IsUp) Client.Close(); }));
-        schedule.After(lasts, () => Client.Run(() => { if (Client.IsUp) _cluster.Crash(Host); }));
+        var lasts = _cluster.World.Random.Between(Schedule.Second / 2, _cluster.TimeToLive);
+        if (_cluster.World.Random.Percent(70))
+            Later(lasts - Schedule.Second / 4, Client.Close);
+        Later(lasts, () => _cluster.Crash(Host));
     }
+
+    /// <summary>Runs something in this process, unless it has ended by then.</summary>
+    private void Later(long delay, Action action) => _cluster.World.Schedule.After(delay, () => Client.Run(() =>
+    {
+        if (Client.IsUp)
+            action();
+    }));
 }

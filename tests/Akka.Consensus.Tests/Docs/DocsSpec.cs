@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using Akka.Consensus.Hosting;
 using Akka.Consensus.Lease;
 using Xunit;
 
@@ -135,18 +136,19 @@ public sealed partial class DocsSpec
             key => Assert.Contains(key + "`", page, StringComparison.Ordinal));
     }
 
-    [Fact(DisplayName = "The manual's configuration of leases should lead to our lease")]
-    public void The_configuration_of_leases_should_lead_to_our_lease()
+    [Fact(DisplayName = "The manual's HOCON for singletons and shards should be what WithConsensusClustering sets")]
+    public void The_configuration_of_leases_should_be_that_of_the_hosting_call()
     {
-        var config = ConfigurationFactory.ParseString(Page("docs/leases.md").Split("```")[1]);
+        var config = ConfigurationFactory.ParseString(Page("docs/leases.md").Split("```hocon")[1].Split("```")[0]);
+        var set = ConsensusClusteringExtensions.SettingsOver(Config.Empty);
 
-        foreach (var user in new[] { "singleton.use-lease", "sharding.use-lease",
-            "split-brain-resolver.lease-majority.lease-implementation" })
-        {
-            var lease = config.GetString($"akka.cluster.{user}") + ".lease-class";
-            Assert.Equal(typeof(ConsensusLease), Type.GetType(config.GetString(lease), throwOnError: true));
-            Assert.Equal(config.GetString(lease), Consensus.DefaultConfig().GetString(lease));
-        }
+        Assert.Equal(Lines(set), Lines(config));
+        Assert.Equal(typeof(ConsensusLease),
+            Type.GetType(config.GetString(config.GetString("akka.cluster.singleton.use-lease") + ".lease-class"), throwOnError: true));
+
+        static IEnumerable<string> Lines(Config all) =>
+            Hosting.GuestSpec.Flatten(all.GetConfig("akka.cluster").Root, "").Select(s => $"{s.Key} = {s.Value}")
+                .Order(StringComparer.Ordinal);
     }
 
     private static string[] Find(string folder, string pattern, SearchOption depth = SearchOption.TopDirectoryOnly) =>

@@ -19,7 +19,7 @@ public sealed class HostSamplesSpec
         var folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
         var port = FreePorts.Take(3);
         var hosts = Enumerable.Range(0, 3).Select(i => Build(services => Samples.Configure(services, "127.0.0.1", port + i,
-            [$"akka.tcp://shop@127.0.0.1:{port}"], $"shop-{i}", Path.Combine(folder, $"{i}")))).ToList();
+            [.. Enumerable.Range(port, 3).Select(peer => $"127.0.0.1:{peer}")], $"shop-{i}", Path.Combine(folder, $"{i}")))).ToList();
 
         foreach (var host in hosts)
             await host.StartAsync();

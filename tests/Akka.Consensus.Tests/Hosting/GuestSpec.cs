@@ -173,12 +173,12 @@ public sealed class GuestSpec : IDisposable
         host.System.EventStream.Publish(new Warning("test", typeof(GuestSpec), "end"));
         await UntilAsync(() => host.Warnings.Contains("end") && (hasOurDowning || host.Warnings.Count() > 1));
 
-        Assert.Equal(hasOurDowning ? 0 : 1, host.Warnings.Count(w => w.Contains("WithConsensusDowning", StringComparison.Ordinal)));
+        Assert.Equal(hasOurDowning ? 0 : 1, host.Warnings.Count(w => w.Contains("WithConsensusClustering", StringComparison.Ordinal)));
         Assert.Equal(hasOurDowning ? "lease-majority" : "keep-majority",
             host.System.Settings.Config.GetString("akka.cluster.split-brain-resolver.active-strategy"));
     }
 
-    private static IEnumerable<KeyValuePair<string, string>> Flatten(HoconValue value, string path) => value.IsObject()
+    internal static IEnumerable<KeyValuePair<string, string>> Flatten(HoconValue value, string path) => value.IsObject()
         ? value.GetObject().Items.SelectMany(item => Flatten(item.Value, path.Length == 0 ? item.Key : $"{path}.{item.Key}"))
         : [new(path, value.IsString() ? value.GetString() : value.ToString())];
 

@@ -18,7 +18,7 @@ public sealed class StructureSpec
             ["Sessions"],
             ["StateMachines"],
             ["Locks"],
-            ["Replica", "Format1"],
+            ["Replica", "Format1", "Downing"],
             ["Leader"],
             ["AtomicCommit", "Administration"],
             ["Authorization"],
@@ -38,7 +38,7 @@ public sealed class StructureSpec
             ["Client"],
             ["Locks"],
             ["Elections"],
-            ["Direct", "Lease", "Transactions", "Administration"],
+            ["Direct", "Lease", "Transactions", "Administration", "Clustering"],
             ["Inspection"]));
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class StructureSpec
             ["Checks", "Faults", "Machines"],
             ["Log", "Registers"],
             ["Transactions"],
-            ["Together", "Members"],
+            ["Together", "Members", "Downing"],
             ["Exploration"],
             ["Campaigns"],
             ["Commands"]));

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Consensus.Lease;
 
 namespace Akka.Consensus.Locks.Session;
 
@@ -18,7 +17,7 @@ internal static class SessionShutdown
     public static void BeforeLeaving(ActorSystem system, SessionClient client, TimeSpan limit) => CoordinatedShutdown.Get(system)
         .AddTask(CoordinatedShutdown.PhaseClusterExitingDone, "consensus-close-session", async () =>
         {
-            var users = LeaseOwners.Of(system) is { IsDowned: true } owners ? owners.WhenAllStoppedAsync() : Task.CompletedTask;
+            var users = Admission.Of(system).IsDowned ? LeaseOwners.Of(system).WhenAllStoppedAsync() : Task.CompletedTask;
             await users.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (users.IsCompleted)
                 await client.CloseAsync(limit).ConfigureAwait(false);

@@ -9,20 +9,21 @@ namespace Manual;
 
 internal static partial class Samples
 {
-    public static void Configure(IServiceCollection services, string address, int port, string[] seeds, string name, string folder)
+    public static void Configure(IServiceCollection services, string address, int port, string[] peers, string name, string folder)
     {
         // sample begin
         services.AddReplicatedLocks();
         services.AddAkka("shop", akka => akka
             .WithRemoting(address, port)
-            .WithClustering(new ClusterOptions { SeedNodes = seeds })
+            .WithClustering()
             .WithConsensus(new ConsensusOptions
             {
                 Name = name,                                      // such as "shop-0"; the same after a restart
+                Peers = peers,                                    // such as "shop-peers:4053"; no seed nodes are needed
                 BootstrapNodes = ["shop-0", "shop-1", "shop-2"],  // the first three voters
                 DataDirectory = folder,                           // on a durable local disk
             })
-            .WithConsensusDowning());
+            .WithConsensusClustering());
         // sample end
     }
 }

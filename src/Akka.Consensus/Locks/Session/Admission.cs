@@ -1,13 +1,12 @@
 using Akka.Actor;
-using Akka.Consensus.Locks;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Locks.Session;
 
 /// <summary>
 /// Whether this process may take leases. A downed member can open a new session before it learns of the decision. It would then start its
-/// singletons again, and keep them from their new host. Always open without <see cref="ConsensusDowningProvider"/>. Thread-safe.
+/// singletons again, and keep them from their new host. Always open without our downing provider. Thread-safe.
 /// </summary>
-internal sealed class Admission : IExtension
+internal sealed class Admission(ActorSystem system) : IExtension
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
@@ -16,6 +15,14 @@ internal sealed class Admission : IExtension
 
     /// <summary>Why this member was downed; null if it was not, or if the reason is unknown.</summary>
     public string? DownReason { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>
+    /// Whether this member was downed with no removal margin. Akka then gives up leases and the session without waiting for the actors that
+    /// run under them, and their successors can start at once.
+    /// </summary>
+    public bool IsDowned => _isRequired && (DownReason is not null
+        || Cluster.Cluster.Get(system).SelfMember.Status == Cluster.MemberStatus.Down
+        || CoordinatedShutdown.Get(system).ShutdownReason is CoordinatedShutdown.ClusterDowningReason);
 
     public static Admission Of(ActorSystem system) => system.WithExtension<Admission, Provider>();
 
@@ -33,6 +40,6 @@ internal sealed class Admission : IExtension
 
     private sealed class Provider : ExtensionIdProvider<Admission>
     {
-        public override Admission CreateExtension(ExtendedActorSystem system) => new();
+        public override Admission CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

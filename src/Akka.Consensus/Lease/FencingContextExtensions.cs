@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Consensus.Core.Locks;
-using Akka.Consensus.Lease;
+using Akka.Consensus.Locks.Session;
 
-namespace Akka.Consensus.Fencing;
+namespace Akka.Consensus;
 
 /// <summary>Gives a cluster singleton or a sharded entity the fencing token of the lease under which it runs.</summary>
 public static class FencingContextExtensions
@@ -11,11 +11,11 @@ public static class FencingContextExtensions
     /// The fencing token of the singleton or shard to which this actor belongs. Each later instance, on any node, has a higher one. The
     /// token stays the same after the lease is lost, so that a resource can refuse it. Child actors get the token of their ancestor.
     /// </summary>
-    /// <exception cref="InvalidOperationException">The actor does not run under a <see cref="ConsensusLease"/>.</exception>
+    /// <exception cref="InvalidOperationException">The actor does not run under a <see cref="Lease.ConsensusLease"/>.</exception>
     public static FencingToken GetFencingToken(this IActorContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
-        return LeaseOwners.Of(context.System).Find(context.Self)?.LastToken ?? throw new InvalidOperationException(
+        return LeaseOwners.Of(context.System).FindToken(context.Self) ?? throw new InvalidOperationException(
             $"{context.Self.Path.ToStringWithoutAddress()} has no fencing token, because it is not a cluster singleton or a sharded entity "
             + "that uses the lease of Akka.Consensus. Call WithConsensusClustering().");
     }
