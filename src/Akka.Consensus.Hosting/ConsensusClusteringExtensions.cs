@@ -30,7 +30,8 @@ public static class ConsensusClusteringExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         builder.AddHocon(SettingsOver(builder.Configuration.GetOrElse(Config.Empty)), HoconAddMode.Prepend);
-        return builder.AddStartup((system, _) => Start(system)).WithConsensusLease();
+        return builder.StartActors((system, _) => LeaseCheck.Require(system.Settings.Config)).AddStartup((system, _) => Start(system))
+            .WithConsensusLease();
     }
 
     // Akka.Hosting appends Akka's defaults before this call, so an appended value would never apply.
@@ -57,7 +58,6 @@ public static class ConsensusClusteringExtensions
                 + "with WithConsensusDowning or another downing provider.");
         }
 
-        LeaseCheck.Require(system.Settings.Config);
         new LeaseCheck(system).Require();
         HostStop.WhenNodeEnds(system);
     }

@@ -13,12 +13,10 @@ public sealed class ConsensusDowningProvider : IDowningProvider
     private const string MarginKey = "akka.cluster.down-removal-margin";
 
     /// <summary>Called by Akka.Cluster.</summary>
-    /// <exception cref="ConsensusConfigurationException">The configuration lets a singleton or a shard run without a lease.</exception>
     public ConsensusDowningProvider(ActorSystem system, Cluster.Cluster cluster)
     {
         ArgumentNullException.ThrowIfNull(system);
         var config = system.Settings.Config;
-        LeaseCheck.Require(config);
         DownRemovalMargin = config.GetString(MarginKey, "off") is "off" or "false" or "no" ? TimeSpan.Zero : config.GetTimeSpan(MarginKey);
         DowningActorProps = Props.Create(() => new DowningActor(cluster));
     }

@@ -105,6 +105,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
 
     private static Started Start(ActorSystem system, Member self)
     {
+        LeaseCheck.Require(system.Settings.Config);
         var settings = Consensus.Get(system).Settings;
         var client = system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client;
 

@@ -101,8 +101,8 @@ public sealed class ConsensusLease : Coordination.Lease
 
     /// <summary>Releases the lease. Further calls have no effect. Needs no thread of the caller's dispatcher.</summary>
     /// <returns>True if this object certainly does not hold the lease. False if the cluster did not confirm it within
-    /// <c>lease-operation-timeout</c>; the client keeps sending the request, and <see cref="CheckLease"/> is false already. An actor that
-    /// calls this in its <c>PostStop</c> gets true without waiting for the confirmation.</returns>
+    /// <c>lease-operation-timeout</c>; the client keeps sending the request, and <see cref="CheckLease"/> is false already. A stopping shard
+    /// gets true without waiting for the confirmation.</returns>
     public override Task<bool> Release()
     {
         var users = Admission.Of(_system).IsDowned ? LeaseOwners.WhenChildrenStoppedAsync(_owner) : Task.CompletedTask;
@@ -118,7 +118,7 @@ public sealed class ConsensusLease : Coordination.Lease
                 _ending = users.IsCompleted ? _grant.Handle.ReleaseAsync() : ReleaseAfterAsync(users, _grant.Handle);
             }
 
-            return IsCallerStopping ? Task.FromResult(true) : ConfirmAsync(_ending);
+            return IsCallerAShard ? Task.FromResult(true) : ConfirmAsync(_ending);
         }
     }
 
@@ -129,8 +129,8 @@ public sealed class ConsensusLease : Coordination.Lease
     /// A shard blocks a thread of the pool in its PostStop until the release completes. Hundreds of shards that stop together would leave
     /// no thread for the answers.
     /// </summary>
-    private static bool IsCallerStopping =>
-        ActorCell.GetCurrentSelfOrNoSender() is ActorRefWithCell { Underlying.ChildrenContainer.IsTerminating: true };
+    private static bool IsCallerAShard =>
+        ActorCell.GetCurrentSelfOrNoSender() is ActorRefWithCell { Underlying.Props.Type.FullName: "Akka.Cluster.Sharding.Shard" };
 
     private static async Task ReleaseAfterAsync(Task users, LockHandle handle)
     {

@@ -74,11 +74,14 @@ internal sealed class DowningRun
         _world.Pass(2 * TimeToLive);
     }
 
-    /// <summary>Any links, each dead in one direction or in both.</summary>
+    /// <summary>Any links, or those between all voters but one. Each is dead in one direction or in both.</summary>
     private void CutLinks()
     {
         var all = Hosts.SelectMany(one => Hosts.Skip(one.Number + 1), (one, other) => new[] { one, other }).ToList();
-        var links = Some(all, _random.Pick([1, 1, 2, 2, 3, (int)_random.Between(1, all.Count)]));
+        var hub = _random.Pick(_cluster.Voters);
+        var links = _random.Percent(20)
+            ? all.FindAll(link => link.All(end => end != hub && end.Node is not null))
+            : Some(all, _random.Pick([1, 1, 2, 2, 3, (int)_random.Between(1, all.Count)]));
         var ends = links.SelectMany(link => link).Distinct().ToList();
         var suspects = links.Count == 1 && ends.Exists(end => end.Node is null) ? ends.Where(end => end.Node is null) : ends;
         _cluster.Checker.Allow(Budget.Of(suspects) with { Most = links.Count, KeepsQuorum = true });

@@ -20,7 +20,7 @@ internal sealed class LeaseOwners : IExtension
     /// <summary>The latest token of an actor, or of its nearest ancestor with a lease; null if there is none.</summary>
     public FencingToken? FindToken(IActorRef actor)
     {
-        for (var next = actor as IInternalActorRef; next is ActorRefWithCell; next = next.Parent)
+        for (var next = actor as IInternalActorRef; next is { Path.Depth: > 0 }; next = next.Parent)
         {
             if (_tokens.TryGetValue(next, out var lastToken))
                 return lastToken();
