@@ -26,15 +26,15 @@ public abstract class SubjectSpec
     public void Every_rule_should_be_kept() => AssertKept(Run(_seeds / 10), _seeds / 10);
 
     [Fact(DisplayName = "Every property should hold in ten times as many runs")]
-    [Trait("Tier", "gate")]
+    [Trait("Tier", "long")]
     public void Every_rule_should_be_kept_in_the_whole_campaign() => AssertKept(Result, _seeds);
 
     [Fact(DisplayName = "The faults should be severe enough to hit every probe")]
-    [Trait("Tier", "gate")]
+    [Trait("Tier", "long")]
     public void The_faults_should_reach_every_branch_worth_visiting() => Assert.Empty(Result.Missed);
 
     [Fact(DisplayName = "At least one step in thirty should be a fault")]
-    [Trait("Tier", "gate")]
+    [Trait("Tier", "long")]
     public void One_step_in_thirty_at_least_should_be_a_fault() =>
         Assert.False(Result.HasTooFewFaults, $"{Result.Faults.Total} faults in {Result.Steps} steps");
 
