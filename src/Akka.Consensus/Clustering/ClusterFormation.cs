@@ -121,8 +121,10 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         }
 
         // The seed nodes may have been replaced since this node was configured.
-        Join(status.Members.Where(m => m is { IsMember: true, Reachable: true, Address: not null } && m.Id != id)
-            .Select(m => Address.Parse(m.Address)));
+        Join(status.Members.Any(m => m.IsMember)
+            ? status.Members.Where(m => m is { IsMember: true, Reachable: true, Address: not null } && m.Id != id)
+                .Select(m => Address.Parse(m.Address))
+            : await FindSurvivorsAsync(status).ConfigureAwait(false));
         if (!MayForm(status, _outside, _sure.Elapsed))
             return false;
         if (ConsensusDowningProvider.IsUsedBy(system))
@@ -145,7 +147,7 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         if (await RegistryReader.TryReadAsync(Locks.Client, system.Name).ConfigureAwait(false) is not { } registry)
             return false;
         var members = registry.Members.Where(m => !registry.Downed.ContainsKey(m.Key) && !_outside.Contains(m.Value.Node?.Value ?? ""))
-            .Select(m => Address.Parse($"{_cluster.SelfAddress.Protocol}://{ClusterLocks.AddressOf(m.Key)}")).ToList();
+            .Select(m => AddressOf(m.Key)).ToList();
         Join(members);
         if (members.Count > 0 || formation.State != LockState.Held || !IsOutside)
             return false;
@@ -153,6 +155,16 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         await Admission.Of(system).WaitForMemberLockAsync(formation.Lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return true;
     }
+
+    /// <summary>The members that have outlived all voters. Akka admits no voter there until each has replaced its former self.</summary>
+    private async Task<IEnumerable<Address>> FindSurvivorsAsync(GroupStatus status) =>
+        status.Leader is not null && ConsensusDowningProvider.IsUsedBy(system)
+        && await RegistryReader.TryReadAsync(Locks.Client, system.Name).ConfigureAwait(false) is { } registry
+            ? registry.Members.Where(m => !registry.Downed.ContainsKey(m.Key) && !registry.IsVoter(m.Value.Node))
+                .Select(m => AddressOf(m.Key))
+            : [];
+
+    private Address AddressOf(string id) => Address.Parse($"{_cluster.SelfAddress.Protocol}://{ClusterLocks.AddressOf(id)}");
 
     private void Form(string id)
     {

@@ -101,11 +101,11 @@ public sealed class ConsensusLease : Coordination.Lease
 
     /// <summary>Releases the lease. Further calls have no effect. Needs no thread of the caller's dispatcher.</summary>
     /// <returns>True if this object certainly does not hold the lease. False if the cluster did not confirm it within
-    /// <c>lease-operation-timeout</c>; the client keeps sending the request, and <see cref="CheckLease"/> is false already. A stopping shard
-    /// gets true without waiting for the confirmation.</returns>
+    /// <c>lease-operation-timeout</c>; the client keeps sending the request, and <see cref="CheckLease"/> is false already. A stopping
+    /// shard gets true without waiting for the confirmation.</returns>
     public override Task<bool> Release()
     {
-        var users = Admission.Of(_system).IsDowned ? LeaseOwners.WhenChildrenStoppedAsync(_owner) : Task.CompletedTask;
+        var users = LeaseOwners.Of(_system).WhenStoppedAsync(_owner);
         lock (_gate)
         {
             if (_attempt is { IsWanted: true } running)
@@ -118,19 +118,13 @@ public sealed class ConsensusLease : Coordination.Lease
                 _ending = users.IsCompleted ? _grant.Handle.ReleaseAsync() : ReleaseAfterAsync(users, _grant.Handle);
             }
 
-            return IsCallerAShard ? Task.FromResult(true) : ConfirmAsync(_ending);
+            // A shard blocks a pool thread in its PostStop until this completes. Hundreds of them would leave no thread for the answers.
+            return LeaseOwners.IsShard(ActorCell.GetCurrentSelfOrNoSender()) ? Task.FromResult(true) : ConfirmAsync(_ending);
         }
     }
 
     /// <summary>Whether the lease is certainly held, by the client's own deadline. Sends no request.</summary>
     public override bool CheckLease() => Volatile.Read(ref _grant) is { IsHeld: true };
-
-    /// <summary>
-    /// A shard blocks a thread of the pool in its PostStop until the release completes. Hundreds of shards that stop together would leave
-    /// no thread for the answers.
-    /// </summary>
-    private static bool IsCallerAShard =>
-        ActorCell.GetCurrentSelfOrNoSender() is ActorRefWithCell { Underlying.Props.Type.FullName: "Akka.Cluster.Sharding.Shard" };
 
     private static async Task ReleaseAfterAsync(Task users, LockHandle handle)
     {

@@ -83,6 +83,21 @@ public sealed class FailoverSpec(ITestOutputHelper output)
         Assert.DoesNotContain(replicas.Decisions, d => !isCrash || d.Contains(replicas.NameOf(last), StringComparison.Ordinal));
     }
 
+    [Fact(DisplayName = "Voters that all restart should join the member that has outlived them")]
+    [Trait("Tier", "long")]
+    public async Task Restarted_voters_should_join_a_survivor()
+    {
+        await using var replicas = await OpenAsync();
+        var survivor = await replicas.StartNonVoterAsync();
+        await survivor.SaidAsync("Singleton identified");
+
+        await Task.WhenAll(All.Select(replicas.KillAsync));
+        await replicas.StartAllAsync();
+
+        await JudgeAsync(replicas);
+        Assert.False(survivor.HasExited);
+    }
+
     [Fact(DisplayName = "A three-way split that heals should down nobody")]
     [Trait("Tier", "long")]
     public async Task A_split_should_down_nobody()

@@ -84,6 +84,14 @@ internal sealed partial class Replicas : IAsyncDisposable
         await UntilReadyAsync(replica);
     }
 
+    /// <summary>Starts a further member, which does not vote.</summary>
+    public async Task<LoggedProcess> StartNonVoterAsync()
+    {
+        var process = Start((FreePorts.Take(1), FreePorts.Take(1)), "--Consensus:Name=");
+        await process.SaidAsync("Welcome from");
+        return process;
+    }
+
     public Task KillAsync(int replica)
     {
         ClosePort(replica);
@@ -191,14 +199,21 @@ internal sealed partial class Replicas : IAsyncDisposable
         return answer;
     }
 
-    private void Start(int replica) => _started.Add(_processes[replica] = LoggedProcess.Start("env",
-    [
-        "--ignore-signal=XFSZ", .. Variables, Executable, $"--Urls={UriOf(replica, "")}", $"--ConnectionStrings:Shop={Database}",
-        "--Logging:Console:FormatterName=simple", "--Logging:Console:FormatterOptions:SingleLine=true",
-        $"--Remote:Port={_ports[replica].Own}", "--Remote:PublicHostName=127.0.0.1", $"--Remote:PublicPort={_ports[replica].Public}",
-        $"--Consensus:Peers={string.Join(',', _ports.Select(ports => $"127.0.0.1:{ports.Public}"))}", $"--Consensus:Voters={Count}",
-        $"--Consensus:Name=shop-{replica}", $"--Consensus:DataDirectory={Path.Combine(_folder, $"shop-{replica}")}", .. Arguments,
-    ]));
+    private void Start(int replica) => _processes[replica] = Start((_ports[replica].Http, _ports[replica].Own),
+        "--Remote:PublicHostName=127.0.0.1", $"--Remote:PublicPort={_ports[replica].Public}", $"--Consensus:Name=shop-{replica}",
+        $"--Consensus:DataDirectory={Path.Combine(_folder, $"shop-{replica}")}");
+
+    private LoggedProcess Start((int Http, int Own) ports, params string[] own)
+    {
+        _started.Add(LoggedProcess.Start("env",
+        [
+            "--ignore-signal=XFSZ", .. Variables, Executable, $"--Urls=http://127.0.0.1:{ports.Http}", $"--Remote:Port={ports.Own}",
+            "--Logging:Console:FormatterName=simple", "--Logging:Console:FormatterOptions:SingleLine=true",
+            $"--Consensus:Peers={string.Join(',', _ports.Select(peer => $"127.0.0.1:{peer.Public}"))}", $"--Consensus:Voters={Count}",
+            $"--ConnectionStrings:Shop={Database}", .. own, .. Arguments,
+        ]));
+        return _started[^1];
+    }
 
     private async Task OpenPortAsync(int replica)
     {

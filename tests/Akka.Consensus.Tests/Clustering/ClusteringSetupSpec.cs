@@ -37,6 +37,28 @@ public sealed class ClusteringSetupSpec
         await host.StopAsync();
     }
 
+    [Fact(DisplayName = "On a downed node, a singleton's lease should stay held until the singleton has stopped")]
+    public async Task A_lease_should_outlast_a_slow_singleton()
+    {
+        using var host = Create(akka => akka.AddHocon("akka.cluster.run-coordinated-shutdown-when-down = off", HoconAddMode.Prepend)
+            .WithSingleton<TokenTeller>("one", Props.Create<TokenTeller>(), new() { TerminationMessage = "ignored" }));
+        await host.StartAsync();
+        var system = host.Services.GetRequiredService<ActorSystem>();
+        await host.Services.GetRequiredService<ActorRegistry>().Get<TokenTeller>().Ask<long>("a", Patience);
+        var (singleton, cluster) = (await system.ActorSelection("/user/one/one").ResolveOne(Patience), Cluster.Cluster.Get(system));
+
+        cluster.Down(cluster.SelfAddress);
+        await UntilAsync(() => host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested);
+
+        Assert.True(await IsHeldAsync());
+        system.Stop(singleton);
+        await UntilAsync(async () => !await IsHeldAsync());
+        await host.StopAsync();
+
+        async Task<bool> IsHeldAsync() =>
+            (await ReplicatedLocks.Get(system).ListAsync()).Any(l => l.Name.EndsWith("/user/one", StringComparison.Ordinal));
+    }
+
     [Theory(DisplayName = "The start should fail if a singleton or a region has no lease")]
     [InlineData("/user/one")]
     [InlineData("/system/sharding/many")]

@@ -6,7 +6,7 @@ namespace Akka.Consensus.Locks.Session;
 /// Whether this process may take leases. A downed member can open a new session before it learns of the decision. It would then start its
 /// singletons again, and keep them from their new host. Always open without our downing provider. Thread-safe.
 /// </summary>
-internal sealed class Admission(ActorSystem system) : IExtension
+internal sealed class Admission : IExtension
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
@@ -16,13 +16,8 @@ internal sealed class Admission(ActorSystem system) : IExtension
     /// <summary>Why this member was downed; null if it was not, or if the reason is unknown.</summary>
     public string? DownReason { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>
-    /// Whether this member was downed with no removal margin. Akka then gives up leases and the session without waiting for the actors that
-    /// run under them, and their successors can start at once.
-    /// </summary>
-    public bool IsDowned => _isRequired && (DownReason is not null
-        || Cluster.Cluster.Get(system).SelfMember.Status == Cluster.MemberStatus.Down
-        || CoordinatedShutdown.Get(system).ShutdownReason is CoordinatedShutdown.ClusterDowningReason);
+    /// <summary>Whether this process is a member of a cluster with our downing provider.</summary>
+    public bool IsRequired => _isRequired;
 
     public static Admission Of(ActorSystem system) => system.WithExtension<Admission, Provider>();
 
@@ -40,6 +35,6 @@ internal sealed class Admission(ActorSystem system) : IExtension
 
     private sealed class Provider : ExtensionIdProvider<Admission>
     {
-        public override Admission CreateExtension(ExtendedActorSystem system) => new(system);
+        public override Admission CreateExtension(ExtendedActorSystem system) => new();
     }
 }

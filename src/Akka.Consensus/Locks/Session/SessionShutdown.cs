@@ -17,7 +17,7 @@ internal static class SessionShutdown
     public static void BeforeLeaving(ActorSystem system, SessionClient client, TimeSpan limit) => CoordinatedShutdown.Get(system)
         .AddTask(CoordinatedShutdown.PhaseClusterExitingDone, "consensus-close-session", async () =>
         {
-            var users = Admission.Of(system).IsDowned ? LeaseOwners.Of(system).WhenAllStoppedAsync() : Task.CompletedTask;
+            var users = LeaseOwners.Of(system).WhenAllStoppedAsync();
             await users.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (users.IsCompleted)
                 await client.CloseAsync(limit).ConfigureAwait(false);
