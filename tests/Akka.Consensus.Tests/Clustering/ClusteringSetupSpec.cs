@@ -41,17 +41,19 @@ public sealed class ClusteringSetupSpec
     public async Task A_lease_should_outlast_a_slow_singleton()
     {
         using var host = Create(akka => akka.AddHocon("akka.cluster.run-coordinated-shutdown-when-down = off", HoconAddMode.Prepend)
-            .WithSingleton<TokenTeller>("one", Props.Create<TokenTeller>(), new() { TerminationMessage = "ignored" }));
+            .WithSingleton<TokenTeller>("one", Props.Create<TokenTeller>()));
         await host.StartAsync();
         var system = host.Services.GetRequiredService<ActorSystem>();
         await host.Services.GetRequiredService<ActorRegistry>().Get<TokenTeller>().Ask<long>("a", Patience);
         var (singleton, cluster) = (await system.ActorSelection("/user/one/one").ResolveOne(Patience), Cluster.Cluster.Get(system));
 
+        using var busy = new SemaphoreSlim(0);
+        await singleton.Ask<long>(busy, Patience);
         cluster.Down(cluster.SelfAddress);
         await UntilAsync(() => host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested);
 
         Assert.True(await IsHeldAsync());
-        system.Stop(singleton);
+        busy.Release();
         await UntilAsync(async () => !await IsHeldAsync());
         await host.StopAsync();
 
@@ -127,6 +129,7 @@ public sealed class ClusteringSetupSpec
             try
             {
                 Sender.Tell(Context.GetFencingToken().Value);
+                (message as SemaphoreSlim)?.Wait(Patience);
             }
             catch (InvalidOperationException unleased)
             {
