@@ -36,6 +36,8 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
     {
         ArgumentNullException.ThrowIfNull(context);
         var (consensus, locks) = (Consensus.Get(context.ActorSystem), ReplicatedLocks.Get(context.ActorSystem));
+        if (Remoting.TcpTransport.TlsOf((ExtendedActorSystem)context.ActorSystem)?.Expired is { } expired)
+            return new HealthCheckResult(context.Registration.FailureStatus, expired);
         try
         {
             await locks.ListAsync(QuorumProbe.Lock, timeout: _timeout, cancellationToken: cancellationToken).ConfigureAwait(false);

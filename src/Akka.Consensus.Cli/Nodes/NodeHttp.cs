@@ -75,6 +75,12 @@ internal sealed class NodeHttp : IAsyncDisposable
             return;
         }
 
+        if (Remoting.TcpTransport.TlsOf(node)?.Expired is { } expired)
+        {
+            await AnswerAsync(context, isGood: false, expired);
+            return;
+        }
+
         var health = await NodeHealth.LookAsync(new NodeGateway(node, own), own, context.RequestAborted);
         await AnswerAsync(context, health is { IsHealthy: true } or { IsDegraded: true }, health?.Says ??
             "The node's voter does not respond. See its log.");

@@ -48,6 +48,18 @@ internal sealed class CertificateCheck
         return chain.Build(certificate) ? WhyNameRefused(certificate, host) : WhyOf(chain, certificate);
     }
 
+    /// <summary>The certificate whose expiry ends the validity of this one: itself, an intermediate one, or the root.</summary>
+    public X509Certificate2 FirstToExpire(X509Certificate2 certificate, X509Certificate2Collection sent)
+    {
+        var known = _roots.Concat(_between).Concat(sent).ToList();
+        List<X509Certificate2> chain = [certificate];
+
+        // A renewed authority keeps its name, and its file may have both certificates.
+        while (known.Where(c => c.Subject == chain[^1].Issuer).MaxBy(c => c.NotAfter) is { } issuer && !chain.Contains(issuer))
+            chain.Add(issuer);
+        return chain.MinBy(c => c.NotAfter)!;
+    }
+
     private string? WhyNameRefused(X509Certificate2 certificate, string? host)
     {
         if (_settings.ChecksName && host is { Length: > 0 } && !certificate.MatchesHostname(host))

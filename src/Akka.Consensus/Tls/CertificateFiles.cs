@@ -23,19 +23,20 @@ internal static class CertificateFiles
         return problem is null ? certificate : throw Unusable(settings.Certificate, settings.NameOf("certificate"), problem);
     }
 
+    /// <summary>Reads all certificates in the file of this process's own. Issuers put their intermediate certificates there.</summary>
+    /// <exception cref="ConsensusConfigurationException">The file cannot be read.</exception>
+    public static X509Certificate2Collection ReadChain(TlsSettings settings) => Read(settings.Certificate, settings.NameOf("certificate"),
+        () => IsPem(settings.Certificate)
+            ? ReadAllPem(settings.Certificate)
+            : X509CertificateLoader.LoadPkcs12CollectionFromFile(settings.Certificate, settings.Password));
+
     /// <summary>Reads the authority's certificates: its roots and any intermediate ones.</summary>
     /// <exception cref="ConsensusConfigurationException">There is no self-signed certificate, or the file cannot be read.</exception>
     public static X509Certificate2Collection ReadAuthority(TlsSettings settings)
     {
-        var all = Read(settings.Authority, settings.NameOf("authority"), () =>
-        {
-            var found = new X509Certificate2Collection();
-            if (IsPem(settings.Authority))
-                found.ImportFromPemFile(settings.Authority);
-            else
-                found.Add(X509CertificateLoader.LoadCertificateFromFile(settings.Authority));
-            return found;
-        });
+        var all = Read(settings.Authority, settings.NameOf("authority"), () => IsPem(settings.Authority)
+            ? ReadAllPem(settings.Authority)
+            : [X509CertificateLoader.LoadCertificateFromFile(settings.Authority)]);
         return all.Any(IsRoot)
             ? all
             : throw Unusable(settings.Authority, settings.NameOf("authority"),
@@ -62,6 +63,13 @@ internal static class CertificateFiles
         // On Windows, TLS needs a key from a system key store.
         using (certificate)
             return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
+    }
+
+    private static X509Certificate2Collection ReadAllPem(string path)
+    {
+        var found = new X509Certificate2Collection();
+        found.ImportFromPemFile(path);
+        return found;
     }
 
     private static bool IsPem(string path) => File.ReadAllText(path).Contains(PemBegin, StringComparison.Ordinal);

@@ -5,17 +5,26 @@ using System.Security.Cryptography.X509Certificates;
 namespace Akka.Consensus.Tls;
 
 /// <summary>This process's certificate, and the check of its peers' certificates.</summary>
-internal sealed record Credentials(X509Certificate2 Own, SslStreamCertificateContext Context, CertificateCheck Check)
+internal sealed record Credentials(X509Certificate2 Own, X509Certificate2Collection Chain, SslStreamCertificateContext Context,
+    CertificateCheck Check)
 {
-    /// <summary>Why a peer with the same authority would refuse this process; null if it would not.</summary>
-    public string? Flaw => Check.WhyRefused(Own, [], host: null);
+    /// <summary>Why a peer with the same authority would refuse this process now; null if it would not.</summary>
+    public string? Flaw => Check.WhyRefused(Own, Chain, host: null);
+
+    /// <inheritdoc cref="CertificateCheck.FirstToExpire"/>
+    public X509Certificate2 FirstToExpire { get; } = Check.FirstToExpire(Own, Chain);
+
+    /// <summary>That certificate in words, and when it expires.</summary>
+    public (string Name, DateTime NotAfter) Expiry(TlsSettings settings) => (FirstToExpire.Equals(Own)
+        ? $"'{settings.Certificate}'"
+        : $"of the CA '{FirstToExpire.Subject}' in '{(Chain.Contains(FirstToExpire) ? settings.Certificate : settings.Authority)}'",
+        FirstToExpire.NotAfter);
 
     /// <exception cref="ConsensusConfigurationException">A file cannot be used.</exception>
     public static Credentials Read(TlsSettings settings)
     {
-        var own = CertificateFiles.ReadOwn(settings);
-        var context = SslStreamCertificateContext.Create(own, additionalCertificates: null, offline: true);
-        return new Credentials(own, context, new CertificateCheck(settings));
+        var (own, chain) = (CertificateFiles.ReadOwn(settings), CertificateFiles.ReadChain(settings));
+        return new Credentials(own, chain, SslStreamCertificateContext.Create(own, chain, offline: true), new CertificateCheck(settings));
     }
 }
 
@@ -32,6 +41,9 @@ internal sealed class Certificates
     private string _judged;
     private string _seen;
     private volatile Credentials _current;
+
+    // Files that peers would refuse may only be early: an issuer's clock can be ahead of this one.
+    private Credentials? _waiting;
 
     /// <exception cref="ConsensusConfigurationException">A file cannot be used.</exception>
     public Certificates(TlsSettings settings, Action<string> warn, Action<string> inform)
@@ -66,22 +78,35 @@ internal sealed class Certificates
     {
         var before = _seen;
         _seen = Digest();
+        if (_seen == _judged && _waiting is { Flaw: null } valid)
+            Use(valid);
         if (_seen != before || _seen == _judged)
             return;
-        _judged = _seen;
+        (_judged, _waiting) = (_seen, null);
         try
         {
             var renewed = Credentials.Read(_settings);
             if (renewed.Flaw is { } flaw && _current.Flaw is null)
-                throw new ConsensusConfigurationException($"Peers would refuse this process, because {flaw.TrimEnd('.')}.");
-            _current = renewed;
-            _inform("TLS: The changed certificate files are now in use. "
-                + $"The certificate expires on {renewed.Own.NotAfter.ToUniversalTime():u}.");
+            {
+                _waiting = renewed;
+                _warn("TLS: The changed certificate files are not used until they are valid, and the previous certificates stay in use. "
+                    + $"Peers would refuse this process, because {flaw.TrimEnd('.')}.");
+            }
+            else
+            {
+                Use(renewed);
+            }
         }
         catch (Exception unusable) when (unusable is ConsensusConfigurationException or CryptographicException)
         {
             _warn($"TLS: The changed certificate files were rejected, and the previous certificates stay in use. {unusable.Message}");
         }
+    }
+
+    private void Use(Credentials renewed)
+    {
+        (_current, _waiting) = (renewed, null);
+        _inform($"TLS: The changed certificate files are now in use. They expire on {renewed.FirstToExpire.NotAfter.ToUniversalTime():u}.");
     }
 
     private string Digest() => string.Join(' ', new[] { _settings.Certificate, _settings.Key, _settings.Authority }.Select(DigestOf));

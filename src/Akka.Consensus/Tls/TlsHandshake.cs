@@ -19,8 +19,13 @@ internal sealed class TlsHandshake
 
     private TlsHandshake(Certificates certificates, RefusalLog refusals) => (_certificates, _refusals) = (certificates, refusals);
 
-    /// <summary>When this process's certificate expires, in local time.</summary>
-    public DateTime NotAfter => _certificates.Current.Own.NotAfter;
+    /// <summary>When this process's certificate or one of its issuers expires, in local time.</summary>
+    public DateTime NotAfter => _certificates.Current.FirstToExpire.NotAfter;
+
+    /// <summary>Sentences that say why this process accepts no connection, and what to do; null while its certificates are valid.</summary>
+    public string? Expired => _certificates.Current.FirstToExpire is var first && first.NotAfter < DateTime.Now
+        ? $"The TLS certificate '{first.Subject}' expired on {first.NotAfter.ToUniversalTime():u}, so new connections fail. Renew it."
+        : null;
 
     /// <summary>Creates an instance from the section <c>akka.consensus.tls</c>.</summary>
     /// <param name="config">The whole configuration.</param>
@@ -35,7 +40,7 @@ internal sealed class TlsHandshake
             return null;
         var certificates = new Certificates(settings, warn, inform ?? (_ => { }));
         var handshake = new TlsHandshake(certificates, new RefusalLog(warn));
-        new ExpiryNotice(settings.Certificate, () => handshake.NotAfter, warn).Repeat(alarm, ExpiryNotice.Interval);
+        new ExpiryNotice(() => certificates.Current.Expiry(settings), warn).Repeat(alarm, ExpiryNotice.Interval);
 
         // The alarm also ends locks at their deadlines, and must not wait for a disk.
         alarm.Set(Certificates.Interval, () => OwnThreads.Callbacks.Add(certificates.Look), Certificates.Interval);

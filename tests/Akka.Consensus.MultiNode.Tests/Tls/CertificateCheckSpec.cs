@@ -100,9 +100,9 @@ public sealed class CertificateCheckSpec : IDisposable
     {
         var said = new ConcurrentQueue<string>();
         var alarm = new TimerThread("test", failure => said.Enqueue($"{failure}"));
-        new ExpiryNotice("late.pem", () => DateTime.Now.AddDays(300), said.Enqueue).Repeat(alarm, TimeSpan.FromMilliseconds(1));
+        new ExpiryNotice(() => ("'late.pem'", DateTime.Now.AddDays(300)), said.Enqueue).Repeat(alarm, TimeSpan.FromMilliseconds(1));
 
-        new ExpiryNotice("soon.pem", () => DateTime.Now.AddDays(10), said.Enqueue).Repeat(alarm, TimeSpan.FromMilliseconds(1));
+        new ExpiryNotice(() => ("'soon.pem'", DateTime.Now.AddDays(10)), said.Enqueue).Repeat(alarm, TimeSpan.FromMilliseconds(1));
         await UntilAsync(() => said.Count >= 3);
         alarm.Stop();
 

@@ -67,6 +67,29 @@ public sealed class RenewalSpec : IDisposable
         Assert.Equal("CN=mended", InForce());
     }
 
+    [Fact]
+    public async Task A_certificate_that_arrives_early_should_be_used_when_it_is_valid()
+    {
+        Install(_authority.IssueFrom("early", DateTimeOffset.UtcNow.AddSeconds(2)));
+
+        await UntilAsync(() => InForce() == "CN=early");
+
+        Assert.Null(_certificates.Current.Flaw);
+    }
+
+    [Fact]
+    public void An_intermediate_certificate_in_the_own_file_should_be_sent_and_its_expiry_should_count()
+    {
+        using var issuer = _authority.Below("issuer", until: DateTimeOffset.UtcNow.AddDays(3));
+        using var own = issuer.Issue("new");
+        Install(own);
+        Write("own.pem", $"{own.ExportCertificatePem()}\n{issuer.Certificate.ExportCertificatePem()}");
+
+        Assert.Equal("CN=new", InForce());
+        Assert.Equal("CN=issuer", Assert.Single(_certificates.Current.Context.IntermediateCertificates).Subject);
+        Assert.Equal("CN=issuer", _certificates.Current.FirstToExpire.Subject);
+    }
+
     public void Dispose()
     {
         _authority.Dispose();

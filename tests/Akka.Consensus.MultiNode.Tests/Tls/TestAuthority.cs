@@ -33,7 +33,8 @@ internal sealed class TestAuthority : IDisposable
     }
 
     /// <summary>An intermediate authority signed by this one.</summary>
-    public TestAuthority Below(string name) => new(Sign(name, Now.AddYears(2), isAuthority: true, [], host: null));
+    public TestAuthority Below(string name, DateTimeOffset? until = null) =>
+        new(Sign(name, until ?? Now.AddYears(2), isAuthority: true, [], host: null));
 
     /// <summary>Issues a certificate with its private key.</summary>
     public X509Certificate2 Issue(string name, DateTimeOffset? until = null, string? host = null, params string[] purposes) =>
@@ -42,9 +43,14 @@ internal sealed class TestAuthority : IDisposable
     /// <summary>Issues a certificate with a URL for its issuer's certificate.</summary>
     public X509Certificate2 IssueWithLink(string name, string url) => Sign(name, Now.AddYears(1), isAuthority: false, [], host: null, url);
 
+    /// <summary>Issues a certificate that becomes valid at a given time.</summary>
+    public X509Certificate2 IssueFrom(string name, DateTimeOffset from) =>
+        Sign(name, Now.AddYears(1), isAuthority: false, [], host: null, from: from);
+
     public void Dispose() => _signer.Dispose();
 
-    private X509Certificate2 Sign(string name, DateTimeOffset until, bool isAuthority, string[] purposes, string? host, string? url = null)
+    private X509Certificate2 Sign(string name, DateTimeOffset until, bool isAuthority, string[] purposes, string? host, string? url = null,
+        DateTimeOffset? from = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = Request(name, key, isAuthority);
@@ -54,7 +60,8 @@ internal sealed class TestAuthority : IDisposable
             request.CertificateExtensions.Add(Names(host));
         if (url is not null)
             request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension(ocspUris: null, caIssuersUris: [url]));
-        using var signed = request.Create(_signer, Now.AddDays(-30), until, RandomNumberGenerator.GetBytes(8));
+        using var signed = request.Create(_signer.SubjectName, X509SignatureGenerator.CreateForECDsa(_signer.GetECDsaPrivateKey()!),
+            from ?? Now.AddDays(-30), until, RandomNumberGenerator.GetBytes(8));
         return signed.CopyWithPrivateKey(key);
     }
 
