@@ -26,12 +26,12 @@ internal static class ShardedApplication
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Error);
         List<string> peers = [.. Enumerable.Range(place.FirstPort, Members).Select(port => $"{LocalCluster.Host}:{port}")];
+        string[] seeds = kind == Plain ? [.. peers.Select(peer => $"akka.tcp://shop@{peer}")] : [];
         builder.Services.AddAkka("shop", akka =>
         {
             akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
                 .WithRemoting(LocalCluster.Host, place.FirstPort + place.Index)
-                .WithClustering(new ClusterOptions { SeedNodes = kind == Plain ? [.. peers.Select(peer => $"akka.tcp://shop@{peer}")]
-                    : [] });
+                .WithClustering(new ClusterOptions { SeedNodes = seeds });
             if (kind == Ours)
             {
                 akka.WithConsensus(new ConsensusOptions { Name = $"shop-{place.Index}", Peers = peers, DataDirectory = place.Folder })
