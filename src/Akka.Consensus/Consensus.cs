@@ -38,7 +38,7 @@ public sealed class Consensus : IExtension
 
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "consensus-fall-silent", () =>
         {
-            Peers.FallSilent();
+            Peers.Routes.FallSilent();
             return Task.FromResult(Done.Instance);
         });
         var cluster = Cluster.Cluster.Get(system);

@@ -70,7 +70,7 @@ internal sealed class LocalGroup(string name, int nodes, bool canBeCut)
         var query = new Packet(RoleAddress.Client(client), new StatusQuery(client, 1) { Secret = secret });
         try
         {
-            var gateway = node.ActorSelection(Peers.GatewayOf(Consensus.Get(node).Settings.Group));
+            var gateway = node.ActorSelection(RolePaths.GatewayOf(Consensus.Get(node).Settings.Group));
             var answer = await gateway.Ask<Packet>(query, AnswerTime);
             return answer.Message is StatusAnswer(_, _, var leader, true, _) ? leader : null;
         }

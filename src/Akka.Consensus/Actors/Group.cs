@@ -97,7 +97,7 @@ internal sealed class Group : UntypedActor
             return;
         var from = Core.RoleAddress.Proposer(_consensus.Settings.NodeId);
         var heartbeat = new Packet(from, new Heartbeat(identity.Membership.Configuration)) { Stamp = stamp };
-        _consensus.Peers.At(greeting.Seed, Role.Proposer).Tell(heartbeat.Local().For(new Core.RoleAddress(Role.Proposer, "")), proposer);
+        _consensus.Peers.Routes.At(greeting.Seed, Role.Proposer).Tell(heartbeat.Local().For(new Core.RoleAddress(Role.Proposer, "")), proposer);
     }
 
     private RoleIncarnation NewLearner(ILoggingAdapter log)
@@ -124,7 +124,7 @@ internal sealed class Group : UntypedActor
         var options = Backoff.OnStop(child, RoleActor.Name, consensus.Settings.MinBackoff, consensus.Settings.MaxBackoff, 0.2,
             maxNrOfRetries: -1)
             .WithAutoReset(consensus.Settings.MaxBackoff);
-        var supervisor = Context.ActorOf(BackoffSupervisor.Props(options).WithDispatcher("akka.consensus.dispatcher"), Peers.NameOf(role));
+        var supervisor = Context.ActorOf(BackoffSupervisor.Props(options).WithDispatcher("akka.consensus.dispatcher"), RolePaths.NameOf(role));
         _children.Add(Context.Watch(supervisor), () => Supervise(role, begin));
     }
 

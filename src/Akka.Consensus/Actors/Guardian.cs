@@ -22,7 +22,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly DowningCheck _downing;
     private readonly Router? _router;
-    private readonly AddressBook? _book;
+    private readonly PeerFile? _file;
     private readonly IActorRef _inlets = ActorRefs.Nobody;
     private IActorRef _group = ActorRefs.Nobody;
     private bool _isStopping;
@@ -37,13 +37,13 @@ internal sealed class Guardian : UntypedActor, IWithTimers
             return;
         consensus.Peers.Add(consensus.Settings.NodeId, _cluster.SelfAddress);
         _router = new Router(consensus.Settings.NodeId, consensus.Peers, JournalExtension.Get(Context.System).Store.Hold);
-        _book = new AddressBook(consensus.Settings.DataDirectory, _log);
-        consensus.Peers.Seeds = [.. _cluster.Settings.SeedNodes, .. _book.Addresses.Values];
-        consensus.Peers.Remembered = _book.Addresses;
+        _file = new PeerFile(consensus.Settings.DataDirectory, _log);
+        consensus.Peers.Discovery.Seeds = [.. _cluster.Settings.SeedNodes, .. _file.Addresses.Values];
+        consensus.Peers.Discovery.Remembered = _file.Addresses;
         StartGroup();
         _inlets = Context.Watch(Context.ActorOf(Inlet.OfGroup(consensus, _router), consensus.Settings.Group));
         if (consensus.Settings.Group != LockClientSettings.UsualGroup)
-            Context.Watch(Context.ActorOf(Inlet.OfGateway(consensus, _router), Peers.AnyGatewayName));
+            Context.Watch(Context.ActorOf(Inlet.OfGateway(consensus, _router), RolePaths.AnyGatewayName));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -103,11 +103,11 @@ internal sealed class Guardian : UntypedActor, IWithTimers
                 break;
             case AssociationErrorEvent { IsInbound: false, RemoteAddress: var address }:
                 if (_consensus.Peers.Places.Contains(address))
-                    _consensus.Peers.Gates.Close(address);
+                    _consensus.Peers.Routes.Gates.Close(address);
                 break;
             case AssociationEvent association:
                 if (association is AssociatedEvent)
-                    _consensus.Peers.Gates.Open(association.RemoteAddress);
+                    _consensus.Peers.Routes.Gates.Open(association.RemoteAddress);
                 break;
             case Seek:
                 SeekVoters();
@@ -205,11 +205,11 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     {
         var (peers, self) = (_consensus.Peers, _consensus.Settings.NodeId);
         if (peers.Identity.Membership is { IsKnown: true } membership && !_isStopping)
-            _book!.Update(membership.Members.Select(m => m.Id).Where(id => id != self), peers.LastAddressOf, peers.Find);
+            _file!.Update(membership.Members.Select(m => m.Id).Where(id => id != self), peers.Discovery.LastAddressOf, peers.Find);
         var isDue = Clock.Now >= _outsidersAt;
         if (isDue)
             _outsidersAt = Clock.Now + ForeignMembers.SearchInterval;
-        foreach (var address in peers.IsSeeking ? peers.Candidates : isDue ? peers.Outsiders : [])
+        foreach (var address in peers.Discovery.IsSeeking ? peers.Discovery.Candidates : isDue ? peers.Discovery.Outsiders : [])
             _group.Tell(new NodeAnnouncement(address));
     }
 

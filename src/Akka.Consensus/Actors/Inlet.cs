@@ -26,14 +26,14 @@ internal sealed class Inlet : UntypedActor
             Context.Watch(Context.ActorOf(props, name));
     }
 
-    /// <summary>All inlets of a voter: those of <see cref="Peers.PathOf(string, Role)"/> and <see cref="Peers.GatewayOf"/>.</summary>
+    /// <summary>All inlets of a voter: those of <see cref="RolePaths.PathOf(string, Role)"/> and <see cref="RolePaths.GatewayOf"/>.</summary>
     public static Props OfGroup(Consensus consensus, Router router)
     {
         var roles = Enum.GetValues<Role>().Except([Role.Client, Role.Participant]);
         return To(consensus, () => router.Group, [(ClientGateway.Name, OfGateway(consensus, router)), .. roles.Select(OfRole)]);
 
         (string, Props) OfRole(Role role) =>
-            (Peers.NameOf(role), To(consensus, () => router.Local(role), (RoleActor.Name, To(consensus, () => router.Local(role)))));
+            (RolePaths.NameOf(role), To(consensus, () => router.Local(role), (RoleActor.Name, To(consensus, () => router.Local(role)))));
     }
 
     /// <summary>An inlet of the <see cref="ClientGateway"/>.</summary>

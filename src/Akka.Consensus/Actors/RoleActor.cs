@@ -48,7 +48,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         var cell = (ActorCell)Context;
         _backlog = new Backlog(consensus.Settings.NodeId, consensus.Settings.MaxBacklog, () => cell.NumberOfMessages);
         (PersistenceId, JournalPluginId, SnapshotPluginId) = PersistenceOf(consensus.Settings.Group, role);
-        _meter = new RoleMeter(consensus.Settings, Peers.NameOf(role));
+        _meter = new RoleMeter(consensus.Settings, RolePaths.NameOf(role));
         _refusals = new RefusalLog(_log);
         _slowTickInterval = consensus.Settings.Limits.ElectionTimeout / 4;
         _snapshots = new SnapshotWriter(SaveSnapshot);
@@ -63,7 +63,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>The persistence id of a role, and its plugins.</summary>
-    public static (string Id, string Journal, string Snapshots) PersistenceOf(string group, Role role) => ($"{group}-{Peers.NameOf(role)}",
+    public static (string Id, string Journal, string Snapshots) PersistenceOf(string group, Role role) => ($"{group}-{RolePaths.NameOf(role)}",
         "akka.consensus.journal", role == Role.Learner ? "akka.consensus.snapshot-store" : "akka.persistence.no-snapshot-store");
 
     protected override bool AroundReceive(Receive receive, object message)
@@ -330,7 +330,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     private void GiveUp(Exception reason)
     {
         _log.Error(reason is JournalException ? null : reason, "The {0} has stopped permanently. {1}", _self.Role, reason.Message);
-        _consensus.Fail($"The {Peers.NameOf(_self.Role)} has stopped permanently. {reason.Message}");
+        _consensus.Fail($"The {RolePaths.NameOf(_self.Role)} has stopped permanently. {reason.Message}");
         Context.Stop(Self);
     }
 }

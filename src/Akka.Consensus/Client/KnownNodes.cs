@@ -26,8 +26,8 @@ internal sealed class KnownNodes(IEnumerable<NodeAddress> contacts, TimeSpan pat
     /// <summary>The paths at which a node's gateway may be. There are two until a node has named its group; each node has one.</summary>
     public string[] Gateways { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } =
         group == LockClientSettings.AnyGroup
-            ? [Peers.GatewayOf(LockClientSettings.UsualGroup), Peers.AnyGateway]
-            : [Peers.GatewayOf(group)];
+            ? [RolePaths.GatewayOf(LockClientSettings.UsualGroup), RolePaths.AnyGateway]
+            : [RolePaths.GatewayOf(group)];
 
     /// <summary>All known nodes.</summary>
     public IReadOnlyList<NodeAddress> All
@@ -116,7 +116,7 @@ internal sealed class KnownNodes(IEnumerable<NodeAddress> contacts, TimeSpan pat
     public void Learn(StatusAnswer status)
     {
         if (Gateways.Length > 1)
-            Gateways = [Peers.GatewayOf(status.Group.Length > 0 ? status.Group : LockClientSettings.UsualGroup)];
+            Gateways = [RolePaths.GatewayOf(status.Group.Length > 0 ? status.Group : LockClientSettings.UsualGroup)];
         var voters = new Dictionary<NodeId, NodeAddress>();
         foreach (var voter in status.Voters)
         {

@@ -26,7 +26,7 @@ internal sealed class MemberTransport(Peers peers, ConsensusSettings settings, A
         lock (_lock)
             relay = target.Role == Role.Proposer ? _detour.Route(Clock.Now, target.Node, packet.Message) : null;
         var node = relay ?? target.Node;
-        var role = relay is null ? target.Role : Peers.Gateway;
+        var role = relay is null ? target.Role : RolePaths.Gateway;
         if (node != LockClient.AnyNode && peers.Find(node, role) is { } meant)
             meant.Tell(packet.For(target with { Name = node.Value }), sender);
         else
@@ -39,7 +39,7 @@ internal sealed class MemberTransport(Peers peers, ConsensusSettings settings, A
         var relay = isRelayed ? peers.VoterAt(sender.Path.Address) : null;
         var isAuthentic = isRelayed
             ? relay is not null && IsOwnAnswer(packet, self)
-            : peers.OriginOf(packet, sender, self) is Origin.OwnNode or Origin.ItsVoter;
+            : peers.Senders.OriginOf(packet, sender, self) is Origin.OwnNode or Origin.ItsVoter;
         if (!isAuthentic || !_group.Admits(packet, sender.Path.Address))
             return false;
         lock (_lock)
@@ -49,7 +49,7 @@ internal sealed class MemberTransport(Peers peers, ConsensusSettings settings, A
 
     public NodeId? Disconnected(Address address) => peers.Disconnected(address);
 
-    /// <summary>A relayed answer does not come from its voter's address, so <see cref="Peers.OriginOf"/> must not see it.</summary>
+    /// <summary>A relayed answer does not come from its voter's address, so <see cref="Senders.OriginOf"/> must not see it.</summary>
     private bool IsOwnAnswer(Packet packet, RoleAddress self)
     {
         if (!settings.HasGroupKey || packet.IsSealed)

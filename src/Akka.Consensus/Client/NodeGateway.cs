@@ -22,7 +22,7 @@ internal sealed class NodeGateway(ActorSystem system, NodeAddress node)
     public string? Problem => _outside?.Connections?.FindProblem(node);
 
     private IActorRef Gateway => _outside?.GatewayOf(node) ?? ((ExtendedActorSystem)system).Provider.ResolveActorRef(
-        ActorPath.Parse(node + Peers.GatewayOf(Consensus.Get(system).Settings.Group)));
+        ActorPath.Parse(node + RolePaths.GatewayOf(Consensus.Get(system).Settings.Group)));
 
     /// <summary>Asks where commands have spent their time while this node led.</summary>
     /// <exception cref="AskTimeoutException">The node did not answer in time.</exception>

@@ -74,7 +74,7 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         while (IsOutside)
         {
             if (!consensus.IsVoter)
-                Join(consensus.Peers.Found.Addresses);
+                Join(consensus.Peers.Discovery.Found.Addresses);
             else if (await TryGetStatusAsync(consensus.Peers.Voters, stop).ConfigureAwait(false) is { Members.Count: > 0 } status
                 && await JoinOrFormAsync(consensus.Settings.NodeId.Value, status, stop).ConfigureAwait(false))
                 return;

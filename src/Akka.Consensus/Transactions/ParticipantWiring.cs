@@ -42,7 +42,7 @@ internal sealed class ParticipantWiring
     /// transaction.
     /// </summary>
     public bool Authorizes(Packet packet, IActorRef sender) => packet.Message is not ClientMessage
-        && SenderCheck.Passes(packet.From, _consensus.Peers.OriginOf(packet, sender, new RoleAddress(Role.Participant, Name)),
+        && SenderCheck.Passes(packet.From, _consensus.Peers.Senders.OriginOf(packet, sender, new RoleAddress(Role.Participant, Name)),
             packet.Message);
 
     /// <summary>Sends a message from the participant. If it cannot be sent it is lost, and a retry follows.</summary>

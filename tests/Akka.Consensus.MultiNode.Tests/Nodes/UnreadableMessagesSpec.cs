@@ -28,7 +28,7 @@ public sealed class UnreadableMessagesSpec(SharedCluster shared) : IClassFixture
             """).WithFallback(HoconFiles.Client()));
         Consensus.Get(outsider);
         var proposer = ((ExtendedActorSystem)outsider).Provider.ResolveActorRef(
-            ActorPath.Parse(shared.Cluster.ContactOf("node-1") + Peers.PathOf("default", Role.Proposer)));
+            ActorPath.Parse(shared.Cluster.ContactOf("node-1") + RolePaths.PathOf("default", Role.Proposer)));
 
         // A cluster refuses none of the messages between its own nodes.
         Assert.All(shared.Cluster.Nodes, n =>

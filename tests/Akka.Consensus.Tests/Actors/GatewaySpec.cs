@@ -46,9 +46,9 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         var outsider = cluster.Outsider();
         Consensus.Get(outsider); // registers its serializers
         var refusals = Watch<Warning>(node, w => $"{w.Message}".Contains("were refused", StringComparison.Ordinal)
-            && w.LogSource.Contains(Peers.NameOf((Role)role), StringComparison.Ordinal));
+            && w.LogSource.Contains(RolePaths.NameOf((Role)role), StringComparison.Ordinal));
 
-        Remote(outsider, node, Peers.PathOf("default", (Role)role))
+        Remote(outsider, node, RolePaths.PathOf("default", (Role)role))
             .Tell(new Packet(new RoleAddress(FromRole(kind), Named.Value), Message(kind)), ActorOfNamed(outsider));
 
         Assert.Contains(kind, $"{(await refusals.ReadAsync().AsTask().WaitAsync(Patience)).Message}", StringComparison.Ordinal);
@@ -64,7 +64,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         Consensus.Get(stranger);
         var back = Channel.CreateUnbounded<IActorRef>();
         var (listener, answers) = Listen(asking, back.Writer);
-        Remote(asking, cluster.Node(1), Peers.GatewayOf("default")).Tell(Ask(1), listener);
+        Remote(asking, cluster.Node(1), RolePaths.GatewayOf("default")).Tell(Ask(1), listener);
         Assert.Equal(1, Answer(await answers.ReadAsync().AsTask().WaitAsync(Patience)).Id);
         var tunnel = (await back.Reader.ReadAsync().AsTask().WaitAsync(Patience)).Path.ToStringWithoutAddress();
         Assert.Contains($"/{ClientGateway.Name}/", tunnel, StringComparison.Ordinal);
@@ -87,7 +87,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         var transport = ClientTransports.Get(victim).Transport;
         var senders = Channel.CreateUnbounded<IActorRef>();
         var (listener, heard) = Listen(victim, senders.Writer);
-        var path = Peers.GatewayOf("default");
+        var path = RolePaths.GatewayOf("default");
         await ReplicatedLocks.Get(victim).GetStatusAsync(Patience);
 
         Remote(stranger, node, path).Tell(Ask(1), Remote(stranger, victim, listener.Path.ToStringWithoutAddress()));
@@ -149,7 +149,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         var outsider = cluster.Outsider();
         Consensus.Get(outsider);
         var unhandled = Watch<UnhandledMessage>(node, u => u.Recipient.Path.Name == ClientGateway.Name);
-        var gateway = Remote(outsider, node, Peers.GatewayOf("default"));
+        var gateway = Remote(outsider, node, RolePaths.GatewayOf("default"));
         var (listener, answers) = Listen(outsider);
         var stolen = ClientId.Of("host/1", new ClientSecret(1, 2));
 
@@ -246,7 +246,7 @@ public sealed class GatewaySpec(TestCluster cluster) : IClassFixture<TestCluster
         ((ExtendedActorSystem)from).Provider.ResolveActorRef(((ExtendedActorSystem)to).Provider.DefaultAddress + path);
 
     /// <summary>A voter's actor, which an outside process can name as the sender of any message.</summary>
-    private IActorRef ActorOfNamed(ActorSystem outsider) => Remote(outsider, cluster.Node(1), Peers.PathOf("default", Role.Proposer));
+    private IActorRef ActorOfNamed(ActorSystem outsider) => Remote(outsider, cluster.Node(1), RolePaths.PathOf("default", Role.Proposer));
 
     private static IActorRef Sender(ActorSystem system) => Listen(system).Listener;
 

@@ -132,7 +132,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Origin.Elsewhere, OriginOf(peers, Elsewhere, Core.RoleAddress.Acceptor(new NodeId("node-7"))));
         Assert.Equal(Origin.Elsewhere, OriginOf(peers, Elsewhere, Core.RoleAddress.Client(new ClientId("c"))));
         Assert.Equal(Origin.OwnNode,
-            peers.OriginOf(new Packet(Core.RoleAddress.Acceptor(Self), new Heartbeat()).Local(), ActorRefs.Nobody, Receiver));
+            peers.Senders.OriginOf(new Packet(Core.RoleAddress.Acceptor(Self), new Heartbeat()).Local(), ActorRefs.Nobody, Receiver));
     }
 
     [Fact(DisplayName = "A participant should be accepted only under its own actor path, and from the address of a cluster member")]
@@ -174,7 +174,7 @@ public sealed class PeersSpec : IAsyncLifetime
         peers.Add(Other, Elsewhere);
         var forwarded = new Packet(Core.RoleAddress.Proposer(Other), new StatusQuery(new ClientId("c"), 1)).Sealed(Receiver);
 
-        peers.OriginOf(forwarded, ActorAt(Elsewhere.WithPort(2)), Receiver);
+        peers.Senders.OriginOf(forwarded, ActorAt(Elsewhere.WithPort(2)), Receiver);
 
         Assert.Equal(Elsewhere, peers.Find(Other));
     }
@@ -186,7 +186,7 @@ public sealed class PeersSpec : IAsyncLifetime
         var client = Core.RoleAddress.Client(new ClientId("c"));
         peers.Add(Other, Elsewhere);
 
-        Assert.Equal(Origin.ItsVoter, peers.OriginOf(Said(null).Sealed(client), ActorAt(Elsewhere.WithPort(2)), client));
+        Assert.Equal(Origin.ItsVoter, peers.Senders.OriginOf(Said(null).Sealed(client), ActorAt(Elsewhere.WithPort(2)), client));
         Assert.Equal(Elsewhere, peers.Find(Other));
     }
 
@@ -195,10 +195,10 @@ public sealed class PeersSpec : IAsyncLifetime
     {
         var (peers, impostor) = (Peers("akka.consensus.group-key = \"a text that only members know\""), Elsewhere.WithPort(2));
         var heartbeat = Said(null).Sealed(Receiver, Packet.FingerprintOf(Elsewhere));
-        peers.OriginOf(heartbeat, ActorAt(Elsewhere), Receiver);
+        peers.Senders.OriginOf(heartbeat, ActorAt(Elsewhere), Receiver);
 
         peers.Add(Other, impostor);
-        peers.OriginOf(heartbeat, ActorAt(impostor), Receiver);
+        peers.Senders.OriginOf(heartbeat, ActorAt(impostor), Receiver);
 
         Assert.Equal($"{Elsewhere}", peers.Describe(new VoterStatus(Other, IsHeard: true, Location: null, IsMember: false)).Location);
     }
@@ -211,7 +211,7 @@ public sealed class PeersSpec : IAsyncLifetime
         Assert.Equal(Origin.ItsVoter, OriginWhenFor(Self));
         Assert.Equal(Origin.Elsewhere, OriginWhenFor(new NodeId("node-0")));
 
-        Origin OriginWhenFor(NodeId node) => peers.OriginOf(
+        Origin OriginWhenFor(NodeId node) => peers.Senders.OriginOf(
             MessageCodec.ReadPacket(MessageCodec.Write(Said(null).For(Core.RoleAddress.Acceptor(node)))), ActorAt(Elsewhere), Receiver);
     }
 
@@ -253,7 +253,7 @@ public sealed class PeersSpec : IAsyncLifetime
     };
 
     /// <summary>Returns the origin of a message from an actor of another process, optionally sealed for a recipient.</summary>
-    private Origin OriginOf(Peers peers, NodeAddress at, Core.RoleAddress? from = null, Core.RoleAddress? to = null) => peers.OriginOf(
+    private Origin OriginOf(Peers peers, NodeAddress at, Core.RoleAddress? from = null, Core.RoleAddress? to = null) => peers.Senders.OriginOf(
         to is { } receiver ? Said(from).Sealed(receiver) : Said(from), ActorAt(at), Receiver);
 
     private static bool IsMember(Peers peers, NodeId node) =>

@@ -26,7 +26,7 @@ public sealed class RestartedActorsSpec : IAsyncLifetime
     private const string Maps = "maps { stock.strategy = master-slave, orders.strategy = two-phase }";
 
     private static readonly Role[] Roles = [.. Enum.GetValues<Role>().Except([Role.Client, Role.Participant])];
-    private static readonly string[] Paths = [Peers.GatewayOf("default"), .. Roles.Select(role => Peers.PathOf("default", role))];
+    private static readonly string[] Paths = [RolePaths.GatewayOf("default"), .. Roles.Select(role => RolePaths.PathOf("default", role))];
 
     private readonly TestCluster _cluster = TestCluster.With($"{TestCluster.QuickFailover}, restart.max-backoff = 200ms, {Maps}");
 
@@ -153,7 +153,7 @@ public sealed class RestartedActorsSpec : IAsyncLifetime
 
     private static IActorRefProvider Provider(ActorSystem system) => ((ExtendedActorSystem)system).Provider;
 
-    private static Packet Refused(string path) => path == Peers.GatewayOf("default")
+    private static Packet Refused(string path) => path == RolePaths.GatewayOf("default")
         ? new Packet(RoleAddress.Client(new ClientId("stranger")), new TakeSerial(new ClientId("stranger"), 1))
         : new Packet(RoleAddress.Client(new ClientId("stranger")), new Heartbeat());
 

@@ -150,11 +150,11 @@ public sealed class GuestSpec : IDisposable
         var (port, nowhere) = (FreePorts.Take(1), Address.Parse($"akka.tcp://shop@127.0.0.1:{FreePorts.Take(1)}"));
         await using var host = await LoggedHost.StartAsync(port, port, akka => Vote(akka, "node-1", "node-2", "node-3"));
         var peers = Consensus.Get(host.System).Peers;
-        Assert.False(peers.At(nowhere, Core.Role.Proposer).IsNobody());
+        Assert.False(peers.Routes.At(nowhere, Core.Role.Proposer).IsNobody());
 
         await CoordinatedShutdown.Get(host.System).Run(CoordinatedShutdown.ClrExitReason.Instance);
 
-        Assert.True(peers.At(nowhere, Core.Role.Proposer).IsNobody());
+        Assert.True(peers.Routes.At(nowhere, Core.Role.Proposer).IsNobody());
     }
 
     [Theory(DisplayName = "A member that does not vote should be warned of Akka's default downing, but not of WithConsensusDowning")]

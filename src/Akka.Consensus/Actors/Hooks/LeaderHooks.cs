@@ -17,7 +17,7 @@ namespace Akka.Consensus.Actors.Hooks;
 internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus consensus, Router router, ILoggingAdapter log)
     : RoleHooks
 {
-    private readonly RoleMeter _meter = new(consensus.Settings, Peers.NameOf(Role.Proposer));
+    private readonly RoleMeter _meter = new(consensus.Settings, RolePaths.NameOf(Role.Proposer));
     private readonly WaitLog _wait = new(log);
     private readonly OtherGroupWatch _otherGroups = new(consensus, router, log);
     private Ballot _leader = Ballot.Zero;
@@ -75,7 +75,7 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
 
         if (roster.Voters > 0 && !proposer.Membership.IsKnown)
         {
-            roster.Bootstrap.Search = consensus.Peers.Search;
+            roster.Bootstrap.Search = consensus.Peers.Discovery.Search;
             _wait.Watch(now, consensus.View.Waits = roster.DescribeWait(now));
         }
 

@@ -36,7 +36,7 @@ internal sealed class OtherGroupWatch(Consensus consensus, Router router, ILoggi
 
     private bool IsAuthentic(Packet packet, NodeAddress place) => consensus.Settings.HasGroupKey
         ? packet.IsSealed && packet.SealedAt == Packet.FingerprintOf(place)
-        : _peers.Candidates.Contains(place);
+        : _peers.Discovery.Candidates.Contains(place);
 
     /// <summary>Only a heartbeat is answered, so the exchange ends. A replaced node of format 3 stops only for a heartbeat.</summary>
     private void Answer(Packet packet, IActorRef sender, Stamp own)
@@ -53,10 +53,10 @@ internal sealed class OtherGroupWatch(Consensus consensus, Router router, ILoggi
     /// </summary>
     private bool IsReplaced(NodeId member, NodeId other, NodeAddress place)
     {
-        if (member == _self || _peers.IsHeardElsewhere(member, place))
+        if (member == _self || _peers.Book.IsHeardElsewhere(Clock.Now, member, place))
             return false;
-        var hasItsAddress = _peers.LastAddressOf(member) == place;
-        var isConfigured = _peers.Found.Addresses.Contains(place) || _peers.Seeds.Contains(place);
+        var hasItsAddress = _peers.Discovery.LastAddressOf(member) == place;
+        var isConfigured = _peers.Discovery.Found.Addresses.Contains(place) || _peers.Discovery.Seeds.Contains(place);
         return hasItsAddress || (isConfigured && NodeName.Of(member) == NodeName.Of(other));
     }
 

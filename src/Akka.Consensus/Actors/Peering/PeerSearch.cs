@@ -40,9 +40,9 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
         var dueAt = TimeSpan.MinValue;
         do
         {
-            if (peers.IsSilent || !(peers.IsSeeking || Clock.Now >= dueAt))
+            if (peers.Routes.IsSilent || !(peers.Discovery.IsSeeking || Clock.Now >= dueAt))
                 continue;
-            peers.Found = Look();
+            peers.Discovery.Found = Look();
             dueAt = Clock.Now + ForeignMembers.SearchInterval;
         }
         while (Task.WaitAny([system.WhenTerminated], Pause) < 0 && isNeeded());
@@ -69,7 +69,7 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
     }
 
     private bool IsCurrent(NodeAddress announced, TimeSpan at) =>
-        Clock.Now - at < Memory || (!peers.IsSeeking && peers.IsOfMember(announced));
+        Clock.Now - at < Memory || (!peers.Discovery.IsSeeking && peers.Discovery.IsOfMember(announced));
 
     /// <summary>Only an address is learned here. The connection to that address checks the certificate's name.</summary>
     private Association Ask(NodeAddress place)

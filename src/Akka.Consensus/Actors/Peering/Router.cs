@@ -61,11 +61,11 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     /// Whether a role may receive a message: its claimed sender must match its origin, and must be allowed to send this kind of message.
     /// </summary>
     public bool Authorizes(Packet packet, IActorRef sender, RoleAddress role) =>
-        SenderCheck.Passes(packet.From, peers.OriginOf(packet, sender, role), packet.Message);
+        SenderCheck.Passes(packet.From, peers.Senders.OriginOf(packet, sender, role), packet.Message);
 
     /// <summary>Whether a message is a voter's answer to a client.</summary>
     public bool IsAnswer(Packet packet, IActorRef sender) =>
-        peers.OriginOf(packet, sender, new RoleAddress(Role.Client, "")) is Origin.OwnNode or Origin.ItsVoter;
+        peers.Senders.OriginOf(packet, sender, new RoleAddress(Role.Client, "")) is Origin.OwnNode or Origin.ItsVoter;
 
     /// <summary>Remembers the client that sent a message, so that it can be answered.</summary>
     public void Learn(Packet packet, IActorRef sender)
@@ -100,7 +100,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     public bool RefusesCopy(Packet packet, IActorRef sender, ILoggingAdapter log)
     {
         var (node, place) = (packet.From.Node, sender.Path.Address);
-        if (!peers.IsOfCopy(packet, place, out var notice))
+        if (!peers.Senders.IsOfCopy(packet, place, out var notice))
             return false;
         if (notice is null || Local(Role.Proposer) is not { } proposer)
             return true;
@@ -108,7 +108,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
             + "One of the two was started on a copy of the data directory.", node, place,
             notice.Location);
         var told = new Packet(RoleAddress.Proposer(self), notice) { Stamp = peers.Identity.Stamp };
-        peers.At(place, Role.Proposer).Tell(told.Local().For(RoleAddress.Proposer(node)), proposer);
+        peers.Routes.At(place, Role.Proposer).Tell(told.Local().For(RoleAddress.Proposer(node)), proposer);
         return true;
     }
 
@@ -132,8 +132,8 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
 
     private void Broadcast(Packet packet, IActorRef sender)
     {
-        foreach (var address in peers.Candidates)
-            peers.At(address, packet.To!.Value.Role).Tell(packet, sender);
+        foreach (var address in peers.Discovery.Candidates)
+            peers.Routes.At(address, packet.To!.Value.Role).Tell(packet, sender);
     }
 
     private IActorRef? Find(RoleAddress to)
@@ -151,7 +151,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     private bool IsLeftToLeader(RoleAddress to) => _clients.TryGetValue(to.Name, out var client)
         && client.At.Ticks >= Volatile.Read(ref _followingSince) && Clock.Now - client.At > ClientMovedAfter;
 
-    private bool MaySend => hold.IsConfirmed && !peers.IsSilent;
+    private bool MaySend => hold.IsConfirmed && !peers.Routes.IsSilent;
 
     private bool IsOwn(RoleAddress to) => to.Role is not (Role.Client or Role.Participant) && to.Node == self;
 

@@ -1,0 +1,49 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Consensus.Core;
+using NodeAddress = Akka.Actor.Address;
+
+namespace Akka.Consensus.Actors.Peering;
+
+/// <summary>The references through which this process sends to the roles of voters. Thread-safe.</summary>
+internal sealed class Routes(ExtendedActorSystem system, string group)
+{
+    // A few for each voter. There are more only if voters change their addresses.
+    private const int MaxReferences = 1024;
+
+    private readonly ConcurrentDictionary<(NodeAddress, Role), IActorRef> _references = new();
+    private volatile bool _isSilent;
+
+    /// <summary>The voters' addresses that cannot be connected to.</summary>
+    public Gates Gates { get; } = new(system.Settings.Config.GetTimeSpan("akka.remote.retry-gate-closed-for", TimeSpan.Zero));
+
+    /// <summary>Whether nothing is sent to other processes any more.</summary>
+    public bool IsSilent => _isSilent;
+
+    /// <summary>Call this before Akka.Remote stops. The roles outlive it, and Akka would log an error for each later message.</summary>
+    public void FallSilent() => _isSilent = true;
+
+    /// <summary>The inlet of a role at an address, whichever node runs there.</summary>
+    /// <remarks>
+    /// References to remote actors are cached. A reference to an actor of this system is not, because it is valid only if that actor had
+    /// already started.
+    /// </remarks>
+    public IActorRef At(NodeAddress address, Role role)
+    {
+        if (address == system.Provider.DefaultAddress)
+            return Resolve((address, role));
+        if (_isSilent || !Gates.TryPass(address))
+            return ActorRefs.Nobody;
+        if (_references.TryGetValue((address, role), out var known))
+            return known;
+        if (_references.Count >= MaxReferences)
+            _references.Clear();
+        return _references.GetOrAdd((address, role), Resolve);
+    }
+
+    private IActorRef Resolve((NodeAddress Address, Role Role) key) =>
+        system.Provider.ResolveActorRef(ActorPath.Parse(PathOf(key.Address, key.Role)));
+
+    private string PathOf(NodeAddress address, Role role) =>
+        address + (role == RolePaths.Gateway ? RolePaths.GatewayOf(group) : RolePaths.PathOf(group, role));
+}

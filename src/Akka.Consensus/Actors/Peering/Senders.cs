@@ -1,0 +1,90 @@
+using Akka.Actor;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Core.Authorization;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Serialization;
+using NodeAddress = Akka.Actor.Address;
+
+namespace Akka.Consensus.Actors.Peering;
+
+/// <summary>Checks that a message comes from the sender that it names, and records that sender's address. Thread-safe.</summary>
+internal sealed class Senders(Peers peers, ConsensusSettings settings)
+{
+    /// <summary>Determines the origin of a message, as far as possible.</summary>
+    /// <param name="packet">The message.</param>
+    /// <param name="sender">The sender according to Akka. For a remote message, this is what the other process claims.</param>
+    /// <param name="self">The receiver.</param>
+    /// <remarks>
+    /// With a group key, only the seal counts. Without one, the sender's address counts, which a malicious process can forge.
+    /// </remarks>
+    public Origin OriginOf(Packet packet, IActorRef sender, Core.RoleAddress self)
+    {
+        var (from, place) = (packet.From, sender.Path.Address);
+        if (packet.IsForAnotherClient(self))
+            return Origin.Elsewhere;
+        if (packet.IsFromHere)
+            return from.Role == Role.Participant ? Origin.ItsParticipant : Origin.OwnNode;
+        if (settings.HasGroupKey && !(packet.IsSealed && packet.IsFor(self)))
+            return Origin.Elsewhere;
+        var isThere = from.Role switch
+        {
+            Role.Participant => packet.IsSealed || (IsAt(from.Name, sender) && IsMembers(place)),
+            Role.Client => packet.Message is CoordinatorRequest && (packet.IsSealed || IsMembers(place)),
+
+            // A voter forwards it with the client as its sender, so it does not tell where the voter is.
+            _ when packet.Message is ClientMessage => false,
+            _ => from.Node != settings.NodeId && !packet.IsForAnotherNode(settings.NodeId) && peers.Identity.Accepts(packet, self)
+                && (IsSealedElsewhere(packet, place) || IsVoterAt(from.Node, place, packet.IsSealed)),
+        };
+        if (isThere)
+            peers.Routes.Gates.Open(place);
+        if (isThere && packet.HasRelay)
+            peers.Participants.AddRelay(place);
+        return (isThere, from.Role) switch
+        {
+            (false, _) => Origin.Elsewhere,
+            (_, Role.Participant) => Origin.ItsParticipant,
+            (_, Role.Client) => Origin.AMember,
+            _ => Origin.ItsVoter,
+        };
+    }
+
+    /// <summary>Whether a refused message is that of a second process with a node's id.</summary>
+    /// <param name="packet">The message.</param>
+    /// <param name="place">Where it came from.</param>
+    /// <param name="notice">What to tell that process; null if nothing is due.</param>
+    public bool IsOfCopy(Packet packet, NodeAddress place, out RunsElsewhere? notice)
+    {
+        var isCopy = packet is { Stamp: not null, Message: not ClientMessage }
+            && peers.Book.IsHeardElsewhere(Clock.Now, packet.From.Node, place)
+            && (!settings.HasGroupKey || (packet.IsSealed && packet.SealedAt == Packet.FingerprintOf(place)));
+        notice = isCopy ? peers.Book.Refused(Clock.Now, packet.From.Node, place) : null;
+        return isCopy;
+    }
+
+    /// <summary>
+    /// Whether a message is its voter's, but was passed on by another process. Version 1 does not seal its address: then this holds for
+    /// answers, of which any client can get one.
+    /// </summary>
+    private bool IsSealedElsewhere(Packet packet, NodeAddress place) => packet.IsSealed && (packet.SealedAt == 0
+        ? packet.To is { Role: Role.Client or Role.Participant } && peers.Find(packet.From.Node) is not null
+        : packet.SealedAt != Packet.FingerprintOf(place));
+
+    private bool IsVoterAt(NodeId node, NodeAddress address, bool isSealed)
+    {
+        var isExpected = isSealed || peers.Find(node) is not null || settings.MayVote(node) || peers.Identity.Knows(node);
+        return address.HasGlobalScope && isExpected && peers.Book.TryHear(Clock.Now, node, address, isSealed);
+    }
+
+    /// <summary>
+    /// Whether a member of the cluster runs at this address, or a voter, which may not have joined yet or may have been removed.
+    /// </summary>
+    private bool IsMembers(NodeAddress address) => address.HasGlobalScope
+        && (peers.Members.Contains(address) || peers.Places.Contains(address));
+
+    /// <summary>Whether the sender is the actor with this path.</summary>
+    private static bool IsAt(string path, IActorRef sender) =>
+        ActorPath.TryParse(path, out var parsed) && parsed.Address == sender.Path.Address
+            && parsed.ToStringWithoutAddress() == sender.Path.ToStringWithoutAddress();
+}
