@@ -51,7 +51,7 @@ internal sealed class ActionForms(IServiceProvider services, Func<HttpContext, T
         var form = await ReadValidFormAsync(context).ConfigureAwait(false) ?? throw new BadHttpRequestException(
             "The form has expired, or came from another site. Open it again. "
             + "Behind a load balancer, the application must call AddAntiforgery and share its data protection keys.");
-        if (!secret.IsNone && !secret.Matches(ClientSecret.Of(form["secret"].ToString())))
+        if (!Consensus.Get(system).Settings.Limits.OperatorSecret.Permits(ClientSecret.Of(form["secret"].ToString())))
             throw new UnauthorizedAccessException("The operator secret is wrong. Nothing was changed.");
         var plan = await makePlan(system, context.Request.Query).ConfigureAwait(false);
         var by = PlainText.Shorten($"{user} in the console", Request.MaxTextLength);

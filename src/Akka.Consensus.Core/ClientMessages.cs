@@ -32,7 +32,7 @@ internal abstract record OperatorRequest(ClientId Client, long Number) : Numbere
     public ClientSecret Operator { get; init; }
 
     /// <summary>Whether a group with this operator secret permits the request.</summary>
-    public bool IsPermittedBy(ClientSecret secret) => secret.IsNone || secret.Matches(Operator);
+    public bool IsPermittedBy(AcceptedSecret secret) => secret.Permits(Operator);
 }
 
 /// <summary>The request needs the operator secret.</summary>

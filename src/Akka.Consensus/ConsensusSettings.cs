@@ -70,7 +70,7 @@ public sealed class ConsensusSettings
             MaxPendingEntries = AtLeastOne(config, "max-pending"),
             MaxPendingBytes = Bytes(config, "max-pending-bytes"),
             MaxQuestions = AtLeastOne(config, "max-questions"),
-            OperatorSecret = OperatorSecret(config),
+            OperatorSecret = new AcceptedSecret(LockClientSettings.OperatorTextOf(config.GetString("operator-secret"))),
             SnapshotInterval = AtLeastOne(config, "snapshot-interval"),
             TailEntries = Read("log-tail", () => config.GetInt("log-tail")),
             TrimInterval = AtLeastOne(config, "trim-interval"),

@@ -364,7 +364,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     private void Propose(TimeSpan now, ClientCommands commands, Effects effects)
     {
         Invariant.Require(proposer.Phase is Phase.Leading && !handOver.IsUnderWay, "Only a leader that stays takes commands.");
-        var isOperators = settings.OperatorSecret.IsNone || settings.OperatorSecret.Matches(commands.Operator);
+        var isOperators = settings.OperatorSecret.Permits(commands.Operator);
         var taken = 0;
         foreach (var command in commands.Commands)
         {

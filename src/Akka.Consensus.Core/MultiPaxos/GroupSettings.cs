@@ -42,7 +42,7 @@ internal sealed record GroupSettings : QueryLimits
     /// The operator secret. Only clients that show it may end sessions of others or take locks away from them. If it is none, every client
     /// may.
     /// </summary>
-    public ClientSecret OperatorSecret { get; init; }
+    public AcceptedSecret OperatorSecret { get; init; }
 
     /// <summary>How many queries and reminders a learner answers in a row before it looks for new chosen entries.</summary>
     public int MaxAnswersInTurn { get; init; } = 64;

@@ -10,7 +10,7 @@ namespace Akka.Consensus.Core.SinglePaxos;
 /// Lamport, Malkhi, Zhou, "Vertical Paxos and Primary-Backup Replication" (2009), §3: freezing is a promise, in every instance, to refuse
 /// the ballots of earlier configurations. It is durable because the node's log is.
 /// </remarks>
-internal class RegisterAcceptor(NodeId self, Acceptor acceptor, ClientSecret operatorSecret, int pageSize) : IRole
+internal class RegisterAcceptor(NodeId self, Acceptor acceptor, AcceptedSecret operatorSecret, int pageSize) : IRole
 {
     private VotingStatus _status = new(IsAdmitted: false);
     private VoteMerge? _merge;

@@ -7,7 +7,7 @@ namespace Akka.Consensus.Replication.Copies;
 /// <summary>Serves <c>akka-consensus map</c> on a voter, one request at a time.</summary>
 /// <param name="find">Finds a map by its name.</param>
 /// <param name="secret">What an operator must show; none if every client may.</param>
-internal sealed class MapAdmin(Func<string, IReplicatedMap> find, ClientSecret secret) : UntypedActor
+internal sealed class MapAdmin(Func<string, IReplicatedMap> find, AcceptedSecret secret) : UntypedActor
 {
     /// <summary>The actor's name below <c>/system</c>.</summary>
     public const string Name = "consensus-maps-admin";
@@ -18,10 +18,10 @@ internal sealed class MapAdmin(Func<string, IReplicatedMap> find, ClientSecret s
     {
         if (message is not AdminRequest request)
             Unhandled(message);
-        else if (!secret.IsNone && !secret.Matches(new ClientSecret(request.SecretHigh, request.SecretLow)))
+        else if (new ClientSecret(request.SecretHigh, request.SecretLow) is var shown && !secret.Permits(shown))
             Sender.Tell(new AdminReply
             {
-                Error = "This operation requires the operator secret. Set AKKA_CONSENSUS_OPERATOR_SECRET to the voters' secret.",
+                Error = $"This operation requires the operator secret. {AcceptedSecret.Remedy(shown)}",
             });
         else if (_running is { IsCompleted: false })
             Sender.Tell(new AdminReply { Error = "Another operator's request is in progress. Try again.", IsUnavailable = true });

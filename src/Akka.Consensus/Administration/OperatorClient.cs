@@ -50,8 +50,7 @@ internal sealed class OperatorClient(Requests requests, TimeSpan timeout)
             T answer => answer,
             RequestRefused refused => throw new OperationRefusedException(refused.Reason),
             Forbidden => throw new UnauthorizedAccessException(
-                "This operation requires the operator secret. "
-                + "Set AKKA_CONSENSUS_OPERATOR_SECRET to the voters' akka.consensus.operator-secret."),
+                $"This operation requires the operator secret. {AcceptedSecret.Remedy(secret)}"),
             _ => throw new ConsensusUnavailableException($"{nobody} responded within {Durations.Text(timeout)}. It is safe to retry."),
         };
     }

@@ -32,7 +32,8 @@ internal sealed class GroupKey
     // One for each process that sends to this one, and a few for their previous incarnations.
     private const int MaxCiphers = 1024;
 
-    private readonly byte[] _key;
+    // The first is that of the exact text, and seals.
+    private readonly byte[][] _keys;
     private readonly byte[] _salt = RandomNumberGenerator.GetBytes(SaltSize);
     private readonly AesGcm _own;
     private readonly ConcurrentDictionary<UInt128, AesGcm> _others = new();
@@ -41,8 +42,8 @@ internal sealed class GroupKey
     /// <param name="text">The shared text, from which the key is derived.</param>
     public GroupKey(string text)
     {
-        _key = SHA256.HashData(Encoding.UTF8.GetBytes(text));
-        _own = CipherOf(_salt);
+        _keys = [.. Core.AcceptedSecret.FormsOf(text).Distinct().Select(form => SHA256.HashData(Encoding.UTF8.GetBytes(form)))];
+        _own = CipherOf(_keys[0], _salt);
     }
 
     /// <summary>
@@ -73,26 +74,38 @@ internal sealed class GroupKey
         if (payload.Length < Overhead)
             throw new SerializationException($"The encrypted message has {payload.Length} bytes, but needs at least {Overhead}.");
         var salt = BinaryPrimitives.ReadUInt128LittleEndian(payload);
-        var isKnown = _others.TryGetValue(salt, out var cipher);
-        cipher ??= CipherOf(payload[..SaltSize]);
         var message = new byte[payload.Length - Overhead];
+        if (_others.TryGetValue(salt, out var known))
+            return TryDecrypt(known, payload, message) ? message : null;
+        foreach (var key in _keys)
+        {
+            var cipher = CipherOf(key, payload[..SaltSize]);
+            if (TryDecrypt(cipher, payload, message))
+            {
+                Keep(salt, cipher);
+                return message;
+            }
+
+            cipher.Dispose();
+        }
+
+        return null;
+    }
+
+    private static bool TryDecrypt(AesGcm cipher, ReadOnlySpan<byte> payload, Span<byte> message)
+    {
         Span<byte> nonce = stackalloc byte[NonceSize];
         payload.Slice(SaltSize, CountSize).CopyTo(nonce);
         try
         {
             lock (cipher)
                 cipher.Decrypt(nonce, payload[Overhead..], payload.Slice(SaltSize + CountSize, TagSize), message);
+            return true;
         }
         catch (AuthenticationTagMismatchException)
         {
-            if (!isKnown)
-                cipher.Dispose();
-            return null;
+            return false;
         }
-
-        if (!isKnown)
-            Keep(salt, cipher);
-        return message;
     }
 
     /// <summary>Called only for messages sealed with the right key, so that nobody else can fill the memory.</summary>
@@ -103,5 +116,5 @@ internal sealed class GroupKey
         _others.TryAdd(salt, cipher);
     }
 
-    private AesGcm CipherOf(ReadOnlySpan<byte> salt) => new(HMACSHA256.HashData(_key, salt), TagSize);
+    private static AesGcm CipherOf(byte[] key, ReadOnlySpan<byte> salt) => new(HMACSHA256.HashData(key, salt), TagSize);
 }

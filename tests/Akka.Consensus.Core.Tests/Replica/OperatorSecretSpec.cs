@@ -55,7 +55,7 @@ public sealed class OperatorSecretSpec
 
     private static LeaderRoleOfThree Established(ClientSecret operators)
     {
-        var node = new LeaderRoleOfThree(new GroupSettings { OperatorSecret = operators });
+        var node = new LeaderRoleOfThree(new GroupSettings { OperatorSecret = new(operators) });
         node.Establish();
         return node;
     }

@@ -108,7 +108,7 @@ internal sealed record LogPlan
             Client = usual.Client with { OperatorSecret = operators },
             Group = new GroupSettings
             {
-                OperatorSecret = operators,
+                OperatorSecret = new(operators),
                 KeptEntries = Group.KeptEntries,
                 KeptBytes = Group.KeptBytes,
                 SnapshotInterval = Group.SnapshotInterval,

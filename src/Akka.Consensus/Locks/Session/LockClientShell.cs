@@ -287,7 +287,7 @@ internal sealed class LockClientShell : IClientShell
             case NotAcquired { Reason: AcquireFailure.NotPermitted } refused:
                 _calls.Finish<ForceReleaseCall>(refused.Operation)?.Fail(new UnauthorizedAccessException(
                     "Force-releasing a lock or closing a session requires the operator secret. "
-                    + "Set akka.consensus.operator-secret or AKKA_CONSENSUS_OPERATOR_SECRET to the voters' secret."));
+                    + AcceptedSecret.Remedy(_settings.Core.OperatorSecret)));
                 break;
             case NotAcquired { Reason: AcquireFailure.Closed } refused:
                 _calls.Finish<ForceReleaseCall>(refused.Operation)?.Fail(SystemTermination.Failure);
