@@ -90,40 +90,6 @@ internal sealed record TcpSettings(string Hostname, int Port, string PublicHostn
         : Dns.GetHostAddresses(host) is { Length: > 0 } all ? [.. Enumerable.Reverse(all).OrderBy(IsOfOtherFamily)]
         : throw new SocketException((int)SocketError.HostNotFound);
 
-    /// <summary>
-    /// Connects to one address of a host after the other. They are shuffled, so that one that swallows packets does not use up the time of
-    /// every attempt.
-    /// </summary>
-    /// <param name="host">The host.</param>
-    /// <param name="port">The port.</param>
-    /// <param name="opening">Gets each socket before it connects. To give up, close that socket.</param>
-    /// <exception cref="SocketException">The failure at the first address.</exception>
-    public Socket Connect(string host, int port, Action<Socket> opening)
-    {
-        var addresses = ResolveAll(host);
-        Random.Shared.Shuffle(addresses);
-        SocketException? first = null;
-        foreach (var address in addresses.OrderBy(IsOfOtherFamily))
-        {
-            Socket? socket = null;
-            try
-            {
-                socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-                opening(socket);
-                Configure(socket);
-                socket.Connect(address, port);
-                return socket;
-            }
-            catch (SocketException failure) when (failure.SocketErrorCode is not (SocketError.OperationAborted or SocketError.Interrupted))
-            {
-                socket?.Dispose();
-                first ??= failure;
-            }
-        }
-
-        throw first!;
-    }
-
     /// <summary>Opens a listening socket.</summary>
     /// <exception cref="SocketException">The socket cannot be opened.</exception>
     public Socket Listen(IPEndPoint where)

@@ -245,12 +245,12 @@ internal sealed class TcpTransport : Transport
         try
         {
             var port = remote.Port ?? throw new InvalidAssociationException($"{remote} has no port.");
-            using var socket = _settings.Connect(remote.Host!, port, _outbound.Add);
-            var tls = _tls?.Connect(socket, remote);
-            if (_tls is not null && tls is null)
-                throw new InvalidAssociationException($"The TLS handshake with {remote} failed.");
+            using var dialer = new Dialer(_settings);
+            _outbound.Add(dialer);
+            var (socket, tls) = dialer.Connect(remote.Host!, port, opened => (opened, _tls is null ? null
+                : _tls.Connect(opened, remote) ?? throw new InvalidAssociationException($"The TLS handshake with {remote} failed.")));
             var connection = new TcpConnection(socket, tls, _local!, remote, this);
-            if (!_outbound.Remove(socket) || !Keep(connection))
+            if (!_outbound.Remove(dialer) || !Keep(connection))
                 throw new InvalidAssociationException(
                     $"No connection to {remote} was established within {_settings.ConnectTimeout.TotalSeconds} s.");
             result.SetResult(connection);

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Serialization;
@@ -27,6 +28,7 @@ internal sealed record AssociationEnded(NodeAddress Node);
 /// <param name="node">The node.</param>
 /// <param name="tls">Null for no encryption.</param>
 /// <param name="post">Takes each <see cref="Received"/>, and finally one <see cref="AssociationEnded"/>.</param>
+[SuppressMessage("Design", "CA1001", Justification = "Its thread closes the connection.")]
 internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<object> post)
 {
     private const string ThreadName = "akka.consensus.association";
@@ -51,6 +53,7 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
     private static readonly TimeSpan SendTimeout = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _lock = new();
+    private readonly Dialer _dialer = new(Settings) { AwaitsResponse = true };
     private readonly OutBuffer _buffer = new();
     private readonly List<(Packet Packet, string Sender, string Recipient)> _waiting = [];
     private readonly TaskCompletionSource _read = new();
@@ -58,7 +61,6 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
     private TimeSpan _endAt = Clock.Now + ConnectTimeout;
     private TimeSpan _heartbeatAt;
     private TimeSpan _muteFrom = TimeSpan.MaxValue;
-    private Socket? _socket;
     private Stream? _stream;
     private string? _self;
     private string? _peer;
@@ -177,8 +179,7 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
             _announced.TrySetResult(null);
 
             // Nobody ticks it any more, and a node that hangs would keep its thread.
-            if (_socket is { } socket)
-                OwnThreads.Deadlines.Set(TcpSettings.SilenceTimeout, () => TcpConnection.TryStart(ThreadName, socket.Dispose));
+            OwnThreads.Deadlines.Set(TcpSettings.SilenceTimeout, () => TcpConnection.TryStart(ThreadName, _dialer.Dispose));
             return isOpen ? _read.Task : Task.CompletedTask;
         }
     }
@@ -197,7 +198,7 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
             failure = Explain(broken);
         }
 
-        _socket?.Dispose();
+        _dialer.Dispose();
         lock (_lock)
         {
             _failure ??= failure ?? ExplainClosing();
@@ -209,11 +210,7 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
 
     private static string? Explain(Exception failure) => failure switch
     {
-        SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData } =>
-            "The host name cannot be resolved.",
-        SocketException { SocketErrorCode: SocketError.ConnectionRefused } =>
-            "The connection was refused. Start the node, or correct the port.",
-        SocketException other => $"The host is unreachable ({other.Message}).",
+        SocketException socket => Dialer.Explain(socket),
         InvalidDataException or InvalidProtocolBufferException =>
             "The peer uses a different protocol. Specify the node's Akka.Remote port.",
         _ => null,
@@ -227,24 +224,29 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
 
     private Stream? Connect()
     {
-        var socket = Settings.Connect(node.Host!, node.Port!.Value, opening =>
+        var (stream, self) = _dialer.Connect(node.Host!, node.Port!.Value, Greet);
+        lock (_lock)
         {
-            lock (_lock)
-            {
-                _socket = opening;
-                ObjectDisposedException.ThrowIf(_endedAt is not null, this);
-            }
-        });
-        Stream? stream = tls is null ? new NetworkStream(socket) : tls.Connect(socket, node, ChecksName);
+            (_stream, _self) = (stream, self.ToString());
+            return _endedAt is null ? stream : null;
+        }
+    }
+
+    private (Stream Stream, NodeAddress Self) Greet(Socket socket)
+    {
+        Stream stream = tls is null ? new NetworkStream(socket)
+            : tls.Connect(socket, node, ChecksName) ?? throw new IOException("The TLS handshake failed.");
         socket.SendTimeout = (int)SendTimeout.TotalMilliseconds;
         var own = (IPEndPoint)socket.LocalEndPoint!;
         var self = new NodeAddress(node.Protocol, $"client-{Random.Shared.NextInt64():x}", TcpTransport.HostOf(own.Address), own.Port);
         lock (_lock)
         {
-            (_stream, _self) = (stream, self.ToString());
-            Write(Frames.Associate(self));
-            return _endedAt is null ? stream : null;
+            ObjectDisposedException.ThrowIf(_endedAt is not null || _self is not null, this);
+            _stream = stream;
+            Write(stream, Frames.Associate(self));
         }
+
+        return (stream, self);
     }
 
     private void Open(NodeAddress peer)
@@ -302,9 +304,7 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
             return;
         try
         {
-            _buffer.Clear();
-            _buffer.Add(frame.ToByteArray());
-            _stream.Write(_buffer.Bytes);
+            Write(_stream, frame);
         }
         catch (Exception broken) when (broken is IOException or ObjectDisposedException)
         {
@@ -313,11 +313,18 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
         }
     }
 
+    private void Write(Stream stream, Frame frame)
+    {
+        _buffer.Clear();
+        _buffer.Add(frame.ToByteArray());
+        stream.Write(_buffer.Bytes);
+    }
+
     // On another thread: on macOS, closing a socket waits until its attempt to connect has timed out.
     private void End()
     {
-        if (_endedAt is null && _socket is { } socket && !TcpConnection.TryStart(ThreadName, socket.Dispose))
-            socket.Dispose();
+        if (_endedAt is null && !TcpConnection.TryStart(ThreadName, _dialer.Dispose))
+            _dialer.Dispose();
         ReportEnd();
     }
 
