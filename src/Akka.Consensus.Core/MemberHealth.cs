@@ -15,7 +15,10 @@ public enum MemberHealth
     /// <summary>It may not vote: its journal is new or was lost, it waits to be added, or it was removed.</summary>
     NotAdmitted,
 
-    /// <summary>It answers, but its votes for recent entries do not arrive: its journal fails, or it is still catching up.</summary>
+    /// <summary>
+    /// It answers, but its votes for recent entries do not arrive: its journal fails, it is still catching up, or it is a learner and an
+    /// unresponsive voter has yet to be replaced.
+    /// </summary>
     NotVoting,
 
     /// <summary>It does not apply the log, for example because it lacks a state machine; or it is a learner that is behind.</summary>

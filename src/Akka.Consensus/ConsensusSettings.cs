@@ -57,11 +57,13 @@ public sealed class ConsensusSettings
         PublishEvents = config.GetSwitch("publish-events", Section);
         MinBackoff = Positive(config, "restart.min-backoff");
         MaxBackoff = Positive(config, "restart.max-backoff");
+        var swaps = config.GetString("auto-replace-after", "").Equals("auto", StringComparison.OrdinalIgnoreCase);
         Limits = new GroupSettings
         {
             Release = ProductVersion.Version,
             ElectionTimeout = Positive(config, "election-timeout"),
-            AutoReplaceAfter = SettingValues.ParseSwitch(config.GetString("auto-replace-after", "")) == false
+            SwapsUnresponsiveVoters = swaps,
+            AutoReplaceAfter = swaps || SettingValues.ParseSwitch(config.GetString("auto-replace-after", "")) == false
                 ? null
                 : Positive(config, "auto-replace-after"),
             MaxBatchBytes = Bytes(config, "max-batch-bytes"),

@@ -21,6 +21,7 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
     private Ballot _ballot = Ballot.Zero;
     private Sample _due = Sample.Empty;
     private Sample _next = Sample.Empty;
+    private bool _wasReady;
 
     /// <summary>Whether this node's learner has said that it cannot go on.</summary>
     public bool IsHalted { get; set; }
@@ -37,6 +38,8 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
     {
         if (leader.IsServing)
             Observe(now);
+        if (!_wasReady && members.Autopilot is not null)
+            _wasReady = Status(now, id: 0).Health == MemberHealth.Healthy;
         return new HealthReport(leader.Applied, IsHalted, leader.IsServing ? Verdicts(now) : []) { Release = settings.Release };
     }
 
@@ -73,6 +76,8 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
 
             // It has not replaced its predecessor yet. A rollout that went on now would take a second voter away.
             if (node == self && leader.Membership.Members.Any(m => m.Role != MemberRole.Learner && NodeName.AreNamesakes(m.Id, self)))
+                return MemberHealth.NotVoting;
+            if (node == self && members.Autopilot?.AwaitsReplacement(self, !_wasReady, leader.Membership, verdicts ?? []) == true)
                 return MemberHealth.NotVoting;
             if (node == self && verdicts is null && now < FailsUntil)
                 return MemberHealth.NotVoting;

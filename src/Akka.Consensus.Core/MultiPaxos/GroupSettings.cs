@@ -64,6 +64,9 @@ internal sealed record GroupSettings : QueryLimits
     /// <summary>How long a voter may be silent before a learner takes its place; null for ever.</summary>
     public TimeSpan? AutoReplaceAfter { get; init; }
 
+    /// <summary>Whether, among nodes with names, an unresponsive voter and a learner swap their roles.</summary>
+    public bool SwapsUnresponsiveVoters { get; init; } = true;
+
     /// <summary>How many entries lie between two snapshots. If snapshots are large, there are more.</summary>
     public int SnapshotInterval { get; init; } = 20_000;
 

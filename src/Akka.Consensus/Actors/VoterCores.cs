@@ -46,7 +46,7 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
         var roster = new Roster(self, bootstrap, _limits.ElectionTimeout);
         var reconfigurer = new Reconfigurer(self, role, _limits)
         {
-            Autopilot = roster.Voters > 0 ? new Autopilot(roster, _limits.ElectionTimeout) : null,
+            Autopilot = roster.Voters > 0 ? new Autopilot(roster, _limits) : null,
             IsSoleFounder = quorum.Members.Length == 1,
             Maps = settings.FounderMaps,
         };

@@ -39,8 +39,8 @@ internal static class HealthReading
     public static string Fault(MemberHealth health) => health switch
     {
         MemberHealth.NotAdmitted => "The node is reachable, but is not admitted as a voter. See its log.",
-        MemberHealth.NotVoting =>
-            "The node is reachable, but does not vote. It is still catching up, or its journal is failing. See its log.",
+        MemberHealth.NotVoting => "The node is reachable, but does not vote. It is still catching up, an unresponsive voter has yet to be "
+            + "replaced, or its journal is failing. See its log.",
         MemberHealth.NotApplying => "The node is reachable, but does not apply new entries. If it is not just catching up, see its log.",
         MemberHealth.Silent => "The leader cannot reach the node. Check that the leader can connect to the node's address.",
         _ => "No leader has confirmed that the node participates. If this persists, see the nodes' logs.",

@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Tests.Leader;
@@ -24,6 +25,22 @@ public sealed class NamedNodesSpec
         monitor.Tick(1000 * Second, added, new Effects());
 
         Assert.Equal(2 * Second, monitor.SilenceOf(1002 * Second, added.Find(new NodeId("d"))!));
+    }
+
+    [Theory]
+    [InlineData("d", false, true, true)]
+    [InlineData("e", false, true, false)]
+    [InlineData("e", true, true, true)]
+    [InlineData("b", true, true, false)]
+    [InlineData("d", true, false, false)]
+    public void Only_new_learners_and_the_successor_should_wait_for_a_replacement(string node, bool isNew, bool swaps, bool waits)
+    {
+        var present = ChangingGroup.At(Versions.Current, "d", "e");
+        var roster = new Roster(Self, new Bootstrap(Self, voters: 3, Second), Second);
+        var autopilot = new Autopilot(roster, new GroupSettings { SwapsUnresponsiveVoters = swaps });
+        var verdicts = present.Members.Select(m => new HealthVerdict(m.Id, m.Id.Value == "c" ? MemberHealth.Silent : MemberHealth.Healthy));
+
+        Assert.Equal(waits, autopilot.AwaitsReplacement(new NodeId(node), isNew, present, [.. verdicts]));
     }
 
     [Fact]

@@ -124,7 +124,7 @@ internal sealed class MembersCluster : Observer
                 return new AdministeredLeader(id, settings, leader, Cores.NewReconfigurer(id, leader, settings));
             var roster = new Roster(id, Cores.NewBootstrap(id, template, settings.ElectionTimeout), settings.ElectionTimeout);
             roster.Bootstrap.Search = Search.Complete;
-            var reconfigurer = new Reconfigurer(id, leader, settings) { Autopilot = Cores.NewAutopilot(roster, settings.ElectionTimeout) };
+            var reconfigurer = new Reconfigurer(id, leader, settings) { Autopilot = Cores.NewAutopilot(roster, settings) };
             return new AdministeredLeader(id, settings, leader, reconfigurer) { Roster = roster };
         });
         Add(Role.Learner, () =>

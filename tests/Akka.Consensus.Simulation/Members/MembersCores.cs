@@ -18,7 +18,7 @@ internal class MembersCores : LogCores
     public virtual Bootstrap NewBootstrap(NodeId self, Template template, TimeSpan timeout) =>
         new(self, template.Voters, timeout) { Names = template.BootstrapNodes };
 
-    public virtual Autopilot NewAutopilot(Roster roster, TimeSpan timeout) => new(roster, timeout);
+    public virtual Autopilot NewAutopilot(Roster roster, GroupSettings settings) => new(roster, settings);
 
     public virtual KnownGroup NewKnownGroup() => new();
 

@@ -27,6 +27,7 @@ internal enum MembersProbe
     ClientsMetAnotherGroup,
     PledgeWasGivenUp,
     NewcomerWasToldOfItsRemoval,
+    MajorityMovedToNewNames,
 }
 
 /// <summary>Counts the probes that the nodes and the log show.</summary>

@@ -25,6 +25,9 @@ internal sealed class TemplateChecker(MembersCluster cluster) : Observer
     /// <summary>Whether some running nodes want another number of voters than the others.</summary>
     public bool IsDisputed { get; set; }
 
+    /// <summary>Whether a voter is restarting, and nothing else happens.</summary>
+    public bool IsRestarting { get; set; }
+
     private World World => cluster.World;
 
     public void Changed(Membership before)
@@ -34,6 +37,8 @@ internal sealed class TemplateChecker(MembersCluster cluster) : Observer
         var replaced = dropped.FindAll(id => after.Find(id)?.Role != MemberRole.Learner);
         if (dropped.Count > 1 || replaced.Exists(id => !added.Exists(other => NodeName.Of(other) == NodeName.Of(id))))
             World.Violate("R11", $"{string.Join(", ", added)} takes the place of {string.Join(", ", dropped)}");
+        if (IsRestarting && dropped.Count > 0)
+            World.Violate("R11", $"{dropped[0]} is replaced during a quick restart");
         if (IsDisputed && after.Voters.Length != before.Voters.Length)
             World.Violate("R11", $"there are {after.Voters.Length} voters now, although the nodes do not agree on that number");
         Hit(MembersProbe.LostVolumeWasHealed, replaced.Count > 0);

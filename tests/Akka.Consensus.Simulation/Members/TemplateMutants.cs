@@ -1,6 +1,7 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Client;
+using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 
@@ -64,9 +65,9 @@ internal sealed class RemovalNotTold : MembersCores
 /// <summary>Any learner takes a silent voter's place, or none does.</summary>
 internal sealed class NamesIgnored(bool succeeds) : MembersCores
 {
-    public override Autopilot NewAutopilot(Roster roster, TimeSpan timeout) => new Wrong(roster, timeout, succeeds);
+    public override Autopilot NewAutopilot(Roster roster, GroupSettings settings) => new Wrong(roster, settings, succeeds);
 
-    private sealed class Wrong(Roster roster, TimeSpan timeout, bool succeeds) : Autopilot(roster, timeout)
+    private sealed class Wrong(Roster roster, GroupSettings settings, bool succeeds) : Autopilot(roster, settings)
     {
         protected override bool Succeeds(NodeId learner, NodeId voter) => succeeds;
     }
@@ -75,10 +76,25 @@ internal sealed class NamesIgnored(bool succeeds) : MembersCores
 /// <summary>Each leader makes its own number of voters come true.</summary>
 internal sealed class LeadersNumberCounts : MembersCores
 {
-    public override Autopilot NewAutopilot(Roster roster, TimeSpan timeout) => new Wrong(roster, timeout);
+    public override Autopilot NewAutopilot(Roster roster, GroupSettings settings) => new Wrong(roster, settings);
 
-    private sealed class Wrong(Roster roster, TimeSpan timeout) : Autopilot(roster, timeout)
+    private sealed class Wrong(Roster roster, GroupSettings settings) : Autopilot(roster, settings)
     {
         protected override bool IsAgreed(TimeSpan now, Membership present, MemberMonitor monitor) => true;
+    }
+}
+
+/// <summary>An unresponsive voter is replaced after another time, or learners are ready before that.</summary>
+internal sealed class WrongSwap(int? afterSeconds = null, bool isAlwaysReady = false) : MembersCores
+{
+    public override Autopilot NewAutopilot(Roster roster, GroupSettings settings) =>
+        new Wrong(roster, settings, afterSeconds, isAlwaysReady);
+
+    private sealed class Wrong(Roster roster, GroupSettings settings, int? afterSeconds, bool isAlwaysReady) : Autopilot(roster, settings)
+    {
+        protected override TimeSpan SwapAfter => afterSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : base.SwapAfter;
+
+        public override bool AwaitsReplacement(NodeId node, bool isNew, Membership present, IReadOnlyList<HealthVerdict> verdicts) =>
+            !isAlwaysReady && base.AwaitsReplacement(node, isNew, present, verdicts);
     }
 }

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Simulation.Faults;
 using Akka.Consensus.Simulation.Kit;
@@ -7,11 +8,12 @@ namespace Akka.Consensus.Simulation.Members;
 /// <summary>
 /// One run of nodes with names. They bootstrap a group, lose their volumes and get other numbers of voters, under faults, while clients use
 /// a lock, registers, transactions and perhaps a map. At the end the group is restored or recovered, or a rollout stalls, or empty nodes
-/// start before the intact ones, or all volumes are lost.
+/// start before the intact ones, or all volumes are lost. Some runs then replace hosts by others with new names.
 /// </summary>
 internal sealed class TemplateRun
 {
     public const string Settles = "the first names vote, in their present incarnations";
+    public const string RollsOut = "a rollout to new host names, paced by readiness, is completed";
 
     private const long Second = Schedule.Second;
     private const long Limit = 40 * Second;
@@ -133,6 +135,40 @@ internal sealed class TemplateRun
         foreach (var pod in _pods.All)
             pod.Start();
         DemandSettled();
+        if (!HasTwoGroups && _pods.Voters == 3 && Random.Percent(50))
+            ReplaceHosts();
+    }
+
+    /// <summary>A majority of the voters stops, each when a host with a new name is ready. Later they return with their journals.</summary>
+    private void ReplaceHosts()
+    {
+        var old = _pods.All.Take(_pods.Voters).OrderBy(_ => Random.Next()).Take(2).ToList();
+        AddHost();
+        _checker.IsRestarting = true;
+        old[0].Crash();
+        _world.Pass(10 * Second);
+        _checker.IsRestarting = false;
+        AddHost();
+        old[1].Crash();
+        _world.Pass(2 * Second);
+        var token = _seen.Token;
+        Demand(RollsOut, () => _seen.Token > token && !Membership.IsChanging);
+        _world.Probes.Hit(MembersProbe.MajorityMovedToNewNames);
+        old.ForEach(pod => pod.Start());
+        DemandSettled();
+    }
+
+    private void AddHost()
+    {
+        var host = _pods.Add();
+        host.Start();
+        Demand(RollsOut, () =>
+        {
+            var (effects, probe) = (new Effects(), new ClientId("probe"));
+            _cluster.Group.Role(RoleAddress.Proposer(host.Id)).Core?
+                .Receive(host.Now, RoleAddress.Client(probe), new StatusQuery(probe, 1), effects);
+            return effects.Items.Any(effect => effect.Message is StatusAnswer { Health: MemberHealth.Healthy });
+        });
     }
 
     private void LoseAll()
