@@ -27,7 +27,7 @@ internal static class HostStop
         {
             if (host.ApplicationStopping.IsCancellationRequested)
                 return;
-            system.Log.Error("Stopping the host, because {0}", why);
+            system.ConsensusLog().Error("Stopping the host, because {0}", why);
             Environment.ExitCode = 1;
             host.StopApplication();
         }

@@ -54,8 +54,12 @@ internal static class OptionsBinder
             return SwitchOf(entry, text.Trim());
         if (type == typeof(int?))
             return NumberOf(entry, text);
-        var isOff = property.Name == nameof(ConsensusOptions.AutoReplaceAfter) && text.Equals("off", StringComparison.OrdinalIgnoreCase);
-        return isOff ? Timeout.InfiniteTimeSpan : DurationOf(entry, text.Trim());
+        return (property.Name, text.ToUpperInvariant()) switch
+        {
+            (nameof(ConsensusOptions.AutoReplaceAfter), "OFF") => Timeout.InfiniteTimeSpan,
+            (nameof(ConsensusOptions.AutoReplaceAfter), "AUTO") => null,
+            _ => DurationOf(entry, text.Trim()),
+        };
     }
 
     private static string? TextOf(IConfigurationSection entry) =>

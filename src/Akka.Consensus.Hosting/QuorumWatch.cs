@@ -24,7 +24,7 @@ internal static class QuorumWatch
             try
             {
                 await locks.ListAsync(QuorumProbe.Lock, timeout: Step).ConfigureAwait(false);
-                system.Log.Info("A quorum is available. Leases can be granted.");
+                system.ConsensusLog().Info("A quorum is available. Leases can be granted.");
                 return;
             }
             catch (Exception missing)
@@ -37,7 +37,8 @@ internal static class QuorumWatch
 
         if (!system.WhenTerminated.IsCompleted)
         {
-            system.Log.Error("No quorum of the voters has responded within {0:0.#} s of the start. No lease can be granted, so singletons, "
+            system.ConsensusLog().Error(
+                "No quorum of the voters has responded within {0:0.#} s of the start. No lease can be granted, so singletons, "
                 + "shards and downing are blocked. "
                 + "Start a majority of {1}, and check that this node can reach them.", limit?.TotalSeconds,
                     Voters(system));

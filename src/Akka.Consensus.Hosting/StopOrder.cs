@@ -14,7 +14,8 @@ internal static class StopOrder
         var services = DependencyResolver.For(system).Resolver.GetService<IEnumerable<IHostedService>>().ToList();
         foreach (var service in services.Take(services.FindIndex(s => s is AkkaHostedService)).Where(OutlivesLocks))
         {
-            system.Log.Warning("The hosted service {0} stops after the ActorSystem, so it loses its locks while it is still running. "
+            system.ConsensusLog().Warning(
+                "The hosted service {0} stops after the ActorSystem, so it loses its locks while it is still running. "
                 + "Register it after AddAkka.", service.GetType().Name);
         }
     }

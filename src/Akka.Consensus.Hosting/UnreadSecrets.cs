@@ -17,6 +17,6 @@ internal static class UnreadSecrets
         var entries = configuration.AsEnumerable()
             .Where(entry => Environment.GetEnvironmentVariable(entry.Key.Replace(":", "__", StringComparison.Ordinal)) is null);
         foreach (var warning in Secrets.Ignored(system.Settings.Config, "configuration entry", entries))
-            system.Log.Warning("{0} To use the entry, pass its section to WithConsensus.", warning);
+            system.ConsensusLog().Warning("{0} To use the entry, pass its section to WithConsensus.", warning);
     }
 }

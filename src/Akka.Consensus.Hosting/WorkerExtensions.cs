@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Locks;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -20,7 +22,8 @@ public static class WorkerExtensions
         where TWorker : class, ILockedWorker => services.AddWorker<TWorker>(name, (provider, locks) =>
         {
             var guard = locks.Get(name);
-            return stop => guard.RunWhileHeldAsync((held, ended) => InScopeAsync<TWorker>(provider, w => w.RunAsync(held, ended)), stop);
+            return stop => guard.RunWhileHeldAsync(
+                (held, ended) => RunAsync<TWorker>(provider, name, held.Token, () => held.Loss, w => w.RunAsync(held, ended)), stop);
         });
 
     /// <summary>Runs a worker while this process leads an election. The rules of <see cref="AddLockedWorker"/> apply.</summary>
@@ -37,7 +40,7 @@ public static class WorkerExtensions
         {
             var election = locks.GetElection(name);
             return stop => election.RunWhileLeaderAsync(value,
-                (term, ended) => InScopeAsync<TWorker>(provider, w => w.RunAsync(term, ended)), stop);
+                (term, ended) => RunAsync<TWorker>(provider, name, term.Term, () => term.Loss, w => w.RunAsync(term, ended)), stop);
         });
     }
 
@@ -54,11 +57,24 @@ public static class WorkerExtensions
             () => prepare(provider, provider.GetRequiredService<IReplicatedLocks>()), provider.GetRequiredService<ILogger<TWorker>>()));
     }
 
-    private static async Task InScopeAsync<TWorker>(IServiceProvider provider, Func<TWorker, Task> run)
+    private static async Task RunAsync<TWorker>(IServiceProvider provider, string name, FencingToken token, Func<Loss?> loss,
+        Func<TWorker, Task> run)
         where TWorker : class
     {
-        var scope = provider.CreateAsyncScope();
-        await using (scope.ConfigureAwait(false))
-            await run(scope.ServiceProvider.GetRequiredService<TWorker>()).ConfigureAwait(false);
+        var log = provider.GetRequiredService<ILogger<TWorker>>();
+        WorkerLog.Started(log, name, token.Value);
+        try
+        {
+            var scope = provider.CreateAsyncScope();
+            await using (scope.ConfigureAwait(false))
+                await run(scope.ServiceProvider.GetRequiredService<TWorker>()).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (loss() is { } lost)
+                WorkerLog.Lost(log, name, lost.Reason);
+            else
+                WorkerLog.Stopped(log, name);
+        }
     }
 }

@@ -17,13 +17,6 @@ internal sealed class WorkerService(string name, Func<Func<CancellationToken, Ta
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(30);
 
-    private static readonly Action<ILogger, string, Exception?> Failed =
-        LoggerMessage.Define<string>(LogLevel.Error, new EventId(1, "WorkerFailed"),
-            "The worker for '{Name}' failed, and will request the lock again.");
-
-    private static readonly Action<ILogger, string, Exception?> Late = LoggerMessage.Define<string>(LogLevel.Warning,
-        new EventId(2, "WorkerLate"), "The worker for '{Name}' did not stop within the host's shutdown timeout.");
-
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
@@ -43,7 +36,7 @@ internal sealed class WorkerService(string name, Func<Func<CancellationToken, Ta
         await Task.WhenAll(_stop.CancelAsync(), _running).WaitAsync(cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!_running.IsCompleted)
-            Late(log, name, null);
+            WorkerLog.Late(log, name);
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -75,7 +68,7 @@ internal sealed class WorkerService(string name, Func<Func<CancellationToken, Ta
             }
             catch (Exception failure)
             {
-                Failed(log, name, failure);
+                WorkerLog.Failed(log, name, failure);
             }
 
             if (TimeProvider.System.GetElapsedTime(begun) > LongestDelay)

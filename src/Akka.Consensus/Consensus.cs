@@ -23,7 +23,7 @@ public sealed class Consensus : IExtension
         system.Settings.InjectTopLevelFallback(DefaultConfig());
         Settings = ConsensusSettings.Create(system.Settings.Config);
         foreach (var warning in MisplacedSettings.Warnings(system.Settings.Config))
-            system.Log.Warning("{0}", warning);
+            system.ConsensusLog().Warning("{0}", warning);
         TransportCheck.Require(system);
         ListenerFailures.LogTo(system);
         Peers = new Peers(system, Settings);
@@ -50,10 +50,12 @@ public sealed class Consensus : IExtension
             CheckVoter(cluster);
             MisplacedSettings.RefuseUnprotected(system.Settings.Config);
             foreach (var warning in Secrets.Warnings(system.Settings.Config))
-                system.Log.Warning("{0}", warning);
+                system.ConsensusLog().Warning("{0}", warning);
             UntrustedMode.Check(system, Settings);
+            Remoting.BoundAddress.Log(system);
             if (!Association.IsAnswered(system))
-                system.Log.Warning("akka.remote.use-passive-connections is off, so this voter cannot respond to most CLI commands, or to "
+                system.ConsensusLog().Warning(
+                    "akka.remote.use-passive-connections is off, so this voter cannot respond to most CLI commands, or to "
                     + "clients outside the cluster whose ports it cannot reach. Turn the setting on.");
             var store = JournalExtension.Get(system).Store;
             store.RequireRows(Enum.GetValues<Core.Role>().Where(role => role is not (Core.Role.Client or Core.Role.Participant))
@@ -132,7 +134,7 @@ public sealed class Consensus : IExtension
 
     private void GiveUp(ActorSystem system, JournalException taken)
     {
-        system.Log.Error("This voter has stopped permanently. {0}", taken.Message);
+        system.ConsensusLog().Error("This voter has stopped permanently. {0}", taken.Message);
         Fail($"This voter has stopped permanently. {taken.Message}");
     }
 

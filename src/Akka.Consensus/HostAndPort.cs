@@ -12,6 +12,9 @@ internal readonly record struct HostAndPort(string Host, int Port)
     /// <summary>The port if none is given.</summary>
     public const int UsualPort = 4053;
 
+    /// <summary>The host and port of a remote address.</summary>
+    public static HostAndPort Of(Actor.Address address) => new(address.Host ?? "", address.Port ?? 0);
+
     /// <summary>Reads <c>host</c>, <c>host:port</c> or <c>[::1]:port</c>; null if the text is none of these.</summary>
     public static HostAndPort? Parse(string text)
     {

@@ -34,7 +34,7 @@ internal static partial class MisplacedSettings
     }
 
     /// <summary>A warning for each misplaced setting. It shows no value, because the value may be a secret.</summary>
-    public static IEnumerable<string> Warnings(Config system) => Find(system).Select(stray => stray.Message);
+    public static IEnumerable<string> Warnings(Config system) => Find(system).Select(stray => stray.Message).Concat(OnlyForNames(system));
 
     /// <summary>Keeps a voter from running without a protection that its configuration asks for.</summary>
     /// <exception cref="ConsensusConfigurationException">A secret or a setting of TLS is ignored, and nothing replaces it.</exception>
@@ -49,6 +49,14 @@ internal static partial class MisplacedSettings
                 && IsMissingProtection(system, key))
                 throw new ConsensusConfigurationException($"{Section}.{key} is a list. Write it as one string, in quotation marks.");
         }
+    }
+
+    private static IEnumerable<string> OnlyForNames(Config system)
+    {
+        const string Voters = $"{Section}.voters";
+        var hasFixedId = system.GetString($"{Section}.node-id", "") is { Length: > 0 } && system.GetString($"{Section}.name", "") is "";
+        if (hasFixedId && system.HasPath(Voters) && system.GetInt(Voters) != ReferenceConfig.Read().GetInt(Voters))
+            yield return $"The setting {Voters} has no effect on a node with a node-id. Change the voters with `akka-consensus members`.";
     }
 
     private static bool IsMissingProtection(Config system, string key) => key switch

@@ -32,7 +32,8 @@ internal static class SecondCluster
                 if (peers.Find(voter) is not { } address || !await IsInAClusterAsync(system, voter, address, stop) || !IsOutside(voter))
                     continue;
                 named.Add(voter);
-                system.Log.Warning("{0} is in another Akka cluster than the majority of the voters. It still votes, but applications that "
+                system.ConsensusLog().Warning(
+                    "{0} is in another Akka cluster than the majority of the voters. It still votes, but applications that "
                     + "join it do not see this cluster. Stop every member of the other cluster, and then restart them.", voter);
             }
         }

@@ -44,6 +44,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <summary>Whether the group has registered this node's journal.</summary>
     public bool IsAdmitted => _isAdmitted;
 
+    /// <summary>Whether this node knows a working leader, which may be itself.</summary>
+    public bool HasLeader => election.IsContent && (election.Leader.Node != self || proposer.IsEstablished);
+
     /// <summary>The election.</summary>
     public BallotLeaderElection Election => election;
 
@@ -406,8 +409,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     {
         var voters = quorum.Members.Select(m => new VoterStatus(m, m == self ? _isAdmitted : election.Hears(now, m), null, IsMember: false))
             .ToList();
-        var leads = election.IsContent && (election.Leader.Node != self || proposer.IsEstablished);
-        return new StatusAnswer(id, self, election.Leader, leads, voters)
+        return new StatusAnswer(id, self, election.Leader, HasLeader, voters)
         {
             Level = Membership.Level,
             Machines = Machines?.Describe(now) ?? [],

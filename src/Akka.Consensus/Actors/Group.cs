@@ -52,7 +52,8 @@ internal sealed class Group : UntypedActor
     private RoleIncarnation NewProposer(ILoggingAdapter log)
     {
         var proposer = _cores.NewProposer();
-        return new RoleIncarnation(proposer, new LeaderHooks(proposer.Leader, proposer.Roster, _consensus, _router, log));
+        return new RoleIncarnation(proposer, new LeaderHooks(proposer.Leader, proposer.Roster, _consensus, _router, log,
+            new QuorumLog(_consensus.Settings, Context.System.ConsensusLog("quorum"))));
     }
 
     private RoleIncarnation NewCoordinator(ActiveTransactions active)
@@ -97,12 +98,13 @@ internal sealed class Group : UntypedActor
             return;
         var from = Core.RoleAddress.Proposer(_consensus.Settings.NodeId);
         var heartbeat = new Packet(from, new Heartbeat(identity.Membership.Configuration)) { Stamp = stamp };
-        _consensus.Peers.Routes.At(greeting.Seed, Role.Proposer).Tell(heartbeat.Local().For(new Core.RoleAddress(Role.Proposer, "")), proposer);
+        _consensus.Peers.Routes.At(greeting.Seed, Role.Proposer).Tell(
+            heartbeat.Local().For(new Core.RoleAddress(Role.Proposer, "")), proposer);
     }
 
     private RoleIncarnation NewLearner(ILoggingAdapter log)
     {
-        var applications = Logging.GetLogger(Context.System, typeof(IReplicatedStateMachine));
+        var applications = Context.System.ConsensusLog(nameof(IReplicatedStateMachine));
         var (learner, keeper, locks) = _cores.NewLearner(
             (name, thrown) => applications.Error(thrown, "The state machine '{0}' failed: {1}", name, thrown.Message),
             report => ReplicaHooks.Log(report, log));
@@ -124,7 +126,8 @@ internal sealed class Group : UntypedActor
         var options = Backoff.OnStop(child, RoleActor.Name, consensus.Settings.MinBackoff, consensus.Settings.MaxBackoff, 0.2,
             maxNrOfRetries: -1)
             .WithAutoReset(consensus.Settings.MaxBackoff);
-        var supervisor = Context.ActorOf(BackoffSupervisor.Props(options).WithDispatcher("akka.consensus.dispatcher"), RolePaths.NameOf(role));
+        var supervisor =
+            Context.ActorOf(BackoffSupervisor.Props(options).WithDispatcher("akka.consensus.dispatcher"), RolePaths.NameOf(role));
         _children.Add(Context.Watch(supervisor), () => Supervise(role, begin));
     }
 

@@ -102,7 +102,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
                 SuspectAt(closed.RemoteAddress);
                 break;
             case AssociationErrorEvent { IsInbound: false, RemoteAddress: var address }:
-                if (_consensus.Peers.Places.Contains(address))
+                if (_consensus.Peers.Discovery.Candidates.Contains(address))
                     _consensus.Peers.Routes.Gates.Close(address);
                 break;
             case AssociationEvent association:

@@ -26,7 +26,9 @@ internal sealed class Inlet : UntypedActor
             Context.Watch(Context.ActorOf(props, name));
     }
 
-    /// <summary>All inlets of a voter: those of <see cref="RolePaths.PathOf(string, Role)"/> and <see cref="RolePaths.GatewayOf"/>.</summary>
+    /// <summary>
+    /// All inlets of a voter: those of <see cref="RolePaths.PathOf(string, Role)"/> and <see cref="RolePaths.GatewayOf"/>.
+    /// </summary>
     public static Props OfGroup(Consensus consensus, Router router)
     {
         var roles = Enum.GetValues<Role>().Except([Role.Client, Role.Participant]);

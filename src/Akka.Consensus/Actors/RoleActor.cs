@@ -63,7 +63,8 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>The persistence id of a role, and its plugins.</summary>
-    public static (string Id, string Journal, string Snapshots) PersistenceOf(string group, Role role) => ($"{group}-{RolePaths.NameOf(role)}",
+    public static (string Id, string Journal, string Snapshots) PersistenceOf(string group, Role role) =>
+        ($"{group}-{RolePaths.NameOf(role)}",
         "akka.consensus.journal", role == Role.Learner ? "akka.consensus.snapshot-store" : "akka.persistence.no-snapshot-store");
 
     protected override bool AroundReceive(Receive receive, object message)

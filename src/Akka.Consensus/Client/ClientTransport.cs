@@ -54,7 +54,7 @@ internal sealed class ClientTransports : IExtension
             if (settings.ContactPoints.IsEmpty)
             {
                 return system.Settings.HasCluster
-                    ? new ClientTransports(new MemberTransport(consensus.Peers, settings, text => system.Log.Error("{0}", text)))
+                    ? new ClientTransports(new MemberTransport(consensus.Peers, settings, text => system.ConsensusLog().Error("{0}", text)))
                     : throw new ConsensusConfigurationException(
                         "This ActorSystem is not a member of a cluster. "
                         + "Set akka.consensus.client.contact-points to the addresses of some voters.");

@@ -25,7 +25,7 @@ internal sealed class OutsideTransport : IClientTransport
     {
         _system = system;
         Nodes = new KnownNodes(settings.ContactPoints.Select(NodeAddress.Parse), settings.Client.RetryInterval, settings.Group,
-            complain: text => system.Log.Error("{0}", text));
+            complain: text => system.ConsensusLog().Error("{0}", text));
         var own = system.Provider.DefaultAddress;
         if (Association.Suits(system) && Association.IsAnswered(system) && Nodes.All.All(node => node.Protocol == own.Protocol))
         {
@@ -34,7 +34,8 @@ internal sealed class OutsideTransport : IClientTransport
         }
         else if (own.Host is "0.0.0.0" or "[::]" or "localhost" && system.Settings.Config.GetInt("akka.remote.dot-netty.tcp.port") != 0)
         {
-            system.Log.Warning("This client uses the address {0}. A client with the same address on another host would take over its "
+            system.ConsensusLog().Warning(
+                "This client uses the address {0}. A client with the same address on another host would take over its "
                 + "connections, and this one would lose its locks. "
                 + "Set akka.remote.dot-netty.tcp.public-hostname to this host's name.", own);
         }

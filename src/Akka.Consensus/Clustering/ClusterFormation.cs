@@ -55,7 +55,8 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
                 await Task.Delay(Pause).ConfigureAwait(false);
             if (HostAndPort.ListOf(config, "akka.consensus.peers").IsEmpty)
                 return;
-            var (consensus, formation) = (Consensus.Get(system), new ClusterFormation(system, line => system.Log.Info("{0}", line)));
+            var (consensus, formation) =
+                (Consensus.Get(system), new ClusterFormation(system, line => system.ConsensusLog().Info("{0}", line)));
             if (!consensus.IsVoter)
                 PeerSearch.Start(system, consensus.Settings.PeerNames, consensus.Peers, isNeeded: () => formation.IsOutside);
             await formation.RunAsync(CancellationToken.None).ConfigureAwait(false);
@@ -63,7 +64,7 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         catch (Exception failure)
         {
             if (!Watchdog.IsShuttingDown(system))
-                system.Log.Error("This node cannot join an Akka cluster. {0}", failure.Message);
+                system.ConsensusLog().Error("This node cannot join an Akka cluster. {0}", failure.Message);
         }
     }
 

@@ -82,7 +82,7 @@ internal sealed class JournalExtension : IExtension
             _ => EmbeddedStore.Open(settings),
         };
         if (store.Notice is { } notice)
-            system.Log.Warning("{0}", notice);
+            system.ConsensusLog().Warning("{0}", notice);
         return new JournalExtension(system, store, directory);
     }
 

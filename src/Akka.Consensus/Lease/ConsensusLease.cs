@@ -158,7 +158,7 @@ public sealed class ConsensusLease : Coordination.Lease
     private async Task WatchAsync(LeaseGrant grant)
     {
         grant.Watch(new LeaseTimeoutException(Lost),
-            failure => _system.Log.Error(failure, "The callback for the loss of {0} failed.", _lockName));
+            failure => _system.ConsensusLog().Error(failure, "The callback for the loss of {0} failed.", _lockName));
 
         // Each wait ends with a turn in the pool's queue. There are several because a pause of the process may use up one.
         for (var i = 0; i < 3; i++)

@@ -15,4 +15,7 @@ internal sealed record HandleActions(
 
     /// <summary>The log for exceptions of the application's callbacks.</summary>
     public ILoggingAdapter Log { get; init; } = NoLogger.Instance;
+
+    /// <summary>The log for losses; null if the host reports them itself.</summary>
+    public Session.SessionLog? Losses { get; init; }
 }

@@ -248,6 +248,8 @@ public sealed class LockHandle : IAsyncDisposable
         ClientInstruments.LockLost(reason, _actions.Group);
         OnChanged();
         TellOfLoss(_lost);
+        if (reason != LossReason.SessionEnded)
+            _actions.Losses?.Lost(string.Join(", ", Tokens.Keys), reason, by);
     }
 
     /// <summary>

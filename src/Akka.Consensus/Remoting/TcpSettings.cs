@@ -31,8 +31,14 @@ internal sealed record TcpSettings(string Hostname, int Port, string PublicHostn
     /// </summary>
     public static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(5);
 
+    /// <summary>The settings of connections that are not the transport's.</summary>
+    public static TcpSettings Default { get; } = Create(Config.Empty);
+
     /// <summary>The byte order of a frame's length.</summary>
     public bool IsBigEndian { get; private init; }
+
+    /// <summary>Whether a name's IPv6 addresses come first.</summary>
+    public bool UsesIpv6 { get; init; }
 
     private bool IsDualMode { get; init; }
 
@@ -41,8 +47,6 @@ internal sealed record TcpSettings(string Hostname, int Port, string PublicHostn
     private bool KeepAlive { get; init; }
 
     private bool ReuseAddress { get; init; }
-
-    private bool UsesIpv6 { get; init; }
 
     private int SendBuffer { get; init; }
 

@@ -50,14 +50,14 @@ internal sealed class TcpTransport : Transport
     {
         System = system;
         Config = config;
-        Log = Logging.GetLogger(system, "TCP");
+        Log = system.ConsensusLog("TCP");
         if (config.GetBoolean("enable-ssl", false))
             throw new ConsensusConfigurationException("akka.remote.dot-netty.tcp.enable-ssl is on, but applies only to Akka's own "
                 + "transport. Set akka.consensus.tls instead, or set akka.remote.dot-netty.tcp.transport-class = "
                 + "\"Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote\".");
         _settings = TcpSettings.Create(config);
         Alarm = new TimerThread("akka.remote.alarm", failure => Log.Error(failure, "Closing a connection failed."));
-        var tlsLog = Logging.GetLogger(system, "TLS");
+        var tlsLog = system.ConsensusLog("TLS");
         _tls = TlsHandshake.Create(system.Settings.Config, text => tlsLog.Warning("{0}", text), Alarm,
             inform: text => tlsLog.Info("{0}", text));
         if (_tls is not null)

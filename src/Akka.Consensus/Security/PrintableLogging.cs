@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Consensus.Security;
 using Akka.Event;
 
@@ -12,6 +13,10 @@ namespace Akka.Consensus;
 /// </remarks>
 internal static class PrintableLogging
 {
+    /// <summary>The log of code outside an actor. Its source is <c>akka.consensus</c>, followed by the topic if there is one.</summary>
+    public static ILoggingAdapter ConsensusLog(this ActorSystem system, string? topic = null) => new BusLogging(system.EventStream,
+        topic is null ? "akka.consensus" : $"akka.consensus.{topic}", typeof(PrintableLogging), system.Settings.LogFormatter);
+
     /// <summary>Logs at the level INFO.</summary>
     public static void Info(this ILoggingAdapter log, string format, params object?[] values) =>
         Write(log, LogLevel.InfoLevel, null, format, values);

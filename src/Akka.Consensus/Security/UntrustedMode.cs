@@ -52,7 +52,7 @@ public static class UntrustedMode
     internal static void Check(ActorSystem system, ConsensusSettings settings)
     {
         if (system.Settings.Config.GetBoolean("akka.remote.untrusted-mode", false) && !settings.HasGroupKey)
-            system.Log.Warning("akka.consensus.group-key is not set, so anyone who can reach this voter's port can vote. "
+            system.ConsensusLog().Warning("akka.consensus.group-key is not set, so anyone who can reach this voter's port can vote. "
                 + "Generate a key with \"openssl rand -base64 32\", and give it to every member.");
     }
 }

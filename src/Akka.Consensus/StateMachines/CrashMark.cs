@@ -60,7 +60,7 @@ internal sealed class CrashMark : IDisposable
         var mark = Open(Path.Combine(Path.GetFullPath(dataDirectory), $"applying-{id.Value:x16}"), build, ReadBoot());
         if (mark.Found is { } call)
         {
-            system.Log.Warning("The previous process of this node exited while the state machine '{0}' was {1}.", name,
+            system.ConsensusLog().Warning("The previous process of this node exited while the state machine '{0}' was {1}.", name,
                 call > 0 ? $"applying the command at log index {call}" : "answering a query");
         }
 

@@ -40,7 +40,7 @@ internal static class ListenerFailures
         foreach (var (system, told) in Systems)
         {
             if (Interlocked.Exchange(ref told.Once, 1) == 0)
-                system.Log.Error(failure, "A listener of metrics or activities failed: {0}. Further failures are not logged.",
+                system.ConsensusLog().Error(failure, "A listener of metrics or activities failed: {0}. Further failures are not logged.",
                     failure.Message);
         }
     }

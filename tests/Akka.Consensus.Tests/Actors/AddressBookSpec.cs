@@ -14,7 +14,7 @@ public sealed class AddressBookSpec
 
     private static readonly Gen<(Kind Kind, Address Address, TimeSpan Pause)> Steps = Gen.Select(Gen.Enum<Kind>(),
         Gen.Int[1, 3].Select(port => new Address("akka.tcp", "shop", "127.0.0.1", port)),
-        Gen.OneOfConst(0, 0.4, 1, 5).Select(timeouts => timeouts * Timeout));
+        Gen.Int[0, 4].Select(size => size * size * Timeout / 3));
 
     private enum Kind
     {

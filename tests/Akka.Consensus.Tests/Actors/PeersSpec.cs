@@ -253,7 +253,8 @@ public sealed class PeersSpec : IAsyncLifetime
     };
 
     /// <summary>Returns the origin of a message from an actor of another process, optionally sealed for a recipient.</summary>
-    private Origin OriginOf(Peers peers, NodeAddress at, Core.RoleAddress? from = null, Core.RoleAddress? to = null) => peers.Senders.OriginOf(
+    private Origin OriginOf(Peers peers, NodeAddress at, Core.RoleAddress? from = null, Core.RoleAddress? to = null) =>
+        peers.Senders.OriginOf(
         to is { } receiver ? Said(from).Sealed(receiver) : Said(from), ActorAt(at), Receiver);
 
     private static bool IsMember(Peers peers, NodeId node) =>

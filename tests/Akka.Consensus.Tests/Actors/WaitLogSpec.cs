@@ -1,6 +1,5 @@
 using Akka.Consensus.Actors.Hooks;
 using Akka.Consensus.Core.Members;
-using Akka.Event;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Actors;
@@ -11,7 +10,7 @@ public sealed class WaitLogSpec
     [Fact(DisplayName = "A node that waits to be added should suggest recovery once, and only after a long wait")]
     public void Recovery_should_be_suggested_only_after_a_long_wait()
     {
-        var log = new Lines();
+        var log = new RecordedLog();
         var wait = new WaitLog(log);
 
         for (var second = 0; second < 20; second++)
@@ -21,20 +20,5 @@ public sealed class WaitLogSpec
         for (var second = 20; second < 200; second++)
             wait.Watch(TimeSpan.FromSeconds(second), Bootstrap.WaitsToBeAdded);
         Assert.Single(log.All, line => line.Contains("recover --help", StringComparison.Ordinal));
-    }
-
-    private sealed class Lines() : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
-    {
-        public List<string> All { get; } = [];
-
-        public override bool IsDebugEnabled => true;
-
-        public override bool IsInfoEnabled => true;
-
-        public override bool IsWarningEnabled => true;
-
-        public override bool IsErrorEnabled => true;
-
-        protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) => All.Add($"{message}");
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Hosting;
@@ -8,6 +9,7 @@ using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Hosting;
@@ -117,6 +119,7 @@ public sealed class WorkersSpec(WorkersSpec.Development group) : IClassFixture<W
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
 
         // An ordinary hosted service that is registered first would stop after the ActorSystem.
+        builder.Services.AddSingleton<ILogger<Worker>>(seen);
         builder.Services.AddSingleton(seen).AddLockedWorker<Worker>("work").AddLeaderWorker<Worker>("lead");
         builder.Services.AddAkka("shop", akka => akka.WithConsensusForDevelopment().AddHocon(
             "akka { loglevel = ERROR, coordinated-shutdown.run-by-clr-shutdown-hook = off }", HoconAddMode.Prepend));
@@ -133,6 +136,8 @@ public sealed class WorkersSpec(WorkersSpec.Development group) : IClassFixture<W
         await host.StopAsync();
 
         Assert.True(seen.WasHeldAtTheEnd);
+        Assert.Equal(["WorkerStarted", "WorkerLostLock", "WorkerStarted", "WorkerStopped"],
+            seen.Lines.Where(line => line.Text.Contains("'work'", StringComparison.Ordinal)).Select(line => line.Event));
         Assert.Equal((LockState.Lost, LockState.Released, LockState.Released), (first.State, second.State, term.State));
         await UntilAsync(() => !Directory.Exists(folder));
     }
@@ -152,8 +157,10 @@ public sealed class WorkersSpec(WorkersSpec.Development group) : IClassFixture<W
         }
     }
 
-    private sealed class Seen
+    private sealed class Seen : ILogger<Worker>
     {
+        public ConcurrentQueue<(string? Event, string Text)> Lines { get; } = [];
+
         public Channel<LockHandle> Grants { get; } = Channel.CreateUnbounded<LockHandle>();
 
         public TaskCompletionSource<Leadership> Term { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -161,6 +168,14 @@ public sealed class WorkersSpec(WorkersSpec.Development group) : IClassFixture<W
         public int Terms { get; set; }
 
         public bool WasHeldAtTheEnd { get; set; }
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception,
+            Func<TState, Exception?, string> formatter) => Lines.Enqueue((eventId.Name, formatter(state, exception)));
     }
 
     private sealed class Worker(Seen seen) : ILockedWorker, ILeaderWorker

@@ -105,7 +105,7 @@ public sealed class LeaseGrantSpec : IDisposable
             session.Add(handle);
             var grant = new LeaseGrant(handle, null);
             grant.Watch(new InvalidOperationException(), failure => Assert.Fail(failure.Message));
-            var losing = Task.Run(session.Lose);
+            var losing = Task.Run(() => session.Lose());
 
             Losses? accepted = null;
             for (var next = new Losses(); grant.TryTell(next.Add); next = new Losses())

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Akka.Configuration;
 using Akka.Consensus.Core;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Tls;
@@ -20,13 +19,13 @@ public sealed class SecretsFromFilesSpec
     [InlineData("\n", "", false)]
     public void A_voter_should_ignore_only_a_final_line_break(string own, string shown, bool isAccepted)
     {
-        Assert.Equal(isAccepted, With(own).Limits.OperatorSecret.Permits(ClientSecret.Of(shown)));
+        Assert.Equal(isAccepted, new AcceptedSecret(own).Permits(ClientSecret.Of(shown)));
         Assert.Equal(isAccepted, new GroupKey(own).Open(new GroupKey(shown).Seal([1])) is [1]);
     }
 
     [Fact]
     public void A_client_should_show_the_exact_text_which_released_voters_expect() =>
-        Assert.Equal(ClientSecret.Of("secret\n"), With("secret\n").Client.OperatorSecret);
+        Assert.Equal(ClientSecret.Of("secret\n"), LockClientSettings.OperatorSecretOf("secret\n"));
 
     [Fact]
     public void The_password_of_a_certificate_may_end_with_a_line_break()
@@ -37,13 +36,9 @@ public sealed class SecretsFromFilesSpec
         var file = Path.GetTempFileName();
         File.WriteAllBytes(file, made.Export(X509ContentType.Pkcs12, "secret"));
 
-        using var read = CertificateFiles.ReadOwn(new TlsSettings(file, "", "secret\n", "", ChecksName: false, []));
+        using var read = CertificateFiles.ReadOwn(new TlsSettings(file, "", "secret\n", "", ChecksName: false, []) { NameOf = n => n });
 
         File.Delete(file);
         Assert.Equal(made.Thumbprint, read.Thumbprint);
     }
-
-    private static ConsensusSettings With(string secret) => ConsensusSettings.Create(ConfigurationFactory
-        .ParseString($"akka.consensus.operator-secret = {System.Text.Json.JsonSerializer.Serialize(secret)}")
-        .WithFallback(Consensus.DefaultConfig()));
 }

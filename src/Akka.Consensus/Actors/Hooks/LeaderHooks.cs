@@ -12,10 +12,10 @@ namespace Akka.Consensus.Actors.Hooks;
 
 /// <summary>
 /// The hooks of a proposer: passes on the suspicions of the cluster's failure detector, hands over leadership before the node stops, and
-/// logs leader changes.
+/// logs changes of the leader and the quorum.
 /// </summary>
-internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus consensus, Router router, ILoggingAdapter log)
-    : RoleHooks
+internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus consensus, Router router, ILoggingAdapter log,
+    QuorumLog quorum) : RoleHooks
 {
     private readonly RoleMeter _meter = new(consensus.Settings, RolePaths.NameOf(Role.Proposer));
     private readonly WaitLog _wait = new(log);
@@ -23,6 +23,7 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
     private Ballot _leader = Ballot.Zero;
     private (Ballot Leader, bool IsServing) _reported;
     private IActorRef? _leaving;
+    private bool _isShuttingDown;
 
     public override bool Receive(TimeSpan now, object message, IActorRef sender, Effects effects)
     {
@@ -34,7 +35,11 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
             case HandOverLeadership:
                 if (proposer.IsEstablished)
                     log.Info("This node is shutting down and is transferring its leadership.");
-                _leaving = sender;
+                (_leaving, _isShuttingDown) = (sender, true);
+
+                // The other voters must not count on this one when they are drained or stopped.
+                proposer.Election.IsDrained = true;
+                WatchQuorum(now);
                 proposer.Leave(now, effects);
                 return true;
             default:
@@ -67,6 +72,7 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
     public override void Ticked(TimeSpan now)
     {
         router.ForgetSilentClients();
+        WatchQuorum(now);
         if (proposer.Election.Health is { Verdicts: [_, ..] verdicts })
         {
             consensus.View.ToleratedFailures =
@@ -90,4 +96,18 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
     }
 
     public override void Stopped() => consensus.View.Leads = false;
+
+    private void WatchQuorum(TimeSpan now)
+    {
+        // A node that is not admitted logs what it waits for instead.
+        if (!proposer.IsAdmitted || proposer.Membership.Find(consensus.Settings.NodeId) is null || consensus.Peers.Routes.IsSilent)
+            return;
+        var (voters, election) = (proposer.Membership.Voters, proposer.Election);
+        var view =
+            new QuorumView(voters, voters.RemoveAll(id => election.Hears(now, id)), proposer.HasLeader ? election.Leader.Node : null);
+        if (_isShuttingDown)
+            quorum.WatchShutdown(view, staying: voters.Count(id => election.IsAliveAndUndrained(now, id)));
+        else
+            quorum.Watch(now, view);
+    }
 }

@@ -39,7 +39,6 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
     // Above the largest message that any configuration lets a node send.
     private const int MaxFrame = 2 * 1024 * 1024;
 
-    private static readonly TcpSettings Settings = TcpSettings.Create(Configuration.Config.Empty);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(1);
 
@@ -53,7 +52,7 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
     private static readonly TimeSpan SendTimeout = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _lock = new();
-    private readonly Dialer _dialer = new(Settings) { AwaitsResponse = true };
+    private readonly Dialer _dialer = new(TcpSettings.Default) { AwaitsResponse = true };
     private readonly OutBuffer _buffer = new();
     private readonly List<(Packet Packet, string Sender, string Recipient)> _waiting = [];
     private readonly TaskCompletionSource _read = new();

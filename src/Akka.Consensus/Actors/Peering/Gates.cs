@@ -1,31 +1,70 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
+using Akka.Consensus.Remoting;
 using NodeAddress = Akka.Actor.Address;
 
 namespace Akka.Consensus.Actors.Peering;
 
-/// <summary>Lets only one message in each interval pass to an address that cannot be connected to. Thread-safe.</summary>
+/// <summary>
+/// Keeps messages from an address that cannot be connected to. A plain TCP connection tests it once in each interval, and one message
+/// passes after each success. Akka.Remote would log every failed attempt, for as long as the peer is down. Thread-safe.
+/// </summary>
 /// <remarks>
-/// Akka.Remote has such a gate too, but not for an address at which it has ever quarantined a process, as it does with a removed member.
-/// There each message opens a connection and logs a warning. When the voter returns, these connections race with its own, which can leave
-/// Akka with a link that nobody reads, and the split brain resolver then downs both ends.
+/// Akka.Remote has a gate too, but not for an address at which it has ever quarantined a process, as it does with a removed member.
+/// There each message opens a connection. When the voter returns, these connections race with its own, which can leave Akka with a link
+/// that nobody reads, and the split brain resolver then downs both ends.
 /// </remarks>
 /// <param name="interval">Akka's <c>retry-gate-closed-for</c>.</param>
-internal sealed class Gates(TimeSpan interval)
+/// <param name="problems">Takes the results of the tests.</param>
+internal sealed class Gates(TimeSpan interval, PeerProblems problems)
 {
-    private readonly ConcurrentDictionary<NodeAddress, TimeSpan> _closedUntil = new();
+    private readonly ConcurrentDictionary<NodeAddress, Gate> _closed = new();
 
     /// <summary>An attempt to connect has failed.</summary>
-    public void Close(NodeAddress address) => _closedUntil[address] = Clock.Now + interval;
+    public void Close(NodeAddress address) => _closed.TryAdd(address, new Gate(Clock.Now + interval));
 
     /// <summary>A connection works.</summary>
     public void Open(NodeAddress address)
     {
         // Called for each message, so the usual case takes no lock.
-        if (_closedUntil.ContainsKey(address))
-            _closedUntil.TryRemove(address, out _);
+        if (_closed.ContainsKey(address) && _closed.TryRemove(address, out _))
+            problems.Clear(HostAndPort.Of(address));
     }
 
-    /// <summary>Whether a message may be sent now. At a closed gate, it is the only one of its interval.</summary>
-    public bool TryPass(NodeAddress address) => !_closedUntil.TryGetValue(address, out var until)
-        || (Clock.Now >= until && _closedUntil.TryUpdate(address, Clock.Now + interval, until));
+    /// <summary>Whether a message may be sent now.</summary>
+    public bool TryPass(NodeAddress address)
+    {
+        if (!_closed.TryGetValue(address, out var gate))
+            return true;
+        if (Clock.Now < gate.Until)
+            return false;
+        if (gate.IsListening || !address.Protocol.EndsWith(".tcp", StringComparison.Ordinal))
+            return _closed.TryUpdate(address, new Gate(Clock.Now + interval), gate);
+
+        // A test that hangs, or gets no thread, is repeated.
+        var testing = new Gate(Clock.Now + TcpSettings.SilenceTimeout + interval);
+        if (_closed.TryUpdate(address, testing, gate))
+            TcpConnection.TryStart("akka.consensus.gate", () => Test(address, testing));
+        return false;
+    }
+
+    private void Test(NodeAddress address, Gate testing)
+    {
+        var peer = HostAndPort.Of(address);
+        try
+        {
+            using var dialer = new Dialer(TcpSettings.Default);
+            dialer.Connect(peer.Host, peer.Port, socket => socket);
+            if (_closed.TryGetValue(address, out var present))
+                _closed.TryUpdate(address, new Gate(Clock.Now, IsListening: true), present);
+        }
+        catch (Exception failure)
+        {
+            _closed.TryUpdate(address, new Gate(Clock.Now + interval), testing);
+            if (_closed.ContainsKey(address))
+                problems.Report(peer, failure is SocketException socket ? Dialer.Explain(socket) : failure.Message);
+        }
+    }
+
+    private sealed record Gate(TimeSpan Until, bool IsListening = false);
 }

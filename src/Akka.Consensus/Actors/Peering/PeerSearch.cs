@@ -55,6 +55,8 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
         _known = _known.Where(k => places.Contains(k.Key) && IsCurrent(k.Value.Announced, k.Value.At)).ToDictionary();
         var asked = places.Except(_known.Keys).ToDictionary(place => place, Ask);
         Task.WaitAll([.. asked.Values.Select(association => association.Announced)], Patience);
+        foreach (var addresses in resolved)
+            Report(addresses, asked);
         foreach (var (place, association) in asked)
         {
             _ = association.CloseAsync();
@@ -63,10 +65,26 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
         }
 
         // A name with an address of each family is complete with one of them: a node listens on one only.
-        var isComplete = resolved.TrueForAll(all => all.GroupBy(a => a.Host![0] == '[').Any(family => family.All(_known.ContainsKey)));
+        var isComplete = resolved.TrueForAll(all => all.GroupBy(IsIpv6).Any(family => family.All(_known.ContainsKey)));
         return new FoundPeers([.. _known.Values.Select(k => k.Announced).Distinct()],
             places.Count == 0 ? Search.NotBegun : isComplete ? Search.Complete : Search.Incomplete);
     }
+
+    /// <summary>A node listens on one family of addresses, so failures in the other one say nothing.</summary>
+    private void Report(List<NodeAddress> addresses, Dictionary<NodeAddress, Association> asked)
+    {
+        var failed = addresses.FindAll(place => asked.TryGetValue(place, out var association)
+            && association.Announced is not { IsCompleted: true, Result: not null });
+        var working = addresses.Except(failed).ToList();
+        working.ForEach(place => peers.Problems.Clear(HostAndPort.Of(place)));
+        foreach (var place in failed.Where(place => working.Count == 0 || working.Exists(other => IsIpv6(other) == IsIpv6(place))))
+        {
+            if (peers.Discovery.IsSeeking && asked[place].Problem is { } reason)
+                peers.Problems.Report(HostAndPort.Of(place), reason);
+        }
+    }
+
+    private static bool IsIpv6(NodeAddress address) => address.Host![0] == '[';
 
     private bool IsCurrent(NodeAddress announced, TimeSpan at) =>
         Clock.Now - at < Memory || (!peers.Discovery.IsSeeking && peers.Discovery.IsOfMember(announced));
@@ -86,8 +104,10 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
             var own = system.Provider.DefaultAddress;
             return [.. _tcp.ResolveAll(name.Host).Select(ip => own.WithHost(TcpTransport.HostOf(ip)).WithPort(name.Port))];
         }
-        catch (SocketException)
+        catch (SocketException failure)
         {
+            if (peers.Discovery.IsSeeking)
+                peers.Problems.Report(name, Dialer.Explain(failure));
             return []; // its pod may not exist yet
         }
     }

@@ -24,11 +24,12 @@ internal sealed class Peers
     public Peers(ExtendedActorSystem system, ConsensusSettings settings)
     {
         (_system, _settings) = (system, settings);
-        Identity = new GroupIdentity(() => system.Log);
+        Identity = new GroupIdentity(() => system.ConsensusLog());
         Book = new AddressBook(settings.Limits.ElectionTimeout);
         Discovery = new Discovery(system, this, settings);
         Senders = new Senders(this, settings);
-        Routes = new Routes(system, settings.Group);
+        Problems = new PeerProblems(system.ConsensusLog("peers"), patience: 10 * settings.Limits.ElectionTimeout);
+        Routes = new Routes(system, settings.Group, Problems);
         Participants = new ParticipantRoutes(system);
     }
 
@@ -43,6 +44,8 @@ internal sealed class Peers
     public Discovery Discovery { get; }
 
     public Senders Senders { get; }
+
+    public PeerProblems Problems { get; }
 
     public Routes Routes { get; }
 

@@ -82,7 +82,10 @@ internal sealed class LockClientShell : IClientShell
     /// <param name="isRestarting">Whether another shell takes the later calls.</param>
     public void Stop(bool isRestarting)
     {
-        LoseLease(isLost: false);
+        if (!isRestarting)
+            _lease?.Log = null;
+        _lease?.Lose("was given up, because its client failed and is restarting");
+        ForgetLease(isLost: false);
         var end = isRestarting ? AcquireFailure.SessionLost : AcquireFailure.Closed;
         _closing.ForEach(c => c.TrySetResult());
         foreach (var call in _calls.FinishAll())
@@ -179,6 +182,7 @@ internal sealed class LockClientShell : IClientShell
             case CloseCall close:
                 // Before the cluster can grant the locks to others: its confirmation may be lost on the way here.
                 _lease?.Abandon();
+                _lease?.Log = null;
                 _closing.Add(close.Result);
                 _core.Close(now, _effects);
                 break;
@@ -234,14 +238,13 @@ internal sealed class LockClientShell : IClientShell
             _core.EndSession(_effects);
         if (_core.Deadline is not { } deadline || _core.SuspendedFrom is not { } suspendedFrom)
         {
-            // If an operator ended the session, its handles learn who did it.
-            foreach (var lost in _effects.Items.Select(e => e.Outcome).OfType<Lost>().Where(l => l.By is not null))
-                _lease?.Find(lost.Operation)?.OnLost(lost.Reason, lost.By);
-            LoseLease(isLost: _closing.Count == 0);
+            _lease?.Lose(byOperators: _effects.Items.Select(e => e.Outcome).OfType<Lost>().Where(l => l.By is not null));
+            ForgetLease(isLost: _closing.Count == 0);
         }
         else if (_lease is null)
         {
             _lease = new SessionLease(_core.Session!.Value, deadline, suspendedFrom, _settings.Runtime);
+            _lease.Log = _closing.Count == 0 ? _actions.Losses : null;
             ClientInstruments.Opened(_lease, _settings.Group);
         }
         else
@@ -253,11 +256,10 @@ internal sealed class LockClientShell : IClientShell
         _current.See(_core.Seen);
     }
 
-    private void LoseLease(bool isLost)
+    private void ForgetLease(bool isLost)
     {
         if (_lease is not { } lease)
             return;
-        lease.Lose();
         _lease = null;
         ClientInstruments.Ended(lease, isLost);
     }

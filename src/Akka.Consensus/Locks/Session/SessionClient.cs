@@ -27,7 +27,9 @@ internal sealed class SessionClient
     /// <param name="log">The log for exceptions of the application's callbacks.</param>
     /// <param name="ended">Completes when the host has stopped for good.</param>
     /// <param name="start">Starts the host of the shell, and returns how to post a message to it.</param>
-    public SessionClient(LockClientSettings settings, ILoggingAdapter log, Task ended, Func<ShellFactory, Action<object>> start)
+    /// <param name="losses">The log for losses; null if the host reports them itself.</param>
+    public SessionClient(LockClientSettings settings, ILoggingAdapter log, Task ended, Func<ShellFactory, Action<object>> start,
+        SessionLog? losses = null)
     {
         Settings = settings;
         _end = new SystemTermination(ended);
@@ -37,6 +39,7 @@ internal sealed class SessionClient
         {
             Group = settings.Group,
             Log = log,
+            Losses = losses,
         };
         _post = start(host => new LockClientShell(host, settings, actions, new PendingCalls(_acquires, _queries), Current));
     }
@@ -45,12 +48,12 @@ internal sealed class SessionClient
     public static SessionClient Start(ExtendedActorSystem system, IClientTransport transport, string name)
     {
         var settings = Consensus.Get(system).Settings.ForLocks;
-        return new SessionClient(settings, system.Log, system.WhenTerminated, shell =>
+        return new SessionClient(settings, system.ConsensusLog(), system.WhenTerminated, shell =>
         {
             var props = Props.Create(() => new LockClientActor(shell, transport, settings.TickInterval));
             var actor = system.SystemActorOf(props.WithDispatcher("akka.consensus.dispatcher"), name);
             return message => actor.Tell(message);
-        })
+        }, new SessionLog(system.ConsensusLog("session"), settings.Runtime))
         {
             Epoch = () => transport.Epoch,
             Callers = CallerSource.Of(system),

@@ -34,6 +34,9 @@ internal sealed class SessionLease : IDisposable
 
     public ClientRuntime Runtime { get; }
 
+    /// <summary>Null if nothing is logged, as when the application closes the session.</summary>
+    public SessionLog? Log { get; set; }
+
     public LockState State
     {
         get
@@ -85,12 +88,26 @@ internal sealed class SessionLease : IDisposable
     public void Remove(LockHandle handle) => _handles.TryRemove(handle.Operation, out _);
 
     /// <summary>Marks the session as lost. Final.</summary>
-    public void Lose()
+    /// <param name="cause">For the log; null if the session has expired or the group has closed it.</param>
+    /// <param name="byOperators">The losses that operators have caused. Their handles learn who did it.</param>
+    public void Lose(string? cause = null, IEnumerable<Lost>? byOperators = null)
     {
+        // The application disposes of its handles as soon as they are lost.
+        var handles = _handles.Values;
+        foreach (var lost in byOperators ?? [])
+        {
+            Find(lost.Operation)?.OnLost(lost.Reason, lost.By);
+            cause = lost.Reason == LossReason.SessionEnded ? $"was closed by {lost.By}" : cause;
+        }
+
         if (Interlocked.Exchange(ref _isLost, 1) == 1)
             return;
         Abandon();
         Dispose();
+        cause ??= Runtime.Now >= Deadline
+            ? "has expired, because no leader confirmed it within session-ttl (no quorum, a network failure, or a pause of this process)"
+            : "was closed by the group";
+        Log?.Ended(Session, cause, [.. handles.Where(h => h.Loss?.Reason == LossReason.SessionEnded).SelectMany(h => h.Tokens.Keys)]);
     }
 
     /// <summary>Marks all handles as lost, although the session is not closed yet.</summary>
@@ -123,7 +140,13 @@ internal sealed class SessionLease : IDisposable
             return;
         foreach (var handle in _handles.Values)
             handle.OnChanged();
-        if (!isSuspended)
-            CheckAndWait();
+        if (isSuspended)
+        {
+            Log?.Suspended(Session, _handles.Count, Deadline - Runtime.Now);
+            return;
+        }
+
+        Log?.Resumed(Session);
+        CheckAndWait();
     }
 }

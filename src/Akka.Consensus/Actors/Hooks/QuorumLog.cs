@@ -1,0 +1,114 @@
+using System.Collections.Immutable;
+using Akka.Consensus.Core;
+using Akka.Event;
+
+namespace Akka.Consensus.Actors.Hooks;
+
+/// <summary>What a member knows about its group at one moment.</summary>
+/// <param name="Voters">The voters.</param>
+/// <param name="Unreachable">Those that have not responded within the election timeout.</param>
+/// <param name="Leader">The working leader; null if there is none.</param>
+internal sealed record QuorumView(ImmutableArray<NodeId> Voters, ImmutableArray<NodeId> Unreachable, NodeId? Leader)
+{
+    public int Reachable => Voters.Length - Unreachable.Length;
+
+    public int Majority => (Voters.Length / 2) + 1;
+}
+
+/// <summary>Logs each lasting change of the voters' reachability and of the quorum once. Not thread-safe.</summary>
+internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log)
+{
+    private readonly Dictionary<NodeId, Episode> _unreachable = [];
+    private readonly Episode _noMajority = new();
+    private readonly Episode _noLeader = new();
+    private readonly Episode _otherCount = new();
+    private readonly Episode _otherCountWithoutQuorum = new();
+    private TimeSpan? _startedAt;
+    private TimeSpan? _lastQuorumAt;
+    private bool _hasWarnedOfStop;
+
+    private TimeSpan Timeout => settings.Limits.ElectionTimeout;
+
+    /// <summary>Call this with each tick, until the node shuts down.</summary>
+    public void Watch(TimeSpan now, QuorumView view)
+    {
+        // An election is no outage, and nodes do not start at the same moment.
+        _startedAt ??= now;
+        var patience = (_lastQuorumAt is null ? 10 : 2) * Timeout;
+        WatchVoters(now, view, patience);
+        WatchQuorum(now, view, patience);
+        if (settings.Name.Length > 0)
+            WatchCount(now, view);
+    }
+
+    /// <summary>Call this with each tick of a shutdown. Voters that shut down at the same time learn of each other only then.</summary>
+    /// <param name="view">The group.</param>
+    /// <param name="staying">How many other voters are reachable, and neither drained nor shutting down.</param>
+    public void WatchShutdown(QuorumView view, int staying)
+    {
+        var isNeeded = view.Voters.Contains(settings.NodeId) && view.Reachable >= view.Majority && staying < view.Majority;
+        if (_hasWarnedOfStop || !isNeeded || view.Voters.Length == 1)
+            return;
+        _hasWarnedOfStop = true;
+        log.Warning("The group loses its quorum when this node stops: {0} of {1} voters will remain, and {2} are needed. All locks will be "
+            + "lost unless enough voters return within session-ttl. To scale down, first {3} while all nodes are running.", staying,
+            view.Voters.Length, view.Majority,
+            settings.Name.Length > 0 ? "lower akka.consensus.voters (--voters)" : "run `akka-consensus members remove`");
+    }
+
+    private void WatchVoters(TimeSpan now, QuorumView view, TimeSpan patience)
+    {
+        foreach (var (voter, episode) in _unreachable)
+        {
+            if (!view.Unreachable.Contains(voter) && _unreachable.Remove(voter) && episode.IsReported && view.Voters.Contains(voter))
+                log.Info("The voter {0} is reachable again.", voter);
+        }
+
+        foreach (var voter in view.Unreachable)
+        {
+            _unreachable.TryAdd(voter, new Episode());
+            if (_unreachable[voter].IsDue(now, holds: true, patience))
+                log.Warning("The voter {0} is unreachable. This node reaches {1} of {2} voters.", voter, view.Reachable,
+                    view.Voters.Length);
+        }
+    }
+
+    private void WatchQuorum(TimeSpan now, QuorumView view, TimeSpan patience)
+    {
+        if (view.Leader is { } leader)
+        {
+            if (_noMajority.IsReported || _noLeader.IsReported)
+                log.Info("The quorum is available again after {0:0} s. {1} is the leader.",
+                    (now - (_lastQuorumAt ?? _startedAt))?.TotalSeconds, leader);
+            _lastQuorumAt = now;
+        }
+
+        var hasMajority = view.Reachable >= view.Majority;
+        if (_noMajority.IsDue(now, view.Leader is null && (!hasMajority || _noMajority.IsReported), patience))
+        {
+            log.Error("{0}: this node reaches {1} of {2} voters, and needs {3}. It cannot grant locks or renew sessions. Start {4}, or "
+                + "check the network.", _lastQuorumAt is null ? "There is no quorum" : "The quorum is lost", view.Reachable,
+                view.Voters.Length, view.Majority, string.Join(", ", view.Unreachable));
+        }
+
+        if (_noLeader.IsDue(now, view.Leader is null && (hasMajority || _noLeader.IsReported), 5 * Timeout))
+            log.Warning("This node can reach a majority of the voters, but no leader. Check the network, and see the other voters' logs.");
+    }
+
+    private void WatchCount(TimeSpan now, QuorumView view)
+    {
+        var (wanted, present) = (settings.Voters, view.Voters.Length);
+        if (_otherCountWithoutQuorum.IsDue(now, wanted != present && _noMajority.IsReported, TimeSpan.Zero))
+        {
+            log.Warning("akka.consensus.voters is {0}, but the group has {1} voters, and cannot change them without a quorum. Start {2} "
+                + "with the same setting and the former data, and scale down only after the change. If that data is permanently lost, see "
+                + "`akka-consensus recover --help`.", wanted, present, string.Join(", ", view.Unreachable));
+        }
+
+        if (_otherCount.IsDue(now, wanted != present && (view.Leader is not null || _otherCount.IsReported), 30 * Timeout))
+        {
+            log.Warning("akka.consensus.voters is {0}, but the group still has {1} voters. The number changes when every running member "
+                + "has the same setting{2}.", wanted, present, wanted > present ? $", and {wanted} nodes have caught up" : "");
+        }
+    }
+}

@@ -1,0 +1,42 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Remoting;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Actors;
+
+/// <summary>What a node logs when nodes cannot connect to each other.</summary>
+public sealed class UnreachablePeerSpec
+{
+    private readonly RecordedLog _log = new();
+    private readonly Address _peer = new("akka.tcp", "shop", "127.0.0.1", FreePorts.Take(1));
+
+    [Fact]
+    public async Task No_message_should_reach_Akka_until_the_peer_listens_again()
+    {
+        var gates = new Gates(TimeSpan.Zero, new PeerProblems(_log, TimeSpan.FromMilliseconds(100)));
+        gates.Close(_peer);
+
+        await UntilAsync(() => gates.TryPass(_peer) || !_log.All.IsEmpty);
+        Assert.False(gates.TryPass(_peer));
+        using var listener = new TcpListener(IPAddress.Loopback, _peer.Port!.Value);
+        listener.Start();
+        await UntilAsync(() => gates.TryPass(_peer));
+
+        _log.ShouldBe($"127.0.0.1:{_peer.Port}. The connection was refused");
+    }
+
+    [Theory]
+    [InlineData("pod-0", "127.0.1.1", "^WARNING .*127.0.1.1:4053.* --advertise pod-0")]
+    [InlineData("pod-0", "192.0.2.1", "^INFO .*192.0.2.1:4053")]
+    [InlineData("localhost", "127.0.0.1", "^INFO")]
+    [InlineData("127.0.0.1", "127.0.0.1", "^INFO")]
+    public void A_host_name_that_resolves_to_loopback_should_cause_a_warning(string host, string bound, string line)
+    {
+        BoundAddress.Log(_log, host, new IPEndPoint(IPAddress.Parse(bound), 4053), _peer);
+
+        _log.ShouldBe(line);
+    }
+}
