@@ -76,7 +76,8 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
         var failed = addresses.FindAll(place => asked.TryGetValue(place, out var association)
             && association.Announced is not { IsCompleted: true, Result: not null });
         var working = addresses.Except(failed).ToList();
-        working.ForEach(place => peers.Problems.Clear(HostAndPort.Of(place)));
+        foreach (var place in working.Where(asked.ContainsKey))
+            peers.Problems.Clear(HostAndPort.Of(place));
         foreach (var place in failed.Where(place => working.Count == 0 || working.Exists(other => IsIpv6(other) == IsIpv6(place))))
         {
             if (peers.Discovery.IsSeeking && asked[place].Problem is { } reason)
