@@ -186,7 +186,7 @@ internal class Bootstrap(NodeId self, int voters, TimeSpan timeout)
         if (!IsAllowed)
         {
             return "No member of a group is reachable, and akka.consensus.join (--join) forbids this node to bootstrap one. For a first "
-                + "installation, turn that setting off.";
+                + "installation, turn that setting off. A former journal in the node's PostgreSQL database has the same effect.";
         }
 
         if (Search == Search.NotBegun)

@@ -27,7 +27,10 @@ internal sealed class Group : UntypedActor
         _router = router;
         var settings = consensus.Settings;
         var quorum = settings.StartsOutside ? Quorum.None : Quorum.Majority(settings.Members);
-        _cores = new VoterCores(settings.NodeId, quorum, settings, consensus.StateMachines, Random.Shared);
+        _cores = new VoterCores(settings.NodeId, quorum, settings, consensus.StateMachines, Random.Shared)
+        {
+            HasFormerJournal = Journal.JournalExtension.Get(Context.System).Store.HasFormerJournal,
+        };
         Supervise(Role.Acceptor, NewAcceptor);
         Supervise(Role.Learner, NewLearner);
         Supervise(Role.Proposer, NewProposer);

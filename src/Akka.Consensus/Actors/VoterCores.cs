@@ -26,6 +26,9 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
 {
     private readonly GroupSettings _limits = settings.Limits;
 
+    /// <inheritdoc cref="Journal.IJournalStore.HasFormerJournal"/>
+    public bool HasFormerJournal { get; init; }
+
     public Acceptor NewAcceptor() => new(self, quorum, _limits, random.NextInt64()) { Migration = Format1Entry.Migrate };
 
     public AdministeredLeader NewProposer()
@@ -40,7 +43,7 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
         var voters = settings.Name.Length > 0 ? settings.Voters : 0;
         var bootstrap = new Bootstrap(self, voters, _limits.ElectionTimeout)
         {
-            IsAllowed = !settings.Join,
+            IsAllowed = !settings.Join && !HasFormerJournal,
             Names = settings.BootstrapNodes,
         };
         var roster = new Roster(self, bootstrap, _limits.ElectionTimeout);

@@ -20,6 +20,12 @@ internal interface IJournalStore : IDisposable
     /// <summary>Something that happened on opening and that an operator should know; null for nothing.</summary>
     string? Notice { get; }
 
+    /// <summary>
+    /// Whether the store has found the journal of another id of this node. Then the node must not bootstrap a group: if all nodes have lost
+    /// only their data directories, a new group would issue the old one's tokens again.
+    /// </summary>
+    bool HasFormerJournal => false;
+
     /// <summary>Confirms that no other process uses the database.</summary>
     JournalHold Hold { get; }
 

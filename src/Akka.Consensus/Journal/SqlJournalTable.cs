@@ -20,6 +20,9 @@ internal sealed class SqlJournalTable(ExtendedActorSystem system, Func<DbConnect
     private readonly DatabaseThread _database = new(IJournalTable.ThreadName, open);
     private readonly string _insert = Insert(fence);
 
+    // A replaced process must not delete either: the table may now be that of another id, whose rows have the same numbers.
+    private readonly string _delete = $"DELETE FROM journal WHERE persistence_id = @p0 AND sequence_number <= @p1 AND {fence.Condition}";
+
     // Akka's replay filter uses this id to detect that two processes have written to one journal.
     private readonly string _writer = Guid.NewGuid().ToString("N");
 
@@ -70,7 +73,5 @@ internal sealed class SqlJournalTable(ExtendedActorSystem system, Func<DbConnect
             as long? ?? 0;
 
     /// <inheritdoc />
-    public void Delete(string persistenceId, long upTo) =>
-        _database.Command("DELETE FROM journal WHERE persistence_id = @p0 AND sequence_number <= @p1", persistenceId, upTo)
-            .ExecuteNonQuery();
+    public void Delete(string persistenceId, long upTo) => _database.Command(_delete, persistenceId, upTo).ExecuteNonQuery();
 }

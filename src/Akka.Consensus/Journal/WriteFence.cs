@@ -12,6 +12,9 @@ internal sealed class WriteFence(string? condition)
     /// <summary>For a database that the operating system locks for as long as the process lives.</summary>
     public static WriteFence None { get; } = new(condition: null);
 
+    /// <summary>A condition for a DELETE statement.</summary>
+    public string Condition => condition ?? "TRUE";
+
     /// <summary>The part of an INSERT statement that gives the values of its one row.</summary>
     public string Row(string values) => condition is null ? $"VALUES ({values})" : $"SELECT {values} WHERE {condition}";
 

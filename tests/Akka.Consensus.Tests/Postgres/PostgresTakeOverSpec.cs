@@ -107,6 +107,8 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
             server.Execute(_database, "UPDATE akka_consensus_voter SET holder = 'another'");
 
             Assert.Equal((false, false), await TryWriteAsync(system, 2));
+            await Persistence.Persistence.Instance.Apply(system).JournalFor("akka.consensus.journal")
+                .Ask<DeleteMessagesSuccess>(role => new DeleteMessagesTo("role", 1, role), Patience, CancellationToken.None);
             Assert.Equal(1L, server.Execute(_database, "SELECT count(*) FROM journal"));
         }
         finally

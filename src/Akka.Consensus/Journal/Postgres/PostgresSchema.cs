@@ -59,13 +59,13 @@ internal static class PostgresSchema
             return;
         }
 
-        var owner = connection.Query("SELECT string_agg(voter, ', ') FROM akka_consensus_voter");
-        if (owner is not string name)
+        if (Owner(connection) is not { } name)
             throw JournalFailures.Damaged(database, "it does not record its owner");
         if (name != voter)
         {
             throw new JournalException($"The database '{database}' is the journal of the voter '{name}', and this is '{voter}'. "
-                + "Every voter needs a database of its own. Correct akka.consensus.journal.connection-string, or node-id and group.");
+                + "Every voter needs a database of its own. Correct akka.consensus.journal.connection-string, or this node's "
+                + "name, node-id or group. A voter that replaces another under a new node-id needs an empty database.");
         }
 
         if (!Exists(connection, "journal"))
@@ -96,7 +96,7 @@ internal static class PostgresSchema
         if (IsMissing(connection))
         {
             connection.Query(VoterTable);
-            connection.Query(JournalTable);
+            CreateJournal(connection);
         }
 
         connection.Query(HolderColumn);
@@ -108,6 +108,20 @@ internal static class PostgresSchema
         return former;
     }
 
+    /// <summary>Creates an empty journal.</summary>
+    public static void CreateJournal(DbConnection connection) => connection.Query(JournalTable);
+
+    /// <summary>The voter to which the database belongs; null for none.</summary>
+    public static string? Owner(DbConnection connection) =>
+        IsMissing(connection) ? null : connection.Query("SELECT string_agg(voter, ', ') FROM akka_consensus_voter") as string;
+
+    /// <summary>Records another voter. A holder can no longer write, and the database still counts as not released.</summary>
+    public static void ChangeOwner(DbConnection connection, string voter)
+    {
+        connection.Query(HolderColumn);
+        connection.Query("UPDATE akka_consensus_voter SET voter = $1, holder = holder || ' (replaced)'", voter);
+    }
+
     /// <summary>The process that holds the database; null for none.</summary>
     public static string? Holder(DbConnection connection, int? seconds = null) =>
         connection.QueryWithin(seconds, "SELECT holder FROM akka_consensus_voter") as string;
@@ -116,10 +130,11 @@ internal static class PostgresSchema
     public static void Release(DbConnection connection, string holder, int seconds) =>
         connection.QueryWithin(seconds, "UPDATE akka_consensus_voter SET holder = NULL WHERE holder = $1", holder);
 
-    private static bool IsMissing(DbConnection connection) => !Exists(connection, "akka_consensus_voter");
-
-    private static bool Exists(DbConnection connection, string table) =>
+    /// <summary>Whether a table exists.</summary>
+    public static bool Exists(DbConnection connection, string table) =>
         connection.Query("SELECT to_regclass($1)::text", table) is not null;
+
+    private static bool IsMissing(DbConnection connection) => !Exists(connection, "akka_consensus_voter");
 
     private static List<(string PersistenceId, long Number)> LastRows(DbConnection connection) =>
         connection.Rows<string, long>("SELECT persistence_id, max(sequence_number) FROM journal GROUP BY persistence_id");

@@ -45,6 +45,9 @@ internal sealed class PostgresStore : ISqlSnapshots, IJournalRows
     public string? Notice { get; }
 
     /// <inheritdoc />
+    public bool HasFormerJournal { get; private init; }
+
+    /// <inheritdoc />
     public IJournalTable OpenTable(ExtendedActorSystem system) => new SqlJournalTable(system, _database.OpenJournal, Fence);
 
     /// <inheritdoc />
@@ -69,10 +72,11 @@ internal sealed class PostgresStore : ISqlSnapshots, IJournalRows
             mark = directory.OpenMark(database.Name);
             hold = PostgresHold.Acquire(database);
             PostgresChecks.RequireDurable(hold.Connection, database.Name);
-            PostgresSchema.RequireOurs(hold.Connection, database.Name, settings.Voter);
-            PostgresSchema.RequireRows(hold.Connection, database.Name, mark);
-            var notice = hold.TakeOver(settings.Voter);
-            return new PostgresStore(database, directory, mark, hold, notice);
+            var switched = Claim(hold.Connection, database.Name, settings.Voter, mark);
+            var hasFormer = PostgresIncarnations.HasFormer(hold.Connection);
+            var waited = hold.TakeOver(settings.Voter);
+            var notice = switched is null ? waited : $"{switched} {waited}".TrimEnd();
+            return new PostgresStore(database, directory, mark, hold, notice) { HasFormerJournal = hasFormer };
         }
         catch (Exception e)
         {
@@ -97,5 +101,16 @@ internal sealed class PostgresStore : ISqlSnapshots, IJournalRows
         _hold.Dispose();
         Mark.Dispose();
         _directory.Dispose();
+    }
+
+    // One transaction, so that a refused start leaves the database to its owner.
+    private static string? Claim(DbConnection connection, string database, string voter, HighWaterMark mark)
+    {
+        using var transaction = connection.BeginTransaction();
+        var notice = PostgresIncarnations.Switch(connection, database, voter);
+        PostgresSchema.RequireOurs(connection, database, voter);
+        PostgresSchema.RequireRows(connection, database, mark);
+        transaction.Commit();
+        return notice;
     }
 }
