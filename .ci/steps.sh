@@ -7,7 +7,7 @@ export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 command -v dotnet > /dev/null || { echo "the .NET 10 SDK is missing: https://dotnet.microsoft.com/download"; exit 1; }
 
 # The tiers gate and long start a PostgreSQL server for themselves, set the wall clock of processes, and open the console in a browser.
-packages=()
+packages+=()
 command -v kill > /dev/null && command -v runuser > /dev/null || packages+=(procps util-linux)
 command -v initdb > /dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || packages+=(postgresql)
 command -v shellcheck > /dev/null || packages+=(shellcheck)

@@ -1,9 +1,15 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Administration;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
 using Akka.Persistence;
+using Akka.Persistence.Query;
 using Akka.Persistence.Sql;
+using Akka.Persistence.Sql.Query;
+using Akka.Streams;
+using Akka.Streams.Dsl;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Journal;
@@ -13,6 +19,7 @@ public abstract class PluginVoterSpec : IDisposable
 {
     protected const string Acceptor = "'akka-consensus/default/node-1/default-acceptor'";
     protected const string Trimming = "snapshot-interval = 3, log-tail = 0, trim-interval = 3";
+    protected const string IsPiece = "persistence_id LIKE '%/pieces'";
 
     private readonly string _root = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
@@ -23,6 +30,8 @@ public abstract class PluginVoterSpec : IDisposable
     protected abstract string Connection { get; }
 
     protected virtual Config Further => Config.Empty;
+
+    protected virtual Config Application => Plugins(Provider, Connection);
 
     [Fact]
     public async Task A_voter_should_keep_its_state_over_three_restarts_with_trimming_and_snapshots()
@@ -130,7 +139,7 @@ public abstract class PluginVoterSpec : IDisposable
     [Trait("Tier", "long")]
     public async Task Three_voters_should_share_a_database_and_each_vote_after_a_crash()
     {
-        var cluster = TestCluster.With($"journal.store = plugin, {Trimming}", further: Plugins(Provider, Connection));
+        var cluster = TestCluster.With($"journal.store = plugin, {Trimming}", further: Application);
         try
         {
             await cluster.InitializeAsync();
@@ -147,6 +156,75 @@ public abstract class PluginVoterSpec : IDisposable
         {
             await cluster.DisposeAsync();
         }
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task A_process_without_this_library_should_read_all_events()
+    {
+        await using (var voter = Voter())
+            await voter.LockOnceAsync();
+        using var reader = ActorSystem.Create("reader", ConfigurationFactory.ParseString($$"""
+            akka.persistence.query.journal.sql { provider-name = "{{Provider}}", connection-string = "{{Connection}}" }
+            """).WithFallback(Application));
+
+        var events = await PersistenceQuery.Get(reader).ReadJournalFor<SqlReadJournal>(SqlReadJournal.Identifier)
+            .CurrentAllEvents(Offset.NoOffset()).RunWith(Sink.Seq<EventEnvelope>(), reader.Materializer()).WaitAsync(Patience);
+
+        Assert.Equal([typeof(byte[])], events.Select(e => e.Event.GetType()).Distinct());
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task A_large_snapshot_should_be_stored_in_pieces_and_not_count_without_one()
+    {
+        await using var voter = Voter();
+        var (table, log) = (JournalExtension.Get(voter.System).Snapshots, Event.NoLogger.Instance);
+        var snapshot = SnapshotPiecesSpec.Of(Versions.Fourth, mebibytes: 19);
+        table.Save("other", SnapshotPiecesSpec.Of(Versions.Fourth, mebibytes: 3), log);
+
+        table.Save("other", snapshot, log);
+
+        // Loading stores the snapshot again, which must keep its pieces.
+        for (var i = 0; i < 2; i++)
+            Assert.True(table.Load("other", log) is { IsWhole: true } loaded && loaded.Checksum == snapshot.Checksum);
+        Assert.Equal(10, Number($"SELECT count(*) FROM snapshot WHERE {IsPiece}"));
+        Execute($"DELETE FROM snapshot WHERE {IsPiece} AND length(snapshot) < 2000000");
+        Assert.False(table.Load("other", log) is { IsWhole: true });
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task Large_rows_and_batches_should_be_stored_and_their_pieces_deleted_with_them()
+    {
+        await using var voter = Voter();
+        var table = JournalExtension.Get(voter.System).Journal;
+        int[] sizes = [3, 19, .. Enumerable.Repeat(1, 18)];
+        var rows = Array.ConvertAll(sizes, mebibytes => SnapshotPiecesSpec.Of(Versions.Fourth, mebibytes).State);
+
+        table.Write([.. rows.Select((row, i) => new Persistent(new StoredRow(row), i + 1, "some-role"))]);
+        table.Delete("some-role", upTo: 1);
+
+        Assert.Equal(rows[1..], table.Read("some-role", from: 1, to: 20, max: 20).Select(row => ((StoredRow)row.Payload).Bytes),
+            (written, read) => written.AsSpan().SequenceEqual(read));
+        Assert.Equal(10, Number($"SELECT count(*) FROM journal WHERE {IsPiece} AND NOT deleted"));
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task A_removed_node_should_start_again_under_a_new_id()
+    {
+        for (var i = 0; i < 2; i++)
+        {
+            var id = NodeIdentity.Resolve("pod", Folder);
+            var voter = Voter(id: id.Value);
+            await using (voter)
+                await voter.LockOnceAsync();
+            await JournalExtension.Get(voter.System).Closed;
+            NodeIdentity.MarkRemoved(Folder, id);
+        }
+
+        Assert.Equal(2, Number("SELECT count(*) FROM journal WHERE persistence_id LIKE '%/owner'"));
     }
 
     public void Dispose()
@@ -169,7 +247,7 @@ public abstract class PluginVoterSpec : IDisposable
     internal static string Refusal(Func<SoleVoter> start) => Assert.ThrowsAny<JournalException>(start).Message;
 
     internal SoleVoter Voter(string settings = "", string? folder = null, string id = "node-1") =>
-        new(folder ?? Folder, $"journal.store = plugin, {settings}", id, Further.WithFallback(Plugins(Provider, Connection)));
+        new(folder ?? Folder, $"journal.store = plugin, {settings}", id, Further.WithFallback(Application));
 
     /// <summary>Runs a statement, and returns its first value.</summary>
     protected abstract object? Execute(string sql);

@@ -69,7 +69,7 @@ public sealed class SnapshotPiecesSpec : IAsyncLifetime, IAsyncDisposable
         Assert.False(await LoadAsync() is { IsWhole: true });
     }
 
-    private static Snapshot Of(int level, int mebibytes)
+    internal static Snapshot Of(int level, int mebibytes)
     {
         var state = new byte[mebibytes << 20];
         new Random(mebibytes).NextBytes(state);

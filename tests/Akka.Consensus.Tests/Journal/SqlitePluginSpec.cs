@@ -1,5 +1,8 @@
 using System.Globalization;
 using Akka.Configuration;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Journal;
+using Akka.Event;
 using Microsoft.Data.Sqlite;
 using Xunit;
 
@@ -64,6 +67,46 @@ public sealed class SqlitePluginSpec(StoppedPluginVoter stopped) : PluginVoterSp
         await using var voter = Voter();
 
         await voter.LockOnceAsync();
+    }
+
+    [Fact]
+    public async Task A_journal_of_release_3_should_open_and_keep_its_form_until_the_group_has_format_4()
+    {
+        const string Plain = "SELECT (SELECT count(*) FROM journal WHERE identifier <> 2711) + count(*) FROM snapshot "
+            + "WHERE serializer_id <> 2711";
+        Copy();
+        Execute("UPDATE journal SET identifier = 2711, manifest = 'R1'; UPDATE snapshot SET serializer_id = 2711, manifest = 'R1'");
+        await using (var voter = Voter())
+        {
+            await voter.LockOnceAsync();
+            var table = JournalExtension.Get(voter.System).Snapshots;
+            Assert.True(table.Load("default-learner", NoLogger.Instance) is { IsWhole: true });
+            table.Save("other", SnapshotPiecesSpec.Of(Versions.Third, mebibytes: 3), NoLogger.Instance);
+            Assert.Equal(0L, Execute(Plain));
+
+            table.Save("other", SnapshotPiecesSpec.Of(Versions.Fourth, mebibytes: 3), NoLogger.Instance);
+            Assert.Equal(2L, Execute($"SELECT count(*) FROM snapshot WHERE {IsPiece}"));
+        }
+
+        await using var next = Voter();
+        await next.LockOnceAsync();
+        Assert.NotEqual(2711L, Execute($"SELECT identifier FROM journal WHERE persistence_id = {Acceptor} ORDER BY ordering DESC"));
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task A_save_that_fails_between_two_pieces_should_leave_only_the_previous_snapshot()
+    {
+        await using var voter = Voter();
+        var table = JournalExtension.Get(voter.System).Snapshots;
+        table.Save("other", SnapshotPiecesSpec.Of(Versions.Fourth, mebibytes: 3), NoLogger.Instance);
+        Execute("CREATE TRIGGER refuse BEFORE INSERT ON snapshot WHEN length(new.snapshot) BETWEEN 1000000 AND 2000000 "
+            + "BEGIN SELECT RAISE(ABORT, 'the disk is full'); END");
+
+        Assert.Throws<IOException>(() => table.Save("other", SnapshotPiecesSpec.Of(Versions.Fourth, mebibytes: 5), NoLogger.Instance));
+
+        Assert.True(table.Load("other", NoLogger.Instance) is { IsWhole: true, Index.Value: 3 });
+        Assert.Equal(2L, Execute($"SELECT count(*) FROM snapshot WHERE {IsPiece}"));
     }
 
     [Fact]

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using Akka.Actor;
 using Akka.Consensus.Serialization;
 using Akka.Persistence;
 
@@ -10,67 +8,57 @@ namespace Akka.Consensus.Journal.Plugin;
 /// The roles do not use that plugin directly. They would write their next batch after a failed one, which leaves a gap, and nothing would
 /// raise the high-water mark. Here one write is in flight at a time, and <see cref="JournalWriter"/> answers the roles.
 /// </remarks>
-/// <param name="thread">Talks to the plugin.</param>
-/// <param name="prefix">Precedes each persistence id in the plugin, which other voters may share.</param>
-internal sealed class PluginJournalTable(PluginThread thread, string prefix) : IJournalTable
+internal sealed class PluginJournalTable(PluginEvents events, PluginFormat format) : IJournalTable
 {
-    private readonly string _writer = Guid.NewGuid().ToString("N");
+    // The pieces of row N have numbers from N times this, or higher ones after a failed write. So those below are of earlier rows.
+    private const long PiecesPerRow = 1024;
 
     /// <inheritdoc />
-    public StoreThread Thread => thread;
+    public StoreThread Thread => events.Thread;
 
     /// <inheritdoc />
     public void Write(IReadOnlyList<IPersistentRepresentation> rows)
     {
         // Akka's writes are atomic only for one persistence id. After a failure all roles of the batch restart and read what is there.
         foreach (var role in rows.GroupBy(row => row.PersistenceId))
-        {
-            var batch = role.Select(IPersistentRepresentation (row) => new Persistent(new StoredRow(((StoredRow)row.Payload).Bytes),
-                row.SequenceNr, prefix + role.Key, sender: ActorRefs.NoSender, writerGuid: _writer)).ToImmutableList();
-            var last = batch[^1].SequenceNr;
-
-            // WriteMessagesSuccessful proves nothing: it also precedes rejections.
-            var answer = thread.Ask(answers => new WriteMessages([new AtomicWrite(batch)], answers, actorInstanceId: 0),
-                a => a is WriteMessageFailure or WriteMessageRejected || (a as WriteMessageSuccess)?.Persistent.SequenceNr == last)[^1];
-
-            // Without the cause, whose type might be taken for damage. If there is damage, the replay after the restart finds it.
-            if (((answer as WriteMessageFailure)?.Cause ?? (answer as WriteMessageRejected)?.Cause) is { } cause)
-                throw new IOException(cause.Message);
-            if (answer is not WriteMessageSuccess)
-                throw new IOException("The persistence plugin rejected the write.");
-        }
+            events.Write(role.Key, [.. role.Select(row => (row.SequenceNr, Pack(row)))]);
     }
 
     /// <inheritdoc />
-    public List<IPersistentRepresentation> Read(string persistenceId, long from, long to, int max)
-    {
-        // The plugin fetches far more rows than max, unless the range limits it. The range is empty where rows were deleted.
-        var near = Math.Min(to, from + max - 1);
-        var page = Page(persistenceId, from, near, max);
-        return page.Count == 0 && near < to ? Page(persistenceId, from, to, max) : page;
-    }
+    public List<IPersistentRepresentation> Read(string persistenceId, long from, long to, int max) =>
+        events.Read(persistenceId, from, to, max).ConvertAll(row => row.WithPayload(new StoredRow(Unpack(row))));
 
     /// <inheritdoc />
-    public long Highest(string persistenceId) => ((RecoverySuccess)Replay(persistenceId, from: 1, to: 0, max: 0)[^1]).HighestSequenceNr;
+    public long Highest(string persistenceId) => events.Highest(persistenceId);
 
     /// <inheritdoc />
     public void Delete(string persistenceId, long upTo)
     {
-        if (thread.Ask(answers => new DeleteMessagesTo(prefix + persistenceId, upTo, answers), _ => true) is [DeleteMessagesFailure failed])
-            throw new IOException(failed.Cause.Message, failed.Cause);
+        // The rows go first, so that a crash leaves none without its pieces.
+        events.Delete(persistenceId, upTo);
+        var pieces = PieceRange.IdOf(persistenceId);
+        if (events.Highest(pieces) is > 0 and var highest)
+            events.Delete(pieces, Math.Min(highest, ((upTo + 1) * PiecesPerRow) - 1));
     }
 
-    // The writer's id is passed on for the replay filter of the voter's own plugin.
-    private List<IPersistentRepresentation> Page(string persistenceId, long from, long to, int max) =>
-    [
-        .. Replay(persistenceId, from, to, max).OfType<ReplayedMessage>().Select(replayed => replayed.Persistent)
-            .Select(row => new Persistent(row.Payload, row.SequenceNr, persistenceId, writerGuid: row.WriterGuid)),
-    ];
-
-    private List<object> Replay(string persistenceId, long from, long to, int max)
+    /// <summary>Writes the pieces of a large row, such as a checkpoint of the log.</summary>
+    /// <returns>The payload of the row itself.</returns>
+    private object Pack(IPersistentRepresentation row)
     {
-        var replayed = thread.Ask(answers => new ReplayMessages(from, to, max, prefix + persistenceId, answers),
-            answer => answer is RecoverySuccess or ReplayMessagesFailure);
-        return replayed[^1] is ReplayMessagesFailure failed ? throw new IOException(failed.Cause.Message, failed.Cause) : replayed;
+        var bytes = ((StoredRow)row.Payload).Bytes;
+        if (!format.NeedsPieces(bytes))
+            return format.PayloadOf(bytes);
+        var pieces = PieceRange.IdOf(row.PersistenceId);
+        var first = Math.Max(events.Highest(pieces) + 1, row.SequenceNr * PiecesPerRow);
+        return PieceRange.Write(bytes, first, (number, piece) => events.Write(pieces, (number, piece)));
+    }
+
+    private byte[] Unpack(IPersistentRepresentation row)
+    {
+        var bytes = PluginFormat.BytesOf(row.Payload);
+        return PieceRange.Parse(bytes)?.Read(Piece) ?? bytes;
+
+        byte[]? Piece(long number) =>
+            events.Read(PieceRange.IdOf(row.PersistenceId), number, number, max: 1) is [{ Payload: byte[] piece }] ? piece : null;
     }
 }

@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
 using Akka.Event;
 using Akka.Persistence;
@@ -15,7 +17,10 @@ namespace Akka.Consensus.Journal.Plugin;
 /// <param name="thread">Talks to the plugin.</param>
 /// <param name="prefix">Precedes each persistence id in the plugin, which other voters may share.</param>
 /// <param name="system">Has the serializer of the snapshots.</param>
-internal sealed class PluginSnapshotTable(PluginThread thread, string prefix, ExtendedActorSystem system) : ISnapshotTable
+/// <param name="format">The form of new payloads.</param>
+/// <param name="upgrade">Changes that form to plain bytes.</param>
+internal sealed class PluginSnapshotTable(
+    PluginThread thread, string prefix, ExtendedActorSystem system, PluginFormat format, Action upgrade) : ISnapshotTable
 {
     // The highest sequence number that this process has seen or used.
     private long _number;
@@ -29,35 +34,42 @@ internal sealed class PluginSnapshotTable(PluginThread thread, string prefix, Ex
     /// <inheritdoc />
     public Snapshot? Load(string persistenceId, ILoggingAdapter log)
     {
-        SelectedSnapshot? latest;
+        byte[] stored, content;
         try
         {
-            latest = Latest(persistenceId);
+            if (Latest(persistenceId) is not { } latest)
+                return null;
+            _number = Math.Max(_number, latest.Metadata.SequenceNr);
+            stored = PluginFormat.BytesOf(latest.Snapshot);
+            content = PieceRange.Parse(stored)?.Read(number => Piece(persistenceId, number)) ?? stored;
         }
         catch (IOException failure) when (JournalFailures.FindDamage(failure, PluginChecks.IsDamage) is { } damage)
         {
             return Skip(damage, log);
         }
 
-        if (latest is null)
-            return null;
-        _number = Math.Max(_number, latest.Metadata.SequenceNr);
-        if (Parse(latest.Snapshot, log) is not { } snapshot)
+        if (Parse(content, log) is not { } snapshot)
             return null;
 
         // Its save may have been reported as failed, and Akka's deletion may still be on its way.
-        Store(persistenceId, (StoredRow)latest.Snapshot, log);
+        Store(persistenceId, stored, log);
         return snapshot;
     }
 
     /// <inheritdoc />
-    public void Save(string persistenceId, object snapshot, ILoggingAdapter log) =>
-        Store(persistenceId, new StoredRow(Serializer.ToBinary(snapshot)), log);
+    public void Save(string persistenceId, object snapshot, ILoggingAdapter log)
+    {
+        // A group's format is never lowered, and release 0.3 does not start in a group of the fourth.
+        if (!format.IsPlain && MembershipCodec.Read(new StateReader(((Snapshot)snapshot).State))?.Level >= Versions.Fourth)
+            upgrade();
+        var content = Serializer.ToBinary(snapshot);
+        Store(persistenceId, format.NeedsPieces(content) ? WritePieces(persistenceId, content) : content, log);
+    }
 
     /// <summary>The plugin's latest snapshot, not yet parsed; null if there is none.</summary>
-    public SelectedSnapshot? Latest(string persistenceId)
+    public SelectedSnapshot? Latest(string persistenceId, long upTo = long.MaxValue)
     {
-        var answer = Ask(new LoadSnapshot(prefix + persistenceId, SnapshotSelectionCriteria.Latest, long.MaxValue));
+        var answer = Ask(new LoadSnapshot(prefix + persistenceId, SnapshotSelectionCriteria.Latest, upTo));
         return answer is LoadSnapshotFailed failed
             ? throw new IOException(failed.Cause.Message, failed.Cause)
             : ((LoadSnapshotResult)answer).Snapshot;
@@ -70,11 +82,11 @@ internal sealed class PluginSnapshotTable(PluginThread thread, string prefix, Ex
     }
 
     // The plugin stores plain bytes, so that a failure to parse them cannot be confused with a failure of the database.
-    private Snapshot? Parse(object stored, ILoggingAdapter log)
+    private Snapshot? Parse(byte[] content, ILoggingAdapter log)
     {
         try
         {
-            return (Snapshot)Serializer.FromBinary(((StoredRow)stored).Bytes, ConsensusSerializer.SnapshotManifest);
+            return (Snapshot)Serializer.FromBinary(content, ConsensusSerializer.SnapshotManifest);
         }
         catch (Exception damage) when (damage is not OutOfMemoryException)
         {
@@ -82,16 +94,51 @@ internal sealed class PluginSnapshotTable(PluginThread thread, string prefix, Ex
         }
     }
 
-    private void Store(string persistenceId, StoredRow snapshot, ILoggingAdapter log)
+    private byte[]? Piece(string persistenceId, long number) =>
+        Latest(PieceRange.IdOf(persistenceId), number) is { } found && found.Metadata.SequenceNr == number
+            ? found.Snapshot as byte[]
+            : null;
+
+    private byte[] WritePieces(string persistenceId, byte[] content)
     {
-        // The clock keeps the number above those that an earlier process used for a failed save, or for a snapshot that is now unreadable.
-        var now = DateTime.UtcNow;
-        _number = Math.Max(_number + 1, now.Ticks);
-        var saved = Ask(new SaveSnapshot(new SnapshotMetadata(prefix + persistenceId, _number, now), snapshot));
+        var (pieces, first) = (PieceRange.IdOf(persistenceId), NextNumber());
+        try
+        {
+            return PieceRange.Write(content, first, (number, piece) => Write(pieces, number, piece));
+        }
+        catch (IOException)
+        {
+            // Nothing refers to these pieces, and each attempt would add more to a database that may be full.
+            for (var number = first; number < _number; number++)
+                Ask(new DeleteSnapshot(new SnapshotMetadata(prefix + pieces, number, DateTime.MinValue)));
+            throw;
+        }
+    }
+
+    private void Store(string persistenceId, byte[] stored, ILoggingAdapter log)
+    {
+        Write(persistenceId, NextNumber(), format.PayloadOf(stored));
+        if (TryDeleteBelow(persistenceId, _number, log))
+            TryDeleteBelow(PieceRange.IdOf(persistenceId), PieceRange.Parse(stored)?.First ?? _number, log);
+    }
+
+    // The clock keeps the number above those that an earlier process used for a failed save, or for a snapshot that is now unreadable.
+    private long NextNumber() => Math.Max(_number + 1, DateTime.UtcNow.Ticks);
+
+    private void Write(string persistenceId, long number, object payload)
+    {
+        _number = number;
+        var saved = Ask(new SaveSnapshot(new SnapshotMetadata(prefix + persistenceId, number, DateTime.UtcNow), payload));
         if (saved is not SaveSnapshotSuccess)
             throw new IOException((saved as SaveSnapshotFailure)?.Cause.Message);
-        if (Ask(new DeleteSnapshots(prefix + persistenceId, new SnapshotSelectionCriteria(_number - 1))) is DeleteSnapshotsFailure failed)
+    }
+
+    private bool TryDeleteBelow(string persistenceId, long number, ILoggingAdapter log)
+    {
+        var answer = Ask(new DeleteSnapshots(prefix + persistenceId, new SnapshotSelectionCriteria(number - 1)));
+        if (answer is DeleteSnapshotsFailure failed)
             log.Warning("Older snapshots could not be deleted, and remain until the next snapshot: {0}", failed.Cause.Message);
+        return answer is DeleteSnapshotsSuccess;
     }
 
     private object Ask(object request) => thread.Ask(_ => request, _ => true)[0];

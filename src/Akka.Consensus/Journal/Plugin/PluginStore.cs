@@ -1,10 +1,6 @@
-using System.Text;
 using Akka.Actor;
-using Akka.Consensus.Files;
 using Akka.Consensus.Journal.LogFile;
 using Akka.Consensus.Journal.Sqlite;
-using Akka.Consensus.Serialization;
-using Akka.Persistence;
 
 namespace Akka.Consensus.Journal.Plugin;
 
@@ -20,10 +16,8 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
     /// <summary>The file in the data directory that contains the directory's id.</summary>
     public const string OwnerFile = "journal.owner";
 
-    // The persistence id of the row with the directory's id. A role's id has a hyphen, so it cannot be the same.
-    private const string Owner = "owner";
-
     private readonly JournalDirectory _directory;
+    private readonly PluginOwner _owner;
     private readonly PluginJournalTable _journal;
     private readonly PluginSnapshotTable _snapshots;
 
@@ -33,8 +27,11 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
         var plugins = Persistence.Persistence.Instance.Apply(system);
         var (journal, snapshots) = (plugins.JournalFor(settings.JournalPluginId), plugins.SnapshotStoreFor(settings.SnapshotPluginId));
         var prefix = $"akka-consensus/{settings.Voter}/";
-        _journal = new PluginJournalTable(new PluginThread(IJournalTable.ThreadName, system, journal), prefix);
-        _snapshots = new PluginSnapshotTable(new PluginThread(ISnapshotTable.ThreadName, system, snapshots), prefix, system);
+        var (events, format) = (new PluginEvents(new PluginThread(IJournalTable.ThreadName, system, journal), prefix), new PluginFormat());
+        _owner = new PluginOwner(events, format, directory.Path);
+        _journal = new PluginJournalTable(events, format);
+        _snapshots = new PluginSnapshotTable(
+            new PluginThread(ISnapshotTable.ThreadName, system, snapshots), prefix, system, format, _owner.Upgrade);
     }
 
     /// <inheritdoc />
@@ -68,8 +65,8 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
             store = new PluginStore(system, settings, directory, mark);
 
             // A snapshot store that does not work would otherwise only make the learner restart forever.
-            store._snapshots.Latest(Owner);
-            store.Claim(settings.Voter);
+            store._snapshots.Latest(PluginOwner.Id);
+            store._owner.Claim(store.Name, settings.Voter, mark);
             return store;
         }
         catch (Exception failure)
@@ -138,44 +135,5 @@ internal sealed class PluginStore : IJournalStore, IJournalRows
                 + "akka.consensus.journal.store, or replace the voter with a new one. If you have just restored a backup there, restore it "
                 + "again into an empty data directory, with the plugin's settings in --config.");
         }
-    }
-
-    private void Claim(string voter)
-    {
-        var file = Path.Combine(_directory.Path, OwnerFile);
-        if (_journal.Read(Owner, from: 1, to: 1, max: 1) is [var owner, ..])
-        {
-            if (!File.Exists(file) || owner.Payload is not StoredRow row || !row.Bytes.AsSpan().SequenceEqual(File.ReadAllBytes(file)))
-            {
-                throw new JournalException($"The journal '{Name}' has rows of the voter '{voter}' that belong to another data directory "
-                    + $"than '{_directory.Path}'. Another process may be voting with them. Start this voter with its own directory. If "
-                    + "that is lost, replace the voter with one that has a new id.");
-            }
-
-            return;
-        }
-
-        if (Mark.Found.Count > 0)
-            throw JournalFailures.Damaged(Name,
-                $"it has no record of the voter '{voter}', but '{Mark.Path}' records that rows were on disk");
-        if (!File.Exists(file))
-            CreateId(file);
-
-        // If two directories claim the voter at once, the journal's unique index refuses one.
-        _journal.Write([new Persistent(new StoredRow(File.ReadAllBytes(file)), sequenceNr: 1, Owner)]);
-    }
-
-    // The file gets its final name only when it is on disk, so a file with that name is complete.
-    private static void CreateId(string path)
-    {
-        var making = path + ".new";
-        File.Delete(making);
-        using (var file = PrivateAccess.Create(making))
-        {
-            file.Write(Encoding.ASCII.GetBytes(Guid.NewGuid().ToString("N")));
-            DiskSync.File(file);
-        }
-
-        DiskSync.Move(making, path);
     }
 }
