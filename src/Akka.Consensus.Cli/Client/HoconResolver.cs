@@ -20,7 +20,7 @@ internal sealed class HoconResolver(IReadOnlyList<HoconEntry> entries, Func<stri
     private readonly HashSet<int> _resolving = [];
     private readonly Dictionary<int, string?> _resolved = [];
 
-    /// <exception cref="CliException">A value is invalid. The message names its file and its key.</exception>
+    /// <exception cref="CliException">A value is invalid. The message names its file, its line and its key.</exception>
     public Config Resolve()
     {
         var lines = new StringBuilder();
@@ -35,9 +35,6 @@ internal sealed class HoconResolver(IReadOnlyList<HoconEntry> entries, Func<stri
 
     private static string Normalize(HoconEntry entry, string value)
     {
-        // Without quotes, a colon would end the value.
-        if (value.Contains(':', StringComparison.Ordinal) && value.AsSpan().IndexOfAny("\"[{") < 0)
-            value = HoconFiles.Quoted(value);
         if (Parse(entry, value) is not { } text || entry.Key.StartsWith("akka.consensus.", StringComparison.Ordinal)
             || AkkasDefaults.Value.GetString(entry.Key) is not { } usual)
             return value;
@@ -66,12 +63,13 @@ internal sealed class HoconResolver(IReadOnlyList<HoconEntry> entries, Func<stri
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            // Akka's parser reports a mistake by whatever exception it runs into. The value may be a secret, so it is not shown.
-            throw Error(entry, "The value is not valid HOCON. Put a text with special characters, such as an address, in quotation marks");
+            // Akka's parser reports a mistake by whatever exception it runs into.
+            throw Error(entry, HoconValueText.Invalid);
         }
     }
 
-    private static CliException Error(HoconEntry entry, string problem) => HoconSource.Error(entry.File, $"{entry.Key}: {problem}.");
+    private static CliException Error(HoconEntry entry, string problem) =>
+        HoconSource.Error(entry.File, $"line {entry.Line}: {entry.Key}: {problem}.");
 
     /// <returns>Null if the value is only an optional substitution that stands for nothing. Then an earlier value stays.</returns>
     private string? ValueOf(int index)
@@ -84,24 +82,41 @@ internal sealed class HoconResolver(IReadOnlyList<HoconEntry> entries, Func<stri
         _resolving.Remove(index);
         return value.Length > MaxLength
             ? throw Error(entries[index], $"The value has more than {MaxLength} characters")
-            : _resolved[index] = value.Length > 0 ? value : null;
+            : _resolved[index] = value.Length > 0 ? HoconValueText.Rewrite(value, problem => Error(entries[index], problem)) : null;
     }
 
     private string? Substitute(int index, HoconPart part)
     {
         var (entry, name) = (entries[index], part.Text);
 
-        // A key that refers to itself means its earlier value.
-        var before = name == entry.Key ? index : entries.Count;
-        var values = Enumerable.Range(0, before).Reverse().Where(i => entries[i].Key == name).Select(ValueOf);
-        var value = values.FirstOrDefault(v => v is not null)
-            ?? ObjectAt(name + ".")
+        // An included file refers to its own keys first.
+        var value = (entry.Scope.Length > 0 ? Find(index, entry.Scope + name) : null)
+            ?? Find(index, name)
             ?? (variables(name) is { } variable ? HoconFiles.Quoted(variable) : null);
         return value is not null || part.IsOptional
             ? value
             : throw Error(entry,
                 $"{name} is neither a key of this file nor an environment variable. If it is optional, write ${{?{name}}}");
     }
+
+    private string? Find(int index, string name)
+    {
+        // A key that refers to itself means its earlier value.
+        var visible = Enumerable.Range(0, name == entries[index].Key ? index : entries.Count).ToList();
+        var last = visible.FindLastIndex(i => entries[i].Key == name && ValueOf(i) is not null);
+
+        // Only Akka merges objects, after all substitutions. So a value that depends on a merge is not known here.
+        var isExtended = last >= 0 && visible.Skip(last + 1).Any(i => IsBelow(entries[i].Key, name));
+        if (isExtended || visible.Skip(last + 1).Any(i => Copies(i, name)))
+            throw Error(entries[index], $"{name} is part of a copied or redefined object, and cannot be substituted. Write its value here");
+        return last >= 0 ? ValueOf(last) : ObjectAt(name + ".");
+    }
+
+    /// <summary>Whether an assignment sets a key by copying an object above it.</summary>
+    private bool Copies(int index, string name) => IsBelow(name, entries[index].Key) && ValueOf(index) is ['{', ..] value
+        && ConfigurationFactory.ParseString($"{entries[index].Key} = {value}").HasPath(name);
+
+    private static bool IsBelow(string key, string parent) => key.StartsWith(parent + ".", StringComparison.Ordinal);
 
     private string? ObjectAt(string prefix)
     {

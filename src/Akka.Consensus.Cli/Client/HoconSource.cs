@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Akka.Consensus.Cli;
 
@@ -6,13 +7,17 @@ namespace Akka.Consensus.Cli;
 internal readonly record struct HoconPart(string Text, bool IsSubstitution = false, bool IsOptional = false);
 
 /// <summary>One <c>key = value</c> of a file, with the whole path of its key.</summary>
-internal sealed record HoconEntry(string File, string Key, IReadOnlyList<HoconPart> Value);
+internal sealed record HoconEntry(string File, int Line, string Key, IReadOnlyList<HoconPart> Value)
+{
+    /// <summary>The path at which the file was included, with a final dot; empty at the root.</summary>
+    public string Scope { get; init; } = "";
+}
 
 /// <summary>
 /// Lists the assignments of a HOCON file and of those that it includes. Akka's parser follows no include and reads no environment variable,
 /// and its errors name neither file nor key. So this finds only where each value begins and ends, and leaves the values to Akka.
 /// </summary>
-internal sealed class HoconSource
+internal sealed partial class HoconSource
 {
     private const int MaxDepth = 64;
 
@@ -20,6 +25,7 @@ internal sealed class HoconSource
     private readonly string _text;
     private readonly List<HoconEntry> _entries;
     private readonly IReadOnlyList<string> _includers;
+    private string _scope = "";
     private int _at;
 
     private HoconSource(string file, List<HoconEntry> entries, IReadOnlyList<string> includers)
@@ -48,8 +54,16 @@ internal sealed class HoconSource
     /// <summary>The error for a file.</summary>
     public static CliException Error(string file, string problem) => new($"configuration {file}: {problem}", ExitCodes.Usage);
 
+    /// <summary>A path without needless quotation marks, so that <c>"a".b</c> and <c>a.b</c> are equal.</summary>
+    private static string PathOf(string written) =>
+        QuotedName().Replace(written, name => name.Groups[1].Success ? name.Groups[1].Value : name.Value);
+
+    [GeneratedRegex(@"""([\w-]+)""|""(?:[^""\\]|\\.)*""")]
+    private static partial Regex QuotedName();
+
     private void ReadRoot(string prefix, int depth)
     {
+        _scope = prefix;
         SkipBlank(andCommas: false);
         ReadFields(prefix, depth, isBraced: TryTake("{"));
         SkipBlank(andCommas: false);
@@ -74,7 +88,7 @@ internal sealed class HoconSource
             TakeToken();
         var name = _text[begin.._at];
         SkipBlank(andCommas: false);
-        var (key, appends) = (prefix + name, TryTake("+="));
+        var (key, appends) = (prefix + PathOf(name), TryTake("+="));
         var isAssigned = appends || TryTake("=") || TryTake(":");
         SkipBlank(andCommas: false);
         if (name == "include" && !isAssigned && Next != '{')
@@ -93,7 +107,8 @@ internal sealed class HoconSource
         else
         {
             var value = ReadValue(key);
-            _entries.Add(new HoconEntry(_file, key, appends ? [new(key, true, true), new(" ["), .. value, new("]")] : value));
+            value = appends ? [new(key, true, true), new(" ["), .. value, new("]")] : value;
+            _entries.Add(new HoconEntry(_file, LineAt(begin), key, value) { Scope = _scope });
         }
     }
 
@@ -125,6 +140,8 @@ internal sealed class HoconSource
         while (_at < _text.Length && (open > 0 || Next is not ('\n' or ',' or '}')))
         {
             var begin = _at;
+            if (Sees("://"))
+                throw Error($"The // in the value of {key} would begin a comment. Put the address in quotation marks");
             if (SkipComment())
                 continue;
             if (TryTake("${"))
@@ -133,7 +150,7 @@ internal sealed class HoconSource
                 var end = _text.IndexOfAny(['}', '\n'], _at);
                 if (end < 0 || _text[end] != '}')
                     throw Error($"A ${{ in the value of {key} is not closed");
-                parts.AddRange([new(plain.ToString()), new(_text[_at..end].Trim(), IsSubstitution: true, isOptional)]);
+                parts.AddRange([new(plain.ToString()), new(PathOf(_text[_at..end].Trim()), IsSubstitution: true, isOptional)]);
                 (_at, plain) = (end + 1, plain.Clear());
                 continue;
             }
@@ -187,6 +204,7 @@ internal sealed class HoconSource
         return sees;
     }
 
-    private CliException Error(string problem) =>
-        Error(_file, $"line {_text.AsSpan(0, Math.Min(_at, _text.Length)).Count('\n') + 1}: {problem}.");
+    private int LineAt(int position) => _text.AsSpan(0, Math.Min(position, _text.Length)).Count('\n') + 1;
+
+    private CliException Error(string problem) => Error(_file, $"line {LineAt(_at)}: {problem}.");
 }

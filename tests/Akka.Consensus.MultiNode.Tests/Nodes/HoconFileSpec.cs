@@ -24,7 +24,44 @@ public sealed class HoconFileSpec : IDisposable
     [InlineData("\uFEFF{\r\n  \"a\": \"json\",\r\n  \"b\": [1, 2]\r\n}\r\n", "json")]
     [InlineData("a = before\ninclude \"other.conf\"", "included")]
     [InlineData("include required(file(\"other\"))\na = after", "after")]
+    [InlineData("a = ${HOST}:4053", "10.0.0.7:4053")]
+    [InlineData("a = C:\\my data\\x", "C:\\my data\\x")]
+    [InlineData("b { c = host:1 }\nd = ${b}\na = ${b.c}", "host:1")]
+    [InlineData("\"b\" { \"c\": 5 }\na = ${b.c}", "5")]
+    [InlineData("b.c = 5\na = ${?\"b\".c}", "5")]
+    [InlineData("\"b.c\" = 5\nb.c = 6\na = ${\"b.c\"}", "5")]
     public void A_value_should_be_what_HOCON_says(string text, string? value) => Assert.Equal(value, Read(text).GetString("a"));
+
+    [Theory]
+    [InlineData("a = [${?UNSET}, x]", "x")]
+    [InlineData("a = [x, ${?UNSET}, ${?UNSET}, y, ${?UNSET}]", "x", "y")]
+    [InlineData("a = [\r\n ${?UNSET},\r\n x\r\n , y\r\n]", "x", "y")]
+    [InlineData("a = [x]\na += ${?UNSET}", "x")]
+    [InlineData("\"a\" = [x]\na += y", "x", "y")]
+    [InlineData("a = [one:1, ${HOST}:2, \",,\", \"\"]", "one:1", "10.0.0.7:2", ",,", "")]
+    public void A_list_should_have_its_elements(string text, params string[] elements) =>
+        Assert.Equal(elements, Read(text).GetStringList("a"));
+
+    [Fact]
+    public void An_included_file_should_refer_to_its_own_keys()
+    {
+        Write("part.conf", "b = own\na = ${?b}");
+
+        Assert.Equal("own", Read("inner { include \"part.conf\" }").GetString("inner.a"));
+    }
+
+    [Theory]
+    [InlineData("a = akka.tcp://host:1")]
+    [InlineData("a = [akka.tcp://host:1\n]")]
+    [InlineData("a = [::1]:4053")]
+    [InlineData("a = c2VjcmV0==")]
+    [InlineData("a = open*sesame")]
+    [InlineData("a = me@host")]
+    [InlineData("a = [{ b = ${?UNSET} }]")]
+    [InlineData("b.c = 1, copy = ${b}, a = ${?copy.c}")]
+    [InlineData("b.c = 1, copy = ${b}, copy.d = 2, a = ${copy}")]
+    public void What_would_be_misread_should_be_refused_with_its_line(string text) => Assert.Contains("node.conf: line 2: ",
+        Assert.Throws<CliException>(() => Read($"first = 1\n{text}")).Message, StringComparison.Ordinal);
 
     [Fact]
     public void Lists_and_objects_should_take_substitutions_and_includes()
