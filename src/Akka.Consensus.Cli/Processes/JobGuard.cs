@@ -72,7 +72,11 @@ internal sealed partial class JobGuard : ICommandGuard
     {
         try
         {
-            var start = new ProcessStartInfo(order.Program, order.Arguments) { Environment = { [GuardOrder.TokenVariable] = order.Token } };
+            var shell = Path.Combine(Environment.SystemDirectory, "cmd.exe");
+            var start = BatchFile.Is(order.Program)
+                ? new ProcessStartInfo(shell, BatchFile.CommandLine(order.Program, order.Arguments))
+                : new ProcessStartInfo(order.Program, order.Arguments);
+            start.Environment[GuardOrder.TokenVariable] = order.Token;
             return Process.Start(start)!;
         }
         catch (Win32Exception)
