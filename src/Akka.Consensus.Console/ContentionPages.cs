@@ -74,7 +74,7 @@ internal static class ContentionPages
         [
             Of($"<b>{m.Id}</b>"), m.Role, Badge(m.State is "up" or "healthy" ? "good" : m.State == "joining" ? "plain" : "bad", m.State),
             overview.Members?.FirstOrDefault(known => known.Id == m.Id && known.Answers)?.Behind ?? (object)Words.None,
-            m.Address ?? Words.None,
+            Who(m.Address),
             status.Ballot is not { } ballot || m.State is not ("up" or "healthy") ? None : Of($"""
                 {Button("Drain", Url("drain", ("node", m.Id), ("ballot", ballot)))}
                 {(m.IsVoter && m.Id != status.Leader ? Button("Make leader", Url("transfer", ("node", m.Id), ("ballot", ballot))) : None)}

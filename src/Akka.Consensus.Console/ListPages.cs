@@ -21,7 +21,7 @@ internal static class ListPages
 
     public static Html Locks(Page<LockStatus> page, string prefix) => $"""
         {Table("Locks", "Lock|Holder|Mode|Holders#|Waiting#|Token", page.Items,
-            l => [LockLink(l.Name), Words.Process(l.Holder), Words.Of(l.Mode, l.Permits), l.Holders, l.Waiting, l.Token],
+            l => [LockLink(l.Name), Who(Words.Who(l)), Words.Of(l.Mode, l.Permits), l.Holders, l.Waiting, l.Token],
             prefix.Length > 0 ? "No such lock is held." : "No lock is held.")}
         {(prefix.Length > 0 && page.Items.Count == 0 ? Of($"<p>See the history of {LockLink(prefix)}.</p>") : None)}
         {More(page.Next, "locks", ("prefix", prefix))}
@@ -30,7 +30,7 @@ internal static class ListPages
     public static Html Sessions(Page<SessionStatus> page, bool mayAct) => $"""
         {Table("Sessions", WithActions("Session#|Node|Client|Time to live#|Holds and waits#", mayAct), page.Items, s =>
         [
-            s.Session, s.Node ?? Words.None, Of($"<code>{s.Client}</code>"), Words.Of(s.TimeToLive), s.Requests,
+            s.Session, Who(s.Node), Of($"<code>{s.Client}</code>"), Words.Of(s.TimeToLive), s.Requests,
             Button("End", Url("end-session", ("session", s.Session), ("client", s.Client))),
         ], "No session is open.")}
         {More(page.Next, "sessions")}
@@ -39,7 +39,7 @@ internal static class ListPages
     public static Html Elections(Page<LockStatus> page) => $"""
         {Table("Elections", "Election|Leader|Value|Term|Other candidates#", page.Items, l =>
         [
-            LockLink(l.Name, l.Name[ElectionName.Prefix.Length..]), Words.Process(l.Holder), Prose(l.Value),
+            LockLink(l.Name, l.Name[ElectionName.Prefix.Length..]), Who(Words.Who(l)), Prose(l.Value),
             l.Token, l.Waiting,
         ], "No election has a leader.")}
         {More(page.Next, "elections")}

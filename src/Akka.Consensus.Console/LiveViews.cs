@@ -61,10 +61,15 @@ internal sealed class LiveViews(IServiceProvider services, Func<HttpContext, Tas
 
         // The links are relative to the folder.
         var path = (request.PathBase + request.Path).ToUriComponent();
-        if (!isJson && path.Length > 0 && path.EndsWith('/') != (view.Route == "/"))
-            return Results.Redirect((view.Route == "/" ? $"./{path.Split('/')[^1]}/" : $"../{view.Route}") + request.QueryString)
-                .ExecuteAsync(context);
-        return AnswerOnceAsync(context, view, isJson);
+        if (isJson || path.Length == 0 || path.EndsWith('/') == (view.Route == "/"))
+            return AnswerOnceAsync(context, view, isJson);
+        if (view.Route != "/")
+            return Results.Redirect($"../{view.Route}{request.QueryString}").ExecuteAsync(context);
+
+        // Only a browser follows the links.
+        return accept.Contains("text/html", StringComparison.Ordinal)
+            ? FolderRedirect.SendAsync(context)
+            : AnswerOnceAsync(context, view, isJson);
     }
 
     private static Html Content<T>(View<T> view, Reading<T> reading, Visit visit) => $"""

@@ -68,8 +68,11 @@ internal static class Parts
     /// <summary>A text that may be long, and so may be wrapped.</summary>
     public static Html Prose(string? text) => $"""<span class="prose">{text ?? Words.None}</span>""";
 
+    /// <summary>The name or the address of a caller or a node, which may be wrapped.</summary>
+    public static Html Who(string? text) => $"""<span class="who">{text ?? Words.None}</span>""";
+
     public static Html Caller(ClaimStatus claim) => $"""
-        <span class="who">{Words.Who(claim)}</span><small>{Words.Process(claim.Client)} · session {claim.Request.Session.Value}{(
+        {Who(Words.Who(claim))}<small>{Words.Process(claim.Client)} · session {claim.Request.Session.Value}{(
             claim.TraceId is { } trace ? Of($" · trace <code>{trace}</code>") : None)}</small>
         """;
 

@@ -21,6 +21,9 @@ internal partial class LockTable
     /// <inheritdoc/>
     public string? NodeOf(SessionId session) => _callers.NodeOf(session);
 
+    /// <summary>The caller of a holder or a waiter; null if this node knows nothing of it.</summary>
+    public Caller? CallerOf(RequestId claim) => _callers.Of(claim);
+
     /// <summary>A holder or a waiter, as people see it.</summary>
     public Claimant Describe(TimeSpan now, ClaimView claim) =>
         new(claim, Usage.ClientOf(claim.Owner.Session).Value ?? "", now - claim.Since) { Caller = _callers.Of(claim.Owner) };
@@ -81,6 +84,10 @@ internal partial class LockTable
         return named.Holders.Take(MaxHoldersScanned).Where(h => named.Permits > 0 || named.Blocks(h, first)).Take(MaxObstacles)
             .Select(h => (h, WorkOf(h) is { } work && wanted.GetValueOrDefault(work) is { } other && other != named ? other : null));
     }
+
+    /// <summary>The caller of one of an owner's claims, preferably one with a label.</summary>
+    private Caller? CallerOf(OwnerId owner) =>
+        _store.ClaimsOf(owner).Take(MaxWaitersExamined).Select(claim => _callers.Of(claim.Owner)).MaxBy(c => c?.Label is not null);
 
     private Work? WorkOf(Claim claim) => _callers.Of(claim.Owner)?.Trace is { } trace ? new Work(claim.OwnerId with { Id = 0 }, trace)
         : claim.OwnerId.IsExplicit ? new Work(claim.OwnerId, Trace: null) : null;

@@ -55,12 +55,13 @@ internal partial class LockTable
             return new Queued(position);
         }
 
+        // Nodes may know different callers, so only the incident names them. The answer and the history are replicated state.
+        if (Now != History.NoTime)
+            _deadlocks.Add(Now, request.Name, describe(claim.Owner.Session) ?? "", DeadlockText.Of(cycle, describe, CallerOf));
         RemoveWaiter(claim);
         GrantToWaiters(index, claim);
         var text = DeadlockText.Of(cycle, describe);
         Record(new LockEvent(index, LockEventKind.Deadlocked, request.Name, claim.Owner, default, text));
-        if (Now != History.NoTime)
-            _deadlocks.Add(Now, request.Name, describe(claim.Owner.Session) ?? "", text);
         return new Deadlock(text);
     }
 

@@ -63,6 +63,9 @@ internal sealed record HeldLock(string Name, FencingToken Token, SessionId Sessi
 
     /// <summary>The value that the first holder published.</summary>
     public string? Value { get; init; }
+
+    /// <summary>The caller of the first holder, if this node knows it. It is not replicated state.</summary>
+    public Caller? Caller { get; init; }
 }
 
 /// <summary>The answer to <see cref="LockQuery"/>.</summary>

@@ -89,6 +89,7 @@ internal sealed class QueryAnswers(LockTable locks, History history, QueryLimits
             Holders = view.Holders,
             Permits = view.Permits,
             Value = view.Value,
+            Caller = locks.CallerOf(view.Holder),
         };
     }
 
@@ -99,5 +100,5 @@ internal sealed class QueryAnswers(LockTable locks, History history, QueryLimits
 
     private bool IsFull(int count, int bytes) => count == limits.MaxPageItems || (count > 0 && bytes > _pageBytes);
 
-    private static int SizeOf(HeldLock held) => WireSize.Of(6, held.Name, held.Holder, held.Value);
+    private static int SizeOf(HeldLock held) => WireSize.Of(6, held.Name, held.Holder, held.Value) + (held.Caller?.Size ?? 0);
 }

@@ -72,7 +72,13 @@ public sealed class ConsensusInspector
         {
             try
             {
-                return new Reading<T>(await read(source).ConfigureAwait(false), source.Now, IsConfirmed: true, leader);
+                var value = await read(source).ConfigureAwait(false);
+
+                // A query outlasts a failover. The status from before it would show the dead leader as up, beside its successor's answers.
+                var after = await _locks.GetStatusAsync(timeout: null, cancellation).ConfigureAwait(false);
+                if (after.Leader is { } successor && successor != leader)
+                    (leader, value) = (successor, await read(source with { Status = after }).ConfigureAwait(false));
+                return new Reading<T>(value, source.Now, IsConfirmed: true, leader);
             }
             catch (ConsensusUnavailableException)
             {

@@ -40,8 +40,10 @@ internal static partial class Words
     public static string ModeOf(ClaimStatus claim, int permits) => claim.Count > 0 ? $"{claim.Count}/{permits}" : Of(claim.Mode, permits);
 
     /// <summary>The best short name of a holder or a waiter.</summary>
-    public static string Who(ClaimStatus claim) =>
-        claim.Label is { } label ? $"{label} on {claim.Node ?? Process(claim.Client)}" : claim.Node ?? Process(claim.Client);
+    public static string Who(ClaimStatus claim) => Who(claim.Label, claim.Node ?? Process(claim.Client));
+
+    /// <summary>The best short name of a lock's first holder.</summary>
+    public static string Who(LockStatus held) => Who(held.Label, held.Node ?? Process(held.Holder));
 
     /// <summary>The machine and the process of a client.</summary>
     public static string Process(string client) => client.LastIndexOf('#') is > 0 and var end ? client[..end] : client;
@@ -76,6 +78,8 @@ internal static partial class Words
         { TotalMinutes: >= 1 } t => string.Create(CultureInfo.InvariantCulture, $"{(int)t.TotalMinutes}m{t.Seconds}s"),
         { } t => string.Create(CultureInfo.InvariantCulture, $"{t.TotalSeconds:0.0}s"),
     };
+
+    private static string Who(string? label, string place) => label is null ? place : $"{label} on {place}";
 
     [GeneratedRegex("#[0-9a-f]{32}")]
     private static partial Regex Digest();

@@ -24,6 +24,12 @@ public sealed record LockStatus(string Name, FencingToken Token, long Session, s
 
     /// <summary>The <see cref="LockOptions.Value"/> of the holder.</summary>
     public string? Value { get; init; }
+
+    /// <summary>The <see cref="LockOptions.Label"/> of the first holder; null if the responding node knows none.</summary>
+    public string? Label { get; init; }
+
+    /// <summary>The node of the first holder; null if the responding node knows none.</summary>
+    public string? Node { get; init; }
 }
 
 /// <summary>The holders and the waiters of a lock.</summary>

@@ -13,6 +13,8 @@ internal static class StatusMapping
         Holders = held.Holders,
         Permits = held.Permits,
         Value = held.Value,
+        Label = held.Caller?.Label,
+        Node = held.Caller?.Node,
     };
 
     public static LockDetails Of(QueueQueryAnswer line) =>

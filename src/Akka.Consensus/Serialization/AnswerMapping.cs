@@ -136,6 +136,7 @@ internal static class AnswerMapping
             Mode = (int)held.Mode,
             Holders = held.Holders,
             Permits = held.Permits,
+            Caller = ContentionMapping.ToProto(held.Caller),
         };
         if (held.Value is { } value)
             proto.Value = value;
@@ -149,6 +150,7 @@ internal static class AnswerMapping
             Holders = held.Holders,
             Permits = held.Permits,
             Value = held.HasValue ? held.Value : null,
+            Caller = ContentionMapping.FromProto(held.Caller),
         };
 
     public static Proto.Claimant ToProto(Claimant claimant)

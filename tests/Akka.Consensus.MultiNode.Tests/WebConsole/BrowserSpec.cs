@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using Deque.AxeCore.Playwright;
 using Microsoft.Playwright;
@@ -94,6 +95,50 @@ public sealed class BrowserSpec(ITestOutputHelper output)
         await shop.Replicas[0].KillAsync();
         await page.GetByText("This view is out of date").WaitForAsync();
         Assert.Empty(shop.Faults);
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task Long_names_should_leave_the_buttons_in_view_and_the_lists_should_show_labels()
+    {
+        await using var shop = new ShopInBrowser(output);
+        await shop.StartAsync();
+        var (name, label) = (new string('n', 40), new string('w', 40));
+        using (new Activity("request").Start())
+            await shop.Locks.Get(name, new LockOptions { Label = label, Value = label }).AcquireAsync();
+        _ = shop.Locks.Get(name).AcquireAsync();
+        var page = await shop.SignInAsync("operator");
+        await page.SetViewportSizeAsync(1200, 800);
+
+        foreach (var (route, text) in new[] { ("/", "trace"), ($"/lock?name={name}", "trace"), ("/locks", label), ("/sessions", "End") })
+        {
+            await page.GotoAsync(shop.UrlOf(route));
+            await page.GetByText(text).First.WaitForAsync();
+            Assert.Empty(await page.EvaluateAsync<string[]>(
+                "[...document.querySelectorAll('.scroll')].filter(t => t.scrollWidth > t.clientWidth).map(t => t.ariaLabel)"));
+        }
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task The_first_page_should_open_behind_a_proxy_that_renames_its_folder()
+    {
+        await using var shop = new ShopInBrowser(output);
+        await shop.StartAsync();
+        var (config, port) = (Path.GetTempFileName(), FreePorts.Take(1));
+        await File.WriteAllTextAsync(config, $$"""
+            daemon off; master_process off; pid {{config}}.pid; error_log stderr; events {}
+            http { access_log off; server { listen 127.0.0.1:{{port}}; location /ops { proxy_pass {{shop.UrlOf("")}}; } } }
+            """);
+        await using var nginx = LoggedProcess.Start("nginx", "-c", config);
+        await UntilAsync(() => File.Exists($"{config}.pid"), nginx.ToString);
+        Array.ForEach([config, $"{config}.pid"], File.Delete);
+        var page = await shop.SignInAsync("viewer");
+
+        await page.GotoAsync($"http://127.0.0.1:{port}/ops?a=b", new() { WaitUntil = WaitUntilState.Commit });
+
+        await page.GetByText("Root blockers").WaitForAsync();
+        Assert.Equal($"http://127.0.0.1:{port}/ops/?a=b", page.Url);
     }
 
     private static async Task ConfirmAsync(IPage page, string secret, string outcome)

@@ -129,6 +129,40 @@ public sealed class InspectorSpec
         Assert.True(page.Times.GetValueOrDefault(page.Events[0].Position) < crashed + Second);
     });
 
+    [Fact]
+    public void A_reading_during_a_failover_should_not_show_the_dead_leader_as_up() => Run(async (sim, locks, inspector) =>
+    {
+        var (dead, reads) = ((await locks.GetStatusAsync()).Leader, 0);
+
+        var reading = await inspector.ReadAsync(async source =>
+        {
+            if (reads++ == 0)
+                sim.CrashLeader();
+            return await ConsensusInspector.SummarizeAsync(source);
+        }, CancellationToken.None);
+
+        Assert.True(reading.IsConfirmed);
+        Assert.NotEqual(dead, reading.AnsweredBy);
+        Assert.NotEqual("up", HealthWords.Of(reading.Value.Status.Members.Single(m => m.Id == dead)));
+    });
+
+    [Fact]
+    public void The_list_of_locks_and_a_deadlock_should_name_labels() => Run(async (sim, locks, inspector) =>
+    {
+        var export = new LockOptions { Owner = new LockOwner(), Label = "export" };
+        var import = new LockOptions { Owner = new LockOwner(), Label = "import" };
+        await locks.Get("a", export).AcquireAsync();
+        await locks.Get("b", import).AcquireAsync();
+        _ = locks.Get("b", export).AcquireAsync();
+        await sim.AdvanceAsync(Second);
+        await Assert.ThrowsAnyAsync<Exception>(() => locks.Get("a", import).AcquireAsync());
+
+        var deadlock = (await inspector.GetActivityAsync()).Value.Incidents.Single(i => i.Kind == IncidentKind.Deadlock);
+
+        Assert.Matches("import on .+ waits for 'a', which needs export on ", Words.Of(deadlock));
+        Assert.Equal(["export", "import"], (await locks.ListAsync()).Select(held => held.Label));
+    });
+
     [Fact(DisplayName = "Every named command should run, and any other should be refused")]
     public void Every_command_should_run() => Run(async (_, locks, _) =>
     {

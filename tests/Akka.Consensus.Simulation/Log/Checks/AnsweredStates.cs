@@ -54,7 +54,8 @@ internal sealed class AnsweredStates(Watch watch)
             .Where(s => query.Name is null ? string.CompareOrdinal(s.Key, query.After) > 0 : s.Key == query.Name)
             .Where(s => answer.IsComplete || string.CompareOrdinal(s.Key, answer.UpTo) <= 0);
         var goesOn = answer.IsComplete || string.CompareOrdinal(answer.UpTo, query.After) > 0;
-        return goesOn && answer.Locks.SequenceEqual(held.Select(s => new HeldLock(s.Key, s.Value.Token, s.Value.Holder.Session,
+        var replicated = answer.Locks.Select(l => l with { Caller = null });
+        return goesOn && replicated.SequenceEqual(held.Select(s => new HeldLock(s.Key, s.Value.Token, s.Value.Holder.Session,
             ClientOf(s.Value.Holder), s.Value.Waiting.Count)
         {
             Mode = s.Value.Holders[0].Mode,
