@@ -32,14 +32,9 @@ internal static partial class HoconValueText
             else if (first is ']' or '}' && open.Pop() != (first == ']' ? '[' : '{'))
                 throw error("The brackets do not match");
 
-            // Without quotes, a colon or an equals sign would end the text.
-            var isUnquoted = !isInObject && first != '"';
-            if (isUnquoted && word.Contains(':', StringComparison.Ordinal))
-                text.Append(token.Replace(word, HoconFiles.Quoted(word), StringComparison.Ordinal));
-            else if (isUnquoted && word.Contains('=', StringComparison.Ordinal))
-                throw error(Invalid);
-            else
-                text.Append(token);
+            // Without quotes, a colon would end the text.
+            var needsQuotes = !isInObject && first != '"' && word.Contains(':', StringComparison.Ordinal);
+            text.Append(needsQuotes ? token.Replace(word, HoconFiles.Quoted(word), StringComparison.Ordinal) : token);
             previous = word.Length > 0 ? word[^1] : first == '\n' ? first : previous;
         }
 
