@@ -18,3 +18,26 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing", severity="critical"})
         eval_time: 23m
         exp_samples: [{ labels: '{alertname="ConsensusHasNoLeader"}', value: 1 }]
+  - name: a healthy group does not hide others in its job
+    interval: 1m
+    input_series:
+      - { series: 'akka_consensus_leader{job="j", group="default", namespace="a", app_kubernetes_io_instance="x"}', values: 1x10 }
+      - { series: 'akka_consensus_leader{job="j", group="default", namespace="a", app_kubernetes_io_instance="y"}', values: 0x10 }
+      - { series: 'akka_consensus_leader{job="j", group="default", namespace="b", app_kubernetes_io_instance="x"}', values: 0x10 }
+      - { series: 'akka_consensus_leader{job="j", group="default", namespace="c", app_kubernetes_io_instance="x"}', values: 1x3 stale }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{alertname="ConsensusHasNoLeader"}', value: 2 }
+          - { labels: '{alertname="ConsensusIsGone"}', value: 1 }
+  - name: one burst of failed writes, before or after the first scrape
+    interval: 1m
+    input_series:
+      - { series: 'akka_consensus_journal_write_failures_total{node="a"}', values: _x3 4x20 }
+      - { series: 'akka_consensus_journal_write_failures_total{node="b"}', values: 0x2 4x20 }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{ labels: '{alertname="ConsensusJournalFails"}', value: 2 }]
+      - { expr: count(ALERTS), eval_time: 15m, exp_samples: [] }

@@ -1,43 +1,58 @@
 # Prometheus rules for the metrics of `node --http`, and of an application that exports the meter Akka.Consensus through OpenTelemetry.
+# Several groups can share a job and the name "default", so the rules also tell them apart by namespace and release.
 groups:
   - name: akka-consensus
     rules:
       - alert: ConsensusHasNoLeader
-        expr: max by (job, group) (akka_consensus_leader) == 0
+        expr: max by (namespace, job, app_kubernetes_io_instance, group) (akka_consensus_leader) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: The group {{ $labels.group }} has no leader, and grants no lock.
           description: Start a majority of its voters. If their volumes are lost, see `akka-consensus recover --help`.
+      - alert: ConsensusIsGone
+        expr: >-
+          max by (namespace, job, app_kubernetes_io_instance, group) (max_over_time(akka_consensus_leader[1h]))
+          unless max by (namespace, job, app_kubernetes_io_instance, group) (akka_consensus_leader)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: All nodes of the group {{ $labels.group }} have stopped reporting metrics.
+          description: Start the nodes, or repair the scraping. This alert ends after an hour, even if they are still missing.
       - alert: ConsensusHasSecondGroup
-        expr: max by (job, group) (akka_consensus_foreign_members) > 0
+        expr: max by (namespace, job, app_kubernetes_io_instance, group) (akka_consensus_foreign_members) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: Nodes of {{ $labels.group }} form two separate groups, whose locks do not exclude each other.
           description: "`akka-consensus status` names the nodes. Stop those of the wrong group, and empty their volumes."
       - alert: ConsensusBearsNoFailure
-        expr: min by (job, group) (akka_consensus_failures_tolerated) == 0
+        expr: min by (namespace, job, app_kubernetes_io_instance, group) (akka_consensus_failures_tolerated) == 0
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: The group {{ $labels.group }} loses its quorum if one more voter fails.
           description: "`akka-consensus members` shows which voter is unhealthy."
       - alert: ConsensusChangesLeaderOften
-        expr: max by (job, group) (increase(akka_consensus_leader_changes_total[15m])) > 10
+        expr: max by (namespace, job, app_kubernetes_io_instance, group) (increase(akka_consensus_leader_changes_total[15m])) > 10
         labels: { severity: warning }
         annotations:
           summary: The group {{ $labels.group }} has had more than ten leaders in 15 minutes.
           description: Look for slow disks, pauses and lost packets, or raise akka.consensus.election-timeout.
       - alert: ConsensusJournalFails
-        expr: increase(akka_consensus_journal_write_failures_total[5m]) > 0
+        # The second part finds failures from before the first scrape.
+        expr: >-
+          increase(akka_consensus_journal_write_failures_total[5m]) > 0
+          or (akka_consensus_journal_write_failures_total > 0
+          unless last_over_time(akka_consensus_journal_write_failures_total[1h] offset 5m))
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.node }} cannot write its journal, and does not vote."
           description: Its log names the cause. Usually the disk is full.
       - alert: ConsensusJournalIsSlow
         expr: >-
-          histogram_quantile(0.99, sum by (job, group, node, le) (rate(akka_consensus_journal_write_duration_seconds_bucket[5m]))) > 0.25
+          histogram_quantile(0.99, sum by (namespace, job, app_kubernetes_io_instance, group, node, le)
+          (rate(akka_consensus_journal_write_duration_seconds_bucket[5m]))) > 0.25
         for: 10m
         labels: { severity: warning }
         annotations:

@@ -30,6 +30,9 @@ internal sealed class Tally(Meter meter, string name, string unit, string descri
     /// <summary>Whether a listener is attached.</summary>
     public bool Enabled => _counter is { Enabled: true };
 
+    /// <summary>Makes a series exist before its first event. A monitor sees no increase in a series that begins with a burst.</summary>
+    public void Declare(params ReadOnlySpan<KeyValuePair<string, object?>> tags) => Add(0, tags);
+
     public void Add(long count, params ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         try

@@ -43,6 +43,8 @@ public sealed class TelemetrySpec
         Assert.True(recording.Sum("akka.consensus.acquire.duration") > 0);
         Assert.True(recording.Count("akka.consensus.journal.write.duration", "role", "acceptor") > 0);
         Assert.True(recording.Sum("akka.consensus.leader.changes") >= 1);
+        Assert.NotEqual(0, recording.Count("akka.consensus.sessions.lost"));
+        Assert.NotEqual(0, recording.Count("akka.consensus.locks.lost", "reason", "revoked"));
 
         Assert.Equal([2d], recording.Ask("akka.consensus.locks.held"));
         var lost = Task.Delay(Patience, held.Lost); // unlike the state, the token changes after the loss is counted
@@ -146,6 +148,8 @@ public sealed class TelemetrySpec
             + "n }")
             .WithFallback(Consensus.DefaultConfig()));
         var meter = new RoleMeter(settings, "acceptor");
+        Assert.All(["journal.write.failures", "messages.dropped", "requests.refused", "leader.changes"],
+            name => Assert.Equal((1, 0d), (recording.Count($"akka.consensus.{name}"), recording.Sum($"akka.consensus.{name}"))));
 
         meter.Dropped();
         meter.WriteFailed();

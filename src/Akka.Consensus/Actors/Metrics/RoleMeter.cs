@@ -5,11 +5,20 @@ using Akka.Consensus.Telemetry;
 namespace Akka.Consensus.Actors.Metrics;
 
 /// <summary>Records the metrics of one role of a voter.</summary>
-internal sealed class RoleMeter(ConsensusSettings settings, string role)
+internal sealed class RoleMeter
 {
-    private readonly KeyValuePair<string, object?>[] _node = [ConsensusTelemetry.Group(settings.Group), new("node", settings.NodeId.Value)];
-    private readonly KeyValuePair<string, object?>[] _role =
-        [ConsensusTelemetry.Group(settings.Group), new("node", settings.NodeId.Value), new("role", role)];
+    private readonly KeyValuePair<string, object?>[] _node;
+    private readonly KeyValuePair<string, object?>[] _role;
+
+    public RoleMeter(ConsensusSettings settings, string role)
+    {
+        _node = [ConsensusTelemetry.Group(settings.Group), new("node", settings.NodeId.Value)];
+        _role = [.. _node, new("role", role)];
+        NodeInstruments.LeaderChanges.Declare(_node);
+        NodeInstruments.Refused.Declare(_node);
+        NodeInstruments.Dropped.Declare(_role);
+        NodeInstruments.JournalFailures.Declare(_role);
+    }
 
     public void LeaderChanged() => NodeInstruments.LeaderChanges.Add(1, _node);
 

@@ -30,8 +30,12 @@ internal static class ClientInstruments
     /// <summary>A session was opened. Its locks are counted from now on, unless it is simulated: another thread counts them.</summary>
     public static void Opened(SessionLease lease, string group)
     {
-        if (lease.Runtime == ClientRuntime.Real)
-            Leases[lease] = group;
+        if (lease.Runtime != ClientRuntime.Real)
+            return;
+        Leases[lease] = group;
+        SessionsLost.Declare(ConsensusTelemetry.Group(group));
+        foreach (var reason in Enum.GetValues<LossReason>())
+            Lost.Declare(ConsensusTelemetry.Group(group), TagOf(reason));
     }
 
     /// <summary>A session ended.</summary>
@@ -42,12 +46,14 @@ internal static class ClientInstruments
     }
 
     /// <summary>A lock was lost.</summary>
-    public static void LockLost(LossReason reason, string group) => Lost.Add(1, ConsensusTelemetry.Group(group), new("reason", reason switch
+    public static void LockLost(LossReason reason, string group) => Lost.Add(1, ConsensusTelemetry.Group(group), TagOf(reason));
+
+    private static KeyValuePair<string, object?> TagOf(LossReason reason) => new("reason", reason switch
     {
         LossReason.SessionEnded => "session_ended",
         LossReason.Revoked => "revoked",
         _ => "held_too_long",
-    }));
+    });
 
     private static IEnumerable<Measurement<long>> Held() =>
         Leases.GroupBy(l => l.Value)
