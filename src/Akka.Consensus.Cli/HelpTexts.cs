@@ -77,6 +77,7 @@ internal static class HelpTexts
           akka-consensus node --id node-4 --join                                 start a further node; then run `members add node-4`
           akka-consensus node --id a --config site.conf --config a.conf --data /var/lib/akka-consensus
 
+        With --stop-timeout, a voter keeps running after a signal until the others form a quorum without it. Several voters take turns.
         Ctrl+C or SIGTERM stops the node. Exit codes: 0 stopped by a signal; 1 failed to start or to continue; 64 invalid configuration.
         """;
 

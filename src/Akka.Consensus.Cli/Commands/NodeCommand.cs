@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using Akka.Actor;
+using Akka.Consensus.Administration;
 
 namespace Akka.Consensus.Cli;
 
@@ -15,10 +16,13 @@ internal static class NodeCommand
         var node = new NodeOptions(command);
         var join = new Option<bool>("--join") { Description = "Wait to be added to a running group, instead of bootstrapping one." };
         var http = NodeHttp.Option();
+        var stopTimeout = Duration.Option("--stop-timeout", "After a signal, wait this long until the node can be stopped safely.",
+            usual: default, least: default);
         command.Add(join);
         command.Add(http);
+        command.Add(stopTimeout);
         command.SetAction(parsed => RunAsync(node.Load(parsed, parsed.GetValue(join) ? NodeStart.Join : NodeStart.AsConfigured),
-            http: parsed.GetValue(http)));
+            http: parsed.GetValue(http), stopTimeout: parsed.GetValue(stopTimeout).Length));
         return command;
     }
 
@@ -26,7 +30,9 @@ internal static class NodeCommand
     /// <param name="settings">The node's settings.</param>
     /// <param name="started">Starts further actors in the node.</param>
     /// <param name="http">Where to serve health and metrics; null for nowhere.</param>
-    public static async Task<int> RunAsync(NodeSettings settings, Action<ActorSystem>? started = null, IPEndPoint? http = null)
+    /// <param name="stopTimeout">How long the node may delay its shutdown to keep the quorum.</param>
+    public static async Task<int> RunAsync(NodeSettings settings, Action<ActorSystem>? started = null, IPEndPoint? http = null,
+        TimeSpan stopTimeout = default)
     {
         // Before the folder and the port are taken, whose errors would hide this one.
         ConsensusSettings.Create(settings.Config.WithFallback(Consensus.DefaultConfig())).CheckVoter();
@@ -44,7 +50,7 @@ internal static class NodeCommand
         endpoints?.Node = node.System;
         started?.Invoke(node.System);
         Terminal.Out.Line($"{settings.Id} runs, process {Environment.ProcessId}, data in {settings.Folder}");
-        await node.RunAsync(interruption.Token);
+        await node.RunAsync(() => SafeStop.WaitAsync(node.System, stopTimeout, CancellationToken.None), interruption.Token);
         return ExitCodes.Success;
     }
 }

@@ -29,7 +29,7 @@ internal sealed class NodeHttp : IAsyncDisposable
             var text = result.Tokens[0].Value;
             if (!IPEndPoint.TryParse(text.Contains(':', StringComparison.Ordinal) ? text : $"127.0.0.1:{text}", out var at) || at.Port == 0)
                 result.AddError($"--http {text} is invalid. Give a port or an address, such as 8080 or 0.0.0.0:8080.");
-            return at;
+            return at is null ? null : new IPEndPoint(IPAddress.Parse(Ports.Bindable(at.Address.ToString())), at.Port);
         },
     };
 

@@ -30,7 +30,7 @@ internal sealed class NodeOptions
 
     private readonly Option<string> _peers = Text("--peers", "HOST:PORT,...",
         "The hosts of other nodes. Every address of a name is tried.");
-    private readonly Option<string> _listen = Text("--listen", "HOST:PORT", "Where the node listens; 0.0.0.0 needs --advertise.");
+    private readonly Option<string> _listen = Text("--listen", "HOST:PORT", "Where the node listens; 0.0.0.0 and [::] need --advertise.");
     private readonly Option<string> _advertise = Text("--advertise", "HOST", "The name by which other nodes reach this one.");
 
     private readonly Option<string[]> _config =
@@ -68,7 +68,7 @@ internal sealed class NodeOptions
             ["consensus.voters"] = parsed.GetValue(_voters) is > 0 and var voters ? $"{voters}" : null,
             ["consensus.bootstrap-nodes"] = parsed.GetValue(_bootstrapNodes),
             ["consensus.peers"] = parsed.GetValue(_peers),
-            ["remote.dot-netty.tcp.hostname"] = listen?.Host.Trim('[', ']'),
+            ["remote.dot-netty.tcp.hostname"] = listen is { Host: var host } ? Ports.Bindable(host.Trim('[', ']')) : null,
             ["remote.dot-netty.tcp.port"] = listen is { } given ? $"{given.Port}" : null,
             ["remote.dot-netty.tcp.public-hostname"] = parsed.GetValue(_advertise),
         };

@@ -8,6 +8,9 @@ internal static class Ports
 {
     public static bool IsFree(int port) => WhyNot(LocalCluster.Host, port) is null;
 
+    /// <summary><c>::</c> stands for every address of both families, so it also has to work on a host without IPv6.</summary>
+    public static string Bindable(string host) => host == "::" && !Socket.OSSupportsIPv6 ? "0.0.0.0" : host;
+
     public static bool Resolves(string host)
     {
         try

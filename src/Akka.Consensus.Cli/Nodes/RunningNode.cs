@@ -46,7 +46,7 @@ internal sealed class RunningNode
     }
 
     /// <summary>Runs until stopped. Throws if the node ends by itself.</summary>
-    public async Task RunAsync(CancellationToken stop)
+    public async Task RunAsync(Func<Task> beforeStop, CancellationToken stop)
     {
         var stopped = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var registration = stop.Register(stopped.SetResult);
@@ -54,6 +54,8 @@ internal sealed class RunningNode
         _ = new ClusterFormation(_system, Terminal.Out.Line).RunAsync(stop); // completes by itself, at the latest when the process ends
         _ = SecondCluster.WatchAsync(_system, stop);
         var first = await Task.WhenAny(stopped.Task, _consensus.Failed, _system.WhenTerminated);
+        if (first == stopped.Task)
+            await beforeStop();
         await StopAsync(_system);
         if (first == _consensus.Failed)
             throw new CliException(await _consensus.Failed);
