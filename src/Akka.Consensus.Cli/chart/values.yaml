@@ -7,6 +7,10 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
+# The name of the StatefulSet and the prefix of all other names. By default it is the release's name, and RELEASE-akka-consensus in a
+# subchart. Never change the name of an existing group: it would get empty volumes.
+fullnameOverride: ""
+
 # How many pods vote. Three can tolerate one failure, and five can tolerate two.
 voters: 3
 
@@ -21,11 +25,14 @@ mayFound: true
 # Lets the pods bootstrap a group after `helm upgrade` too. Set it once if the first installation failed before a group existed.
 bootstrapOnUpgrade: false
 
-# A Secret with group-key and operator-secret. Without one, the chart generates both, and keeps them across upgrades.
+# How long a deleted pod keeps running while the group would lose its quorum without it. 0 turns this protection off.
+stopTimeoutSeconds: 3600
+
+# A Secret with group-key and operator-secret. Without one, the chart generates both, and keeps them even after uninstalling.
 keysSecret: ""
 
 # A Secret with tls.crt, tls.key and ca.crt, such as one of cert-manager. The certificate must allow server and client authentication.
-# Without one, the chart generates a CA and a certificate for ten years, and keeps them across upgrades.
+# Without one, the chart generates a CA and a certificate for ten years, and keeps them even after uninstalling.
 tlsSecret: ""
 
 persistence:
@@ -47,6 +54,9 @@ podAnnotations: {}
 
 # Replaces the default, which prefers a different host for each pod.
 affinity: {}
+
+# Replaces the default, which prefers an even spread over zones.
+topologySpreadConstraints: []
 
 clusterDomain: cluster.local
 

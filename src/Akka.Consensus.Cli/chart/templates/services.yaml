@@ -2,12 +2,12 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "name" . }}-peers
-  labels: {{- include "labels" . | nindent 4 }}
+  name: {{ include "akka-consensus.name" . }}-peers
+  labels: {{- include "akka-consensus.labels" . | nindent 4 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {{- include "selector" . | nindent 4 }}
+  selector: {{- include "akka-consensus.selector" . | nindent 4 }}
   ports:
     - { name: remote, port: 4053, targetPort: remote, appProtocol: tcp }
 ---
@@ -15,9 +15,9 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "name" . }}
-  labels: {{- include "labels" . | nindent 4 }}
+  name: {{ include "akka-consensus.name" . }}
+  labels: {{- include "akka-consensus.labels" . | nindent 4 }}
 spec:
-  selector: {{- include "selector" . | nindent 4 }}
+  selector: {{- include "akka-consensus.selector" . | nindent 4 }}
   ports:
     - { name: remote, port: 4053, targetPort: remote, appProtocol: tcp }

@@ -1,6 +1,8 @@
 {{- $voters := int .Values.voters }}
 {{- $replicas := int (.Values.replicas | default $voters) }}
-{{- $running := dig "metadata" "annotations" "akka-consensus/voters" "0" (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "name" .)) | int }}
+{{- /* `helm upgrade --reuse-values` does not add the defaults of newer values. */}}
+{{- $stopTimeout := hasKey .Values "stopTimeoutSeconds" | ternary .Values.stopTimeoutSeconds 3600 | int }}
+{{- $running := dig "metadata" "annotations" "akka-consensus/voters" "0" (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "akka-consensus.name" .)) | int }}
 {{- if lt $replicas $voters }}
 {{- fail (printf "replicas must be at least voters, which is %d" $voters) }}
 {{- else if lt $replicas $running }}
@@ -9,28 +11,28 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ include "name" . }}
-  labels: {{- include "labels" . | nindent 4 }}
+  name: {{ include "akka-consensus.name" . }}
+  labels: {{- include "akka-consensus.labels" . | nindent 4 }}
   annotations:
     akka-consensus/voters: {{ $voters | quote }}
 spec:
   replicas: {{ $replicas }}
-  serviceName: {{ include "name" . }}-peers
+  serviceName: {{ include "akka-consensus.name" . }}-peers
   # No pod is ready without a quorum, so none may wait for another.
   podManagementPolicy: Parallel
   selector:
-    matchLabels: {{- include "selector" . | nindent 6 }}
+    matchLabels: {{- include "akka-consensus.selector" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "labels" . | nindent 8 }}
+      labels: {{- include "akka-consensus.labels" . | nindent 8 }}
       annotations:
         akka-consensus/config: {{ .Values.config | sha256sum }}
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # A leader hands over, and ends within 3 s.
-      terminationGracePeriodSeconds: 10
+      # After its stop timeout, a node hands over and exits within 3 s.
+      terminationGracePeriodSeconds: {{ add $stopTimeout 10 }}
       imagePullSecrets: {{- toYaml .Values.imagePullSecrets | nindent 8 }}
       nodeSelector: {{- toYaml .Values.nodeSelector | nindent 8 }}
       tolerations: {{- toYaml .Values.tolerations | nindent 8 }}
@@ -43,7 +45,16 @@ spec:
               podAffinityTerm:
                 topologyKey: kubernetes.io/hostname
                 labelSelector:
-                  matchLabels: {{- include "selector" . | nindent 20 }}
+                  matchLabels: {{- include "akka-consensus.selector" . | nindent 20 }}
+        {{- end }}
+      topologySpreadConstraints:
+        {{- if .Values.topologySpreadConstraints }}{{ toYaml .Values.topologySpreadConstraints | nindent 8 }}
+        {{- else }}
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{- include "akka-consensus.selector" . | nindent 14 }}
         {{- end }}
       securityContext:
         runAsNonRoot: true
@@ -59,11 +70,12 @@ spec:
             - node
             - --name=$(POD_NAME)
             - --voters={{ $voters }}
-            - --bootstrap-nodes={{ range $i := until $voters }}{{ if $i }},{{ end }}{{ include "name" $ }}-{{ $i }}{{ end }}
-            - --peers={{ include "peers" . }}:4053
-            - --listen=0.0.0.0:4053
-            - --advertise=$(POD_NAME).{{ include "peers" . }}
-            - --http=0.0.0.0:8080
+            - --bootstrap-nodes={{ range $i := until $voters }}{{ if $i }},{{ end }}{{ include "akka-consensus.name" $ }}-{{ $i }}{{ end }}
+            - --peers={{ include "akka-consensus.peers" . }}:4053
+            - --listen=[::]:4053
+            - --advertise=$(POD_NAME).{{ include "akka-consensus.peers" . }}
+            - --http=[::]:8080
+            - --stop-timeout={{ $stopTimeout }}s
             - --data=/var/lib/akka-consensus/node
             - --config=/run/akka-consensus/config/node.conf
             {{- if or (not .Values.mayFound) (and .Release.IsUpgrade (not .Values.bootstrapOnUpgrade)) }}
@@ -73,9 +85,9 @@ spec:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: AKKA_CONSENSUS_GROUP_KEY
-              valueFrom: { secretKeyRef: { name: {{ include "keysSecret" . }}, key: group-key } }
+              valueFrom: { secretKeyRef: { name: {{ include "akka-consensus.keysSecret" . }}, key: group-key } }
             - name: AKKA_CONSENSUS_OPERATOR_SECRET
-              valueFrom: { secretKeyRef: { name: {{ include "keysSecret" . }}, key: operator-secret } }
+              valueFrom: { secretKeyRef: { name: {{ include "akka-consensus.keysSecret" . }}, key: operator-secret } }
             - { name: AKKA_CONSENSUS_CERTIFICATE, value: /run/akka-consensus/tls/tls.crt }
             - { name: AKKA_CONSENSUS_KEY, value: /run/akka-consensus/tls/tls.key }
             - { name: AKKA_CONSENSUS_AUTHORITY, value: /run/akka-consensus/tls/ca.crt }
@@ -88,10 +100,13 @@ spec:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 2
             failureThreshold: 60
+            terminationGracePeriodSeconds: 10
           livenessProbe:
             httpGet: { path: /healthz, port: http }
             timeoutSeconds: 5
             failureThreshold: 6
+            # A process that hangs is not given the stop timeout.
+            terminationGracePeriodSeconds: 10
           readinessProbe:
             httpGet: { path: /readyz, port: http }
             periodSeconds: 3
@@ -108,9 +123,9 @@ spec:
             - { name: tmp, mountPath: /tmp }
       volumes:
         - name: tls
-          secret: { secretName: {{ include "tlsSecret" . }}, defaultMode: 0440 }
+          secret: { secretName: {{ include "akka-consensus.tlsSecret" . }}, defaultMode: 0440 }
         - name: config
-          configMap: { name: {{ include "name" . }} }
+          configMap: { name: {{ include "akka-consensus.name" . }} }
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:
@@ -128,17 +143,19 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "name" . }}
-  labels: {{- include "labels" . | nindent 4 }}
+  name: {{ include "akka-consensus.name" . }}
+  labels: {{- include "akka-consensus.labels" . | nindent 4 }}
 data:
   node.conf: {{ .Values.config | quote }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "name" . }}
-  labels: {{- include "labels" . | nindent 4 }}
+  name: {{ include "akka-consensus.name" . }}
+  labels: {{- include "akka-consensus.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
+  # Without a quorum no pod is ready, and the default would block every drain of a host.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
-    matchLabels: {{- include "selector" . | nindent 6 }}
+    matchLabels: {{- include "akka-consensus.selector" . | nindent 6 }}
