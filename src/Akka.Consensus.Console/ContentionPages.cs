@@ -31,7 +31,7 @@ internal static class ContentionPages
             <h2>Members</h2>
             {Members(reading.Value, mayAct)}
             <h2>Latest incidents</h2>
-            {Incidents([.. reading.Value.Incidents.Take(LatestIncidents)], reading.ReadAt)}
+            {Incidents([.. reading.Value.Incidents.Take(LatestIncidents)], reading)}
             """;
     }
 
@@ -47,7 +47,7 @@ internal static class ContentionPages
                 Words.Short(p.Held), p.Losses,
             ], "No lock was used in that time.")}
             <h2>Incidents</h2>
-            {Incidents(reading.Value.Incidents, reading.ReadAt)}
+            {Incidents(reading.Value.Incidents, reading)}
             """;
     }
 

@@ -82,6 +82,12 @@ internal static class Parts
     public static Html More(string? next, string route, params (string, object?)[] query) =>
         next is null ? None : $"<p>{Button("Next page", Url(route, [.. query, ("after", next)]))}</p>";
 
-    public static Html Incidents(IReadOnlyCollection<Incident> incidents, DateTimeOffset now) => Table("Incidents", "Ago#|Event", incidents,
-        i => [Words.Of(now - i.Time), Prose(Words.Of(i))], "No deadlock, loss or change of leader was seen.");
+    public static Html Incidents<T>(IReadOnlyCollection<Incident> incidents, Reading<T> reading)
+    {
+        const string Unrecorded = "Without a quorum, holders lose their locks within session-ttl. Those losses are recorded only after the "
+            + "quorum returns. Until then, see the holders' logs.";
+        var table = Table("Incidents", "Ago#|Event", incidents, i => [Words.Of(reading.ReadAt - i.Time), Prose(Words.Of(i))],
+            reading.IsConfirmed ? "The leader has recorded no deadlock, loss or change of leader since its start." : Unrecorded);
+        return reading.IsConfirmed || incidents.Count == 0 ? table : Of($"""{table}<p class="quiet">{Unrecorded}</p>""");
+    }
 }

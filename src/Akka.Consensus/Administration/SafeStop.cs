@@ -29,7 +29,7 @@ internal sealed class SafeStop
 
     private SafeStop(ExtendedActorSystem system)
     {
-        (_system, _consensus, _log) = (system, Consensus.Get(system), Logging.GetLogger(system, typeof(SafeStop)));
+        (_system, _consensus, _log) = (system, Consensus.Get(system), system.ConsensusLog("quorum"));
         _operator = new OperatorClient(Requests.Get(system), Settings.RequestTimeout);
 
         // The application's session is closed while the node still votes. This one lasts until the node has stopped.

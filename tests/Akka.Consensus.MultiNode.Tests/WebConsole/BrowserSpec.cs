@@ -91,6 +91,7 @@ public sealed class BrowserSpec(ITestOutputHelper output)
         await page.GotoAsync(shop.UrlOf("/"));
         await Task.WhenAll(shop.Replicas[1].KillAsync(), shop.Replicas[2].KillAsync());
         await page.GetByText("No quorum has confirmed this").WaitForAsync();
+        await page.GetByText("holders lose their locks").WaitForAsync();
         Assert.Equal([Markup], await page.Locator("[aria-label='Root blockers'] a.name").AllTextContentsAsync());
         await shop.Replicas[0].KillAsync();
         await page.GetByText("This view is out of date").WaitForAsync();
