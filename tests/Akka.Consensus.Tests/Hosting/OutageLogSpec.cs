@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Akka.Consensus.Hosting;
-using Akka.Consensus.Locks;
 using Akka.Hosting;
 using Xunit;
 
