@@ -2,7 +2,7 @@
 # For .ci/chart: stands in for the scheduler, the kubelet and DNS. It runs each pod as a process with the pod's arguments, environment,
 # volumes and readiness probe, in a network namespace of its own. These files in $work cause faults:
 #   POD.down    the pod's process is not restarted
-#   dns-cache   the seconds for which the name of a new pod does not resolve
+#   dns-cache   the names of new pods do not resolve
 : "${work:?}" "${tool:?}" "${peers:?}"
 
 # Usage: api PATH CURL-OPTION...
@@ -71,12 +71,12 @@ create_sandbox() {
 
 # Usage: run_pod POD NUMBER-OF-ITS-ADDRESS
 run_pod() {
-  local pod=$1 at=$work/$1 resolves=$((SECONDS + $(< "$work/dns-cache"))) reported='' ready deadline
+  local pod=$1 at=$work/$1 reported='' ready deadline
   api "pods/$pod/binding" --json "{\"metadata\": {\"name\": \"$pod\"}, \"target\": {\"name\": \"host\"}}" > /dev/null
   create_sandbox "$@"
   until [ -s "$at/grace" ]; do
     is_running "$pod" || [ -e "$work/$pod.down" ] || start_container "$@"
-    [ $SECONDS -lt $resolves ] || touch "$at/resolves"
+    [ -e "$work/dns-cache" ] || touch "$at/resolves"
     if probe "$pod" readinessProbe > /dev/null; then ready=True; touch "$at/serves"; else ready=False; rm -f "$at/serves"; fi
     [ "$reported" = $ready ] || api "pods/$pod/status" --request PATCH --header 'Content-Type: application/merge-patch+json' \
       --data "{\"status\": {\"phase\": \"Running\", \"conditions\": [{\"type\": \"Ready\", \"status\": \"$ready\"}]}}" > /dev/null
@@ -90,7 +90,7 @@ run_pod() {
   if is_running "$pod"; then kill -TERM "$(< "$at/pid")"; fi
   while is_running "$pod"; do
     [ $SECONDS -lt $deadline ] || kill -KILL "$(< "$at/pid")"
-    [ $SECONDS -lt $resolves ] || touch "$at/resolves"
+    [ -e "$work/dns-cache" ] || touch "$at/resolves"
     sleep 0.3
   done
   echo "$SECONDS s: $pod has exited"
