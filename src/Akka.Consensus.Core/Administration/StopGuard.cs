@@ -44,8 +44,13 @@ internal sealed class StopGuard(NodeId self, TimeSpan patience, bool mayRemove)
     private TimeSpan? _uselessSince;
 
     /// <summary>Decides on the newest view, which is null if no quorum has responded.</summary>
-    public StopVerdict Decide(TimeSpan now, StopView? view)
+    /// <param name="now">The time.</param>
+    /// <param name="view">The view.</param>
+    /// <param name="isLearner">Whether this node is a learner according to its own log.</param>
+    public StopVerdict Decide(TimeSpan now, StopView? view, bool isLearner = false)
     {
+        if (view is null && isLearner)
+            return new StopVerdict(MayStop: true, "This node does not vote.");
         var useless = WhyWaitingIsUseless(view);
         _uselessSince = useless is null ? null : _uselessSince ?? now;
         if (useless is not null && now - _uselessSince >= patience)
@@ -65,7 +70,7 @@ internal sealed class StopGuard(NodeId self, TimeSpan patience, bool mayRemove)
         if (!view.IsFirst)
             return new StopVerdict(MayStop: false, $"{view.Stopping[0]} is stopping first.");
         if ((needing.Select(voters => FindShortage(view, voters)).FirstOrDefault(s => s is not null) ?? FindSplit(view)) is { } obstacle)
-            return new StopVerdict(MayStop: false, obstacle) { Remove = FindScaledAway(now, present) };
+            return new StopVerdict(MayStop: false, obstacle) { Remove = FindScaledAway(now, view) };
         return new StopVerdict(MayStop: true, "The other voters form a quorum.");
     }
 
@@ -108,14 +113,17 @@ internal sealed class StopGuard(NodeId self, TimeSpan patience, bool mayRemove)
 
     /// <summary>
     /// A StatefulSet that shrinks deletes its last pods, while the others still want the former number of voters. They get the new number
-    /// only by a restart, for which the deleted voters must go first. Removing an unresponsive voter never raises the quorum.
+    /// only by a restart, for which the deleted voters must go first. A removed voter that returns cannot help to restore a quorum, so
+    /// none is removed unless the removals end the shortage.
     /// </summary>
-    private NodeId? FindScaledAway(TimeSpan now, Membership present)
+    private NodeId? FindScaledAway(TimeSpan now, StopView view)
     {
-        if (!mayRemove || present.IsChanging || present.Voters.Length <= FewestVoters)
+        var voters = view.Membership.Voters;
+        if (!mayRemove || view.Membership.IsChanging || FindShortage(view, voters) is null)
             return null;
-        var last = present.Voters.Max(NodeName.Order);
-        return _silentSince.TryGetValue(last, out var since) && now - since >= patience ? last : null;
+        var gone = voters.OrderDescending(NodeName.Order).SkipLast(FewestVoters)
+            .TakeWhile(id => _silentSince.TryGetValue(id, out var since) && now - since >= patience).ToList();
+        return FindShortage(view, voters.RemoveRange(gone)) is null ? gone[0] : null;
     }
 
     private void NoteSilence(TimeSpan now, StopView view)

@@ -76,7 +76,7 @@ internal sealed class SafeStop
         while (TakesPart(_system))
         {
             var view = await TryLookAsync(end).ConfigureAwait(false);
-            var verdict = guard.Decide(Clock.Now, view);
+            var verdict = guard.Decide(Clock.Now, view, isLearner: _consensus.Peers.OwnLearner is not null);
             if (verdict.MayStop)
             {
                 _log.Info("This node stops now. {0}", verdict.Reason);

@@ -81,6 +81,7 @@ public sealed class StopGuardSpec
     {
         Assert.True(Guard(3).Decide(TimeSpan.Zero, View(3, 1) with { IsFirst = false }).MayStop);
         Assert.True(Guard(0).Decide(TimeSpan.Zero, View(2)).MayStop);
+        Assert.True(Guard(3).Decide(TimeSpan.Zero, view: null, isLearner: true).MayStop);
     }
 
     [Fact]
@@ -106,6 +107,7 @@ public sealed class StopGuardSpec
     {
         Assert.Equal(Pod(4), AfterLong(Guard(0), View(5, 3, 4)).Remove);
         Assert.Equal(Pod(3), AfterLong(Guard(0), View(4, 3)).Remove);
+        Assert.Null(AfterLong(Guard(0), View(5, 1, 4)).Remove);
         Assert.Null(AfterLong(Guard(0), View(3, 2)).Remove);
         Assert.Null(AfterLong(Guard(0), View(5, 2, 3)).Remove);
         Assert.Null(AfterLong(Guard(1), View(5, 3, 4) with { IsFirst = false }).Remove);

@@ -16,7 +16,7 @@ internal sealed class MembersSubject : Subject
     public override IReadOnlyList<string> Oracles { get; } =
     [
         "R1", "R2", "R3", "R4", "R5", "R6", "R7", "R8", "R9", "R10", "R11", "M5", "amnesia",
-        Liveness.Rule(MembersRun.Changes), Liveness.Rule(TemplateRun.Settles),
+        Liveness.Rule(MembersRun.Changes), Liveness.Rule(TemplateRun.Settles), Liveness.Rule(TemplateRun.RollsOut),
         "A1", "A2", "A3", "A4", "A5", "A6", "A7", "A8",
         Liveness.Rule(MembersMachines.Flagged), Liveness.Rule(MembersMachines.Equal),
     ];

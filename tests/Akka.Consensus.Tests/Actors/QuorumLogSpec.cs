@@ -54,6 +54,17 @@ public sealed class QuorumLogSpec
         Assert.Equal(warnings, _log.All.Count);
     }
 
+    [Fact]
+    public void A_replacement_should_be_announced_and_reported_if_it_is_stuck()
+    {
+        var (quorum, pending) = (Run("name = a"), View("c", "a") with { HasLearners = true });
+
+        for (var second = 0; second < 60; second++)
+            quorum.Watch(TimeSpan.FromSeconds(second), second < 30 ? pending : pending with { Former = [new("a"), new("c"), new("d")] });
+
+        _log.ShouldBe("c is unreachable", "^INFO .* a learner takes its place", "^WARNING .* former voters a, c, d");
+    }
+
     private static QuorumView View(string down, string? leader) => new([new("a"), new("b"), new("c")],
         [.. down.Select(id => new NodeId($"{id}"))], leader is null ? null : new NodeId(leader));
 

@@ -104,7 +104,11 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
             return;
         var (voters, election) = (proposer.Membership.Voters, proposer.Election);
         var view =
-            new QuorumView(voters, voters.RemoveAll(id => election.Hears(now, id)), proposer.HasLeader ? election.Leader.Node : null);
+            new QuorumView(voters, voters.RemoveAll(id => election.Hears(now, id)), proposer.HasLeader ? election.Leader.Node : null)
+            {
+                Former = proposer.Membership.Former,
+                HasLearners = proposer.Membership.Members.Length > voters.Length,
+            };
         if (_isShuttingDown)
             quorum.WatchShutdown(view, staying: voters.Count(id => election.IsAliveAndUndrained(now, id)));
         else

@@ -10,6 +10,11 @@ namespace Akka.Consensus.Actors.Hooks;
 /// <param name="Leader">The working leader; null if there is none.</param>
 internal sealed record QuorumView(ImmutableArray<NodeId> Voters, ImmutableArray<NodeId> Unreachable, NodeId? Leader)
 {
+    /// <summary>The voters before a change that is not complete yet.</summary>
+    public ImmutableArray<NodeId> Former { get; init; } = [];
+
+    public bool HasLearners { get; init; }
+
     public int Reachable => Voters.Length - Unreachable.Length;
 
     public int Majority => (Voters.Length / 2) + 1;
@@ -23,6 +28,8 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log)
     private readonly Episode _noLeader = new();
     private readonly Episode _otherCount = new();
     private readonly Episode _otherCountWithoutQuorum = new();
+    private readonly Episode _replacement = new();
+    private readonly Episode _change = new();
     private TimeSpan? _startedAt;
     private TimeSpan? _lastQuorumAt;
     private bool _hasWarnedOfStop;
@@ -37,6 +44,7 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log)
         var patience = (_lastQuorumAt is null ? 10 : 2) * Timeout;
         WatchVoters(now, view, patience);
         WatchQuorum(now, view, patience);
+        WatchChange(now, view);
         if (settings.Name.Length > 0)
             WatchCount(now, view);
     }
@@ -47,7 +55,7 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log)
     public void WatchShutdown(QuorumView view, int staying)
     {
         var isNeeded = view.Voters.Contains(settings.NodeId) && view.Reachable >= view.Majority && staying < view.Majority;
-        if (_hasWarnedOfStop || !isNeeded || view.Voters.Length == 1)
+        if (_hasWarnedOfStop || !isNeeded || view is { Voters.Length: 1, HasLearners: false })
             return;
         _hasWarnedOfStop = true;
         log.Warning("The group loses its quorum when this node stops: {0} of {1} voters will remain, and {2} are needed. All locks will be "
@@ -93,6 +101,24 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log)
 
         if (_noLeader.IsDue(now, view.Leader is null && (hasMajority || _noLeader.IsReported), 5 * Timeout))
             log.Warning("This node can reach a majority of the voters, but no leader. Check the network, and see the other voters' logs.");
+    }
+
+    private void WatchChange(TimeSpan now, QuorumView view)
+    {
+        var isAutomatic = settings.Name.Length > 0 && settings.Limits is not { SwapsUnresponsiveVoters: false, AutoReplaceAfter: null };
+        var isPending = isAutomatic && view is { HasLearners: true, Leader: not null, Unreachable.IsEmpty: false };
+        if (_replacement.IsDue(now, isPending, 2 * Timeout))
+        {
+            log.Info("If the leader cannot reach {0} either, a learner takes its place (akka.consensus.auto-replace-after). Until then, "
+                + "that learner and newly started ones are not ready.", view.Unreachable[0]);
+        }
+
+        if (_change.IsDue(now, !view.Former.IsEmpty, 10 * Timeout))
+        {
+            log.Warning("The change of voters is not complete. It needs a majority of the former voters {0}, so start those that are down. "
+                + "Until then, the members cannot change, and new voters may not be ready. If that majority is permanently lost, see "
+                + "`akka-consensus recover --help`.", string.Join(", ", view.Former));
+        }
     }
 
     private void WatchCount(TimeSpan now, QuorumView view)

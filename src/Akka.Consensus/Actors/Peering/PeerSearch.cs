@@ -20,6 +20,7 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
     private static readonly TimeSpan Memory = TimeSpan.FromSeconds(30);
 
     private readonly TcpSettings _tcp = TcpSettings.Create(system.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
+    private readonly HashSet<HostAndPort> _unresolved = [];
     private Dictionary<NodeAddress, (NodeAddress Announced, TimeSpan At)> _known = [];
 
     /// <summary>Searches until the ActorSystem ends, or <paramref name="isNeeded"/> is false.</summary>
@@ -103,10 +104,14 @@ internal sealed class PeerSearch(ExtendedActorSystem system, IReadOnlyList<HostA
         try
         {
             var own = system.Provider.DefaultAddress;
-            return [.. _tcp.ResolveAll(name.Host).Select(ip => own.WithHost(TcpTransport.HostOf(ip)).WithPort(name.Port))];
+            var addresses = _tcp.ResolveAll(name.Host);
+            if (_unresolved.Remove(name))
+                peers.Problems.Clear(name);
+            return [.. addresses.Select(ip => own.WithHost(TcpTransport.HostOf(ip)).WithPort(name.Port))];
         }
         catch (SocketException failure)
         {
+            _unresolved.Add(name);
             if (peers.Discovery.IsSeeking)
                 peers.Problems.Report(name, Dialer.Explain(failure));
             return []; // its pod may not exist yet
