@@ -1,8 +1,6 @@
 using Akka.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Xunit;
-using Xunit.Abstractions;
 
 namespace Akka.Consensus.TestKit;
 
@@ -10,7 +8,11 @@ namespace Akka.Consensus.TestKit;
 /// <param name="output">The output that xunit passes to the spec's constructor.</param>
 /// <param name="options">The nodes; null for three voters with nothing else.</param>
 public abstract class ConsensusSpec(ITestOutputHelper output, TestClusterOptions? options = null)
-    : Akka.TestKit.Xunit2.TestKit(output: output), IAsyncLifetime
+#if XUNIT_V3
+    : Akka.TestKit.Xunit.TestKit(output: output)
+#else
+    : Akka.TestKit.Xunit2.TestKit(output: output), Xunit.IAsyncLifetime
+#endif
 {
     private ConsensusTestCluster? _cluster;
 
@@ -28,21 +30,34 @@ public abstract class ConsensusSpec(ITestOutputHelper output, TestClusterOptions
     protected virtual TestClusterOptions Options { get; } = options ?? new TestClusterOptions();
 
     /// <summary>Starts the nodes.</summary>
+#if XUNIT_V3
+    public override async ValueTask InitializeAsync()
+#else
     public virtual async Task InitializeAsync()
+#endif
     {
         var own = Options;
         _cluster = await ConsensusTestCluster.StartAsync(own with
         {
             ConfigureServices = (role, services) =>
             {
-                services.AddSingleton<ILoggerProvider>(new OutputLogger(Output, role));
+                services.AddSingleton<ILoggerProvider>(new OutputLogger(Output!, role));
                 own.ConfigureServices?.Invoke(role, services);
             },
         });
     }
 
     /// <summary>Stops the nodes.</summary>
+#if XUNIT_V3
+    public override async ValueTask DisposeAsync()
+    {
+        GC.SuppressFinalize(this);
+        await using (_cluster)
+            await base.DisposeAsync();
+    }
+#else
     public virtual Task DisposeAsync() => _cluster?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+#endif
 
     /// <inheritdoc cref="ConsensusTestCluster.RunOnAsync"/>
     protected Task RunOnAsync(Func<TestNode, Task> action, params RoleName[] roles) => Cluster.RunOnAsync(action, roles);
