@@ -53,8 +53,8 @@ public static class WorkerExtensions
         services.AddReplicatedLocks().TryAddScoped<TWorker>();
 
         // AddHostedService would keep only the first service of this type.
-        return services.AddSingleton<IHostedService>(provider => new WorkerService(name,
-            () => prepare(provider, provider.GetRequiredService<IReplicatedLocks>()), provider.GetRequiredService<ILogger<TWorker>>()));
+        return services.AddSingleton<IHostedService>(provider => new WorkerService(name, provider.GetRequiredService<IReplicatedLocks>,
+            locks => prepare(provider, locks), provider.GetRequiredService<ILogger<TWorker>>()));
     }
 
     private static async Task RunAsync<TWorker>(IServiceProvider provider, string name, FencingToken token, Func<Loss?> loss,

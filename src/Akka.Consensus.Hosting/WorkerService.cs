@@ -9,10 +9,11 @@ namespace Akka.Consensus.Hosting;
 /// hosted services, so it runs for all of that time.
 /// </summary>
 /// <param name="name">The name of the lock or election.</param>
+/// <param name="resolve">Returns the locks, once the ActorSystem has started.</param>
 /// <param name="prepare">Returns the loop. Throws if it can never run.</param>
 /// <param name="log">The worker's log.</param>
-internal sealed class WorkerService(string name, Func<Func<CancellationToken, Task>> prepare, ILogger log)
-    : IHostedLifecycleService, IDisposable
+internal sealed class WorkerService(string name, Func<IReplicatedLocks> resolve,
+    Func<IReplicatedLocks, Func<CancellationToken, Task>> prepare, ILogger log) : IHostedLifecycleService, IDisposable
 {
     private static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(30);
@@ -26,8 +27,9 @@ internal sealed class WorkerService(string name, Func<Func<CancellationToken, Ta
 
     public Task StartedAsync(CancellationToken cancellationToken)
     {
-        var loop = prepare();
-        _running = Task.Run(() => RunAsync(loop, _stop.Token), CancellationToken.None);
+        var locks = resolve();
+        var (loop, runtime) = (prepare(locks), (locks as ReplicatedLocks)?.Client.Runtime ?? ClientRuntime.Real);
+        _running = Task.Run(() => RunAsync(loop, runtime, _stop.Token), CancellationToken.None);
         return Task.CompletedTask;
     }
 
@@ -46,12 +48,12 @@ internal sealed class WorkerService(string name, Func<Func<CancellationToken, Ta
     // A host can be disposed of without a stop. The source stays usable, because the loop may still be running.
     public void Dispose() => _ = _stop.CancelAsync();
 
-    private async Task RunAsync(Func<CancellationToken, Task> loop, CancellationToken stop)
+    private async Task RunAsync(Func<CancellationToken, Task> loop, ClientRuntime runtime, CancellationToken stop)
     {
-        var delay = new RetryDelay(FirstDelay, LongestDelay, Random.Shared);
+        var delay = new RetryDelay(FirstDelay, LongestDelay, runtime.Random);
         while (!stop.IsCancellationRequested)
         {
-            var begun = TimeProvider.System.GetTimestamp();
+            var begun = runtime.Now;
             try
             {
                 await loop(stop).ConfigureAwait(false);
@@ -71,9 +73,9 @@ internal sealed class WorkerService(string name, Func<Func<CancellationToken, Ta
                 WorkerLog.Failed(log, name, failure);
             }
 
-            if (TimeProvider.System.GetElapsedTime(begun) > LongestDelay)
+            if (runtime.Now - begun > LongestDelay)
                 delay.Reset();
-            await Task.Delay(delay.Next(), stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await runtime.DelayAsync(delay.Next(), stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

@@ -33,7 +33,7 @@ public sealed class ConsensusSimulation
 
     /// <summary>Runs a test once. It begins when the voters have a leader. The only faults are those that the test causes.</summary>
     /// <exception cref="SimulationFailedException">The test or a process threw, or a rule does not hold.</exception>
-    /// <exception cref="NotReplayableException">Code used the thread pool, a real timer or another thread, or has blocked.</exception>
+    /// <exception cref="NotReplayableException">Code used a real timer, real I/O or its own thread, or has blocked.</exception>
     public static void Run(SimulationOptions options, Func<ConsensusSimulation, Task> test) => NewExplorer(options, test).RunOnce();
 
     /// <inheritdoc cref="Explore(SimulationOptions, Func{ConsensusSimulation, Task})"/>

@@ -1,8 +1,10 @@
 using System.Runtime.CompilerServices;
+using Akka.Actor;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Replication;
 using Akka.Consensus.TestKit.Virtual;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace Akka.Consensus.TestKit;
@@ -23,8 +25,14 @@ public sealed class SimulatedProcess
     /// <summary>Its name.</summary>
     public string Name => _process.Name;
 
-    /// <summary>Its locks and elections. The <see cref="IReplicatedLocks.Broker"/> needs actors, and is <c>Nobody</c> here.</summary>
+    /// <summary>Its locks and elections. The <see cref="IReplicatedLocks.Broker"/> runs in <see cref="System"/>.</summary>
     public IReplicatedLocks Locks => Life.Clients.Locks;
+
+    /// <summary>
+    /// Its local ActorSystem, started on first use. Actors run in virtual time, in an order that the seed decides. A pause stops them, and
+    /// a crash ends them without <c>PostStop</c>. <see cref="ReplicatedLocks.Get(ActorSystem)"/> returns this process's locks.
+    /// </summary>
+    public ActorSystem System => Life.Actors.Value;
 
     /// <summary>Its registers.</summary>
     public IConsensusRegister Registers => Life.Clients.Registers;
@@ -55,11 +63,21 @@ public sealed class SimulatedProcess
         Life.Start(_process.Programs[^1]);
     }
 
-    /// <summary>As <see cref="Run"/>, for a service's <c>ExecuteAsync</c>. Its <c>StartAsync</c> would use the thread pool.</summary>
+    /// <summary>As <see cref="Run"/>, for a service's <c>ExecuteAsync</c>.</summary>
     public void RunService(Func<SimulatedProcess, BackgroundService> create)
     {
         ArgumentNullException.ThrowIfNull(create);
         Run(process => Execute(create(process), process.Stopping));
+    }
+
+    /// <summary>
+    /// As <see cref="Run"/>, for a generic host with these services, such as those of <c>AddLockedWorker</c>. The process's clients, clock
+    /// and ActorSystem replace the registered ones, so do not call <c>AddAkka</c>.
+    /// </summary>
+    public void RunHost(Action<IServiceCollection> register)
+    {
+        ArgumentNullException.ThrowIfNull(register);
+        Run(process => new SimulatedHost(_run, process).RunAsync(register));
     }
 
     /// <summary>Cuts the process off until its session is <see cref="SessionState.Suspended"/>. It stays cut off.</summary>
@@ -97,12 +115,22 @@ public sealed class SimulatedProcess
     /// <summary>Kills the process immediately. No finally block runs, and its locks stay held until its session expires.</summary>
     public void Crash() => _process.Crash();
 
-    /// <summary>Shuts the process down gracefully: cancels <see cref="Stopping"/>, waits for its code, and closes its session.</summary>
+    /// <summary>
+    /// Shuts the process down gracefully: cancels <see cref="Stopping"/>, waits for its code, stops its actors, and closes its session.
+    /// </summary>
     public async Task StopAsync()
     {
         var life = Life;
         life.Enqueue(life.Stopping.Cancel);
         await _run.UntilAsync($"{Name} stops", () => life.IsOver || life.Running == 0, Patience).ConfigureAwait(false);
+        if (life.Actors.IsValueCreated)
+        {
+            var system = life.Actors.Value;
+            life.Start(system.Terminate);
+            await _run.UntilAsync($"the actors of {Name} stop", () => life.IsOver || system.WhenTerminated.IsCompleted, Patience)
+                .ConfigureAwait(false);
+        }
+
         var closed = life.Clients.Locks.CloseAsync();
         await _run.UntilAsync($"{Name} closes its session", () => life.IsOver || closed.IsCompleted, Patience).ConfigureAwait(false);
         life.IsOver = true;

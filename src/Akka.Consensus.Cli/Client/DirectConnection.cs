@@ -15,7 +15,7 @@ internal sealed class DirectConnection : IConnection
     {
         var tls = access.Tls.IsEmpty ? null : TlsHandshake.Create(access.Tls, Failures.Warn, OwnThreads.Deadlines);
         _client = new DirectClient(access.Contacts, times.Settings with { Group = access.Group }, tls, Failures.Warn);
-        Locks = new ReplicatedLocks(_client.Session, ActorRefs.Nobody);
+        Locks = new ReplicatedLocks(_client.Session);
     }
 
     public IReplicatedLocks Locks { get; }

@@ -30,6 +30,9 @@ internal sealed class AppProcess : Process
     /// <summary>What it runs at each start.</summary>
     public List<Func<Task>> Programs { get; } = [];
 
+    /// <summary>Whether any of its code has run.</summary>
+    public bool HasRun { get; set; }
+
     public override bool IsUp => !Life.IsOver;
 
     /// <summary>How much longer its next call of a resource takes on the way.</summary>
@@ -45,7 +48,9 @@ internal sealed class AppProcess : Process
         if (IsUp)
             Note("crashes");
         Life.IsOver = true;
-        Forget();
+
+        // The life keeps what a pause has held back, and runs none of it.
+        Resume();
         return 0;
     }
 

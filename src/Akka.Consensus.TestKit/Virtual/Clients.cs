@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Consensus.Client;
 using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Replication;
@@ -28,7 +27,7 @@ internal sealed class Clients
         {
             Epoch = () => 0,
         };
-        Locks = new ReplicatedLocks(session, ActorRefs.Nobody);
+        Locks = new ReplicatedLocks(session, life.Actors);
         StateMachines = new ReplicatedStateMachines(session, settings.RequestTimeout, version: 1);
         Registers = new ConsensusRegister(new Requests(settings, life, never,
             limit => new ShellHost(run, life, host => new RequestClientShell(settings.Client, life, limit, log, host.Send)).Post));

@@ -5,6 +5,9 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
 {
     private const int MostShrinkRuns = 60;
 
+    // A full collection can take longer than a run.
+    private const int RunsPerCollection = 16;
+
     private readonly SimulatedSettings _settings = SimulatedSettings.Of(options);
     private readonly SimulationThread _thread = new();
 
@@ -28,19 +31,36 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
         }
 
         var goals = new Dictionary<string, bool>();
+        var open = new List<(SimulationRun Run, List<int> Injected)>();
         for (var seed = 1; seed <= options.Seeds; seed++)
         {
-            var (run, injected) = Play(new Script(seed));
-            if (seed == 1 || run.Failure is not null)
-                RequireReplayable(run);
-            if (run.Failure is not null)
-                throw Shrunk(run, injected);
-            foreach (var (name, isMet) in run.Goals)
-                goals[name] = goals.GetValueOrDefault(name) || isMet;
+            open.Add(PlayOnly(new Script(seed), drifts: true));
+            var isUrgent = seed == 1 || seed == options.Seeds || open[^1].Run.Failure is not null;
+            if (!isUrgent && open.Count < RunsPerCollection && open[0].Run.Swallowed.AreSuspected)
+                continue;
+            Conclude([.. open.Select(played => played.Run)]);
+            foreach (var (run, injected) in open)
+            {
+                if (seed == 1 || run.Failure is not null)
+                    RequireReplayable(run);
+                if (run.Failure is not null)
+                    throw Shrunk(run, injected);
+                foreach (var (name, isMet) in run.Goals)
+                    goals[name] = goals.GetValueOrDefault(name) || isMet;
+            }
+
+            open.Clear();
         }
 
         RequireGoals(goals, $"in {options.Seeds} seeds");
     });
+
+    private static void Conclude(List<SimulationRun> runs)
+    {
+        if (runs.Exists(run => run.Swallowed.AreSuspected))
+            SwallowedExceptions.Collect();
+        runs.ForEach(run => run.Conclude());
+    }
 
     private static void RequireGoals(Dictionary<string, bool> goals, string where)
     {
@@ -51,12 +71,19 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
     private static SimulationFailedException Report(SimulationRun run, string where, string advice = "")
     {
         var (failure, timeline) = (run.Failure!, run.Timeline.ToString());
-        var cause = failure.Cause is { } thrown ? $": {thrown.Message}" : ".";
+        var cause = failure.Cause is { } thrown ? $": {thrown.Message}" : $". {failure.Advice}".TrimEnd();
         return new SimulationFailedException($"{failure.Kind}{where}{cause}\n\n{timeline}{advice}", timeline, $"{run.Script}",
             failure.Cause);
     }
 
     private (SimulationRun Run, List<int> Injected) Play(Script script, bool drifts = true)
+    {
+        var played = PlayOnly(script, drifts);
+        Conclude([played.Run]);
+        return played;
+    }
+
+    private (SimulationRun Run, List<int> Injected) PlayOnly(Script script, bool drifts)
     {
         var run = new SimulationRun(_settings, _thread, script, drifts);
         var nemesis = new Nemesis(run, options.Faults);

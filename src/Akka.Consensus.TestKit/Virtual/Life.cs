@@ -1,27 +1,46 @@
+using Akka.Actor;
 using Akka.Consensus.Core;
 
 namespace Akka.Consensus.TestKit.Virtual;
 
 /// <summary>One life of a process, from its start to its crash. All its code runs through <see cref="Enqueue"/>.</summary>
 /// <remarks>
-/// The application's code runs with this life's SynchronizationContext, so a plain await comes back here. The library awaits without a
-/// context, and .NET continues such an await on the same thread only if that has no context either. So whatever completes a task of the
-/// library, or a timer, runs without one.
+/// The application's code runs with this life's SynchronizationContext, so a plain await comes back here. Timers and the library run
+/// without one, so the library's awaits continue inline. Whatever goes to the thread pool comes back through <see cref="QueuedWork"/>.
 /// </remarks>
 internal sealed class Life : ClientRuntime
 {
     // Time must pass in a loop that only yields.
     private const long StepTime = 10;
 
+    private static readonly AsyncLocal<Life> Owner = new();
+
     private readonly SimulationRun _run;
     private readonly SynchronizationContext _context;
+
+    // A task that the process would have awaited, had it not crashed, must not look abandoned.
+    private readonly List<Action> _dropped = [];
+    private readonly ExecutionContext _flow;
     private Clients? _clients;
 
     public Life(SimulationRun run, AppProcess process)
     {
         (_run, Process, _context) = (run, process, new Context(this));
         Time = new VirtualTime(run, this);
+        Actors = new Lazy<ActorSystem>(() => With(null, () => Within(_flow!, () => SimulatedActors.Start(run, this))));
+        _flow = Within(run.Flow, () =>
+        {
+            Owner.Value = this;
+            return ExecutionContext.Capture()!;
+        });
     }
+
+    /// <summary>The life in which the running async method has begun.</summary>
+    public static Life? Flowing => Owner.Value;
+
+    public SimulationRun Run => _run;
+
+    public Lazy<ActorSystem> Actors { get; }
 
     public AppProcess Process { get; }
 
@@ -43,6 +62,9 @@ internal sealed class Life : ClientRuntime
     public override TaskCreationOptions Completion => TaskCreationOptions.None;
 
     public override Random Random => _run.Random;
+
+    /// <summary>The life in which a context was captured.</summary>
+    public static Life? Of(ExecutionContext? flow) => flow is null ? null : Within(flow, () => Flowing);
 
     /// <summary>Runs an action in this life: after a delay in microseconds, after any pause, or never.</summary>
     public void Enqueue(Action action, long delay = StepTime, bool isApplication = false)
@@ -133,6 +155,13 @@ internal sealed class Life : ClientRuntime
         return result.Task;
     }
 
+    private static T Within<T>(ExecutionContext flow, Func<T> call)
+    {
+        T result = default!;
+        ExecutionContext.Run(flow, _ => result = call(), state: null);
+        return result;
+    }
+
     private static T With<T>(SynchronizationContext? context, Func<T> call)
     {
         var outer = SynchronizationContext.Current;
@@ -169,13 +198,18 @@ internal sealed class Life : ClientRuntime
     private void Step(Action action, bool isApplication)
     {
         if (IsOver)
-            return;
-        _run.Current = this;
-        With(isApplication ? _context : null, () =>
         {
+            _dropped.Add(action);
+            return;
+        }
+
+        (_run.Current, Process.HasRun) = (this, true);
+        ExecutionContext.Run(_flow, _ =>
+        {
+            SynchronizationContext.SetSynchronizationContext(isApplication ? _context : null);
             action();
-            return this;
-        });
+        }, state: null);
+        _run.Work.Schedule();
         _run.Check();
         _run.Current = null;
     }

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Locks.Session;
 
@@ -20,7 +21,7 @@ internal sealed class LockStory(SimulationRun run, string who)
         {
             _waiting.Remove(waiting);
             if (ended is { IsCompletedSuccessfully: true, Result.Handle: { } handle })
-                Follow(handle);
+                Follow(handle, acquire.Request);
         }, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
@@ -35,10 +36,14 @@ internal sealed class LockStory(SimulationRun run, string who)
 
     private static string NameOf(LockHandle handle) => $"'{string.Join("', '", handle.Tokens.Keys)}'";
 
-    private void Follow(LockHandle handle)
+    private static string ModeOf(LockDemand demand) =>
+        demand.Mode == LockMode.Permits ? $"{demand.Count} of {demand.Permits} permits" : demand.Mode.ToString().ToLowerInvariant();
+
+    private void Follow(LockHandle handle, Acquire request)
     {
         _held.Add(handle);
-        run.Timeline.Add(who, $"gets {NameOf(handle)} with token {handle.Token.Value}");
+        run.Timeline.Add(who,
+            $"gets {NameOf(handle)} with token {handle.Token.Value} ({string.Join("; ", request.Demands.Select(ModeOf))})");
         handle.Changed += () =>
         {
             if (!run.Thread.Admits() || handle.State is not ((LockState.Lost or LockState.Released) and var end) || !_held.Remove(handle))

@@ -15,11 +15,13 @@ internal sealed class ShellHost : ILockClientHost, IRecipient
     private readonly SimulationRun _run;
     private readonly Life _life;
     private readonly IClientShell _shell;
+    private readonly DataStory _story;
     private bool _isTickDue;
 
     public ShellHost(SimulationRun run, Life life, Func<ShellHost, IClientShell> create)
     {
         (_run, _life, Log) = (run, life, run.Timeline.LogOf(life.Process.Name));
+        _story = new DataStory(run, life.Process.Name);
         _shell = create(this);
         run.Voters.Group.Add(_shell.Address, this);
     }
@@ -32,7 +34,11 @@ internal sealed class ShellHost : ILockClientHost, IRecipient
 
     public int ProcessIncarnation => 0;
 
-    public void Post(object message) => _life.Enqueue(() => Receive(message));
+    public void Post(object message)
+    {
+        _story.Follow(message);
+        _life.Enqueue(() => Receive(message));
+    }
 
     public void Send(RoleAddress target, Packet packet)
     {

@@ -7,7 +7,7 @@ namespace Akka.Consensus.TestKit.Virtual;
 
 /// <summary>What all runs of a test have in common. Immutable.</summary>
 internal sealed record SimulatedSettings(int Voters, ConsensusSettings Consensus, IReadOnlyList<MapSettings> Maps,
-    IReadOnlyList<RegisteredStateMachine> Machines)
+    IReadOnlyList<RegisteredStateMachine> Machines, Lazy<Config> Actors)
 {
     private const int MostVoters = 9;
 
@@ -26,6 +26,7 @@ internal sealed record SimulatedSettings(int Voters, ConsensusSettings Consensus
             return (read, ConsensusSettings.Create(read));
         });
         return new SimulatedSettings(options.Voters, consensus, MapSettings.Read(config, consensus),
-            StateMachineSetup.RegisteredBy(config, new StateMachineSetup(options.StateMachines.AsReadOnly()), (_, _) => null));
+            StateMachineSetup.RegisteredBy(config, new StateMachineSetup(options.StateMachines.AsReadOnly()), (_, _) => null),
+            new Lazy<Config>(() => SimulatedActors.Configure(ConfigurationFactory.ParseString(options.Hocon))));
     }
 }

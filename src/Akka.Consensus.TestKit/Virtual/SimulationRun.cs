@@ -7,15 +7,25 @@ namespace Akka.Consensus.TestKit.Virtual;
 /// <summary>Why a run has failed.</summary>
 /// <param name="Kind">The same whenever the same rule is broken, so that shrinking keeps to one failure.</param>
 /// <param name="Cause">The exception of the application or the test; null for a rule of the test.</param>
-internal sealed record Failure(string Kind, Exception? Cause = null);
+internal sealed record Failure(string Kind, Exception? Cause = null)
+{
+    /// <summary>Sentences that say what to check.</summary>
+    public string Advice { get; init; } = "";
+}
 
 /// <summary>One run of a test: its world, its voters, and the loop that lets time pass.</summary>
 internal sealed class SimulationRun
 {
+    /// <summary>An exception leaves its process only after the locks on its way are released.</summary>
+    public const long TimeToUnwind = Schedule.Second;
+
+    private const string Stuck = "the test waited for ten simulated minutes, possibly for a process that is paused or down";
+    private const string RealClock = "If the code waits on DateTime.UtcNow or a Stopwatch, the real clock is the likely cause: it hardly "
+        + "moves during a simulation. Use the process's Time.";
+
     // Nothing of the library waits this long without a timeout.
     private const long LongestSilence = 10 * 60 * Schedule.Second;
     private const long PollInterval = 100 * Schedule.Millisecond;
-    private const long TimeToUnwind = Schedule.Second;
     private const double Million = 1e6;
 
     private readonly List<(string Name, Func<bool> Holds)> _rules = [];
@@ -39,7 +49,17 @@ internal sealed class SimulationRun
         Timeline = new Timeline(World.Schedule);
         Random = new Random(script.Seed);
         Voters = new Voters(World, settings, Timeline, Random);
+        (Work, Swallowed) = (new QueuedWork(this), new SwallowedExceptions(this));
     }
+
+    public QueuedWork Work { get; }
+
+    public PeriodicTimers PeriodicTimers { get; } = new();
+
+    public SwallowedExceptions Swallowed { get; }
+
+    /// <summary>The context from which each process starts.</summary>
+    public ExecutionContext Flow { get; } = ExecutionContext.Capture()!;
 
     public SimulatedSettings Settings { get; }
 
@@ -63,7 +83,7 @@ internal sealed class SimulationRun
     public Life Test => _test ??= new AppProcess(this, "test", new Clock(0, 0)).Life;
 
     /// <summary>Whose code runs now; null between two steps.</summary>
-    public Life? Current { get; set; }
+    public Life? Current { get => Thread.IsLent ? Life.Flowing ?? field : field; set; }
 
     /// <summary>How many locks were lost.</summary>
     public int Losses { get; set; }
@@ -76,6 +96,9 @@ internal sealed class SimulationRun
     public long Now => World.Schedule.Now;
 
     public void Fail(Failure failure) => Failure ??= failure;
+
+    /// <summary>An exception has left a callback, which would end a real process.</summary>
+    public void Fail(Exception thrown) => Fail(new Failure($"{thrown.GetType().Name} was thrown", thrown));
 
     /// <summary>The test has set a timer of its own.</summary>
     public void ExpectSilence(long duration) => _lastTimer = Math.Max(_lastTimer, Now + duration);
@@ -106,7 +129,7 @@ internal sealed class SimulationRun
     public async Task UntilAsync(string name, Func<bool> condition, long within)
     {
         if (!await WaitAsync(condition, within).ConfigureAwait(false))
-            Fail(new Failure($"'{name}' has not happened within {Timeline.Seconds(within)}"));
+            Fail(new Failure($"'{name}' has not happened within {Timeline.Seconds(within)}") { Advice = RealClock });
     }
 
     /// <summary>Code of the application has run, and may have changed what the test looks at.</summary>
@@ -140,7 +163,12 @@ internal sealed class SimulationRun
     {
         Task? running = null;
         RunWhile(() => !Voters.AreFounded);
-        Test.Start(() => running = test());
+        var begunAt = Now;
+        Test.Start(() =>
+        {
+            begunAt = Now;
+            return running = test();
+        });
         Poll();
         AppDomain.CurrentDomain.FirstChanceException += Record;
         try
@@ -152,11 +180,19 @@ internal sealed class SimulationRun
             AppDomain.CurrentDomain.FirstChanceException -= Record;
         }
 
-        // An exception leaves its process only after the locks on its way are released.
+        if (Failure is null)
+            RequireProgress(hasTimePassed: Now > begunAt);
         var end = Now + TimeToUnwind;
         _hasEnded = true;
         RunWhile(() => _thrown.Count > 0 && Now < end);
+        PeriodicTimers.Abandon();
         Thread.Stepped();
+    }
+
+    /// <summary>Completes the verdict and the timeline. See <see cref="SwallowedExceptions.AreSuspected"/>.</summary>
+    public void Conclude()
+    {
+        Swallowed.Report();
         if (Failure is null)
             return;
         foreach (var process in Processes)
@@ -166,8 +202,23 @@ internal sealed class SimulationRun
 
     private void Record(object? sender, FirstChanceExceptionEventArgs thrown)
     {
-        if (Thread.IsCurrent && Current != Test)
+        if (!Thread.IsCurrent)
+            return;
+        Swallowed.Record(thrown.Exception);
+        if (Current != Test)
             _thrown.Add(thrown.Exception);
+    }
+
+    /// <summary>A test that forgets to await would pass, whatever the code under test does.</summary>
+    private void RequireProgress(bool hasTimePassed)
+    {
+        const string Advice = "Time passes only while the test awaits something. Await UntilAsync, AdvanceAsync or RunWithFaultsAsync.";
+        var idle = Processes.Find(p => p is { HasRun: false, IsUp: true, IsPaused: false } && p.Programs.Count > 0);
+        var hasBegunWork = _waits.Count > 0 || Processes.Exists(process => process.Life.Actors.IsValueCreated);
+        if (idle is not null)
+            Fail(new Failure($"the test ended before the code of '{idle.Name}' ran") { Advice = Advice });
+        else if (hasBegunWork && !hasTimePassed)
+            Fail(new Failure("the test ended before any time passed") { Advice = Advice });
     }
 
     /// <summary>A condition may become true by the clock alone, or by a step of the voters.</summary>
@@ -184,13 +235,14 @@ internal sealed class SimulationRun
             try
             {
                 if (!World.Schedule.Step(Math.Max(_silentFrom, _lastTimer) + LongestSilence))
-                    Fail(new Failure("the test waited for ten simulated minutes, possibly for a process that is paused or down"));
+                    Fail(new Failure(Stuck) { Advice = RealClock });
             }
             catch (Exception thrown)
             {
-                Fail(new Failure($"{thrown.GetType().Name} was thrown", thrown));
+                Fail(thrown);
             }
 
+            Work.Schedule();
             Thread.Stepped();
         }
     }

@@ -9,10 +9,10 @@ namespace Akka.Consensus.TestKit.Virtual;
 /// <summary>What has happened in a run, in the terms of the application.</summary>
 internal sealed class Timeline(Schedule schedule)
 {
-    // Ordinary lines are shown only around a notable one, and at the end.
+    // In a long timeline, ordinary lines are shown only around a notable one, and at the end.
     private const int Before = 3;
     private const int After = 2;
-    private const int AtTheEnd = 6;
+    private const int AtTheEnd = 12;
     private const int MostShown = 50;
 
     private readonly List<(long At, string Who, string What, bool IsNotable)> _lines = [];
@@ -31,8 +31,15 @@ internal sealed class Timeline(Schedule schedule)
         _print.Add(what);
     }
 
+    /// <summary>Adds a line whose text may differ between equal runs, because the application has put a generated id into it.</summary>
+    public void Quote(string who, string what, bool isNotable = false) => _lines.Add((schedule.Now, who, what, isNotable));
+
     /// <summary>A log whose warnings and errors are lines of this timeline.</summary>
     public ILoggingAdapter LogOf(string who) => new Log(this, who);
+
+    /// <summary>Adds a warning or an error.</summary>
+    public void Logged(string who, object message, Exception? cause) =>
+        Quote(who, $"logs: {message}{(cause is null ? "" : $" ({cause.GetType().Name}: {cause.Message})")}", isNotable: true);
 
     public override string ToString()
     {
@@ -51,7 +58,7 @@ internal sealed class Timeline(Schedule schedule)
         return text.ToString();
     }
 
-    private bool IsShown(int index) => index >= _lines.Count - AtTheEnd
+    private bool IsShown(int index) => _lines.Count <= MostShown || index >= _lines.Count - AtTheEnd
         || Enumerable.Range(index - After, After + 1 + Before).Any(near => near >= 0 && _lines[near].IsNotable);
 
     private sealed class Log(Timeline timeline, string who) : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
@@ -65,6 +72,6 @@ internal sealed class Timeline(Schedule schedule)
         public override bool IsErrorEnabled => true;
 
         protected override void NotifyLog(LogLevel logLevel, object message, Exception? cause = null) =>
-            timeline.Add(who, $"logs: {message}", isNotable: true);
+            timeline.Logged(who, message, cause);
     }
 }

@@ -21,6 +21,7 @@ internal sealed class VirtualTime(SimulationRun run, Life life) : TimeProvider
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         ArgumentNullException.ThrowIfNull(callback);
+        run.PeriodicTimers.Add(state);
         var timer = new Timer(life, () => callback(state));
         timer.Change(dueTime, period);
         return timer;

@@ -33,8 +33,7 @@ internal sealed class SafeStop
         _operator = new OperatorClient(Requests.Get(system), Settings.RequestTimeout);
 
         // The application's session is closed while the node still votes. This one lasts until the node has stopped.
-        _locks = new ReplicatedLocks(SessionClient.Start(system, ClientTransports.Get(system).Transport, "consensus-safe-stop"),
-            ActorRefs.Nobody);
+        _locks = new ReplicatedLocks(SessionClient.Start(system, ClientTransports.Get(system).Transport, "consensus-safe-stop"));
     }
 
     private ConsensusSettings Settings => _consensus.Settings;

@@ -13,17 +13,19 @@ namespace Akka.Consensus;
 /// <summary>The locks of an ActorSystem. All requests of the process share one session. Thread-safe.</summary>
 public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 {
+    private readonly Lazy<IActorRef> _broker;
+
     internal ReplicatedLocks(ExtendedActorSystem system)
     {
         System = system;
         Client = SessionClient.Start(system, ClientTransports.Get(system).Transport, "consensus-client");
-        Broker = system.SystemActorOf(
-            Props.Create(() => new BrokerActor(this, Client.MaxOperations)).WithDispatcher("akka.consensus.dispatcher"), "consensus-locks");
+        _broker = new Lazy<IActorRef>(StartBroker(system));
         SessionShutdown.BeforeLeaving(system, Client, Consensus.Get(system).Settings.LeaveTimeout);
     }
 
-    /// <summary>The locks of a session. In a process without an ActorSystem, the broker is <c>Nobody</c>.</summary>
-    internal ReplicatedLocks(SessionClient client, IActorRef broker) => (Client, Broker) = (client, broker);
+    /// <summary>The locks of a session. The broker starts on first use. Without an ActorSystem it is <c>Nobody</c>.</summary>
+    internal ReplicatedLocks(SessionClient client, Lazy<ActorSystem>? system = null) =>
+        (Client, _broker) = (client, new(() => system is null ? ActorRefs.Nobody : StartBroker((ExtendedActorSystem)system.Value)));
 
     /// <summary>The ActorSystem whose extension this is. Null in a simulation, and in a process that has none.</summary>
     internal ActorSystem? System { get; }
@@ -38,7 +40,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     public CausalToken Seen => new(Client.Current.Seen);
 
     /// <inheritdoc/>
-    public IActorRef Broker { get; }
+    public IActorRef Broker => _broker.Value;
 
     /// <summary>
     /// Returns the locks for an ActorSystem: a member of the cluster, or one with <c>akka.consensus.client.contact-points</c>.
@@ -198,7 +200,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 
     /// <summary>Opens a further session of this process on the same connection, for benchmarks with many sessions.</summary>
     internal ReplicatedLocks Another(ActorSystem system, int number) =>
-        new(SessionClient.Start((ExtendedActorSystem)system, ClientTransports.Get(system).Transport, $"consensus-client-{number}"), Broker);
+        new(SessionClient.Start((ExtendedActorSystem)system, ClientTransports.Get(system).Transport, $"consensus-client-{number}"));
 
     /// <summary>The voters drop a request with any other number, and the session's later requests would wait behind it for ever.</summary>
     private static void CheckNumber(long number, string name)
@@ -206,6 +208,9 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
         if (!Command.IsInRange(number))
             throw new ArgumentOutOfRangeException(name, number, "A token or session number must be between 0 and 2^60.");
     }
+
+    private IActorRef StartBroker(ExtendedActorSystem system) => system.SystemActorOf(
+        Props.Create(() => new BrokerActor(this, Client.MaxOperations)).WithDispatcher("akka.consensus.dispatcher"), "consensus-locks");
 }
 
 /// <summary>Creates the extension.</summary>

@@ -10,6 +10,12 @@ public static class Program
         // As the command's node, but with the state machines of these tests.
         if (arguments is ["node", ..])
             return Cli.Program.Main(arguments);
+        if (arguments is [Simulated.Forms.Command])
+        {
+            await Console.Out.WriteAsync(Simulated.Forms.TraceAll());
+            return 0;
+        }
+
         if (arguments is [Simulated.PlantedBugs.Command, var bug, var replay])
         {
             await Console.Out.WriteAsync(Simulated.PlantedBugs.Find(bug, replay).Timeline);

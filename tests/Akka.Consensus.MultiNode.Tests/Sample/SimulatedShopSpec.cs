@@ -24,14 +24,32 @@ public sealed class SimulatedShopSpec : IDisposable
     public void The_report_should_move() => ConsensusSimulation.Run(async sim =>
     {
         var (a, b) = (new SlowStock(sim, await EmptyAsync()), new SlowStock(sim, await EmptyAsync()));
-        sim.Process("a").Run(process => ReportAsync(process, a));
+        sim.Process("a").RunHost(services => services.AddShop(a));
         await sim.UntilAsync("a reports", () => a.Reports == 1);
-        sim.Process("b").Run(process => ReportAsync(process, b));
+        sim.Process("b").RunHost(services => services.AddShop(b));
 
         sim.Process("a").Isolate();
         await sim.AdvanceAsync(TimeSpan.FromSeconds(150));
 
         Assert.Equal((1, 3), (a.Reports, b.Reports));
+    });
+
+    [Fact(DisplayName = "After faults, exactly one replica should run the sales report")]
+    public void One_replica_should_report() => ConsensusSimulation.Explore(new SimulationOptions { Seeds = 10 }, async sim =>
+    {
+        var stock = new SlowStock(sim, await EmptyAsync());
+        foreach (var name in (string[])["a", "b", "c"])
+            sim.Process(name).RunHost(services => services.AddShop(stock));
+        sim.Sometimes("the worker loses its lock", () => sim.Losses > 0);
+        await sim.RunWithFaultsAsync(TimeSpan.FromSeconds(40));
+        sim.Heal();
+        await sim.AdvanceAsync(TimeSpan.FromSeconds(30));
+
+        var before = stock.Reports;
+        await sim.UntilAsync("a report", () => stock.Reports > before);
+        await sim.AdvanceAsync(TimeSpan.FromSeconds(65));
+
+        Assert.Equal(before + 2, stock.Reports);
     });
 
     [Fact(DisplayName = "Under faults, no sale should be overwritten")]
@@ -68,9 +86,6 @@ public sealed class SimulatedShopSpec : IDisposable
 
     private static ServiceProvider ServicesOf(SimulatedProcess process, Stock stock) =>
         new ServiceCollection().AddLogging().AddShop(stock).AddSimulatedConsensus(process).BuildServiceProvider();
-
-    private static Task ReportAsync(SimulatedProcess process, Stock stock) => process.Locks.Get("sales-report")
-        .RunWhileHeldAsync(ServicesOf(process, stock).GetRequiredService<SalesReport>().RunAsync, process.Stopping);
 
     /// <summary>SQLite's asynchronous methods complete at once, so they do not leave the simulation.</summary>
     private Task<Stock> EmptyAsync()

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests.Simulated;
 
-/// <summary>Four mistakes that applications make, each with its correction.</summary>
+/// <summary>Mistakes that applications make, each with its correction.</summary>
 internal static class PlantedBugs
 {
     /// <summary>The command of this assembly that replays a failure, and prints its timeline.</summary>
@@ -19,7 +19,12 @@ internal static class PlantedBugs
         ["writes-without-token"] = WritesWithoutTokenAsync,
         ["repeats-payment"] = RepeatsPaymentAsync,
         ["both-orders"] = TakesBothOrdersAsync,
+        ["actor-ignores-lost"] = PlantedActorBugs.IgnoresLostAsync,
+        ["actor-releases-early"] = PlantedActorBugs.ReleasesEarlyAsync,
+        ["actor-assumes-after-restart"] = PlantedActorBugs.AssumesAfterRestartAsync,
     };
+
+    public static IEnumerable<string> Names => Tests.Keys;
 
     public static SimulationFailedException Find(string bug, string? replay = null) =>
         Assert.Throws<SimulationFailedException>(() => Explore(bug, isCorrected: false, seeds: 200, replay));

@@ -127,7 +127,7 @@ public sealed class DirectClientSpec : IAsyncLifetime
         Directory.Delete(_folder, recursive: true);
     }
 
-    private static ReplicatedLocks LocksOf(DirectClient client) => new(client.Session, ActorRefs.Nobody);
+    private static ReplicatedLocks LocksOf(DirectClient client) => new(client.Session);
 
     private DirectClient Connect(params Address[] others) => new([Contact, .. others], Patient, tls: null, complain: _ => { });
 

@@ -10,13 +10,14 @@ public sealed class VerdictSpec
 
     private static readonly Dictionary<string, Func<SimulatedProcess, Task>> Escapes = new()
     {
-        ["Task.Run"] = _ => Task.Run(() => { }),
         ["Task.Delay"] = _ => Task.Delay(TimeSpan.FromHours(1)),
-        ["file"] = _ => File.ReadAllBytesAsync(typeof(VerdictSpec).Assembly.Location),
-        ["cancelled delay"] = async process =>
+        ["socket"] = async _ =>
         {
-            using var soon = new CancellationTokenSource(TimeSpan.FromSeconds(1), process.Time);
-            await Task.Delay(TimeSpan.FromSeconds(2), process.Time, soon.Token).ConfigureAwait(false);
+            using var listener = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);
+            listener.Start();
+            var accepted = listener.AcceptSocketAsync();
+            listener.Stop();
+            await accepted;
         },
         ["thread"] = _ =>
         {
@@ -33,10 +34,8 @@ public sealed class VerdictSpec
     };
 
     [Theory(DisplayName = "Code that escapes should be reported with the reason, also if the test would have failed")]
-    [InlineData("Task.Run", "thread pool(?s:.*)VerdictSpec")]
     [InlineData("Task.Delay", "real timer(?s:.*)VerdictSpec")]
-    [InlineData("file", "thread pool")]
-    [InlineData("cancelled delay", "without a context(?s:.*)CancellationTokenSource")]
+    [InlineData("socket", "a socket(?s:.*)VerdictSpec")]
     [InlineData("thread", "another thread")]
     [InlineData("Wait", "blocks")]
     public void An_escape_should_be_reported(string how, string reason)

@@ -5,15 +5,14 @@ using System.Reflection;
 namespace Akka.Consensus.TestKit.Virtual;
 
 /// <summary>
-/// Notices when code on a simulation's thread starts a real timer, or queues work to the thread pool. The runtime raises these events on
-/// the thread that causes them, so nothing depends on when that work runs.
+/// Notices when simulated code queues work to the thread pool, starts a real timer or opens a connection. The runtime raises these events
+/// on the thread that causes them, so nothing depends on when that work runs.
 /// </summary>
-internal sealed class EscapeListener : EventListener
+internal sealed class RuntimeEvents : EventListener
 {
     private const string Source = "System.Diagnostics.Eventing.FrameworkEventSource";
     private const EventKeywords ThreadTransfer = (EventKeywords)0x10;
-    private const string Queued = "ThreadPoolEnqueueWork";
-    private const int MostProbes = 100;
+    private const int MostProbes = 300;
 
     // Frames that say nothing about the cause.
     private static readonly string[] Machinery =
@@ -24,26 +23,24 @@ internal sealed class EscapeListener : EventListener
 
     // The events slow the whole process down a little, so they are on only while a simulation runs.
     private static readonly Lock Gate = new();
-    private static EscapeListener? _shared;
+    private static RuntimeEvents? _shared;
     private static int _users;
 
     [ThreadStatic]
-    private static Action<string>? _report;
+    private static bool _hasQueued;
 
-    /// <summary>Runs an action, and reports each escape of this thread meanwhile.</summary>
-    public static void Watch(Action<string> report, Action action)
+    /// <summary>Runs an action while the events are on.</summary>
+    public static void Watch(Action action)
     {
         lock (Gate)
-            (_shared, _users) = (_shared ?? new EscapeListener(), _users + 1);
+            (_shared, _users) = (_shared ?? new RuntimeEvents(), _users + 1);
         try
         {
             WaitForThePool();
-            _report = report;
             action();
         }
         finally
         {
-            _report = null;
             lock (Gate)
             {
                 if (--_users == 0)
@@ -52,43 +49,78 @@ internal sealed class EscapeListener : EventListener
         }
     }
 
+    /// <summary>The caller's stack, for a message.</summary>
+    public static string Where() => string.Concat(new StackTrace(fNeedFileInfo: true).ToString().Split('\n')
+        .Where(line => line.Length > 0 && !Array.Exists(Machinery, name => line.Contains(name, StringComparison.Ordinal)))
+        .Select(line => $"\n{line.TrimEnd()}"));
+
     protected override void OnEventSourceCreated(EventSource eventSource)
     {
         if (eventSource.Name == Source)
             EnableEvents(eventSource, EventLevel.Verbose, ThreadTransfer);
+        else if (eventSource.Name == "System.Net.Sockets")
+            EnableEvents(eventSource, EventLevel.Informational);
     }
 
     protected override void OnEventWritten(EventWrittenEventArgs eventData)
     {
-        if (_report is not { } report || eventData.EventName is not (Queued or "ThreadTransferSend"))
-            return;
+        switch (eventData.EventName)
+        {
+            case "ThreadPoolEnqueueWork" when eventData.Payload is [long item]:
+                Queuing(item);
+                break;
+            case "ThreadPoolDequeueWork" when eventData.Payload is [long item]:
+                PoolWork.Dequeued(item);
+                break;
+            case "ThreadTransferSend" when SimulationThread.Current is { } thread && eventData.Payload is [long timer, ..]:
+                StartingTimer(thread, timer);
+                break;
+            case "ConnectStart" or "AcceptStart" when SimulationThread.Current is { } thread && Callers().Any(IsAsynchronousSocket):
+                thread.Escape($"a socket was used: put real I/O behind a SimulatedResource{Where()}");
+                break;
+        }
+    }
 
+    private static void Queuing(long item)
+    {
+        _hasQueued = true;
+
+        // A worker that retires passes its local items on.
+        PoolWork.EndTurnAt(item);
+        if (SimulationThread.Current is { Pool: { } pool })
+            pool.Queuing(item);
+        else
+            SimulationThread.Current?.Escape($"this TestKit cannot control the thread pool of .NET {Environment.Version}{Where()}");
+    }
+
+    private static void StartingTimer(SimulationThread thread, long timer)
+    {
         // Libraries start timers for their housekeeping in a type's initializer. Only the first test of a process would see that.
-        if (eventData.EventName != Queued && IsInTypeInitializer())
+        var callers = Callers();
+        if (callers.Exists(caller => caller is ConstructorInfo { IsStatic: true }))
             return;
-        report(eventData.EventName == Queued
-            ? "work was queued to the thread pool, by Task.Run for example, or for an await without a context. The TestKit's manual lists "
-                + $"the causes{Where()}"
-            : $"a real timer was started: give Task.Delay, timers and timeouts the process's Time{Where()}");
+        var starter = callers.Find(caller => caller.Module != typeof(Timer).Module && caller.Module != typeof(RuntimeEvents).Module);
+        if (starter?.Module == typeof(Actor.ActorSystem).Module && thread.Timeouts is { } timeouts)
+            timeouts.Starting(timer);
+        else
+            thread.Escape($"a real timer was started: give Task.Delay, timers and timeouts the process's Time{Where()}");
     }
 
     /// <summary>The pool learns that somebody listens only when one of its threads looks for work.</summary>
     private static void WaitForThePool()
     {
-        var isHeard = false;
-        _report = _ => isHeard = true;
-        for (var probes = 0; probes < MostProbes && !isHeard; probes++)
+        for (var probes = 0; probes < MostProbes && !_hasQueued; probes++)
         {
+            Thread.Sleep(probes);
             ThreadPool.UnsafeQueueUserWorkItem(static _ => { }, state: null);
-            if (!isHeard)
-                Thread.Sleep(probes);
         }
+
+        if (!_hasQueued)
+            throw new NotReplayableException("the thread pool is exhausted, or EventSourceSupport is off in the test project");
     }
 
-    private static bool IsInTypeInitializer() =>
-        Array.Exists(new StackTrace().GetFrames(), frame => frame.GetMethod() is ConstructorInfo { IsStatic: true });
+    private static List<MethodBase> Callers() => [.. new StackTrace().GetFrames().Select(frame => frame.GetMethod()).OfType<MethodBase>()];
 
-    private static string Where() => string.Concat(new StackTrace(fNeedFileInfo: true).ToString().Split('\n')
-        .Where(line => line.Length > 0 && !Array.Exists(Machinery, name => line.Contains(name, StringComparison.Ordinal)))
-        .Select(line => $"\n{line.TrimEnd()}"));
+    private static bool IsAsynchronousSocket(MethodBase method) =>
+        method.DeclaringType == typeof(System.Net.Sockets.Socket) && method.Name.EndsWith("Async", StringComparison.Ordinal);
 }

@@ -5,7 +5,8 @@ namespace Akka.Consensus.TestKit.Virtual;
 
 /// <summary>
 /// The one thread on which all processes of a simulation take turns. It is a new one, so that it has neither the context nor the task
-/// scheduler of a test framework, and so that its caller can notice that it is blocked.
+/// scheduler of a test framework, and so that its caller can notice that it is blocked. It lends its turn to workers of the thread
+/// pool: see <see cref="PoolWork"/>.
 /// </summary>
 internal sealed class SimulationThread
 {
@@ -15,18 +16,62 @@ internal sealed class SimulationThread
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 
-    private Thread? _thread;
+    private static bool _handlesWorkers;
+
+    [ThreadStatic]
+    private static SimulationThread? _current;
+
+    private volatile Thread? _holder;
+    private Exception? _unhandled;
     private string? _escape;
     private long _steps;
 
-    public bool IsCurrent => Thread.CurrentThread == _thread;
+    static SimulationThread() => AppDomain.CurrentDomain.FirstChanceException += (_, _) =>
+    {
+        if (_current is { IsLent: true } && !_handlesWorkers)
+            HandleWorkers();
+    };
 
-    /// <summary>Whether the caller runs on this thread. If not, that is an escape, and the caller must touch nothing.</summary>
+    /// <summary>The simulation whose turn the calling thread has; null if there is none.</summary>
+    public static SimulationThread? Current => _current;
+
+    public bool IsCurrent => _current == this;
+
+    /// <summary>Whether a worker of the thread pool has the turn.</summary>
+    public bool IsLent { get; private set; }
+
+    /// <summary>Null on a runtime whose thread pool is built differently.</summary>
+    public PoolWork? Pool { get; private set; }
+
+    /// <summary>Null on a runtime whose timers are built differently.</summary>
+    public AkkaTimeouts? Timeouts { get; } = Internals.Optional(() => new AkkaTimeouts());
+
+    /// <summary>The calling thread takes the turn.</summary>
+    public void Enter() => (_current, _holder, IsLent) = (this, Thread.CurrentThread, Thread.CurrentThread.IsThreadPoolThread);
+
+    /// <summary>The calling thread gives up the turn.</summary>
+    public void Leave()
+    {
+        Timeouts?.Disarm();
+        (_current, _holder) = (null, null);
+    }
+
+    /// <summary>Runs the next item of the pool's global queue, and reports its exception. False if there is none.</summary>
+    public bool RunGlobal(Action<Exception> failed)
+    {
+        if (Pool?.RunGlobal() != true)
+            return false;
+        if (Interlocked.Exchange(ref _unhandled, null) is { } thrown)
+            failed(thrown);
+        return Volatile.Read(ref _escape) is null;
+    }
+
+    /// <summary>Whether the caller has the turn. If not, that is an escape, and the caller must touch nothing.</summary>
     public bool Admits()
     {
         if (IsCurrent)
             return true;
-        Escape("code ran on another thread, either one that it started or after real I/O");
+        Escape($"code ran on another thread, either one that it started or after real I/O{RuntimeEvents.Where()}");
         return false;
     }
 
@@ -42,36 +87,75 @@ internal sealed class SimulationThread
     /// <summary>Runs the action on the thread, waits for its end, and throws its exception.</summary>
     public void Run(Action action)
     {
-        ExceptionDispatchInfo? failure = null;
-        _thread = new Thread(() =>
-        {
-            try
-            {
-                // The context flows to a thread that the code starts, and this is called there.
-                new AsyncLocal<bool>(change => _ = !change.CurrentValue || Admits()).Value = true;
-                EscapeListener.Watch(Escape, action);
-            }
-            catch (Exception thrown)
-            {
-                failure = ExceptionDispatchInfo.Capture(thrown);
-            }
-        }, StackBytes)
-        { IsBackground = true, Name = "akka.consensus.simulation" };
-        _thread.Start();
-        for (var (seen, waiting, busy) = (0L, 0, 0); !_thread.Join(CheckInterval);)
+        var ended = new TaskCompletionSource<ExceptionDispatchInfo?>();
+        var thread =
+            new Thread(() => ended.SetResult(TryRun(action)), StackBytes) { IsBackground = true, Name = "akka.consensus.simulation" };
+        thread.Start();
+
+        // The caller may be a worker of the pool, which makes up only for one that waits for a task.
+        for (var (seen, waiting, busy) = (0L, 0, 0); !ended.Task.Wait(CheckInterval);)
         {
             var steps = Volatile.Read(ref _steps);
             var isStuck = steps > 0 && steps == seen && !Debugger.IsAttached;
-            var waits = isStuck && _thread.ThreadState.HasFlag(System.Threading.ThreadState.WaitSleepJoin);
+            var waits = isStuck && _holder?.ThreadState.HasFlag(System.Threading.ThreadState.WaitSleepJoin) == true;
             (seen, waiting, busy) = (steps, waits ? waiting + 1 : 0, isStuck ? busy + 1 : 0);
             if (waiting < ChecksToBlocked && busy < ChecksToEndless)
                 continue;
-            Escape("code blocks the only thread, as Wait, Result, Thread.Sleep and a loop that awaits nothing do");
+            Escape("code blocks the only thread, as Wait, Result, Thread.Sleep and a loop that lets no time pass do");
+
+            // Workers and timers of other tests may be waiting for this step to end.
+            if (waits)
+                _holder?.Interrupt();
             throw new NotReplayableException(_escape!);
         }
 
-        failure?.Throw();
+        ended.Task.Result?.Throw();
     }
 
-    private void Escape(string reason) => Interlocked.CompareExchange(ref _escape, reason, null);
+    /// <summary>Code has left the simulation's control. The first reason counts.</summary>
+    public void Escape(string reason) => Interlocked.CompareExchange(ref _escape, reason, null);
+
+    /// <summary>An exception that leaves a worker would end the test runner. A process has only one handler, so it is set late.</summary>
+    private static void HandleWorkers()
+    {
+        _handlesWorkers = true;
+        try
+        {
+            ExceptionHandling.SetUnhandledExceptionHandler(thrown => (_current?._unhandled = thrown) is not null);
+        }
+        catch (InvalidOperationException)
+        {
+            // The application's own handler decides.
+        }
+    }
+
+    private ExceptionDispatchInfo? TryRun(Action action)
+    {
+        try
+        {
+            RuntimeEvents.Watch(() => RunWithTurn(action));
+            return null;
+        }
+        catch (Exception thrown)
+        {
+            return ExceptionDispatchInfo.Capture(thrown);
+        }
+    }
+
+    private void RunWithTurn(Action action)
+    {
+        Pool = Internals.Optional(() => new PoolWork(this, new PrivateQueue()));
+        Enter();
+        try
+        {
+            // The context flows to a thread that the code starts, and this is called there.
+            new AsyncLocal<bool>(change => _ = !change.CurrentValue || Admits()).Value = true;
+            action();
+        }
+        finally
+        {
+            Leave();
+            Pool?.Release();
+        }
+    }
 }

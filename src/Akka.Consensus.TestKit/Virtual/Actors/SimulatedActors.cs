@@ -1,0 +1,76 @@
+using System.Text.Json;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Configuration.Hocon;
+using Akka.Event;
+using Akka.Util;
+
+namespace Akka.Consensus.TestKit.Virtual;
+
+/// <summary>Starts the local ActorSystem of a simulated process. It has no thread and no real timer, so a crash just abandons it.</summary>
+internal static class SimulatedActors
+{
+    /// <summary>The test's settings, with every dispatcher and the scheduler replaced.</summary>
+    public static Config Configure(Config own)
+    {
+        Config[] sources = [own, Consensus.DefaultConfig(), ConfigurationFactory.Default()];
+        var dispatchers = sources.Where(source => !source.IsEmpty).SelectMany(source => DispatchersIn(source.Root, path: []))
+            .Select(path => $"{path}.type = \"{typeof(TurnDispatcher.Factory).AssemblyQualifiedName}\"");
+        return ConfigurationFactory.ParseString($$"""
+            akka {
+              actor.provider = local
+              scheduler.implementation = "{{typeof(VirtualScheduler).AssemblyQualifiedName}}"
+              coordinated-shutdown { run-by-clr-shutdown-hook = off, exit-clr = off }
+              loggers = []
+              loglevel = WARNING
+              stdout-loglevel = OFF
+              log-dead-letters = off
+            }
+            {{string.Join('\n', dispatchers)}}
+            """).WithFallback(own).WithFallback(Consensus.DefaultConfig());
+    }
+
+    /// <summary>Call this in the life's execution context, from which the scheduler takes it.</summary>
+    public static ActorSystem Start(SimulationRun run, Life life)
+    {
+        // For the jitter of back-offs, random routers and the ids of actors.
+        if (Internals.Optional(() => (ThreadLocal<Random>)typeof(ThreadLocalRandom).Field("_rng").GetValue(null)!) is { } random)
+            random.Value = new Random(run.Random.Next());
+        var system = ActorSystem.Create("simulation", run.Settings.Actors.Value);
+        var logger = new Logger(run, life.Process.Name);
+        system.EventStream.Subscribe(logger, typeof(Warning));
+        system.EventStream.Subscribe(logger, typeof(Error));
+        system.RegisterExtension(new Given<ReplicatedLocks>(life.Clients.Locks));
+        system.RegisterExtension(new Given<ReplicatedStateMachines>(life.Clients.StateMachines));
+        system.RegisterExtension(new Given<ConsensusRegister>(life.Clients.Registers));
+        return system;
+    }
+
+    /// <summary>A dispatcher without a type inherits that of the default one.</summary>
+    private static IEnumerable<string> DispatchersIn(HoconValue value, string[] path)
+    {
+        // A substitution can make an object contain itself.
+        const int MaxDepth = 8;
+        if (!value.IsObject() || path.Length > MaxDepth)
+            return [];
+        var items = value.GetObject().Items;
+        return items.GetValueOrDefault("type")?.GetString()?.EndsWith("Dispatcher", StringComparison.Ordinal) == true
+            ? [string.Join('.', path)]
+            : items.SelectMany(item => DispatchersIn(item.Value, [.. path, JsonSerializer.Serialize(item.Key)]));
+    }
+
+    private sealed class Given<T>(T extension) : ExtensionIdProvider<T>
+        where T : IExtension
+    {
+        public override T CreateExtension(ExtendedActorSystem system) => extension;
+    }
+
+    private sealed class Logger(SimulationRun run, string who) : MinimalLogger
+    {
+        protected override void Log(object message)
+        {
+            if (message is LogEvent line && run.Thread.Admits())
+                run.Timeline.Logged(who, $"[{line.LogSource}] {line.Message}", line.Cause);
+        }
+    }
+}
