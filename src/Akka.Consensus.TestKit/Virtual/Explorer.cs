@@ -14,7 +14,7 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
     /// <summary>Runs the test once, with exact clocks.</summary>
     public void RunOnce() => _thread.Run(() =>
     {
-        var run = Play(Script.Parse(options.Replay ?? "1"), drifts: false).Run;
+        var run = Play(Script.Parse(options.Replay ?? "1"), drifts: false);
         if (run.Failure is not null)
             throw Report(run, "");
         RequireGoals(run.Goals, "in this run");
@@ -25,26 +25,26 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
         ArgumentOutOfRangeException.ThrowIfLessThan(options.Seeds, 1);
         if (options.Replay is { } replay)
         {
-            if (Play(Script.Parse(replay)).Run is { Failure: not null } again)
+            if (Play(Script.Parse(replay)) is { Failure: not null } again)
                 throw Report(again, $" in the replay of {replay}");
             return;
         }
 
         var goals = new Dictionary<string, bool>();
-        var open = new List<(SimulationRun Run, List<int> Injected)>();
+        var open = new List<Verdict>();
         for (var seed = 1; seed <= options.Seeds; seed++)
         {
             open.Add(PlayOnly(new Script(seed), drifts: true));
-            var isUrgent = seed == 1 || seed == options.Seeds || open[^1].Run.Failure is not null;
-            if (!isUrgent && open.Count < RunsPerCollection && open[0].Run.Swallowed.AreSuspected)
+            var isUrgent = seed == 1 || seed == options.Seeds || open[^1].Failure is not null;
+            if (!isUrgent && open.Count < RunsPerCollection && open[0].HasSuspects)
                 continue;
-            Conclude([.. open.Select(played => played.Run)]);
-            foreach (var (run, injected) in open)
+            Verdict.Conclude(open);
+            foreach (var run in open)
             {
                 if (seed == 1 || run.Failure is not null)
                     RequireReplayable(run);
                 if (run.Failure is not null)
-                    throw Shrunk(run, injected);
+                    throw Shrunk(run, run.Injected);
                 foreach (var (name, isMet) in run.Goals)
                     goals[name] = goals.GetValueOrDefault(name) || isMet;
             }
@@ -55,20 +55,13 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
         RequireGoals(goals, $"in {options.Seeds} seeds");
     });
 
-    private static void Conclude(List<SimulationRun> runs)
-    {
-        if (runs.Exists(run => run.Swallowed.AreSuspected))
-            SwallowedExceptions.Collect();
-        runs.ForEach(run => run.Conclude());
-    }
-
     private static void RequireGoals(Dictionary<string, bool> goals, string where)
     {
         if (goals.Where(goal => !goal.Value).Select(goal => goal.Key).FirstOrDefault() is { } missed)
             throw new SimulationFailedException($"'{missed}' never happened {where}, so the test does not cover what it should.", "", "");
     }
 
-    private static SimulationFailedException Report(SimulationRun run, string where, string advice = "")
+    private static SimulationFailedException Report(Verdict run, string where, string advice = "")
     {
         var (failure, timeline) = (run.Failure!, run.Timeline.ToString());
         var cause = failure.Cause is { } thrown ? $": {thrown.Message}" : $". {failure.Advice}".TrimEnd();
@@ -76,25 +69,26 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
             failure.Cause);
     }
 
-    private (SimulationRun Run, List<int> Injected) Play(Script script, bool drifts = true)
+    private Verdict Play(Script script, bool drifts = true)
     {
         var played = PlayOnly(script, drifts);
-        Conclude([played.Run]);
+        Verdict.Conclude([played]);
         return played;
     }
 
-    private (SimulationRun Run, List<int> Injected) PlayOnly(Script script, bool drifts)
+    private Verdict PlayOnly(Script script, bool drifts)
     {
         var run = new SimulationRun(_settings, _thread, script, drifts);
         var nemesis = new Nemesis(run, options.Faults);
         run.Play(() => test(new ConsensusSimulation(run, nemesis)));
-        return (run, nemesis.Injected);
+        return new Verdict(run, nemesis.Injected);
     }
 
-    private void RequireReplayable(SimulationRun first)
+    private void RequireReplayable(Verdict first)
     {
-        var second = Play(first.Script).Run;
-        if ((second.Timeline.Print, second.Failure?.Kind, second.Now) != (first.Timeline.Print, first.Failure?.Kind, first.Now))
+        var second = Play(first.Script);
+        if ((second.Timeline.Print, second.Failure?.Kind, second.Timeline.Now)
+            != (first.Timeline.Print, first.Failure?.Kind, first.Timeline.Now))
         {
             throw new NotReplayableException($"two runs of seed {first.Script} differ. Create all state within the test, and take time and "
                 + "random numbers from the simulation, not from DateTime, Guid or Random.Shared");
@@ -102,16 +96,16 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
     }
 
     /// <summary>Leaves out ever smaller groups of faults, as long as the test fails in the same way.</summary>
-    private SimulationFailedException Shrunk(SimulationRun failed, List<int> faults)
+    private SimulationFailedException Shrunk(Verdict failed, List<int> faults)
     {
         var (drawn, runs) = (faults.Count, 0);
         for (var size = faults.Count; size > 0; size /= 2)
         {
             for (var start = 0; start < faults.Count && runs++ < MostShrinkRuns;)
             {
-                var (run, injected) = Play(failed.Script with { Kept = [.. faults.Take(start), .. faults.Skip(start + size)] });
+                var run = Play(failed.Script with { Kept = [.. faults.Take(start), .. faults.Skip(start + size)] });
                 if (run.Failure?.Kind == failed.Failure!.Kind)
-                    (failed, faults) = (run, injected);
+                    (failed, faults) = (run, run.Injected);
                 else
                     start += size;
             }

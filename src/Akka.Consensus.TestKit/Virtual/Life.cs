@@ -13,7 +13,12 @@ internal sealed class Life : ClientRuntime
     // Time must pass in a loop that only yields.
     private const long StepTime = 10;
 
-    private static readonly AsyncLocal<Life> Owner = new();
+    // A worker of the pool learns whose code it runs only when that code's context is restored.
+    private static readonly AsyncLocal<Life> Owner = new(change =>
+    {
+        if (change.CurrentValue is { Run.Thread: { IsLent: true, IsCurrent: true } } life)
+            SynchronizationContext.SetSynchronizationContext(life._context);
+    });
 
     private readonly SimulationRun _run;
     private readonly SynchronizationContext _context;
@@ -27,7 +32,7 @@ internal sealed class Life : ClientRuntime
     {
         (_run, Process, _context) = (run, process, new Context(this));
         Time = new VirtualTime(run, this);
-        Actors = new Lazy<ActorSystem>(() => With(null, () => Within(_flow!, () => SimulatedActors.Start(run, this))));
+        Actors = new Lazy<ActorSystem>(() => Within(_flow!, () => With(null, () => SimulatedActors.Start(run, this))));
         _flow = Within(run.Flow, () =>
         {
             Owner.Value = this;

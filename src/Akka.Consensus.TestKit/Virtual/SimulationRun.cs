@@ -48,6 +48,7 @@ internal sealed class SimulationRun
         World = new World((ulong)script.Seed, plan, new Trace(isHashed: false)) { Serializes = false };
         Timeline = new Timeline(World.Schedule);
         Random = new Random(script.Seed);
+        SimulationThread.Seed(script.Seed);
         Voters = new Voters(World, settings, Timeline, Random);
         (Work, Swallowed) = (new QueuedWork(this), new SwallowedExceptions(this));
     }
@@ -98,7 +99,11 @@ internal sealed class SimulationRun
     public void Fail(Failure failure) => Failure ??= failure;
 
     /// <summary>An exception has left a callback, which would end a real process.</summary>
-    public void Fail(Exception thrown) => Fail(new Failure($"{thrown.GetType().Name} was thrown", thrown));
+    public void Fail(Exception thrown)
+    {
+        Timeline.Add((Current ?? Test).Process.Name, $"throws {thrown.GetType().Name}", isNotable: true);
+        Fail(new Failure($"{thrown.GetType().Name} was thrown", thrown));
+    }
 
     /// <summary>The test has set a timer of its own.</summary>
     public void ExpectSilence(long duration) => _lastTimer = Math.Max(_lastTimer, Now + duration);
@@ -187,17 +192,10 @@ internal sealed class SimulationRun
         RunWhile(() => _thrown.Count > 0 && Now < end);
         PeriodicTimers.Abandon();
         Thread.Stepped();
-    }
-
-    /// <summary>Completes the verdict and the timeline. See <see cref="SwallowedExceptions.AreSuspected"/>.</summary>
-    public void Conclude()
-    {
-        Swallowed.Report();
         if (Failure is null)
             return;
         foreach (var process in Processes)
             process.Life.NoteWaits();
-        Timeline.Add("test", $"fails: {Failure.Kind}", isNotable: true);
     }
 
     private void Record(object? sender, FirstChanceExceptionEventArgs thrown)

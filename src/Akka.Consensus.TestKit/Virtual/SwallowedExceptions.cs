@@ -15,7 +15,7 @@ internal sealed class SwallowedExceptions(SimulationRun run)
         typeof(Replication.IReplicatedMap).Assembly,
     ];
 
-    private readonly List<Throw> _thrown = [];
+    private readonly List<(Throw Thrown, Life? Life)> _thrown = [];
 
     static SwallowedExceptions() => TaskScheduler.UnobservedTaskException += (_, unobserved) =>
     {
@@ -26,53 +26,43 @@ internal sealed class SwallowedExceptions(SimulationRun run)
         }
     };
 
-    /// <summary>Whether <see cref="Report"/> needs a <see cref="Collect"/> first.</summary>
-    public bool AreSuspected => _thrown.Exists(thrown => thrown.IsOfApplication);
-
-    /// <summary>
-    /// .NET reports a failed task when it is collected. The run is still reachable then, with all that its processes wait for, so a task
-    /// that could be awaited later is not reported.
-    /// </summary>
-    public static void Collect()
+    /// <summary>The exceptions that a task of the application may hold. Call this at the end of the run. They do not refer to it.</summary>
+    public List<Throw> Suspects()
     {
-        GC.Collect();
-        GC.WaitForPendingFinalizers();
+        // Code may await other things first, and a fault may hold those up.
+        var grace = (run.Timeline.IsUneventful ? 5 : 30) * Simulation.Schedule.Second;
+        foreach (var (thrown, life) in _thrown)
+            thrown.IsOverdue =
+                run.Now - thrown.At >= grace && life is { IsOver: false, Process.IsPaused: false } && life != run.Test;
+        return [.. _thrown.Select(entry => entry.Thrown).Where(thrown => thrown.IsOfApplication)];
     }
 
     /// <summary>Simulated code is throwing an exception.</summary>
     public void Record(Exception exception)
     {
-        var thrown = new Throw(exception, run.Current, run.Now);
+        var thrown = new Throw(exception, run.Current?.Process.Name ?? "resource", run.Now);
         if (exception is OperationCanceledException || !All.TryAdd(exception, thrown))
             return;
-        _thrown.Add(thrown);
+        _thrown.Add((thrown, run.Current));
 
         // Supervisors, workers and callbacks catch it. If it does leave its process, that is the better report.
-        if (thrown.Life != run.Test && IsAssertion(exception))
+        if (run.Current != run.Test && IsAssertion(exception))
         {
             run.Timeline.Add(thrown.Who, "fails an assertion", isNotable: true);
             run.World.Schedule.After(SimulationRun.TimeToUnwind - 1, () => run.Fail(new Failure("an assertion failed", exception)));
         }
     }
 
-    /// <summary>Fails the run for the first exception that no code can observe any more.</summary>
-    public void Report()
-    {
-        if (_thrown.Find(thrown => thrown.IsUnobserved && thrown.IsOfApplication) is not { Exception: var exception } first)
-            return;
-        var name = exception.GetType().Name;
-        run.Timeline.Add(first.Who, $"threw {name} at {Timeline.Seconds(first.At)}, in a task that nobody awaits", isNotable: true);
-        run.Fail(new Failure($"a task that nobody awaits threw {name}", exception));
-    }
-
     /// <summary>The kit refers to no test framework. NUnit, MSTest, TUnit and Shouldly have "Assert" in the name.</summary>
     private static bool IsAssertion(Exception exception) =>
         exception.GetType() is var type && (type.Namespace == "Xunit.Sdk" || type.Name.Contains("Assert", StringComparison.Ordinal));
 
-    private sealed record Throw(Exception Exception, Life? Life, long At)
+    internal sealed record Throw(Exception Exception, string Who, long At)
     {
-        public string Who => Life?.Process.Name ?? "resource";
+        /// <summary>Whether its process has had ample time to await it.</summary>
+        public bool IsOverdue { get; set; }
 
+        /// <summary>Whether a task that holds it was collected, and nobody had looked at it.</summary>
         public bool IsUnobserved { get; set; }
 
         /// <summary>False for a call of the library whose result was discarded, such as an acquire that only fills a queue.</summary>

@@ -7,7 +7,7 @@ using Akka.Event;
 namespace Akka.Consensus.TestKit.Virtual;
 
 /// <summary>What has happened in a run, in the terms of the application.</summary>
-internal sealed class Timeline(Schedule schedule)
+internal sealed class Timeline(Schedule? schedule)
 {
     // In a long timeline, ordinary lines are shown only around a notable one, and at the end.
     private const int Before = 3;
@@ -18,21 +18,30 @@ internal sealed class Timeline(Schedule schedule)
     private readonly List<(long At, string Who, string What, bool IsNotable)> _lines = [];
     private Fingerprint _print = Fingerprint.Empty;
 
+    /// <summary>The time of the next line.</summary>
+    public long Now { get => schedule?.Now ?? field; private set; }
+
+    /// <summary>Whether there was no fault and no warning.</summary>
+    public bool IsUneventful => !_lines.Exists(line => line.IsNotable);
+
     /// <summary>Equal in equal runs.</summary>
     public Fingerprint Print => _print;
 
     public static string Seconds(long microseconds) =>
         string.Create(CultureInfo.InvariantCulture, $"{microseconds / (double)Schedule.Second:0.0##} s");
 
+    /// <summary>Stops the time, and lets go of the run.</summary>
+    public void End() => (Now, schedule) = (Now, null);
+
     public void Add(string who, string what, bool isNotable = false)
     {
-        _lines.Add((schedule.Now, who, what, isNotable));
-        _print.Add(schedule.Now);
+        _lines.Add((Now, who, what, isNotable));
+        _print.Add(Now);
         _print.Add(what);
     }
 
     /// <summary>Adds a line whose text may differ between equal runs, because the application has put a generated id into it.</summary>
-    public void Quote(string who, string what, bool isNotable = false) => _lines.Add((schedule.Now, who, what, isNotable));
+    public void Quote(string who, string what, bool isNotable = false) => _lines.Add((Now, who, what, isNotable));
 
     /// <summary>A log whose warnings and errors are lines of this timeline.</summary>
     public ILoggingAdapter LogOf(string who) => new Log(this, who);

@@ -19,7 +19,8 @@ internal static class AsyncForms
             using var soon = new CancellationTokenSource(Second, p.Time);
             await Task.Delay(2 * Second, p.Time, soon.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await using var held = await p.Locks.Get("x").AcquireAsync().ConfigureAwait(false);
-            await Task.Yield();
+            for (var delay = Task.Delay(Second / 1000, p.Time); !delay.IsCompleted;)
+                await Task.Yield();
             note(held.State);
         }),
         ["WhenAny and WhenAll"] = new("WaitingForActivation Canceled", async (p, note) =>

@@ -55,6 +55,13 @@ public sealed class HiddenFailureSpec
     });
 
     [Fact]
+    public void A_failed_task_that_is_kept_and_never_awaited_should_fail_the_test() => Fails("nobody awaits threw FormatException", sim =>
+    {
+        sim.Process("a").Run(p => Task.WhenAll(FailAsync(p), Task.Delay(Timeout.Infinite, p.Stopping)));
+        return sim.AdvanceAsync(7 * Second);
+    });
+
+    [Fact]
     public void A_test_that_awaits_nothing_should_fail() => Fails("before the code of 'a' ran.* only while the test awaits", sim =>
     {
         sim.Process("a").Run(FailAsync);

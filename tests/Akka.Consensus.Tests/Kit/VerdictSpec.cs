@@ -37,7 +37,7 @@ public sealed class VerdictSpec
     [InlineData("Task.Delay", "real timer(?s:.*)VerdictSpec")]
     [InlineData("socket", "a socket(?s:.*)VerdictSpec")]
     [InlineData("thread", "another thread")]
-    [InlineData("Wait", "blocks")]
+    [InlineData("Wait", "blocks(?s:.*)VerdictSpec")]
     public void An_escape_should_be_reported(string how, string reason)
     {
         var refusal = Assert.Throws<NotReplayableException>(() => ConsensusSimulation.Explore(Few, async sim =>

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Event;
-using Akka.Util;
 
 namespace Akka.Consensus.TestKit.Virtual;
 
@@ -33,9 +32,6 @@ internal static class SimulatedActors
     /// <summary>Call this in the life's execution context, from which the scheduler takes it.</summary>
     public static ActorSystem Start(SimulationRun run, Life life)
     {
-        // For the jitter of back-offs, random routers and the ids of actors.
-        if (Internals.Optional(() => (ThreadLocal<Random>)typeof(ThreadLocalRandom).Field("_rng").GetValue(null)!) is { } random)
-            random.Value = new Random(run.Random.Next());
         var system = ActorSystem.Create("simulation", run.Settings.Actors.Value);
         var logger = new Logger(run, life.Process.Name);
         system.EventStream.Subscribe(logger, typeof(Warning));

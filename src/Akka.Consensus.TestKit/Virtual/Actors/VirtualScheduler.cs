@@ -34,7 +34,17 @@ internal sealed class VirtualScheduler(Config config, ILoggingAdapter log) : Sch
         ICancelable cancelable) => InternalScheduleRepeatedly(initialDelay, interval, action.Run, cancelable);
 
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable? cancelable) =>
-        Life.SetDeadline(delay, action, isCancelled: () => _isDisposed || cancelable?.IsCancellationRequested == true);
+        Life.SetDeadline(delay, () =>
+        {
+            try
+            {
+                action();
+            }
+            catch (Exception thrown)
+            {
+                Life.Run.Timeline.Logged(Life.Process.Name, "A scheduled action failed.", thrown);
+            }
+        }, isCancelled: () => _isDisposed || cancelable?.IsCancellationRequested == true);
 
     protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable) =>
         InternalScheduleOnce(initialDelay, () =>

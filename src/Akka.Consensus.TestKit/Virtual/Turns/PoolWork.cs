@@ -5,7 +5,7 @@ namespace Akka.Consensus.TestKit.Virtual;
 /// Most items go to the <see cref="PrivateQueue"/>, and become ordinary steps that a pause delays and a crash drops. A few, such as the
 /// continuations of channels, go to the pool's global queue, and cannot be taken back. The worker that dequeues one waits until the
 /// present step has ended, and the simulation then waits until the item has returned. So exactly one thread runs, and no worker is held
-/// for longer than a step. These items run in the order of the queue, so the first one never needs a worker that a later one holds.
+/// for longer than a step. One of the first two of these items runs next, so it never needs a worker that a later one holds.
 /// </remarks>
 internal sealed class PoolWork(SimulationThread thread, PrivateQueue queue)
 {
@@ -15,11 +15,14 @@ internal sealed class PoolWork(SimulationThread thread, PrivateQueue queue)
     [ThreadStatic]
     private static (Ticket Ticket, Action End)? _turn;
 
-    private readonly Queue<Ticket> _global = new();
+    private readonly List<Ticket> _global = [];
     private readonly Queue<object> _local = new();
     private Ticket? _latest;
 
     public PrivateQueue Queue => queue;
+
+    /// <summary>How many items of the global queue wait for a turn.</summary>
+    public int Waiting => _global.Count;
 
     /// <summary>The calling thread is about to queue or to run an item. Ends its turn if that is the item behind its turn.</summary>
     public static void EndTurnAt(long item)
@@ -63,11 +66,13 @@ internal sealed class PoolWork(SimulationThread thread, PrivateQueue queue)
     }
 
     /// <summary>Gives the turn to the next item of the global queue, and waits for its end. False if there is none.</summary>
-    public bool RunGlobal()
+    /// <param name="overtakes">Whether the second item goes first.</param>
+    public bool RunGlobal(bool overtakes)
     {
         SortLatest();
-        if (!_global.TryDequeue(out var ticket))
+        if (_global.ElementAtOrDefault(overtakes ? 1 : 0) is not { } ticket)
             return false;
+        _global.Remove(ticket);
         thread.Leave();
         ticket.Granted.SetResult(true);
         ticket.Ended.Task.Wait();
@@ -79,8 +84,7 @@ internal sealed class PoolWork(SimulationThread thread, PrivateQueue queue)
     public void Release()
     {
         SortLatest();
-        while (_global.TryDequeue(out var ticket))
-            Withdraw(ticket);
+        _global.ForEach(Withdraw);
     }
 
     private static void Withdraw(Ticket ticket)
@@ -98,7 +102,7 @@ internal sealed class PoolWork(SimulationThread thread, PrivateQueue queue)
         if (queue.WasPushed)
             Withdraw(ticket);
         else
-            _global.Enqueue(ticket);
+            _global.Add(ticket);
         if (queue.Pop() is { } item)
             _local.Enqueue(item);
     }

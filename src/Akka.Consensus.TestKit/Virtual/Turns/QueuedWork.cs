@@ -35,7 +35,7 @@ internal sealed class QueuedWork(SimulationRun run)
             if (_mailboxes.Count > 0)
                 ScheduleMailboxes();
         }
-        while (run.Thread.RunGlobal(_fail));
+        while (run.Thread.RunGlobal(overtakes: run.Thread.Pool?.Waiting > 1 && Order().Percent(50), _fail));
     }
 
     /// <summary>A continuation belongs to the process that awaits, which may not be the one that has completed the task.</summary>
@@ -55,10 +55,12 @@ internal sealed class QueuedWork(SimulationRun run)
     /// Decides the order of concurrent work. The numbers depend only on the seed and the moment, so work that a library queues once in a
     /// process does not change the rest of the run.
     /// </summary>
-    private long NextDelay()
+    private Prng Order()
     {
         if (_order is null || _orderAt != run.Now)
             (_order, _orderAt) = (new Prng(((ulong)run.Script.Seed << 40) ^ (ulong)run.Now), run.Now);
-        return _order.Between(1, _order.Percent(90) ? 20 : Simulation.Schedule.Millisecond);
+        return _order;
     }
+
+    private long NextDelay() => Order().Between(1, Order().Percent(90) ? 20 : Simulation.Schedule.Millisecond);
 }

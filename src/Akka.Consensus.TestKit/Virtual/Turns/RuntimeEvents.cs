@@ -103,7 +103,7 @@ internal sealed class RuntimeEvents : EventListener
         if (starter?.Module == typeof(Actor.ActorSystem).Module && thread.Timeouts is { } timeouts)
             timeouts.Starting(timer);
         else
-            thread.Escape($"a real timer was started: give Task.Delay, timers and timeouts the process's Time{Where()}");
+            thread.Escape($"a real timer was started: pass the process's Time, or a CancellationTokenSource's token that uses it{Where()}");
     }
 
     /// <summary>The pool learns that somebody listens only when one of its threads looks for work.</summary>

@@ -16,18 +16,26 @@ internal sealed class SimulationThread
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 
+    // For the jitter of back-offs, random routers and the ids of actors.
+    private static readonly ThreadLocal<Random>? AkkasRandom =
+        Internals.Optional(() => (ThreadLocal<Random>)typeof(Util.ThreadLocalRandom).Field("_rng").GetValue(null)!);
+
     private static bool _handlesWorkers;
 
     [ThreadStatic]
     private static SimulationThread? _current;
 
+    private readonly TaskCompletionSource<string> _blockedAt = new();
     private volatile Thread? _holder;
     private Exception? _unhandled;
+    private Random _otherRandom = new();
     private string? _escape;
     private long _steps;
 
-    static SimulationThread() => AppDomain.CurrentDomain.FirstChanceException += (_, _) =>
+    static SimulationThread() => AppDomain.CurrentDomain.FirstChanceException += (_, thrown) =>
     {
+        if (thrown.Exception is ThreadInterruptedException)
+            _current?._blockedAt.TrySetResult(RuntimeEvents.Where());
         if (_current is { IsLent: true } && !_handlesWorkers)
             HandleWorkers();
     };
@@ -46,20 +54,28 @@ internal sealed class SimulationThread
     /// <summary>Null on a runtime whose timers are built differently.</summary>
     public AkkaTimeouts? Timeouts { get; } = Internals.Optional(() => new AkkaTimeouts());
 
+    /// <summary>Seeds Akka's random numbers. They follow the turn from thread to thread.</summary>
+    public static void Seed(int seed) => AkkasRandom?.Value = new Random(seed);
+
     /// <summary>The calling thread takes the turn.</summary>
-    public void Enter() => (_current, _holder, IsLent) = (this, Thread.CurrentThread, Thread.CurrentThread.IsThreadPoolThread);
+    public void Enter()
+    {
+        (_current, _holder, IsLent) = (this, Thread.CurrentThread, Thread.CurrentThread.IsThreadPoolThread);
+        SwapRandom();
+    }
 
     /// <summary>The calling thread gives up the turn.</summary>
     public void Leave()
     {
         Timeouts?.Disarm();
+        SwapRandom();
         (_current, _holder) = (null, null);
     }
 
     /// <summary>Runs the next item of the pool's global queue, and reports its exception. False if there is none.</summary>
-    public bool RunGlobal(Action<Exception> failed)
+    public bool RunGlobal(bool overtakes, Action<Exception> failed)
     {
-        if (Pool?.RunGlobal() != true)
+        if (Pool?.RunGlobal(overtakes) != true)
             return false;
         if (Interlocked.Exchange(ref _unhandled, null) is { } thrown)
             failed(thrown);
@@ -106,7 +122,8 @@ internal sealed class SimulationThread
             // Workers and timers of other tests may be waiting for this step to end.
             if (waits)
                 _holder?.Interrupt();
-            throw new NotReplayableException(_escape!);
+            var isLocated = waits && _blockedAt.Task.Wait(ChecksToEndless * CheckInterval);
+            throw new NotReplayableException(_escape + (isLocated ? _blockedAt.Task.Result : ""));
         }
 
         ended.Task.Result?.Throw();
@@ -127,6 +144,12 @@ internal sealed class SimulationThread
         {
             // The application's own handler decides.
         }
+    }
+
+    private void SwapRandom()
+    {
+        if (AkkasRandom is not null)
+            (AkkasRandom.Value, _otherRandom) = (_otherRandom, AkkasRandom.Value!);
     }
 
     private ExceptionDispatchInfo? TryRun(Action action)
