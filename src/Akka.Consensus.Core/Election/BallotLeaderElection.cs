@@ -43,6 +43,9 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     /// <summary>Whether another node is heard, and is not drained.</summary>
     public bool IsAliveAndUndrained(TimeSpan now, NodeId node) => node != self && Hears(now, node) && !_heard[node].Reply.IsDrained;
 
+    /// <summary>Whether another node was drained or shutting down when it last responded.</summary>
+    public bool WasDrained(NodeId node) => _heard.GetValueOrDefault(node).Reply?.IsDrained == true;
+
     /// <summary>Restores the highest round that this node had reserved before it restarted.</summary>
     public void Recover(long reservedRound) => (_highest, _usedRound) = (new Ballot(reservedRound, self), reservedRound);
 

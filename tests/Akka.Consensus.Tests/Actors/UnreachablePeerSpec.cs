@@ -16,7 +16,7 @@ public sealed class UnreachablePeerSpec
     [Fact]
     public async Task No_message_should_reach_Akka_until_the_peer_listens_again()
     {
-        var gates = new Gates(TimeSpan.Zero, new PeerProblems(_log, TimeSpan.FromMilliseconds(100)));
+        var gates = new Gates(TimeSpan.Zero, new PeerProblems(_log, TimeSpan.FromMilliseconds(100), isSeeking: () => true));
         gates.Close(_peer);
 
         await UntilAsync(() => gates.TryPass(_peer) || !_log.All.IsEmpty);

@@ -106,6 +106,7 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
         var view =
             new QuorumView(voters, voters.RemoveAll(id => election.Hears(now, id)), proposer.HasLeader ? election.Leader.Node : null)
             {
+                Stopped = voters.RemoveAll(id => !election.WasDrained(id)),
                 Former = proposer.Membership.Former,
                 HasLearners = proposer.Membership.Members.Length > voters.Length,
             };

@@ -13,6 +13,9 @@ internal sealed record QuorumView(ImmutableArray<NodeId> Voters, ImmutableArray<
     /// <summary>The voters before a change that is not complete yet.</summary>
     public ImmutableArray<NodeId> Former { get; init; } = [];
 
+    /// <summary>The voters that have announced their shutdown.</summary>
+    public ImmutableArray<NodeId> Stopped { get; init; } = [];
+
     public bool HasLearners { get; init; }
 
     public int Reachable => Voters.Length - Unreachable.Length;
@@ -41,7 +44,7 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log)
     {
         // An election is no outage, and nodes do not start at the same moment.
         _startedAt ??= now;
-        var patience = (_lastQuorumAt is null ? 10 : 2) * Timeout;
+        var patience = (_lastQuorumAt is null ? 20 : 2) * Timeout;
         WatchVoters(now, view, patience);
         WatchQuorum(now, view, patience);
         WatchChange(now, view);
@@ -74,8 +77,10 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log)
 
         foreach (var voter in view.Unreachable)
         {
-            _unreachable.TryAdd(voter, new Episode());
-            if (_unreachable[voter].IsDue(now, holds: true, patience))
+            // A rolling restart is no reason for a warning.
+            if (_unreachable.TryAdd(voter, new Episode()) && view.Stopped.Contains(voter))
+                log.Info("The voter {0} has shut down.", voter);
+            if (_unreachable[voter].IsDue(now, holds: true, view.Stopped.Contains(voter) ? 120 * Timeout : patience))
                 log.Warning("The voter {0} is unreachable. This node reaches {1} of {2} voters.", voter, view.Reachable,
                     view.Voters.Length);
         }

@@ -28,7 +28,7 @@ internal sealed class Peers
         Book = new AddressBook(settings.Limits.ElectionTimeout);
         Discovery = new Discovery(system, this, settings);
         Senders = new Senders(this, settings);
-        Problems = new PeerProblems(system.ConsensusLog("peers"), patience: 10 * settings.Limits.ElectionTimeout);
+        Problems = new PeerProblems(system.ConsensusLog("peers"), 10 * settings.Limits.ElectionTimeout, () => Discovery.IsSeeking);
         Routes = new Routes(system, settings.Group, Problems);
         Participants = new ParticipantRoutes(system);
     }
