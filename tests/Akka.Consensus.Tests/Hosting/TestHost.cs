@@ -18,10 +18,9 @@ internal static class TestHost
         builder.Services.AddReplicatedLocks();
         builder.Services.AddAkka("shop", akka =>
         {
-            configure(akka);
+            configure(akka.AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend));
             akka.AddHocon("""
                 akka {
-                  loglevel = ERROR
                   cluster { log-info = off, downing-provider-class = "" }
                   coordinated-shutdown.run-by-clr-shutdown-hook = off
                 }
