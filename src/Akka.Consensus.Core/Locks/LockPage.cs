@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Consensus.Core.Sessions;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Locks;
 
@@ -31,6 +32,7 @@ internal sealed class LockPage
     public long SequenceAt(int slot) => At(slot).Owner.Sequence;
 
     /// <summary>Stores a plain lock in a free slot.</summary>
+    [MethodImpl(StateReader.Optimized)]
     public void Write(int slot, NamedLock named)
     {
         var (name, holder) = (named.Name, named.FirstHolder!);
@@ -70,6 +72,7 @@ internal sealed class LockPage
 
     private ReadOnlySpan<char> NameOf(in Entry entry) => _names.AsSpan(entry.NameAt, entry.NameLength);
 
+    [MethodImpl(StateReader.Optimized)]
     private void MoveNames()
     {
         var names = new char[_live + _live / 8 + Spare];

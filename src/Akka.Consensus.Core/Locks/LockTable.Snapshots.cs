@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Locks;
@@ -27,6 +28,7 @@ internal partial class LockTable
         _delays.ClearChanges();
     }
 
+    [MethodImpl(StateReader.Optimized)]
     private void AddPlain(NamedLock named)
     {
         _store.AddPacked(named);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
 
@@ -80,6 +81,7 @@ internal sealed class LockTableCodec(Action<StateWriter, long> writeToken)
     /// <summary>A claim holds or waits for a lock. The claim itself is there only if that is its first lock.</summary>
     private readonly record struct Use(NamedLock Lock, RequestId Owner, int Place, Claim? Claim)
     {
+        [MethodImpl(StateReader.Optimized)]
         public void Restore(Claim claim)
         {
             claim.Places[Place].Lock = Lock;
@@ -87,6 +89,7 @@ internal sealed class LockTableCodec(Action<StateWriter, long> writeToken)
         }
     }
 
+    [MethodImpl(StateReader.Optimized)]
     private static void ReadUses(StateReader reader, NamedLock named, bool isHeld, List<Use> uses)
     {
         for (var count = reader.ReadCount(); count > 0; count--)
@@ -97,6 +100,7 @@ internal sealed class LockTableCodec(Action<StateWriter, long> writeToken)
         }
     }
 
+    [MethodImpl(StateReader.Optimized)]
     private static Claim ReadClaim(StateReader reader, RequestId owner, bool isHeld)
     {
         var ownerId = reader.ReadNumber();

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
 
@@ -15,7 +16,8 @@ internal sealed class PackedLocks
     private readonly Dictionary<SessionId, SortedBlocks<long, int>> _bySession = [];
     private readonly SortedBlocks<string, int> _byName;
 
-    public PackedLocks() => _byName = new((slot, name) => PageOf(slot).NameAt(slot).SequenceCompareTo(name));
+    public PackedLocks() =>
+        _byName = new([MethodImpl(StateReader.Optimized)] (slot, name) => PageOf(slot).NameAt(slot).SequenceCompareTo(name));
 
     public int Count => _byName.Count;
 
@@ -41,6 +43,7 @@ internal sealed class PackedLocks
     public IEnumerable<NamedLock> After(string name) => _byName.After(name).Select(Copy);
 
     /// <summary>Stores a copy of a plain lock.</summary>
+    [MethodImpl(StateReader.Optimized)]
     public void Add(NamedLock named)
     {
         var slot = _freeSlots.TryPop(out var free) ? free : Count;
@@ -49,7 +52,7 @@ internal sealed class PackedLocks
         PageOf(slot).Write(slot, named);
         var (session, sequence) = named.FirstHolder!.Owner;
         if (!_bySession.TryGetValue(session, out var own))
-            _bySession.Add(session, own = new((other, wanted) => PageOf(other).SequenceAt(other).CompareTo(wanted)));
+            _bySession.Add(session, own = new(CompareSequence));
         Invariant.Require(_byName.Add(named.Name, slot) && own.Add(sequence, slot), "a lock or its holder is in the table twice");
     }
 
@@ -66,6 +69,9 @@ internal sealed class PackedLocks
         PageOf(slot).Erase(slot);
         _freeSlots.Push(slot);
     }
+
+    [MethodImpl(StateReader.Optimized)]
+    private int CompareSequence(int slot, long wanted) => PageOf(slot).SequenceAt(slot).CompareTo(wanted);
 
     private LockPage PageOf(int slot) => _pages[slot / LockPage.Slots];
 

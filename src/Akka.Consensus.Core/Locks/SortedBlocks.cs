@@ -1,4 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Locks;
 
@@ -35,6 +37,7 @@ internal sealed class SortedBlocks<TKey, TItem>(Func<TItem, TKey, int> compare, 
     }
 
     /// <returns>Whether the item was added. It is not if its key is taken.</returns>
+    [MethodImpl(StateReader.Optimized)]
     public bool Add(TKey key, TItem item)
     {
         var (block, place, isThere) = Search(key);
@@ -93,6 +96,7 @@ internal sealed class SortedBlocks<TKey, TItem>(Func<TItem, TKey, int> compare, 
     }
 
     /// <summary>Where a key is, or belongs. Only in the last block can that be after the last item.</summary>
+    [MethodImpl(StateReader.Optimized)]
     private (int Block, int Place, bool IsThere) Search(TKey key)
     {
         if (_blocks.Count == 0)

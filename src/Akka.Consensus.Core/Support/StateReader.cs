@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace Akka.Consensus.Core.Support;
@@ -6,6 +7,11 @@ namespace Akka.Consensus.Core.Support;
 /// <remarks>Every method throws an <see cref="InvariantException"/> if the bytes were not written by a <see cref="StateWriter"/>.</remarks>
 internal sealed class StateReader(ReadOnlyMemory<byte> bytes)
 {
+    /// <summary>
+    /// For code that runs once per lock of a snapshot. .NET optimizes nothing while a process is starting, which is when it reads one.
+    /// </summary>
+    public const MethodImplOptions Optimized = MethodImplOptions.AggressiveOptimization;
+
     private const int MaxShift = 63;
 
     private int _position;
@@ -14,6 +20,7 @@ internal sealed class StateReader(ReadOnlyMemory<byte> bytes)
     public bool IsAtEnd => _position == bytes.Length;
 
     /// <summary>Reads a number.</summary>
+    [MethodImpl(Optimized)]
     public long ReadNumber()
     {
         ulong value = 0;
@@ -40,6 +47,7 @@ internal sealed class StateReader(ReadOnlyMemory<byte> bytes)
     }
 
     /// <summary>Reads a number of 32 bits.</summary>
+    [MethodImpl(Optimized)]
     public int ReadInt()
     {
         var number = ReadNumber();
@@ -49,6 +57,7 @@ internal sealed class StateReader(ReadOnlyMemory<byte> bytes)
     }
 
     /// <summary>Reads the number of the items or bytes that follow.</summary>
+    [MethodImpl(Optimized)]
     public int ReadCount()
     {
         var count = ReadNumber();
@@ -57,6 +66,7 @@ internal sealed class StateReader(ReadOnlyMemory<byte> bytes)
     }
 
     /// <summary>Reads a text.</summary>
+    [MethodImpl(Optimized)]
     public string ReadText()
     {
         var length = ReadCount();
