@@ -79,6 +79,9 @@ internal sealed record GroupSettings : QueryLimits
     /// <summary>How many bytes one state machine of the application may take when it is saved. Its other limits follow from this.</summary>
     public long MachineBytes { get; init; } = 128 * MiB;
 
+    /// <summary>How large the heap of this process may grow. It may differ between nodes; the leader's limits the maps.</summary>
+    public long HeapBytes { get; init; } = long.MaxValue;
+
     /// <summary>
     /// How many chosen entries an acceptor keeps although snapshots of a quorum cover them. They serve nodes that are slightly behind.
     /// </summary>

@@ -17,6 +17,15 @@ internal class CheckPlanner(GroupSettings settings, string locale)
     // Saving a state takes at most about one part in so many of a voter's time, unless its commands pile up.
     private const int RestAfterSave = 50;
 
+    // The log and the rest of a voter need this much of the heap, however small the states are.
+    private const long ReservedHeap = 192 * 1024 * 1024;
+
+    // For the worst case, a map of tiny entries: their objects, two saved forms, and the commands since the older one.
+    private const int HeapForASavedByte = 12;
+
+    // A small map keeps working beside a full one.
+    private const long MinRoom = 1024 * 1024;
+
     /// <summary>Proposes the entry that is due, if any.</summary>
     /// <param name="now">The time on the node's monotonic clock.</param>
     /// <param name="machine">The state machine.</param>
@@ -43,8 +52,15 @@ internal class CheckPlanner(GroupSettings settings, string locale)
         var version = Math.Max(lowest, VersionOf(reports));
         if (version == own.VersionInEffect && !IsCheckDue(now, machine, reports))
             return null;
-        var limit = Math.Clamp(3 * settings.MachineBytes - otherBytes, 0, settings.MachineBytes);
-        return new CheckMachine(own.Name, new MachineTerms(version, locale, limit));
+        return new CheckMachine(own.Name, new MachineTerms(version, locale, LimitBeside(otherBytes)));
+    }
+
+    /// <summary>The limit travels in the log, so all replicas refuse the same writes, whatever their own heaps are.</summary>
+    private long LimitBeside(long otherBytes)
+    {
+        var roomInSnapshot = 3 * settings.MachineBytes - otherBytes;
+        var roomInHeap = Math.Max(MinRoom, (settings.HeapBytes - ReservedHeap) / HeapForASavedByte - otherBytes);
+        return Math.Clamp(Math.Min(roomInSnapshot, roomInHeap), 0, settings.MachineBytes);
     }
 
     private bool IsCheckDue(TimeSpan now, WatchedMachine machine, VoterReports reports)

@@ -29,6 +29,7 @@ internal sealed class Group : UntypedActor
         var quorum = settings.StartsOutside ? Quorum.None : Quorum.Majority(settings.Members);
         _cores = new VoterCores(settings.NodeId, quorum, settings, consensus.StateMachines, Random.Shared)
         {
+            HeapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
             HasFormerJournal = Journal.JournalExtension.Get(Context.System).Store.HasFormerJournal,
         };
         Supervise(Role.Acceptor, NewAcceptor);

@@ -29,12 +29,15 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
     /// <inheritdoc cref="Journal.IJournalStore.HasFormerJournal"/>
     public bool HasFormerJournal { get; init; }
 
+    /// <inheritdoc cref="GroupSettings.HeapBytes"/>
+    public long HeapBytes { get; init; } = long.MaxValue;
+
     public Acceptor NewAcceptor() => new(self, quorum, _limits, random.NextInt64()) { Migration = Format1Entry.Migrate };
 
     public AdministeredLeader NewProposer()
     {
         var proposer = new Proposer(self, quorum, _limits);
-        var machines = new MachineSupervisor(self, _limits, MachineLocale.OfProcess);
+        var machines = new MachineSupervisor(self, _limits with { HeapBytes = HeapBytes }, MachineLocale.OfProcess);
         var installer = new StateMachineInstaller(registered, () => machines.Membership.Level < Versions.Third);
         var role = new LeaderRole(self, quorum, _limits, new BallotLeaderElection(self, quorum, _limits.ElectionTimeout), proposer,
             new ProposalDeduplicator(proposer),
