@@ -43,10 +43,12 @@ persistence:
 # Further HOCON for every node.
 config: ""
 
+# The memory is for the group's quota of locks: 640 MiB, two snapshots of them, and the process. A group with few locks needs only 512Mi.
+# Maps need more: see docs/state-machines.md#memory.
 resources:
   requests:
     cpu: 250m
-    memory: 512Mi
+    memory: 2Gi
 
 nodeSelector: {}
 tolerations: []
