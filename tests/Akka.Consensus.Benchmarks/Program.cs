@@ -41,8 +41,9 @@ var scaling = new Command("scaling", "Draw throughput by clients, and latency by
 scaling.SetAction((parsed, stop) => Scaling.RunAsync(parsed.GetRequiredValue(picture), parsed.GetValue(seconds), stop));
 
 var mebibytes = Numbers.Option("--mebibytes", "The size of the large states.", 100, 10, 120);
-var machines = new Command("state-machines", "Measure how long a lock waits beside a busy or a large state machine.") { mebibytes };
-machines.SetAction((parsed, stop) => Bystanders.RunAsync(parsed.GetValue(mebibytes), stop));
+var part = new Option<string>("--only") { Description = "Run one part." }.AcceptOnlyFromAmong("busy", "json", "map", "heap");
+var machines = new Command("state-machines", "Measure how long a lock waits beside a busy or a large state machine.") { mebibytes, part };
+machines.SetAction((parsed, stop) => Bystanders.RunAsync(parsed.GetValue(mebibytes), parsed.GetValue(part), stop));
 
 var console = new Command("console", "Measure what an open console costs, and its first page with a million locks.") { seconds, rounds };
 console.SetAction((parsed, stop) => ConsoleCost.RunAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));

@@ -16,8 +16,8 @@ internal sealed class Format1Snapshot
     /// <summary>The translation of an intact snapshot of format 1, whose checksum covers only the state; null for any other.</summary>
     /// <remarks>It has the old fingerprint of the log, so it fits only a log that <see cref="Format1Entry.Migrate"/> has marked.</remarks>
     public static Snapshot? Migrate(Snapshot stored) =>
-        stored.Checksum == Snapshot.ChecksumOf(stored.State) && new StateReader(stored.State).ReadNumber() == OldLayout
-            ? Snapshot.Of(stored.Index, stored.Log, new Format1Snapshot(stored.State).Translate())
+        stored.Checksum == Snapshot.ChecksumOf(stored.State.Join().Span) && new StateReader(stored.State.Head).ReadNumber() == OldLayout
+            ? Snapshot.Of(stored.Index, stored.Log, new Format1Snapshot(stored.State.ToArray()).Translate())
             : null;
 
     private byte[] Translate()

@@ -299,7 +299,11 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
     {
         var writer = new StateWriter { IsForBackup = isForBackup };
         if (Membership is { } membership)
+        {
             MembershipCodec.Write(writer, membership);
+            writer.EndHead();
+        }
+
         state.Write(writer);
         return writer.Length <= MaxSnapshotBytes
             ? writer
@@ -346,7 +350,7 @@ internal class Learner(NodeId self, Quorum quorum, GroupSettings settings, IStat
 
     private void RestoreFrom(Snapshot snapshot)
     {
-        var reader = new StateReader(snapshot.State);
+        var reader = new StateReader(snapshot.State.Join());
         var membership = MembershipCodec.Read(reader);
         if (membership?.Revision != Membership?.Revision)
             MembershipSince = membership is { Level: >= Versions.Fourth } ? membership.Index : snapshot.Index;

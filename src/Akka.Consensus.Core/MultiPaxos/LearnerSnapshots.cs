@@ -77,7 +77,7 @@ internal sealed class LearnerSnapshots(NodeId self, GroupSettings settings)
             return;
         _captured = null;
         _turn.Reset();
-        effects.Offload(() => new SnapshotAssembled(Snapshot.Of(index, log, writer.ToArray())));
+        effects.Offload(() => new SnapshotAssembled(Snapshot.Of(index, log, writer.ToRope())));
     }
 
     /// <summary>Gives a snapshot to the disk.</summary>
@@ -122,5 +122,5 @@ internal sealed class LearnerSnapshots(NodeId self, GroupSettings settings)
     }
 
     private static Snapshotted Describe(Snapshot snapshot) =>
-        new(snapshot.Index, snapshot.Log) { Membership = MembershipCodec.Read(new StateReader(snapshot.State)) };
+        new(snapshot.Index, snapshot.Log) { Membership = MembershipCodec.Read(new StateReader(snapshot.State.Head)) };
 }

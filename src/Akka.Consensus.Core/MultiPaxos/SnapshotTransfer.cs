@@ -23,7 +23,7 @@ internal class SnapshotTransfer
     public static SnapshotChunk ChunkOf(Snapshot snapshot, FetchSnapshot fetch, int maxBytes)
     {
         var offset = fetch.Index == snapshot.Index && fetch.Offset >= 0 && fetch.Offset < snapshot.State.Length ? fetch.Offset : 0;
-        var piece = snapshot.State.AsSpan(offset, Math.Min(maxBytes, snapshot.State.Length - offset)).ToArray();
+        var piece = snapshot.State.Copy(offset, Math.Min(maxBytes, snapshot.State.Length - offset));
         return new SnapshotChunk(snapshot.Index, snapshot.Log, snapshot.State.Length, snapshot.Checksum, offset, piece,
             Snapshot.ChecksumOf(piece));
     }
@@ -83,7 +83,7 @@ internal class SnapshotTransfer
             return null;
         }
 
-        var snapshot = new Snapshot(_first!.Index, _first.Log, _bytes[.._received], _first.Whole);
+        var snapshot = new Snapshot(_first!.Index, _first.Log, new ReadOnlyMemory<byte>(_bytes, 0, _received), _first.Whole);
         Stop();
         return IsSound(snapshot) ? snapshot : null;
     }

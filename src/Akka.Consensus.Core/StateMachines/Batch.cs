@@ -59,10 +59,10 @@ internal sealed class Batch(string name, MachineRunner runner, long room) : IMes
     /// <summary>What ended the batch early; null if nothing did.</summary>
     public Exception? Failure { get; private set; }
 
-    public void AddStart(MachineTerms terms, ReadOnlyMemory<byte>? saved)
+    public void AddStart(MachineTerms terms, Rope? saved)
     {
         IsTypical = false;
-        _calls.Add(() => runner.Start(terms, saved));
+        _calls.Add(() => runner.Start(terms, saved?.Join()));
     }
 
     public void AddFreeze(LogIndex check, MachineTerms terms)

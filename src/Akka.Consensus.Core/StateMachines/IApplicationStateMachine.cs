@@ -67,7 +67,7 @@ internal readonly record struct CallContext(MachineTerms Terms, LogIndex Index =
 /// <summary>A saved state.</summary>
 /// <param name="Bytes">What <see cref="IApplicationStateMachine.Restore"/> takes. Never modified.</param>
 /// <param name="Digest">Equal for equal states, even if their bytes differ.</param>
-internal sealed record SavedState(ReadOnlyMemory<byte> Bytes, long Digest)
+internal sealed record SavedState(Rope Bytes, long Digest)
 {
     /// <summary>
     /// A digest for bytes of an unknown format: how often each byte occurs. That does not depend on the order in which a hashed collection

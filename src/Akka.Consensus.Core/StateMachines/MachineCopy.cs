@@ -33,7 +33,7 @@ internal sealed record Step(StepKind Kind, LogIndex Index, MachineTerms Terms, R
 /// The data of a state machine on one replica: a saved state, and the steps after it. So a snapshot never waits for the application's code,
 /// and is complete even if that code is slow, broken or missing. Not thread-safe.
 /// </summary>
-internal sealed class MachineCopy(LogIndex index, MachineTerms terms, ReadOnlyMemory<byte>? saved)
+internal sealed class MachineCopy(LogIndex index, MachineTerms terms, Rope? saved)
 {
     private readonly List<Step> _steps = [];
 
@@ -44,7 +44,7 @@ internal sealed class MachineCopy(LogIndex index, MachineTerms terms, ReadOnlyMe
     public MachineTerms Terms { get; private set; } = terms;
 
     /// <summary>The saved state; null for the initial one.</summary>
-    public ReadOnlyMemory<byte>? Saved { get; private set; } = saved;
+    public Rope? Saved { get; private set; } = saved;
 
     /// <summary>The steps, in the order of the log.</summary>
     public IReadOnlyList<Step> Steps => _steps;
@@ -63,7 +63,7 @@ internal sealed class MachineCopy(LogIndex index, MachineTerms terms, ReadOnlyMe
         var (index, terms) = (new LogIndex(reader.ReadNumber()), ReadTerms(reader));
 
         // Copied, or this would keep the whole snapshot in memory.
-        var copy = new MachineCopy(index, terms, reader.ReadNumber() == 0 ? default(ReadOnlyMemory<byte>?) : reader.ReadBytes().ToArray());
+        var copy = new MachineCopy(index, terms, reader.ReadNumber() == 0 ? null : (Rope)reader.ReadBytes().ToArray());
         for (var count = reader.ReadCount(); count > 0; count--)
         {
             var (kind, at) = ((StepKind)reader.ReadInt(), new LogIndex(reader.ReadNumber()));
@@ -136,7 +136,7 @@ internal sealed class MachineCopy(LogIndex index, MachineTerms terms, ReadOnlyMe
 
     /// <summary>Replaces the steps up to a check by the state that was saved there.</summary>
     /// <returns>How many steps were dropped.</returns>
-    public int Compact(LogIndex check, MachineTerms terms, ReadOnlyMemory<byte> saved)
+    public int Compact(LogIndex check, MachineTerms terms, Rope saved)
     {
         var dropped = _steps.TakeWhile(s => s.Index <= check).ToList();
         _steps.RemoveRange(0, dropped.Count);

@@ -35,8 +35,8 @@ internal partial class StateMachineTable
     public static MachineCopy? FindCopy(Snapshot snapshot, string name)
     {
         var end = snapshot.State.Length - sizeof(int);
-        var length = end < 0 ? 0 : BinaryPrimitives.ReadInt32LittleEndian(snapshot.State.AsSpan(end));
-        var reader = length > 0 && length < end ? new StateReader(snapshot.State.AsMemory(end - 1 - length)) : null;
+        var length = end < 0 ? 0 : BinaryPrimitives.ReadInt32LittleEndian(snapshot.State.Copy(end, sizeof(int)));
+        var reader = length > 0 && length < end ? new StateReader(snapshot.State.Join()[(end - 1 - length)..]) : null;
         for (var count = reader?.ReadNumber() == ThirdFormat ? reader.ReadCount() : 0; count > 0 && reader is not null; count--)
         {
             var (isWanted, _) = (reader.ReadText() == name, reader.ReadText());

@@ -38,6 +38,12 @@ internal record struct Fingerprint(ulong Value)
     public void Add(ReadOnlySpan<byte> bytes)
     {
         Add(bytes.Length);
+        AddPiece(bytes);
+    }
+
+    /// <summary>Adds bytes without their length.</summary>
+    public void AddPiece(ReadOnlySpan<byte> bytes)
+    {
         var hash = Value;
         foreach (var octet in bytes)
             hash = With(hash, octet);

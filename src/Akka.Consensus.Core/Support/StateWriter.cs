@@ -7,10 +7,12 @@ namespace Akka.Consensus.Core.Support;
 /// </summary>
 internal sealed class StateWriter
 {
+    /// <summary>Fewer bytes than this are cheaper to copy than to share.</summary>
+    public const int MinShared = 4 * FirstChunk;
+
     // Below .NET's limit for large objects. A buffer that doubles would leave several times a large state as garbage that stays long.
     private const int MaxChunk = 64 * 1024;
     private const int FirstChunk = 256;
-    private const int MinShared = 4 * FirstChunk;
     private const int MaxNumberBytes = 10;
 
     private readonly List<ReadOnlyMemory<byte>> _full = [];
@@ -25,24 +27,26 @@ internal sealed class StateWriter
     public long Length => _fullBytes + _used;
 
     /// <summary>The bytes written so far.</summary>
-    public byte[] ToArray()
-    {
-        var all = new byte[Length];
-        var rest = all.AsSpan();
-        foreach (var chunk in _full)
-        {
-            chunk.Span.CopyTo(rest);
-            rest = rest[chunk.Length..];
-        }
+    public byte[] ToArray() => ToRope().ToArray();
 
-        _chunk.AsSpan(0, _used).CopyTo(rest);
-        return all;
+    /// <summary>The bytes written so far, without a copy.</summary>
+    public Rope ToRope() => new(_full.Append(_chunk.AsMemory(0, _used)));
+
+    /// <summary>Joins the bytes written so far, so that they can be read from <see cref="Rope.Head"/> alone.</summary>
+    public void EndHead()
+    {
+        _chunk = ToArray();
+        (_used, _fullBytes) = (_chunk.Length, 0);
+        _full.Clear();
     }
 
     /// <summary>Writes a number. Small positive and negative numbers take one byte.</summary>
-    public void Write(long number)
+    public void Write(long number) => WriteUnsigned(unchecked((ulong)((number << 1) ^ (number >> 63))));
+
+    /// <summary>Writes a number as a varint of Protobuf.</summary>
+    public void WriteUnsigned(ulong number)
     {
-        var rest = unchecked((ulong)((number << 1) ^ (number >> 63)));
+        var rest = number;
         var span = RoomFor(MaxNumberBytes);
         var length = 0;
         for (; rest >= 0x80; rest >>= 7)
@@ -56,31 +60,46 @@ internal sealed class StateWriter
     {
         var length = Encoding.UTF8.GetByteCount(text);
         Write(length);
-        Encoding.UTF8.GetBytes(text, RoomFor(length));
-        _used += length;
+        Encoding.UTF8.GetBytes(text, Reserve(length));
     }
 
     /// <summary>Writes bytes, with their length.</summary>
     public void Write(ReadOnlySpan<byte> bytes)
     {
         Write(bytes.Length);
-        bytes.CopyTo(RoomFor(bytes.Length));
-        _used += bytes.Length;
+        bytes.CopyTo(Reserve(bytes.Length));
     }
 
     /// <summary>Writes bytes that are never modified, with their length. Many are not copied before <see cref="ToArray"/>.</summary>
+    public void Share(Rope bytes)
+    {
+        Write(bytes.Length);
+        foreach (var piece in bytes.Pieces)
+            Keep(piece);
+    }
+
+    /// <inheritdoc cref="Share(Rope)"/>
     public void Share(ReadOnlyMemory<byte> bytes)
     {
-        if (bytes.Length < MinShared)
-        {
-            Write(bytes.Span);
-            return;
-        }
-
         Write(bytes.Length);
-        NextChunk(FirstChunk);
-        _full.Add(bytes);
-        _fullBytes += bytes.Length;
+        Append(bytes);
+    }
+
+    /// <summary>Adds bytes that the caller must fill.</summary>
+    public Span<byte> Reserve(int length)
+    {
+        var room = RoomFor(length)[..length];
+        _used += length;
+        return room;
+    }
+
+    /// <summary>Writes bytes that are never modified, without their length.</summary>
+    public void Append(ReadOnlyMemory<byte> bytes)
+    {
+        if (bytes.Length < MinShared)
+            bytes.Span.CopyTo(Reserve(bytes.Length));
+        else
+            Keep(bytes);
     }
 
     /// <summary>Writes a text that may be null.</summary>
@@ -89,6 +108,14 @@ internal sealed class StateWriter
         Write(text is null ? 0 : 1);
         if (text is not null)
             Write(text);
+    }
+
+    private void Keep(ReadOnlyMemory<byte> piece)
+    {
+        if (_used > 0)
+            NextChunk(FirstChunk);
+        _full.Add(piece);
+        _fullBytes += piece.Length;
     }
 
     private Span<byte> RoomFor(int length)

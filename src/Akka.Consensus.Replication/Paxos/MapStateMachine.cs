@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Security.Cryptography;
 using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Replication.State;
 using Akka.Consensus.Replication.Wire;
 using Google.Protobuf;
@@ -16,8 +17,7 @@ namespace Akka.Consensus.Replication.Paxos;
 /// Version 1 is that of 94e72c09, whose voters may apply the same log: every write is a plain one, every query reads one key, and there is
 /// no history.
 /// </remarks>
-internal sealed class MapStateMachine
-    : IReplicatedStateMachine, IVersionedStateMachine, IFreezableStateMachine, IDigestibleStateMachine, ISessionStateMachine
+internal sealed class MapStateMachine : IReplicatedStateMachine, IVersionedStateMachine, ISelfFreezing, ISessionStateMachine
 {
     /// <summary>The version with removals, lists, watches, ephemeral keys and increments.</summary>
     public const int CompleteVersion = 2;
@@ -56,6 +56,7 @@ internal sealed class MapStateMachine
     {
         var parsed = MapCommand.Parser.ParseFrom(command.Span);
         MapLimits.Check(parsed);
+        ShareValue(parsed, command);
         if (!IsComplete)
         {
             foreach (var write in parsed.Writes)
@@ -103,23 +104,38 @@ internal sealed class MapStateMachine
     }
 
     /// <inheritdoc/>
-    public ReadOnlyMemory<byte> Save() => Freeze()();
+    public ReadOnlyMemory<byte> Save() => SavedMapWriter.Write(_position, _keys.Entries, _history.Changes).Join();
 
     /// <inheritdoc/>
-    public Func<ReadOnlyMemory<byte>> Freeze()
+    public Func<SavedState> Freeze()
     {
         var (position, entries, changes) = (_position, _keys.Entries, _history.Changes);
-        return () => new SavedMap { Position = position, Entries = { entries }, History = { changes } }.ToByteArray();
+        return () => WithDigest(SavedMapWriter.Write(position, entries, changes));
     }
-
-    /// <inheritdoc/>
-    public long Digest(ReadOnlyMemory<byte> saved) => BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(saved.Span));
 
     /// <inheritdoc/>
     public void Restore(ReadOnlyMemory<byte> saved)
     {
         var map = SavedMap.Parser.ParseFrom(saved.Span);
         (_position, _keys, _history) = (map.Position, new KeyTable(map.Entries), new History(map.History));
+    }
+
+    private static SavedState WithDigest(Rope saved)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var piece in saved.Pieces)
+            hash.AppendData(piece.Span);
+        return new SavedState(saved, BinaryPrimitives.ReadInt64LittleEndian(hash.GetHashAndReset()));
+    }
+
+    /// <summary>
+    /// Replaces the parser's copy of a value by the same bytes in the command, which the log holds anyway and never modifies. The entry
+    /// then keeps the whole command in memory, so the value must be most of it.
+    /// </summary>
+    private static void ShareValue(MapCommand parsed, ReadOnlyMemory<byte> command)
+    {
+        if (parsed.Writes is [{ Value: var value } write] && value.Length > command.Length * 7 / 8)
+            write.Value = UnsafeByteOperations.UnsafeWrap(command.Slice(command.Span.LastIndexOf(value.Span), value.Length));
     }
 
     /// <summary>Carries out all writes of a command, or none.</summary>

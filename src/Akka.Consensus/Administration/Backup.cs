@@ -30,7 +30,7 @@ internal sealed record Backup(Membership Membership, Snapshot Snapshot, IReadOnl
         var highest = new Core.SinglePaxos.AcceptorState();
         foreach (var source in sources)
             await CopyVotesAsync(client, source, membership.Configuration, highest, cancellation).ConfigureAwait(false);
-        return new Backup(MembershipCodec.Read(new StateReader(snapshot.State)) ?? membership, snapshot,
+        return new Backup(MembershipCodec.Read(new StateReader(snapshot.State.Head)) ?? membership, snapshot,
             [.. highest.Instances.Select(i => new Proposal(i, highest.AcceptedIn(i)!.Value.Value))])
         {
             OmittedMaps = answer.Maps.Names,

@@ -33,15 +33,15 @@ internal sealed class SnapshotPieces(DatabaseThread database, string persistence
 
     /// <summary>Whether a snapshot is large, and no node can go back to a release that reads no pieces.</summary>
     public static bool Suit(Snapshot snapshot) =>
-        snapshot.State.Length > PieceBytes && MembershipCodec.Read(new StateReader(snapshot.State))?.Level >= Versions.Third;
+        snapshot.State.Length > PieceBytes && MembershipCodec.Read(new StateReader(snapshot.State.Head))?.Level >= Versions.Third;
 
-    public void Write(long created, byte[] state)
+    public void Write(long created, Rope state)
     {
         var buffer = new byte[PieceBytes];
         for (var start = 0; start < state.Length; start += PieceBytes)
         {
             var piece = state.Length - start >= PieceBytes ? buffer : new byte[state.Length - start];
-            state.AsSpan(start, piece.Length).CopyTo(piece);
+            state.CopyTo(start, piece);
             database.Command("INSERT INTO snapshot_piece VALUES (@p0, @p1, @p2, @p3)", persistenceId, created, start, piece)
                 .ExecuteNonQuery();
         }

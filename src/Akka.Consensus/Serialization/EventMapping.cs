@@ -124,7 +124,7 @@ internal static class EventMapping
     {
         Index = snapshot.Index.Value,
         Log = snapshot.Log.Value,
-        State = Google.Protobuf.UnsafeByteOperations.UnsafeWrap(snapshot.State),
+        State = Google.Protobuf.UnsafeByteOperations.UnsafeWrap(snapshot.State.Join()),
         Checksum = snapshot.Checksum.Value,
     };
 }

@@ -38,7 +38,7 @@ internal sealed class MachineAdapter(IReplicatedStateMachine machine, CrashMark?
         {
             using var scope = MachineLocale.Enter(locale);
             var saved = save();
-            return machine is IDigestibleStateMachine own ? saved with { Digest = own.Digest(saved.Bytes) } : saved;
+            return machine is IDigestibleStateMachine own ? saved with { Digest = own.Digest(saved.Bytes.Join()) } : saved;
         };
     }
 

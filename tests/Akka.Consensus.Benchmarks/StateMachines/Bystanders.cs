@@ -15,14 +15,27 @@ internal static class Bystanders
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan Phase = TimeSpan.FromSeconds(6);
 
-    public static async Task<int> RunAsync(int mebibytes, CancellationToken stop)
+    public static async Task<int> RunAsync(int mebibytes, string? only, CancellationToken stop)
     {
-        await BusyAsync(stop);
-        await LargeAsync($"{mebibytes} MiB of JSON", "notes", mebibytes * 40, NoteWriter, stop);
-        foreach (var size in new[] { mebibytes / 10, mebibytes })
-            await LargeAsync($"a map of {size} MiB", $"akka.consensus.maps/{MachineCluster.Map}", size * 64, MapWriter, stop);
+        if (only is null or "busy")
+            await BusyAsync(stop);
+        if (only is null or "json")
+            await LargeAsync($"{mebibytes} MiB of JSON", "notes", mebibytes * 40, NoteWriter, stop);
+        if (only is null)
+            await MapAsync(mebibytes / 10, stop);
+        if (only is null or "map")
+            await MapAsync(mebibytes, stop);
+        if (only is null or "heap")
+        {
+            await HeapLimit.RunAsync(valueBytes: 16 * 1024, keysInWrite: 1, stop);
+            await HeapLimit.RunAsync(valueBytes: 1, keysInWrite: 500, stop);
+        }
+
         return ExitCodes.Success;
     }
+
+    private static Task MapAsync(int mebibytes, CancellationToken stop) =>
+        LargeAsync($"a map of {mebibytes} MiB", $"akka.consensus.maps/{MachineCluster.Map}", mebibytes * 64, MapWriter, stop);
 
     /// <summary>Each write adds 100 notes, which take 25 KiB.</summary>
     private static Func<int, Task> NoteWriter(ActorSystem client) => write => ReplicatedStateMachines.Get(client).Get<Note[], int>("notes")
@@ -82,7 +95,7 @@ internal static class Bystanders
         var locked = clock.Elapsed;
         await writer(later)(-1);
         Console.WriteLine($"{title}: from a restart of all to the first lock {locked.TotalSeconds:F1} s, "
-            + $"and to the first write {clock.Elapsed.TotalSeconds:F1} s");
+            + $"and to the first write {clock.Elapsed.TotalSeconds:F1} s; peak memory {cluster.PeakMemory} MiB");
 
         async Task<string> WriteAllAsync(int writers, TimeSpan rest)
         {

@@ -16,9 +16,12 @@ internal sealed class MachineCluster : IAsyncDisposable
     private readonly LocalCluster _cluster = LocalCluster.OnFreePorts(Directory.CreateTempSubdirectory("akka-consensus-").FullName, 3);
     private readonly List<Process> _nodes = [];
     private readonly List<ActorSystem> _clients = [];
+    private readonly long _heapBytes;
 
-    public MachineCluster()
+    /// <param name="heapBytes">The limit of each node's heap; 0 for none.</param>
+    public MachineCluster(long heapBytes = 0)
     {
+        _heapBytes = heapBytes;
         _cluster.Write();
         PrivateAccess.Write(Further, $$"""
             {{Maps}}
@@ -32,6 +35,9 @@ internal sealed class MachineCluster : IAsyncDisposable
     public long PeakMemory => _nodes.Max(node => Process.GetProcessById(node.Id).PeakWorkingSet64) >> 20;
 
     private string Further => Path.Combine(_cluster.Folder, "machines.conf");
+
+    public bool HasLogged(string text) =>
+        _cluster.Nodes.Any(node => File.ReadAllText(node.LogFile).Contains(text, StringComparison.Ordinal));
 
     /// <summary>A client with a session of its own.</summary>
     public ActorSystem Connect()
@@ -62,7 +68,8 @@ internal sealed class MachineCluster : IAsyncDisposable
 
     private void Start() => _nodes.AddRange(_cluster.Nodes.Select(node => Process.Start("/bin/sh",
     [
-        "-c", "log=$1; shift; exec \"$@\" >>\"$log\" 2>&1", "sh", node.LogFile, Environment.ProcessPath!, "node", "--id", node.Id,
+        "-c", "log=$1; shift; exec \"$@\" >>\"$log\" 2>&1", "sh", node.LogFile, "env", $"DOTNET_GCHeapHardLimit={_heapBytes:X}",
+        Environment.ProcessPath!, "node", "--id", node.Id,
         "--data", node.Folder, "--config", Path.Combine(node.Folder, NodeSettings.ConfigFileName), "--config", Further,
     ])));
 

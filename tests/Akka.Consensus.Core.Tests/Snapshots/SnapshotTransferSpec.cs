@@ -40,7 +40,7 @@ public sealed class SnapshotTransferSpec
                 Snapshot.ChecksumOf(piece)), effects);
         }
 
-        Assert.Equal(state, taken!.State);
+        Assert.Equal(state, taken!.State.ToArray());
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class SnapshotTransferSpec
 
     private static SnapshotChunk Piece(Snapshot whole, int offset, int length)
     {
-        var bytes = whole.State[offset..(offset + length)];
+        var bytes = whole.State.Copy(offset, length);
         return new SnapshotChunk(whole.Index, whole.Log, whole.State.Length, whole.Checksum, offset, bytes, Snapshot.ChecksumOf(bytes));
     }
 }

@@ -141,8 +141,8 @@ public sealed class StateMachineTableSpec
 
         Hear(new NeedSnapshot(new LogIndex(10), other));
         _effects.Clear();
-        Hear(new SnapshotChunk(snapshot.Index, snapshot.Log, snapshot.State.Length, snapshot.Checksum, 0, snapshot.State,
-            Snapshot.ChecksumOf(snapshot.State)));
+        Hear(new SnapshotChunk(snapshot.Index, snapshot.Log, snapshot.State.Length, snapshot.Checksum, 0, snapshot.State.ToArray(),
+            Snapshot.ChecksumOf(snapshot.State.ToArray())));
         Assert.Equal(snapshot.Checksum, Assert.Single(_effects.Items, e => e.Kind == EffectKind.Save).Snapshot!.Checksum);
         _effects.Clear();
         Hear(new SnapshotSaved(snapshot.Index, IsDurable: true));

@@ -96,8 +96,8 @@ internal sealed class MachineChecker : Observer
                 _flagged = (to, batch.Name);
                 break;
             case SaveEnded { Name: MapRequests.Name, Saved: { } saved, Frozen.Index: var at }
-                when !saved.Bytes.Span.SequenceEqual(History.At(at).Save()) && !MayBeWrong(to):
-                _world.Violate("A2", $"{to.Name} saves {SavedMap.Parser.ParseFrom(saved.Bytes.Span)} at {at}, where the map is "
+                when !saved.Bytes.Join().Span.SequenceEqual(History.At(at).Save()) && !MayBeWrong(to):
+                _world.Violate("A2", $"{to.Name} saves {SavedMap.Parser.ParseFrom(saved.Bytes.Join().Span)} at {at}, where the map is "
                     + $"{SavedMap.Parser.ParseFrom(History.At(at).Save())}");
                 break;
         }

@@ -200,7 +200,7 @@ public abstract class PluginVoterSpec : IDisposable
         await using var voter = Voter();
         var table = JournalExtension.Get(voter.System).Journal;
         int[] sizes = [3, 19, .. Enumerable.Repeat(1, 18)];
-        var rows = Array.ConvertAll(sizes, mebibytes => SnapshotPiecesSpec.Of(Versions.Fourth, mebibytes).State);
+        var rows = Array.ConvertAll(sizes, mebibytes => SnapshotPiecesSpec.Of(Versions.Fourth, mebibytes).State.ToArray());
 
         table.Write([.. rows.Select((row, i) => new Persistent(new StoredRow(row), i + 1, "some-role"))]);
         table.Delete("some-role", upTo: 1);

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Journal;
 using Akka.Event;
 using Xunit;
@@ -74,7 +75,7 @@ public sealed class SnapshotPiecesSpec : IAsyncLifetime, IAsyncDisposable
         var state = new byte[mebibytes << 20];
         new Random(mebibytes).NextBytes(state);
         MembershipCodec.ToBytes(Membership.Founded([new NodeId("a")]) with { Level = level }).CopyTo(state, 0);
-        return Snapshot.Of(new LogIndex(mebibytes), default, state);
+        return Snapshot.Of(new LogIndex(mebibytes), default, new Rope([state.AsMemory(..1000), state.AsMemory(1000..)]));
     }
 
     private Task<Done> SaveAsync(Snapshot snapshot) => Table.Thread.RunAsync(() =>

@@ -1,5 +1,7 @@
+using System.Security.Cryptography;
 using Akka.Consensus.Replication.Paxos;
 using Akka.Consensus.Replication.Wire;
+using Google.Protobuf;
 using Xunit;
 using static Akka.Consensus.Tests.Replication.MapMachine;
 using Failure = Akka.Consensus.Replication.Wire.MapResult.Types.Failure;
@@ -76,9 +78,9 @@ public sealed class MapStateMachineSpec
 
         _map.Write(Remove("a"), Put("b", "2"));
 
-        Assert.Equal(before.ToArray(), frozen().ToArray());
-        Assert.Equal(_map.For().Digest(before), other.For().Digest(frozen()));
-        Assert.NotEqual(_map.For().Digest(before), other.For().Digest(other.For().Save()));
+        Assert.Equal(before.ToArray(), frozen().Bytes.ToArray());
+        Assert.Equal(DigestOf(before), frozen().Digest);
+        Assert.NotEqual(DigestOf(before), other.For().Freeze()().Digest);
     }
 
     [Theory(DisplayName = "The history should be bounded in bytes and in entries, whatever the limit")]
@@ -123,4 +125,38 @@ public sealed class MapStateMachineSpec
 
         Assert.True(_map.For().Save().IsEmpty);
     }
+
+    [Theory(DisplayName = "A saved map should have the bytes and the digest that earlier releases compute")]
+    [InlineData(0)]
+    [InlineData(1023)]
+    [InlineData(1024)]
+    [InlineData(16384)]
+    public void A_saved_map_should_have_the_bytes_of_Protobuf(int length)
+    {
+        var value = string.Concat(Enumerable.Range(0, length).Select(i => i % 7));
+        _map.Write(Put("a", value));
+        _map.Write(Put("ü", value, Kind.PutEphemeral));
+        _map.Write(Remove("a"));
+        var first = new Entry { Key = "a", Value = ByteString.CopyFromUtf8(value), Version = 1 };
+        var second = new Entry(first) { Key = "ü", Version = 2, Session = 1 };
+        var removal = new Entry { Key = "a", Version = 3, IsRemoved = true };
+        var expected = new SavedMap { Position = 3, Entries = { second }, History = { first, second, removal } }.ToByteArray();
+
+        var saved = _map.For().Freeze()();
+
+        Assert.Equal(expected, saved.Bytes.ToArray());
+        Assert.Equal(DigestOf(expected), saved.Digest);
+    }
+
+    [Fact(DisplayName = "A saved map should share a large value with its command")]
+    public void A_large_value_should_not_be_copied()
+    {
+        var command = new MapCommand { Writes = { Put("a", new string('x', 2000)) } }.ToByteArray();
+
+        _map.For().Apply(command);
+
+        Assert.Contains(_map.For().Freeze()().Bytes.Pieces, piece => piece.Span.Overlaps(command));
+    }
+
+    private static long DigestOf(ReadOnlyMemory<byte> saved) => BitConverter.ToInt64(SHA256.HashData(saved.Span));
 }

@@ -29,7 +29,7 @@ public sealed class MachineAdapterSpec : IDisposable
         machine.Apply("2"u8.ToArray());
 
         Assert.Equal(0, serializer.States);
-        Assert.Equal("[1]", Encoding.UTF8.GetString(save().Bytes.Span));
+        Assert.Equal("[1]", Encoding.UTF8.GetString(save().Bytes.ToArray()));
     }
 
     [Fact(DisplayName = "A state that is changed in place should be saved as it was when it was captured")]
@@ -41,7 +41,7 @@ public sealed class MachineAdapterSpec : IDisposable
         var save = machine.Freeze();
         machine.Apply("2"u8.ToArray());
 
-        Assert.Equal("""{"Numbers":[1]}""", Encoding.UTF8.GetString(save().Bytes.Span));
+        Assert.Equal("""{"Numbers":[1]}""", Encoding.UTF8.GetString(save().Bytes.ToArray()));
     }
 
     [Theory(DisplayName = "A time with an offset should mean what it means in the time zone that the log names")]

@@ -33,7 +33,7 @@ public sealed class StateMachineAdminSpec(StateMachineAdminSpec.Voters voters) :
         await Assert.ThrowsAsync<OperationRefusedException>(() => client.AskAsync<BackupChunk>(Core.RoleAddress.Learner(source),
             (id, number) => new FetchBackup(id, number, source, default, new(default, 0)), default));
         var backup = await Backup.TakeAsync(client, _ => { }, default);
-        Assert.Equal(0, Counter.Read(StateMachineTable.FindCopy(backup.Snapshot, "odd")!.Saved!.Value));
+        Assert.Equal(0, Counter.Read(StateMachineTable.FindCopy(backup.Snapshot, "odd")!.Saved!.Join()));
 
         Assert.True(await _admin.RepairAsync("odd", timeout: Patience));
 

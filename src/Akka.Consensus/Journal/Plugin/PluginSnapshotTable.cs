@@ -60,7 +60,7 @@ internal sealed class PluginSnapshotTable(
     public void Save(string persistenceId, object snapshot, ILoggingAdapter log)
     {
         // A group's format is never lowered, and release 0.3 does not start in a group of the fourth.
-        if (!format.IsPlain && MembershipCodec.Read(new StateReader(((Snapshot)snapshot).State))?.Level >= Versions.Fourth)
+        if (!format.IsPlain && MembershipCodec.Read(new StateReader(((Snapshot)snapshot).State.Head))?.Level >= Versions.Fourth)
             upgrade();
         var content = Serializer.ToBinary(snapshot);
         Store(persistenceId, format.NeedsPieces(content) ? WritePieces(persistenceId, content) : content, log);

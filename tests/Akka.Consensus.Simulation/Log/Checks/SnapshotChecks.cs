@@ -35,15 +35,15 @@ internal sealed class SnapshotsAreReplays(Watch watch) : LogChecker(watch)
             throw Broken($"{role.Node.Id} takes a snapshot at {snapshot.Index} of another log");
         if (_states.TryGetValue(snapshot.Index, out var known))
         {
-            if (known.AsSpan().SequenceEqual(snapshot.State))
+            if (known.AsSpan().SequenceEqual(snapshot.State.Join().Span))
                 return;
             if (!World.IsExcused(Excuse.StateMachinesAreSavedApart, _firstCheck <= snapshot.Index))
                 throw Broken($"{role.Node.Id} takes a snapshot at {snapshot.Index} in other bytes than another did");
         }
 
-        _states[snapshot.Index] = snapshot.State;
+        _states[snapshot.Index] = snapshot.State.ToArray();
         var restored = Cluster.Cores.NewTable(TableLimits.Standard, NodeMachines.Sound);
-        restored.Read(new StateReader(snapshot.State));
+        restored.Read(new StateReader(snapshot.State.Join()));
         if (TableComparison.Difference(restored, Watch.Locks, snapshot.Index) is { } shown)
             throw Broken($"{role.Node.Id} takes a snapshot at {snapshot.Index} that is not what was there: {shown}");
         if (_states.Count % AskedOnceIn == 1 && TableComparison.WrongAnswer(restored, Watch.Locks, snapshot.Index) is { } answered)
