@@ -12,8 +12,29 @@ internal abstract record Query(ClientId Client, long Id, bool IsLinearizable) : 
     /// </summary>
     public LogIndex AtLeast { get; init; }
 
+    /// <summary>
+    /// For a query for changes: whether the node may hold it while there are none. If it does, it sends <see cref="QueriesHeld"/>.
+    /// Release 0.3 ignores this, and answers immediately.
+    /// </summary>
+    public bool MayWait { get; init; }
+
     /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Command.IsInRange(Id) && Command.IsInRange(AtLeast.Value);
+}
+
+/// <summary>
+/// These queries of the client wait at the sender, and need no resend. Repeated, so that the client notices a failed node or a lost answer.
+/// </summary>
+internal sealed record QueriesHeld(IReadOnlyList<long> Ids) : IMessage
+{
+    /// <summary>The largest number of queries in one message.</summary>
+    public const int MaxIds = 1024;
+
+    /// <summary>The message is repeated at the node's first tick after this time.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a client relies on the message.</summary>
+    public static readonly TimeSpan Validity = 2 * Interval;
 }
 
 /// <summary>An answer that shows the state of a replica.</summary>

@@ -171,7 +171,7 @@ public interface IReplicatedMap
     /// Reports each change of a key once, in order, or reports <see cref="MapChangeKind.Missed"/>. It waits while the cluster is
     /// unavailable, and ends only when it is cancelled.
     /// </summary>
-    /// <remarks>Polls every <c>akka.consensus.client.observe-interval</c>.</remarks>
+    /// <remarks>Waits at a member for changes. If it cannot, it polls every <c>akka.consensus.client.observe-interval</c>.</remarks>
     /// <param name="key">The key.</param>
     /// <param name="after">Only changes after this version of the map; null to begin now, with <see cref="MapChangeKind.Started"/>.</param>
     /// <param name="consistency">The consistency of each poll. A weaker one takes load off the leader, but may report changes

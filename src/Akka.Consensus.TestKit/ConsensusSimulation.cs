@@ -28,6 +28,8 @@ public sealed class ConsensusSimulation
     /// <summary>How many locks and leaderships were lost so far.</summary>
     public int Losses => _run.Losses;
 
+    internal Voters Voters => _run.Voters;
+
     /// <inheritdoc cref="Run(SimulationOptions, Func{ConsensusSimulation, Task})"/>
     public static void Run(Func<ConsensusSimulation, Task> test) => Run(new SimulationOptions(), test);
 

@@ -72,6 +72,7 @@ public sealed class ConsensusSettings
             MaxPendingEntries = AtLeastOne(config, "max-pending"),
             MaxPendingBytes = Bytes(config, "max-pending-bytes"),
             MaxQuestions = AtLeastOne(config, "max-questions"),
+            MaxWatches = AtLeastOne(config, "max-watches"),
             OperatorSecret = new AcceptedSecret(LockClientSettings.OperatorTextOf(config.GetString("operator-secret"))),
             SnapshotInterval = AtLeastOne(config, "snapshot-interval"),
             TailEntries = Read("log-tail", () => config.GetInt("log-tail")),

@@ -245,6 +245,9 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
             case Unavailable { Leader: null } when !backoff.IsBackingOff(now):
                 RetryBy(now + settings.RetryInterval / 4);
                 break;
+            case QueriesHeld held:
+                _queries.Hold(now, from.Node, held);
+                break;
             case IQueryAnswer answer:
                 _queries.Answer(answer, effects);
                 break;
@@ -254,6 +257,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
     /// <summary>The connection to a voter was closed, so what was sent to it is probably lost.</summary>
     public void Suspect(TimeSpan now, NodeId node)
     {
+        _queries.Reclaim(now, node);
         if (node != _target || backoff.IsBackingOff(now))
             return;
         _target = AnyNode;
@@ -280,6 +284,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
         }
 
         _operations.Lose(_operations.PastMaxHold(now), LossReason.HeldTooLong, effects);
+        _queries.Reclaim(now);
         Flush(now, effects);
     }
 

@@ -5,6 +5,9 @@ internal sealed class Queries(ClientSettings settings)
 {
     private readonly SortedDictionary<long, Pending> _pending = [];
 
+    // The queries that wait at a node. Kept apart, because every flush looks at all of _pending.
+    private readonly SortedDictionary<long, (Pending Query, NodeId Node, TimeSpan Until)> _held = [];
+
     private sealed class Pending(IMessage message, TimeSpan deadline, NodeId? only, Func<bool>? isHeldBack)
     {
         public bool IsHeldBack => isHeldBack?.Invoke() == true;
@@ -19,7 +22,7 @@ internal sealed class Queries(ClientSettings settings)
     }
 
     /// <summary>The number of unanswered queries.</summary>
-    public int Count => _pending.Count;
+    public int Count => _pending.Count + _held.Count;
 
     /// <summary>
     /// Adds a query, to be sent until its deadline: to the given node, or to any. It is not sent while <paramref name="isHeldBack"/>
@@ -27,7 +30,7 @@ internal sealed class Queries(ClientSettings settings)
     /// </summary>
     public void Add(long query, IMessage message, TimeSpan deadline, Effects effects, NodeId? only = null, Func<bool>? isHeldBack = null)
     {
-        if (_pending.Count < settings.MaxQueries)
+        if (HasRoomFor(message))
             _pending.Add(query, new Pending(message, deadline, only, isHeldBack));
         else
             effects.Tell(new NotAsked(query));
@@ -36,14 +39,36 @@ internal sealed class Queries(ClientSettings settings)
     /// <summary>Handles an answer.</summary>
     public void Answer(IQueryAnswer answer, Effects effects)
     {
-        if (_pending.Remove(answer.Id))
+        if (_pending.Remove(answer.Id) || _held.Remove(answer.Id))
             effects.Tell(new Answered(answer.Id, answer));
+    }
+
+    /// <summary>A node holds these queries. For now they are not resent, and do not time out.</summary>
+    public void Hold(TimeSpan now, NodeId node, QueriesHeld held)
+    {
+        foreach (var id in held.Ids)
+        {
+            if ((_pending.Remove(id, out var pending) ? pending : _held.GetValueOrDefault(id).Query) is { } query)
+                _held[id] = (query, node, now + QueriesHeld.Validity);
+        }
+    }
+
+    /// <summary>Resumes sending the held queries that their node no longer confirms, or whose node is disconnected.</summary>
+    public void Reclaim(TimeSpan now, NodeId? disconnected = null)
+    {
+        if (_held.Count == 0)
+            return;
+        foreach (var (id, held) in _held.Where(h => now >= h.Value.Until || h.Value.Node == disconnected).ToList())
+        {
+            _held.Remove(id);
+            _pending.Add(id, held.Query);
+        }
     }
 
     /// <summary>The caller no longer waits for the answer.</summary>
     public void Cancel(long query, Effects effects)
     {
-        if (_pending.Remove(query))
+        if (_pending.Remove(query) || _held.Remove(query))
             effects.Tell(new Unanswered(query));
     }
 
@@ -83,4 +108,10 @@ internal sealed class Queries(ClientSettings settings)
 
         return again;
     }
+
+    private static bool MayWait(IMessage message) => message is Query { MayWait: true };
+
+    // Queries that may wait do not count. Their caller has a limit for them, beyond which it polls.
+    private bool HasRoomFor(IMessage message) =>
+        _pending.Count < settings.MaxQueries || MayWait(message) || _pending.Values.Count(p => !MayWait(p.Message)) < settings.MaxQueries;
 }

@@ -35,6 +35,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     // Until then, the first leader of a new configuration has precedence. At most half an election timeout ahead.
     private TimeSpan _deferUntil = TimeSpan.MinValue;
 
+    // The leader under which the learner got the first query that may still wait there; null if there is no such query.
+    private Ballot? _heldUnder;
+
     /// <summary>The membership that is durable on this node.</summary>
     public Membership Membership { get; private set; } = Membership.Unknown;
 
@@ -212,6 +215,12 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             proposer.Tick(now, effects);
         }
 
+        if (_heldUnder is { } former && (former != Leader || !HasLeader))
+        {
+            _heldUnder = null;
+            effects.Send(RoleAddress.Learner(self), new ReleaseQueries());
+        }
+
         AnswerConfirmed(now, effects);
         HandOver(now, effects);
         if (CanAnswer() && !handOver.IsUnderWay)
@@ -358,6 +367,12 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     private void Ask(LogIndex at, Query query, bool hasRoom, Effects effects)
     {
+        // A node without a leader learns of no changes. Before format 4, the client's gateway may be unable to read QueriesHeld.
+        var canHold = query.MayWait && HasLeader && Membership.Level >= Versions.Fourth;
+        if (canHold)
+            _heldUnder ??= Leader;
+        else if (query.MayWait)
+            query = query with { MayWait = false };
         if (hasRoom)
             effects.Send(RoleAddress.Learner(self), new AnswerClient(at, query, questions.Learner.Begin()));
         else

@@ -38,6 +38,9 @@ internal sealed record GroupSettings : QueryLimits
     /// </summary>
     public int MaxQuestions { get; init; } = 16384;
 
+    /// <summary>How many queries may wait at a replica for a change. Further ones are answered immediately.</summary>
+    public int MaxWatches { get; init; } = 1024;
+
     /// <summary>
     /// The operator secret. Only clients that show it may end sessions of others or take locks away from them. If it is none, every client
     /// may.

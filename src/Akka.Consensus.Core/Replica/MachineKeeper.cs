@@ -26,6 +26,9 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
     /// <summary>Knows which commands this node may have completed.</summary>
     public MachineWitness Witness { get; init; } = new(self, learner, table);
 
+    /// <summary>The replica's queries that wait for a change.</summary>
+    public HeldQueries Held { get; } = new(settings);
+
     /// <summary>The last report of each state machine.</summary>
     public IEnumerable<MachineReport> Reports => _told.Values.Select(told => told.Report);
 
@@ -38,6 +41,14 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
     /// <summary>Whether a state machine's first save in format 3 is still to end, and nothing has gone wrong with it.</summary>
     public bool AwaitsFirstSave(TimeSpan now) =>
         table.Machines.Values.Any(m => m.Lane is { IsUnsaved: true, Saver.Failure: null } lane && lane.FindObstacle(now) is null);
+
+    /// <summary>The index of the last step in the lane that answers a query; null if no lane does.</summary>
+    public LogIndex? FindLastStep(Query query)
+    {
+        if (query is not StateMachineQuery asked || Find(MachineAddress.Parse(asked.StateMachine).Name)?.Lane is not { } lane)
+            return null;
+        return lane.Copy.Steps is [.., var last] ? last.Index : lane.Copy.Index;
+    }
 
     /// <summary>The learner has applied entries, or passed on queries.</summary>
     public void Proceed(TimeSpan now, bool hasCaughtUp, Effects effects)
@@ -116,8 +127,8 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
         return _replayedUpTo is not null && (lane.Copy.IsUnused || (start is { } index && lane.HasReached(index)));
     }
 
-    private static void Reply(LaneQuery asked, Sessions.Answer answer, Effects effects) =>
-        effects.Send(RoleAddress.Client(asked.Query.Client), new StateMachineQueryAnswer(asked.Query.Id, answer) { Applied = asked.At });
+    private void Reply(LaneQuery asked, Sessions.Answer answer, Effects effects, Query? next = null) =>
+        Held.Answer(asked.Query, new StateMachineQueryAnswer(asked.Query.Id, answer) { Applied = asked.At }, next, effects);
 
     private InstalledMachine? Find(string name) => table.Machines.GetValueOrDefault(name);
 
@@ -127,8 +138,8 @@ internal class MachineKeeper(NodeId self, GroupSettings settings, Learner learne
         var mayAnswer = MayAnswer(machine);
         foreach (var (request, result) in batch.Results.Where(_ => mayAnswer))
             table.Complete(request, result);
-        foreach (var (query, answer) in batch.Answers)
-            Reply(query, mayAnswer ? answer : new NoSuchStateMachine(Refusal.Stopped), effects);
+        foreach (var (query, answer, next) in batch.Answers)
+            Reply(query, mayAnswer ? answer : new NoSuchStateMachine(Refusal.Stopped), effects, mayAnswer ? next : null);
     }
 
     private void Proceed(TimeSpan now, InstalledMachine machine, Effects effects)

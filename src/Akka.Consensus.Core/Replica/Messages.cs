@@ -25,6 +25,9 @@ internal sealed record WriteFailed(TimeSpan RetriedWithin) : IMessage;
 /// <param name="Number">The number of the request. <see cref="LearnerDone"/> repeats it.</param>
 internal sealed record AnswerClient(LogIndex At, ClientMessage Asked, long Number) : IMessage;
 
+/// <summary>The node has lost its leader, so the queries that wait at its learner may see no further change.</summary>
+internal sealed record ReleaseQueries : IMessage;
+
 /// <summary>The learner reminds itself to answer more clients, after the messages that arrived before this one.</summary>
 internal sealed record AnswerMore : IMessage;
 

@@ -15,6 +15,8 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
     private readonly List<AnswerClient> _early = [];
     private readonly Queue<AnswerClient> _due = new();
     private readonly BackupSource _backups = new(self, settings, learner, machines);
+    private readonly HeldQueries _held = machines?.Held ?? new(settings);
+    private readonly Effects _checked = new();
     private int _answerBudget = settings.MaxAnswersInTurn;
     private bool _isAnswerMoreSent;
     private bool _wasHalted;
@@ -63,19 +65,22 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
         if (HaltReason is not null)
         {
             _wasHalted = true;
+            _held.Release(effects);
             effects.Send(RoleAddress.Proposer(self), new LearnerHalted());
             return;
         }
 
+        CheckHeld(now, effects);
         AnswerNextBatch(now, effects);
         machines?.Tick(now, effects);
+        _held.Tick(now, effects);
 
         // The end of a hold may have released results.
         state.FlushAnswers(effects);
     }
 
     /// <inheritdoc/>
-    public Pace Pace => learner.IsFetching ? Pace.Busy : Pace.Slow;
+    public Pace Pace => learner.IsFetching || _held.IsBehind(Applied) ? Pace.Busy : Pace.Slow;
 
     /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
@@ -94,6 +99,11 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
             case Batch or SaveEnded or MachineVerdict:
                 machines?.Receive(now, message, effects);
                 state.FlushAnswers(effects);
+                if (CheckHeld(now, effects))
+                    machines?.Proceed(now, hasCaughtUp: false, effects);
+                break;
+            case ReleaseQueries:
+                _held.Release(effects);
                 break;
             case BackupAssembled assembled:
                 _backups.Receive(assembled);
@@ -110,6 +120,9 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
                 if (!ReferenceEquals(known, learner.Membership))
                     ReportMembership(effects);
                 effects.Send(RoleAddress.Proposer(self), new Applied(Applied, IsWhole: false, state.TakeChanges()));
+
+                // Before the jobs begin, so that one job applies a write and answers its watches.
+                CheckHeld(now, effects);
                 machines?.Proceed(now, hasCaughtUp: !chosen.HasMore, effects);
                 AnswerNextBatch(now, effects);
                 break;
@@ -158,6 +171,7 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
         if (_wasHalted)
             effects.Send(RoleAddress.Proposer(self), new LearnerStarted());
         _wasHalted = false;
+        _held.Release(effects);
         ReportFullState(effects);
         AnswerNextBatch(now, effects);
     }
@@ -184,7 +198,10 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
         while (_answerBudget > 0 && _due.TryDequeue(out var next))
         {
             _answerBudget--;
-            state.Answer(now, Applied, next.Asked, effects);
+            if (next.Asked is not Query { MayWait: true } query)
+                state.Answer(now, Applied, next.Asked, effects);
+            else if (_held.Admit(now, query, effects) is { } admitted)
+                Check(now, admitted, effects);
             effects.Send(RoleAddress.Proposer(self), new LearnerDone(next.Number));
         }
 
@@ -193,6 +210,26 @@ internal sealed class ReplicaRole(NodeId self, GroupSettings settings, Learner l
             return;
         _isAnswerMoreSent = true;
         effects.Send(RoleAddress.Learner(self), new AnswerMore());
+    }
+
+    /// <returns>Whether any query was due.</returns>
+    private bool CheckHeld(TimeSpan now, Effects effects)
+    {
+        if (!_held.IsBehind(Applied))
+            return false;
+        var due = _held.TakeDue(now, Applied, query => machines?.FindLastStep(query) ?? Applied);
+        foreach (var query in due)
+            Check(now, query, effects);
+        return due.Count > 0;
+    }
+
+    /// <summary>Asks the state machine, and intercepts its answer. That of a lane comes later, through the keeper.</summary>
+    private void Check(TimeSpan now, Query query, Effects effects)
+    {
+        state.Answer(now, Applied, query, _checked);
+        if (_checked.Items is [{ Message: ReplicaAnswer answer }])
+            _held.Answer(query, answer, effects);
+        _checked.Clear();
     }
 
     private void AnswerNextBatch(TimeSpan now, Effects effects)

@@ -51,7 +51,7 @@ internal sealed class Batch(string name, MachineRunner runner, long room) : IMes
 
     public List<(RequestId Request, Answer Result)> Results { get; } = [];
 
-    public List<(LaneQuery Query, Answer Answer)> Answers { get; } = [];
+    public List<(LaneQuery Query, Answer Answer, Query? Next)> Answers { get; } = [];
 
     /// <summary>The state at its last check; null if it had none.</summary>
     public FrozenState? Frozen { get; private set; }
@@ -74,7 +74,8 @@ internal sealed class Batch(string name, MachineRunner runner, long room) : IMes
     public void Add(LaneQuery query) => _calls.Add(() =>
     {
         Volatile.Write(ref _current, 0);
-        Answers.Add((query, runner.Query(query.Terms, query.Query.Question)));
+        var answer = runner.Query(query.Terms, query.Query.Question);
+        Answers.Add((query, answer, runner.FindNext(query.Query, answer)));
     });
 
     /// <summary>Adds a step. A check does nothing by itself: see <see cref="AddFreeze"/>.</summary>

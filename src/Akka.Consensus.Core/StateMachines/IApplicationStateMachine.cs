@@ -22,6 +22,9 @@ internal interface IApplicationStateMachine
     /// <summary>Answers a query. Must not change the state.</summary>
     ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query);
 
+    /// <summary>If a query for changes has found none: the query that continues after its answer. Otherwise null.</summary>
+    byte[]? FindNext(ReadOnlyMemory<byte> query, ReadOnlyMemory<byte> answer) => null;
+
     /// <summary>The whole state, for a snapshot.</summary>
     ReadOnlyMemory<byte> Save();
 

@@ -62,6 +62,12 @@ internal sealed class MachineRunner(RegisteredStateMachine registered, Action<st
     public Answer Query(MachineTerms terms, Value question) =>
         Try(new CallContext(terms), () => Machine.Query(question.Bytes), mustAgree: false);
 
+    /// <inheritdoc cref="IApplicationStateMachine.FindNext"/>
+    public StateMachineQuery? FindNext(StateMachineQuery query, Answer answer) =>
+        query.MayWait && answer is CommandResult result && Machine.FindNext(query.Question.Bytes, result.Result.Bytes) is { } next
+            ? query with { Question = new Value(next) }
+            : null;
+
     /// <inheritdoc cref="IApplicationStateMachine.SessionEnded"/>
     public void SessionEnded(MachineTerms terms, SessionId session) =>
         Call(Machine, new CallContext(terms), () => Machine.SessionEnded(session));

@@ -17,7 +17,8 @@ namespace Akka.Consensus.Replication.Paxos;
 /// Version 1 is that of 94e72c09, whose voters may apply the same log: every write is a plain one, every query reads one key, and there is
 /// no history.
 /// </remarks>
-internal sealed class MapStateMachine : IReplicatedStateMachine, IVersionedStateMachine, ISelfFreezing, ISessionStateMachine
+internal sealed class MapStateMachine
+    : IReplicatedStateMachine, IVersionedStateMachine, ISelfFreezing, ISessionStateMachine, IWatchableStateMachine
 {
     /// <summary>The version with removals, lists, watches, ephemeral keys and increments.</summary>
     public const int CompleteVersion = 2;
@@ -93,6 +94,17 @@ internal sealed class MapStateMachine : IReplicatedStateMachine, IVersionedState
         }
 
         return answer.ToByteArray();
+    }
+
+    /// <inheritdoc/>
+    public byte[]? FindNext(ReadOnlyMemory<byte> query, ReadOnlyMemory<byte> answer)
+    {
+        var (asked, found) = (MapQuery.Parser.ParseFrom(query.Span), MapAnswer.Parser.ParseFrom(answer.Span));
+        var isWatch = asked.Kind is QueryKind.ChangesOfKey or QueryKind.ChangesOfPrefix;
+        if (!isWatch || found.Page is not { IsLast: true, Entries.Count: 0 } || found.Position < asked.AfterVersion)
+            return null;
+        asked.AfterVersion = found.Page.UpTo;
+        return asked.ToByteArray();
     }
 
     /// <inheritdoc/>

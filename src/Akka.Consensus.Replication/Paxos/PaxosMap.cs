@@ -57,7 +57,7 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
         MapLimits.CheckPrefix(after ?? "", nameof(after));
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
         var query = new MapQuery { Kind = MapQuery.Types.Kind.List, Key = prefix, AfterKey = after ?? "", Count = count };
-        var answer = await QueryAsync(query, consistency, timeout, cancellationToken).ConfigureAwait(false);
+        var answer = await QueryAsync(Complete, query, consistency, timeout, cancellationToken).ConfigureAwait(false);
         var entries = answer.Page.Entries;
         return new([.. entries.Select(e => new MapEntry<ReadOnlyMemory<byte>>(e.Key, e.Value.Memory, e.Version))], answer.Position,
             answer.Page.IsLast ? null : entries[^1].Key);
@@ -133,15 +133,20 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
         Consistency consistency, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(after ?? 0, nameof(after));
+        var waiting = new ReplicatedStateMachines(_machines.Session, consensus.RequestTimeout, MapStateMachine.CompleteVersion)
+        {
+            MayWait = true,
+        };
         var watcher = new Watcher(
-            (version, level, token) => QueryAsync(new MapQuery { Kind = kind, Key = key, AfterVersion = version }, level, null, token),
+            (version, level, token) =>
+                QueryAsync(waiting, new MapQuery { Kind = kind, Key = key, AfterVersion = version }, level, null, token),
             _machines.Session.Epoch, consistency, consensus.ObserveInterval, _machines.Session.Runtime);
         return watcher.RunAsync(after, cancellationToken);
     }
 
-    private async Task<MapAnswer> QueryAsync(MapQuery query, Consistency consistency, TimeSpan? timeout,
+    private async Task<MapAnswer> QueryAsync(IReplicatedStateMachines target, MapQuery query, Consistency consistency, TimeSpan? timeout,
         CancellationToken cancellationToken) => Parse(await AskAsync(
-            () => Complete.QueryAsync(_machine, query.ToByteArray(), consistency, LimitOf(timeout), cancellationToken))
+            () => target.QueryAsync(_machine, query.ToByteArray(), consistency, LimitOf(timeout), cancellationToken))
             .ConfigureAwait(false));
 
     private static MapAnswer Parse(ReadOnlyMemory<byte> answer) => MapAnswer.Parser.ParseFrom(answer.Span);

@@ -5,10 +5,10 @@ using Akka.Consensus.Replication.Wire;
 namespace Akka.Consensus.Replication.Paxos;
 
 /// <summary>Follows keys through the <see cref="History"/> of a map. All voters have the same one, so any may answer.</summary>
-/// <param name="changesAfter">Asks for the changes after a version, at a level of consistency.</param>
+/// <param name="changesAfter">Asks for the changes after a version, at a level of consistency. The member may wait for one.</param>
 /// <param name="epoch">The group's epoch. After a restore from a backup it is another one, and versions are given again.</param>
-/// <param name="consistency">The level of each poll.</param>
-/// <param name="interval">How long to wait when there are no new changes, or no answer.</param>
+/// <param name="consistency">The level of each query.</param>
+/// <param name="interval">The shortest time between two queries when there are no new changes, or no answer.</param>
 /// <param name="runtime">Has the timers.</param>
 internal sealed class Watcher(Func<long, Consistency, CancellationToken, Task<MapAnswer>> changesAfter, Func<int> epoch,
     Consistency consistency, TimeSpan interval, ClientRuntime runtime)
@@ -23,6 +23,7 @@ internal sealed class Watcher(Func<long, Consistency, CancellationToken, Task<Ma
             yield return new(MapChangeKind.Started, position, [], []);
         while (true)
         {
+            var pollAt = runtime.Now + interval;
             var answer = await AskAsync(position, cancellationToken).ConfigureAwait(false);
             if (epoch() is var now && now != known)
             {
@@ -40,7 +41,9 @@ internal sealed class Watcher(Func<long, Consistency, CancellationToken, Task<Ma
                 foreach (var version in page.Entries.GroupBy(e => e.Version))
                     yield return ChangeOf(version);
                 position = page.UpTo;
-                if (page.IsLast)
+
+                // A member that does not hold the query answers immediately. Then this is a poll.
+                if (page is { IsLast: true, Entries.Count: 0 } && runtime.Now < pollAt)
                     await runtime.DelayAsync(interval, cancellationToken).ConfigureAwait(false);
             }
         }

@@ -56,6 +56,9 @@ internal sealed class Election(string name, ReplicatedLocks locks) : IElection
             locks.ListEventsAsync(after, lockName, isNewest
                 ? Consistency.Linearizable : consistency, only: null, timeout: null, cancellationToken);
 
+        public Task<EventPage> WaitAsync(EventPosition after, CancellationToken cancellationToken) =>
+            locks.ListEventsAsync(after, lockName, consistency, only: null, timeout: null, cancellationToken, mayWait: true);
+
         public async Task<IReadOnlyList<Func<Task<EventPage>>>> OthersAsync(EventPosition after, CancellationToken cancellationToken)
         {
             var status = await locks.GetStatusAsync(timeout: null, cancellationToken).ConfigureAwait(false);

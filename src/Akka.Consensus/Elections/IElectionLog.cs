@@ -18,6 +18,9 @@ internal interface IElectionLog
     /// <summary>Returns the same request for each of the voters.</summary>
     Task<IReadOnlyList<Func<Task<EventPage>>>> OthersAsync(EventPosition after, CancellationToken cancellationToken);
 
+    /// <summary>Like <see cref="ReadAsync"/>, but the node may wait for an event.</summary>
+    Task<EventPage> WaitAsync(EventPosition after, CancellationToken cancellationToken);
+
     /// <summary>Returns the present leader (a linearizable read).</summary>
     Task<ElectedLeader?> LeaderAsync(CancellationToken cancellationToken);
 }

@@ -9,7 +9,7 @@ namespace Akka.Consensus.Elections;
 /// remembers everything after the observer's position. Not thread-safe.
 /// </summary>
 /// <param name="log">The source of the events.</param>
-/// <param name="interval">How long to wait when there are no new events, or no answer.</param>
+/// <param name="interval">The shortest time between two queries when there are no new events, or no answer.</param>
 /// <param name="runtime">Has the timers.</param>
 internal sealed class Observer(IElectionLog log, TimeSpan interval, ClientRuntime runtime)
 {
@@ -28,6 +28,7 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval, ClientRuntim
         yield return new LeaderChange(LeaderChangeKind.Present, _leader);
         while (true)
         {
+            var pollAt = runtime.Now + interval;
             var (last, page) = (_leader, await NextAsync(cancellationToken).ConfigureAwait(false));
             if (page is null || _epoch != log.Epoch)
             {
@@ -45,7 +46,9 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval, ClientRuntim
             }
 
             Advance(page);
-            if (page.IsComplete)
+
+            // A member that does not hold the query answers immediately. Then this is a poll.
+            if (page is { IsComplete: true, Events.Count: 0 } && runtime.Now < pollAt)
                 await runtime.DelayAsync(interval, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -55,8 +58,7 @@ internal sealed class Observer(IElectionLog log, TimeSpan interval, ClientRuntim
     {
         for (var i = 0; i < Attempts; i++)
         {
-            var page = await AskAsync(() => log.ReadAsync(_position, isNewest: false, cancellationToken), cancellationToken)
-                .ConfigureAwait(false);
+            var page = await AskAsync(() => log.WaitAsync(_position, cancellationToken), cancellationToken).ConfigureAwait(false);
             if (Follows(page))
                 return page;
             var others = await AskAsync(() => log.OthersAsync(_position, cancellationToken), cancellationToken).ConfigureAwait(false);

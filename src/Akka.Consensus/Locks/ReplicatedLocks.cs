@@ -191,9 +191,10 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 
     /// <summary>Reads the events from one node, or from any. Outside the cluster a node cannot be chosen, and any node answers.</summary>
     internal async Task<EventPage> ListEventsAsync(EventPosition? after, string? name, Consistency consistency, NodeId? only,
-        TimeSpan? timeout, CancellationToken cancellationToken)
+        TimeSpan? timeout, CancellationToken cancellationToken, bool mayWait = false)
     {
-        var page = await Client.AskAsync<EventQueryAnswer>(id => new EventQuery(default, id, after, name, IsLinearizable: true),
+        var page = await Client.AskAsync<EventQueryAnswer>(
+            id => new EventQuery(default, id, after, name, IsLinearizable: true) { MayWait = mayWait },
             consistency, timeout, cancellationToken, only).ConfigureAwait(false);
         return StatusMapping.Of(page, Client.Runtime.Time.GetUtcNow());
     }

@@ -74,6 +74,9 @@ internal static class QueryMapping
             case StateMachineQuery q:
                 to.StateMachineQuery = StateMachineMapping.ToProto(q);
                 return true;
+            case QueriesHeld held:
+                to.QueriesHeld = new Proto.QueriesHeld { Ids = { held.Ids } };
+                return true;
             case IQueryAnswer answer:
                 return AnswerMapping.TryWrite(answer, to);
             default:
@@ -114,6 +117,7 @@ internal static class QueryMapping
             IsForwarded = from.StatusQuery.IsForwarded,
         },
         Body.StateMachineQuery => StateMachineMapping.FromProto(from.StateMachineQuery),
+        Body.QueriesHeld => new QueriesHeld([.. from.QueriesHeld.Ids]),
         _ => AnswerMapping.Read(from),
     };
 

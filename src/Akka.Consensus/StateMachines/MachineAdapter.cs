@@ -20,6 +20,9 @@ internal sealed class MachineAdapter(IReplicatedStateMachine machine, CrashMark?
         return context.Index == LogIndex.Zero ? call() : Marked(context.Index.Value, call, context.EnrolledAt);
     }
 
+    public byte[]? FindNext(ReadOnlyMemory<byte> query, ReadOnlyMemory<byte> answer) =>
+        (machine as IWatchableStateMachine)?.FindNext(query, answer);
+
     public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command) => machine.Apply(command);
 
     public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) =>

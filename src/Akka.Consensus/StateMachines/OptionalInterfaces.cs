@@ -55,6 +55,13 @@ internal interface ISessionStateMachine
     void SessionEnded(long session);
 }
 
+/// <summary>A state machine of the library whose queries can wait for a change.</summary>
+internal interface IWatchableStateMachine
+{
+    /// <inheritdoc cref="IApplicationStateMachine.FindNext"/>
+    byte[]? FindNext(ReadOnlyMemory<byte> query, ReadOnlyMemory<byte> answer);
+}
+
 /// <summary>A state machine of the library that knows best how to capture its state, and how to compare it.</summary>
 internal interface ISelfFreezing
 {

@@ -98,6 +98,9 @@ internal sealed class Replicas(Random random, int count) : IElectionLog
         return Task.FromResult(Page(node, after));
     }
 
+    public Task<EventPage> WaitAsync(EventPosition after, CancellationToken cancellationToken) =>
+        ReadAsync(after, isNewest: false, cancellationToken);
+
     public Task<IReadOnlyList<Func<Task<EventPage>>>> OthersAsync(EventPosition after, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<Func<Task<EventPage>>>>([.. Enumerable.Range(0,
             count).Select(n => (Func<Task<EventPage>>)(() => Task.FromResult(Page(n, after))))]);

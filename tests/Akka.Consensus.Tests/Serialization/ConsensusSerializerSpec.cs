@@ -118,6 +118,8 @@ public sealed class ConsensusSerializerSpec : IDisposable
         new StatusQuery(Client, 2),
         new QueueQuery(Client, 3, "a", IsLinearizable: true) { IsForwarded = true },
         new SessionQuery(Client, 4, Session, IsLinearizable: true),
+        new EventQuery(Client, 7, null, "a", IsLinearizable: true) { MayWait = true },
+        new QueriesHeld([7, 8]),
         new EventQuery(Client, 5, null, null, IsLinearizable: false),
         new EventQuery(Client, 6, new EventPosition(new LogIndex(3), 2), "a", IsLinearizable: true),
         new RequestQuery(Client, 7, new RequestId(Session, 4)),

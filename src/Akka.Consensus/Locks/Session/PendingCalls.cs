@@ -5,7 +5,8 @@ namespace Akka.Consensus.Locks.Session;
 /// <summary>The calls that the client's shell has taken and not yet answered. Not thread-safe.</summary>
 /// <param name="acquires">The limit that acquires and commands count towards.</param>
 /// <param name="queries">The limit that questions and requests of operators count towards.</param>
-internal sealed class PendingCalls(CallLimit acquires, CallLimit queries)
+/// <param name="watches">The limit for queries that may wait for a change.</param>
+internal sealed class PendingCalls(CallLimit acquires, CallLimit queries, CallLimit watches)
 {
     private readonly Dictionary<(Type Kind, long Number), Call> _calls = [];
 
@@ -54,6 +55,9 @@ internal sealed class PendingCalls(CallLimit acquires, CallLimit queries)
         {
             case AcquireCall or ApplyCall:
                 acquires.Leave();
+                break;
+            case QueryCall { Query.MayWait: true }:
+                watches.Leave();
                 break;
             case ForceReleaseCall or QuestionCall:
                 queries.Leave();

@@ -20,6 +20,7 @@ internal sealed class SessionClient
     private readonly Action<object> _post;
     private readonly CallLimit _acquires;
     private readonly CallLimit _queries;
+    private readonly CallLimit _watches;
     private readonly SystemTermination _end;
     private long _lastId;
 
@@ -35,13 +36,14 @@ internal sealed class SessionClient
         _end = new SystemTermination(ended);
         _acquires = new CallLimit(settings.Core.MaxOperations);
         _queries = new CallLimit(settings.Core.MaxQueries);
+        _watches = new CallLimit(settings.Core.MaxQueries);
         var actions = new HandleActions(ReleaseAsync, ResolveAsync, UpgradeAsync, settings.RequestTimeout)
         {
             Group = settings.Group,
             Log = log,
             Losses = losses,
         };
-        _post = start(host => new LockClientShell(host, settings, actions, new PendingCalls(_acquires, _queries), Current));
+        _post = start(host => new LockClientShell(host, settings, actions, new PendingCalls(_acquires, _queries, _watches), Current));
     }
 
     /// <summary>Starts a client that runs in a system actor with this name.</summary>
@@ -265,14 +267,25 @@ internal sealed class SessionClient
     private async Task<IQueryAnswer?> Ask(Func<long, TaskCompletionSource<IQueryAnswer?>, Call> call, TimeSpan limit,
         CancellationToken cancellationToken)
     {
-        if (!_queries.TryEnter())
-            throw ConsensusOverloadedException.OfQuestions(Settings.Core.MaxQueries);
         var (id, result) = (NextId(), new TaskCompletionSource<IQueryAnswer?>(Runtime.Completion));
-        _post(call(id, result));
+        _post(Admit(call(id, result)));
         using var registration = CancelWith(id, result, cancellationToken);
         if (limit < TimeSpan.MaxValue && !_end.WaitFor(result.Task, limit + BlockingGrace))
             result.TrySetResult(null);
         return await _end.WaitUnlessTerminatedAsync(result.Task).ConfigureAwait(false);
+    }
+
+    /// <summary>Counts a question towards its limit. Watches have their own, and poll beyond it.</summary>
+    private Call Admit(Call call)
+    {
+        if (call is QueryCall { Query.MayWait: true } watch)
+        {
+            if (_watches.TryEnter())
+                return watch;
+            call = watch with { Query = watch.Query with { MayWait = false } };
+        }
+
+        return _queries.TryEnter() ? call : throw ConsensusOverloadedException.OfQuestions(Settings.Core.MaxQueries);
     }
 
     /// <summary>When the caller cancels, ends its task at once, and tells the client.</summary>
