@@ -34,6 +34,12 @@ var picture = new Argument<FileInfo>("FILE") { Description = "The PNG file to wr
 var peers = new Command("peers", "Measure Akka.Consensus, etcd, ZooKeeper and dotNext in turn, three members each.") { seconds, rounds };
 peers.SetAction((parsed, stop) => PeerComparison.RunAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
 
+var basePort = new Option<int?>("--base-port") { Description = "The first port of the members. By default, free ports are chosen." };
+var watches = new Command("watches", "Measure only how soon a watch reports a write, beside etcd.") { seconds, rounds, basePort };
+watches.SetAction((parsed, stop) =>
+    PeerComparison.RunWatchesAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), parsed.GetValue(basePort), stop));
+peers.Add(watches);
+
 var failover = new Command("failover", "Measure a crash and a rolling restart of singletons and shards, beside plain Akka.") { rounds };
 failover.SetAction((parsed, stop) => SingletonFailover.RunAsync(parsed.GetValue(rounds), stop));
 

@@ -10,19 +10,22 @@ using V3Lockpb;
 namespace Akka.Consensus.Benchmarks.Peers;
 
 /// <summary>Three etcd members with default settings. Clients use the gRPC lock service, with one lease each.</summary>
-internal sealed class Etcd : LockService
+internal sealed class Etcd(int? basePort = null) : LockService
 {
     public const string Packages = "etcd-server etcd-client";
 
-    private readonly int _port = FreePorts.Take(6);
+    private readonly int _port = basePort ?? FreePorts.Take(6);
 
-    public static bool IsInstalled => File.Exists("/usr/bin/etcd") && File.Exists("/usr/bin/etcdctl");
+    public static bool IsInstalled => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':')
+        .Any(folder => File.Exists($"{folder}/etcd") && File.Exists($"{folder}/etcdctl"));
 
     public override string[] LockCommand => ["etcdctl", "--endpoints", Endpoints, "lock", "x", "true"];
 
     public override int WarmUp => 2;
 
     private string Endpoints => $"{Url(0)},{Url(1)},{Url(2)}";
+
+    public async Task<string> LeaderUrlAsync(CancellationToken stop) => Url(await LeaderIndexAsync(stop));
 
     public override async Task<BenchJson> MeasureAsync(Load load, CancellationToken stop)
     {

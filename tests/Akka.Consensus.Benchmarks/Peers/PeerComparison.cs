@@ -58,6 +58,7 @@ internal static class PeerComparison
 
             foreach (var (system, kind) in new[] { ("plain Akka", ShardedApplication.Plain), (Default, ShardedApplication.Ours) })
                 Report(new Figure(round, system, SingletonFailover.Figure, await SingletonFailover.MeasureKillAsync(kind, stop)));
+            await WatchesAsync(round, seconds, basePort: null, Report, stop);
             using var large = new Embedded(Embedded.WithDefaults);
             await large.StartAsync(stop);
             Report(new Figure(round, Default, "a million locks, all killed until a read, s", await large.MeasureRestartAsync(stop)));
@@ -80,6 +81,24 @@ internal static class PeerComparison
             else
                 Terminal.Error.Line($"{name} is not installed, and is left out: apt-get install {packages}");
         }
+    }
+
+    /// <summary>Measures only the rows for watches.</summary>
+    public static async Task RunWatchesAsync(int rounds, int seconds, int? basePort, CancellationToken stop)
+    {
+        if (!Etcd.IsInstalled)
+            Terminal.Error.Line($"etcd is not installed, and is left out: apt-get install {Etcd.Packages}");
+        var figures = new List<Figure>();
+        for (var round = 1; round <= rounds; round++)
+            await WatchesAsync(round, seconds, basePort, figures.Add, stop);
+        Print(figures);
+    }
+
+    private static async Task WatchesAsync(int round, int seconds, int? basePort, Action<Figure> report, CancellationToken stop)
+    {
+        await Watches.MeasureOursAsync(seconds, basePort, (name, value) => report(new Figure(round, Node, name, value)), stop);
+        if (Etcd.IsInstalled)
+            await Watches.MeasureEtcdAsync(seconds, basePort, (name, value) => report(new Figure(round, "etcd", name, value)), stop);
     }
 
     private static async Task PairsAsync(LockService service, int seconds, Action<string, double> report, CancellationToken stop)
@@ -178,7 +197,7 @@ internal static class PeerComparison
         from ours in row
         where ours.System == system
         let peers = row.Where(f => f.Round == ours.Round && !Ours.Contains(f.System)).Select(f => f.Value).ToList()
-        where peers.Count > 0
+        where peers.Any(value => value > 0)
         select ours.Value / (ours.IsRate ? peers.Max() : peers.Min());
 
     private static string Spread(IEnumerable<double> values) => values.Order().ToArray() is [_, ..] sorted

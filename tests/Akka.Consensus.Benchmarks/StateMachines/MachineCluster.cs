@@ -13,15 +13,18 @@ internal sealed class MachineCluster : IAsyncDisposable
 
     private const string Maps = $"akka.consensus.maps.{Map}.strategy = paxos";
 
-    private readonly LocalCluster _cluster = LocalCluster.OnFreePorts(Directory.CreateTempSubdirectory("akka-consensus-").FullName, 3);
+    private readonly LocalCluster _cluster;
     private readonly List<Process> _nodes = [];
     private readonly List<ActorSystem> _clients = [];
     private readonly long _heapBytes;
 
     /// <param name="heapBytes">The limit of each node's heap; 0 for none.</param>
-    public MachineCluster(long heapBytes = 0)
+    /// <param name="basePort">The first port; null for free ones.</param>
+    public MachineCluster(long heapBytes = 0, int? basePort = null)
     {
         _heapBytes = heapBytes;
+        var folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
+        _cluster = basePort is { } port ? new LocalCluster(folder, 3, port) : LocalCluster.OnFreePorts(folder, 3);
         _cluster.Write();
         PrivateAccess.Write(Further, $$"""
             {{Maps}}
