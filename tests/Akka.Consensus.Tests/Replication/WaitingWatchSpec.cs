@@ -20,7 +20,7 @@ public sealed class WaitingWatchSpec
         var late = 0;
         for (var i = 0; i < 20; i++)
         {
-            // The watched write is chosen while the watch is being checked for the other one.
+            // The watched write may be chosen while the watch is being checked for the other one.
             var other = PutAsync(writer, "other");
             await sim.AdvanceAsync(TimeSpan.FromMicroseconds(100 * i));
             var version = await PutAsync(writer, "k");
@@ -131,9 +131,22 @@ public sealed class WaitingWatchSpec
         held.Release(effects);
 
         Assert.Equal(At(reported), Assert.IsType<EventQueryAnswer>(effects.Items[^1].Message).Since);
-
-        static EventPosition At(int index) => EventPosition.After(new LogIndex(index));
     }
+
+    [Fact]
+    public void An_entry_that_is_applied_during_a_check_should_cause_another_check()
+    {
+        var (held, effects, applied) = (new HeldQueries(new()), new Effects(), new LogIndex(6));
+        var query = held.Admit(Soon, new EventQuery(new ClientId("c"), 1, At(1), "e", IsLinearizable: true) { MayWait = true }, effects)!;
+        Assert.Empty(held.TakeDue(Soon, applied, _ => applied));
+
+        held.Answer(query, new EventQueryAnswer(1, At(0), At(5), [], IsComplete: true) { Applied = new LogIndex(5) }, effects);
+
+        Assert.True(held.IsBehind(applied));
+        Assert.Single(held.TakeDue(Soon, applied, _ => applied));
+    }
+
+    private static EventPosition At(int index) => EventPosition.After(new LogIndex(index));
 
     private static SimulationOptions Options(string setting = "") =>
         new() { Hocon = $"akka.consensus {{\n maps.m.strategy = paxos\n {setting}\n }}", Seeds = 5 };
