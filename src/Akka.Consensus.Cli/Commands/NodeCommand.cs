@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Net;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Consensus.Administration;
+using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus.Cli;
 
@@ -34,6 +36,9 @@ internal static class NodeCommand
     public static async Task<int> RunAsync(NodeSettings settings, Action<ActorSystem>? started = null, IPEndPoint? http = null,
         TimeSpan stopTimeout = default)
     {
+        // Another core builds the wire's descriptors meanwhile. Otherwise the first message waits for them.
+        _ = Task.Run(() => RuntimeHelpers.RunClassConstructor(typeof(MessageLimits<Serialization.Proto.Packet>).TypeHandle));
+
         // Before the folder and the port are taken, whose errors would hide this one.
         ConsensusSettings.Create(settings.Config.WithFallback(Consensus.DefaultConfig())).CheckVoter();
         using var interruption = new Interruption();
