@@ -40,6 +40,10 @@ watches.SetAction((parsed, stop) =>
     PeerComparison.RunWatchesAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), parsed.GetValue(basePort), stop));
 peers.Add(watches);
 
+var cold = new Command("cold-start", "Measure only a new group and a restarted member, beside etcd.") { rounds };
+cold.SetAction((parsed, stop) => PeerComparison.RunColdStartAsync(parsed.GetValue(rounds), stop));
+peers.Add(cold);
+
 var failover = new Command("failover", "Measure a crash and a rolling restart of singletons and shards, beside plain Akka.") { rounds };
 failover.SetAction((parsed, stop) => SingletonFailover.RunAsync(parsed.GetValue(rounds), stop));
 

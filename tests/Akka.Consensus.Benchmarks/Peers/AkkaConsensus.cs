@@ -4,7 +4,7 @@ using Akka.Consensus.Cli.Lab.Bench;
 namespace Akka.Consensus.Benchmarks.Peers;
 
 /// <summary>Nodes started as by <c>akka-consensus up</c>, with <c>akka-consensus bench locks</c> as the client.</summary>
-internal sealed class AkkaConsensus : LockService
+internal sealed class AkkaConsensus : LockService, IRestartable
 {
     // Use the original, not the copy next to this program: only the original is compiled ahead of time.
     public static readonly string Tool =
@@ -40,6 +40,13 @@ internal sealed class AkkaConsensus : LockService
 
     public override async Task<IReadOnlyList<StageJson>> BreakDownAsync(Load load, CancellationToken stop) =>
         (await ReadAsync<BenchJson>([.. Bench(load), "--breakdown"], stop)).Breakdown!;
+
+    public async Task UntilHealthyAsync(int member, CancellationToken stop)
+    {
+        await using var client = new DirectConnection(Access, new ClientTimes());
+        while ((await client.Locks.GetStatusAsync(TimeSpan.FromMinutes(1), stop)).ToleratedFailures == 0)
+            await Task.Delay(ColdStart.PollInterval, stop);
+    }
 
     protected override IEnumerable<string[]> Configure()
     {

@@ -10,7 +10,7 @@ using V3Lockpb;
 namespace Akka.Consensus.Benchmarks.Peers;
 
 /// <summary>Three etcd members with default settings. Clients use the gRPC lock service, with one lease each.</summary>
-internal sealed class Etcd(int? basePort = null) : LockService
+internal sealed class Etcd(int? basePort = null) : LockService, IRestartable
 {
     public const string Packages = "etcd-server etcd-client";
 
@@ -37,6 +37,25 @@ internal sealed class Etcd(int? basePort = null) : LockService
         finally
         {
             connections.ForEach(connection => connection.Dispose());
+        }
+    }
+
+    public async Task UntilHealthyAsync(int member, CancellationToken stop)
+    {
+        using var http = new HttpClient();
+        while (!await IsHealthyAsync())
+            await Task.Delay(ColdStart.PollInterval, stop);
+
+        async Task<bool> IsHealthyAsync()
+        {
+            try
+            {
+                return (await http.GetStringAsync($"{Url(member)}/health", stop)).Contains("true", StringComparison.Ordinal);
+            }
+            catch (HttpRequestException)
+            {
+                return false;
+            }
         }
     }
 

@@ -70,8 +70,23 @@ internal abstract class LockService : IDisposable
     protected static async Task<T> ReadAsync<T>(string[] command, CancellationToken stop) =>
         JsonSerializer.Deserialize<T>(await RunAsync(command, stop), JsonSerializerOptions.Web)!;
 
-    protected void Start() =>
+    public void Start() =>
         _members.AddRange(Configure().Select(command => Process.Start("/bin/sh", ["-c", "exec \"$@\" >/dev/null 2>&1", "sh", .. command])));
+
+    /// <summary>Kills one member, and returns how to start it again.</summary>
+    public Func<Process> Kill(int member)
+    {
+        using var killed = _members[member];
+        var command = killed.StartInfo;
+        killed.Kill();
+        killed.WaitForExit();
+        _members.RemoveAt(member);
+        return () =>
+        {
+            _members.Insert(member, Process.Start(command)!);
+            return _members[member];
+        };
+    }
 
     protected void Kill()
     {
@@ -85,7 +100,7 @@ internal abstract class LockService : IDisposable
         _members.Clear();
     }
 
-    protected async Task<int> LeaderIndexAsync(CancellationToken stop)
+    public async Task<int> LeaderIndexAsync(CancellationToken stop)
     {
         for (var clock = Stopwatch.StartNew(); clock.Elapsed < Patience; await Task.Delay(200, stop))
         {

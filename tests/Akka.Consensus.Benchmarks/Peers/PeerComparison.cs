@@ -59,6 +59,7 @@ internal static class PeerComparison
             foreach (var (system, kind) in new[] { ("plain Akka", ShardedApplication.Plain), (Default, ShardedApplication.Ours) })
                 Report(new Figure(round, system, SingletonFailover.Figure, await SingletonFailover.MeasureKillAsync(kind, stop)));
             await WatchesAsync(round, seconds, basePort: null, Report, stop);
+            await ColdStartAsync(round, Report, stop);
             using var large = new Embedded(Embedded.WithDefaults);
             await large.StartAsync(stop);
             Report(new Figure(round, Default, "a million locks, all killed until a read, s", await large.MeasureRestartAsync(stop)));
@@ -92,6 +93,22 @@ internal static class PeerComparison
         for (var round = 1; round <= rounds; round++)
             await WatchesAsync(round, seconds, basePort, figures.Add, stop);
         Print(figures);
+    }
+
+    /// <summary>Measures only the rows for a cold start.</summary>
+    public static async Task RunColdStartAsync(int rounds, CancellationToken stop)
+    {
+        var figures = new List<Figure>();
+        for (var round = 1; round <= rounds; round++)
+            await ColdStartAsync(round, figures.Add, stop);
+        Print(figures);
+    }
+
+    private static async Task ColdStartAsync(int round, Action<Figure> report, CancellationToken stop)
+    {
+        await ColdStart.MeasureAsync(new AkkaConsensus(Members), (name, value) => report(new Figure(round, Node, name, value)), stop);
+        if (Etcd.IsInstalled)
+            await ColdStart.MeasureAsync(new Etcd(), (name, value) => report(new Figure(round, "etcd", name, value)), stop);
     }
 
     private static async Task WatchesAsync(int round, int seconds, int? basePort, Action<Figure> report, CancellationToken stop)
