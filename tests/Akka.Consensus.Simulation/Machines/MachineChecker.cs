@@ -198,7 +198,10 @@ internal sealed class MachineChecker : Observer
         if (_deployment.Plan is { Trouble: Trouble.Slow, IsEverywhere: true } && isKnown
             && _lags.Values.Min() > 2 * _settings.ElectionTimeout)
             _world.Violate("A6", $"a command would wait for {_lags.Values.Min()} on every member");
-        var keepsTooMany = report.Backlog > _settings.MachineBytes + BacklogSlack
+
+        // A restarted member queues the log since its snapshot before the state machine runs. The log holds those commands anyway.
+        var replayed = report.IsCatchingUp ? _settings.SnapshotBytes : 0;
+        var keepsTooMany = report.Backlog > _settings.MachineBytes + BacklogSlack + replayed
             && !_world.IsExcused(Excuse.LearnerKeepsMoreCommands, _learners.Contains(from.Node.Id));
         if (report.Bytes > _settings.MachineBytes || keepsTooMany)
             _world.Violate("A7", $"{from.Name} keeps a state of {report.Bytes} bytes, and {report.Backlog} bytes of commands");
