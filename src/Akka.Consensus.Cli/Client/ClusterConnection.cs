@@ -47,7 +47,7 @@ internal sealed class ClusterConnection : IConnection
 
     /// <summary>Opens further sessions, for measurements.</summary>
     public IReadOnlyList<IReplicatedLocks> OpenSessions(int count) =>
-        [.. Enumerable.Range(1, count).Select(number => ((ReplicatedLocks)Locks).Another(_system, number))];
+        [.. Enumerable.Range(1, count).Select(number => ReplicatedLocks.Another(_system, number))];
 
     /// <summary>Closes the session, which releases all its locks, and disconnects.</summary>
     public async ValueTask DisposeAsync()

@@ -3,7 +3,6 @@ using System.Text.Unicode;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Client;
-using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.SinglePaxos;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Locks.Session;

@@ -200,7 +200,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     }
 
     /// <summary>Opens a further session of this process on the same connection, for benchmarks with many sessions.</summary>
-    internal ReplicatedLocks Another(ActorSystem system, int number) =>
+    internal static ReplicatedLocks Another(ActorSystem system, int number) =>
         new(SessionClient.Start((ExtendedActorSystem)system, ClientTransports.Get(system).Transport, $"consensus-client-{number}"));
 
     /// <summary>The voters drop a request with any other number, and the session's later requests would wait behind it for ever.</summary>
