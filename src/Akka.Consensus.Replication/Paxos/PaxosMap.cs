@@ -90,7 +90,8 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
                 $"'{command.Writes[0].Key}' cannot be incremented. Its value is not a 64-bit integer in decimal text."),
             MapResult.Types.Failure.Overflow => throw new OverflowException(
                 $"'{command.Writes[0].Key}' cannot be incremented by {command.Writes[0].Amount}. The sum does not fit into 64 bits."),
-            _ => throw new MapFullException($"The map '{Name}' is full, and nothing was written. Remove keys, or write smaller values."),
+            _ => throw new MapFullException($"The map '{Name}' is full, and nothing was written. Remove keys, or write smaller values. "
+                + "If the voters' memory sets the limit, give them more."),
         };
     }
 

@@ -28,7 +28,8 @@ internal static class MachineReading
     public static List<string> Warnings(this StatusAnswer status) =>
     [
         .. status.Of(status.Node).Where(r => r.Bytes > 0 && 100.0 * r.Bytes >= PercentToWarn * (double)r.Limit).Select(r =>
-            $"The state machine '{Printable.Text(r.Name)}' uses {r.Bytes} of its {r.Limit} bytes. Remove data from it."),
+            $"The state machine '{Printable.Text(r.Name)}' uses {r.Bytes} of its {r.Limit} bytes. Remove data from it. "
+            + "If the voters' memory sets the limit, give them more."),
     ];
 
     /// <summary>

@@ -70,11 +70,13 @@ internal sealed class MachineAdapter(IReplicatedStateMachine machine, CrashMark?
             return typed.Freeze();
 
         // Copied, because the state machine may use its buffer again.
-        var save = (machine as IFreezableStateMachine)?.Freeze() ?? Returning(machine.Save().ToArray());
+        var save = machine is IFreezableStateMachine freezable ? Copying(freezable.Freeze()) : Returning(machine.Save().ToArray());
         return () => save() is var bytes && machine is IDigestibleStateMachine
             ? new SavedState(bytes, Digest: 0)
             : new SavedState(bytes, SavedState.DigestInAnyOrder(bytes.Span));
 
         static Func<ReadOnlyMemory<byte>> Returning(byte[] saved) => () => saved;
+
+        static Func<ReadOnlyMemory<byte>> Copying(Func<ReadOnlyMemory<byte>> frozen) => () => frozen().ToArray();
     }
 }

@@ -58,8 +58,9 @@ public abstract class ReplicatedStateMachine<TState, TCommand, TAnswer>(TState i
 
     private ReadOnlyMemory<byte> Save(TState state)
     {
+        // Copied, because snapshots refer to the result, and the serializer may use its buffer again.
         if (_serializer is not StateMachineJson json)
-            return _serializer.Write(state);
+            return _serializer.Write(state).ToArray();
         (var hadPassed, _hasPassed) = (_hasPassed, false);
         var saved = json.Save(state, hadPassed);
         _hasPassed = true;

@@ -44,6 +44,17 @@ public sealed class MachineAdapterSpec : IDisposable
         Assert.Equal("""{"Numbers":[1]}""", Encoding.UTF8.GetString(save().Bytes.ToArray()));
     }
 
+    [Fact]
+    public void A_saved_state_should_not_change_when_the_state_machine_reuses_its_buffer()
+    {
+        var machine = new MachineAdapter(new OneBuffer(), mark: null);
+        var saved = machine.Freeze()();
+
+        machine.Apply(new byte[] { 1 });
+
+        Assert.Equal([0], saved.Bytes.ToArray());
+    }
+
     [Theory(DisplayName = "A time with an offset should mean what it means in the time zone that the log names")]
     [InlineData(";Asia/Tokyo", """{"Item1":21,"Item2":"2026-01-01T21:00:00+09:00"}""")]
     [InlineData("xx-unknown;America/New_York", """{"Item1":7,"Item2":"2026-01-01T07:00:00-05:00"}""")]
@@ -146,5 +157,24 @@ public sealed class MachineAdapterSpec : IDisposable
     private sealed class Hours() : ReplicatedStateMachine<int, DateTime, (int, DateTime)>(0)
     {
         protected override (int, (int, DateTime)) Apply(int state, DateTime command) => (command.Hour, (command.Hour, command));
+    }
+
+    private sealed class OneBuffer : IReplicatedStateMachine, IFreezableStateMachine
+    {
+        private readonly byte[] _buffer = [0];
+
+        public ReadOnlyMemory<byte> Apply(ReadOnlyMemory<byte> command)
+        {
+            Restore(command);
+            return command;
+        }
+
+        public ReadOnlyMemory<byte> Query(ReadOnlyMemory<byte> query) => _buffer;
+
+        public ReadOnlyMemory<byte> Save() => _buffer;
+
+        public void Restore(ReadOnlyMemory<byte> saved) => saved.CopyTo(_buffer);
+
+        public Func<ReadOnlyMemory<byte>> Freeze() => Save;
     }
 }
