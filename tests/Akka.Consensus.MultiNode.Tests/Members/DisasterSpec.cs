@@ -87,7 +87,7 @@ public sealed class DisasterSpec
         Assert.Equal("red", await cluster.DoAsync("decide colour blue"));
         Assert.Equal(ExitCodes.Failure, await cluster.Restart("node-2").EndAsync());
         await cluster.UntilLoggedAsync("node-1", "node-2 is refused");
-        await cluster.UntilLoggedAsync("node-2", "node-2 is refused");
+        await cluster.UntilLoggedAsync("node-2", "node-2 was replaced");
         await cluster.EachVoterVotesAsync("node-2", "node-3");
     }
 
