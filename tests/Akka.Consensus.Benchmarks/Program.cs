@@ -44,6 +44,10 @@ var cold = new Command("cold-start", "Measure only a new group and a restarted m
 cold.SetAction((parsed, stop) => PeerComparison.RunColdStartAsync(parsed.GetValue(rounds), stop));
 peers.Add(cold);
 
+var sessions = new Command("sessions", "Measure only clients with a session each, beside etcd.") { seconds, rounds };
+sessions.SetAction((parsed, stop) => PeerComparison.RunSessionsAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
+peers.Add(sessions);
+
 var failover = new Command("failover", "Measure a crash and a rolling restart of singletons and shards, beside plain Akka.") { rounds };
 failover.SetAction((parsed, stop) => SingletonFailover.RunAsync(parsed.GetValue(rounds), stop));
 

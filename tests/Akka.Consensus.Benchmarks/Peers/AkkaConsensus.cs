@@ -41,9 +41,12 @@ internal sealed class AkkaConsensus : LockService, IRestartable
     public override async Task<IReadOnlyList<StageJson>> BreakDownAsync(Load load, CancellationToken stop) =>
         (await ReadAsync<BenchJson>([.. Bench(load), "--breakdown"], stop)).Breakdown!;
 
-    public async Task UntilHealthyAsync(int member, CancellationToken stop)
+    public Task UntilHealthyAsync(int member, CancellationToken stop) => UntilHealthyAsync(Access, stop);
+
+    /// <summary>Waits until a group of three tolerates a failure.</summary>
+    public static async Task UntilHealthyAsync(Access access, CancellationToken stop)
     {
-        await using var client = new DirectConnection(Access, new ClientTimes());
+        await using var client = new DirectConnection(access, new ClientTimes());
         while ((await client.Locks.GetStatusAsync(TimeSpan.FromMinutes(1), stop)).ToleratedFailures == 0)
             await Task.Delay(ColdStart.PollInterval, stop);
     }

@@ -13,7 +13,7 @@ namespace Akka.Consensus.Benchmarks.Peers;
 
 /// <summary>Voters inside applications that are set up as the README of Akka.Consensus.Hosting says.</summary>
 /// <param name="kind"><see cref="WithDefaults"/> or <see cref="WithThreads"/>.</param>
-internal sealed class Embedded(string kind) : Applications(kind)
+internal sealed class Embedded(string kind) : Applications(kind), IRestartable
 {
     public const string WithDefaults = "embedded";
     public const string WithThreads = "embedded-threads";
@@ -68,6 +68,8 @@ internal sealed class Embedded(string kind) : Applications(kind)
         // The first stage is the way from this process, where the clients were not.
         return [.. (await Breakdown.MeasureAsync(connection, stop)).Skip(1)];
     }
+
+    public Task UntilHealthyAsync(int member, CancellationToken stop) => AkkaConsensus.UntilHealthyAsync(Access, stop);
 
     /// <summary>Holds a million locks, and kills all applications.</summary>
     /// <returns>The seconds from their start until a linearizable read finds the last lock held.</returns>

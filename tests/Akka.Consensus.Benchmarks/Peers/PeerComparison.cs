@@ -104,8 +104,37 @@ internal static class PeerComparison
         Print(figures);
     }
 
+    /// <summary>Measures only the row for clients with a session each.</summary>
+    public static async Task RunSessionsAsync(int rounds, int seconds, CancellationToken stop)
+    {
+        var figures = new List<Figure>();
+        for (var round = 1; round <= rounds; round++)
+        {
+            await MeasureAsync(round, Node, new AkkaConsensus(Members));
+            if (Etcd.IsInstalled)
+                await MeasureAsync(round, "etcd", new Etcd());
+        }
+
+        Print(figures);
+
+        async Task MeasureAsync(int round, string system, LockService service)
+        {
+            using var owned = service;
+            await service.StartAsync(stop);
+            await SessionsAsync(service, seconds, (name, value) => figures.Add(new Figure(round, system, name, value)), stop);
+        }
+    }
+
+    private static async Task SessionsAsync(LockService service, int seconds, Action<string, double> report, CancellationToken stop)
+    {
+        var figures = await service.MeasureAsync(new Load(64, seconds) { Apart = true }, stop);
+        report("64 clients with a session each, pairs/s", figures.PairsPerSecond);
+    }
+
     private static async Task ColdStartAsync(int round, Action<Figure> report, CancellationToken stop)
     {
+        await ColdStart.MeasureAsync(new Embedded(Embedded.WithDefaults), (name, value) => report(new Figure(round, Default, name, value)),
+            stop);
         await ColdStart.MeasureAsync(new AkkaConsensus(Members), (name, value) => report(new Figure(round, Node, name, value)), stop);
         if (Etcd.IsInstalled)
             await ColdStart.MeasureAsync(new Etcd(), (name, value) => report(new Figure(round, "etcd", name, value)), stop);
@@ -125,7 +154,7 @@ internal static class PeerComparison
         var many = await LoadAsync(load with { Clients = 256 });
         report("256 clients, pairs/s", many.Figures.PairsPerSecond);
         report("256 clients, CPU ms a pair", many.CpuMs);
-        report("64 clients with a session each, pairs/s", (await LoadAsync(load with { Apart = true, WarmUp = 6 })).Figures.PairsPerSecond);
+        await SessionsAsync(service, seconds, report, stop);
         report("one hot lock, 64 clients, pairs/s", (await LoadAsync(load with { Hot = true })).Figures.PairsPerSecond);
         var one = await LoadAsync(load with { Clients = 1 });
         report("one client, p50 ms", one.Figures.P50Ms);
