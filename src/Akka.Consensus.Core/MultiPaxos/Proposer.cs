@@ -5,9 +5,9 @@ namespace Akka.Consensus.Core.MultiPaxos;
 
 /// <summary>Leads the log while this node is elected: phase 1 once, then phase 2 for batches of commands, several at a time.</summary>
 /// <remarks>
-/// Lamport, "Paxos Made Simple" (2001), §2.2 and §3. A batch is sent when the previous one is durable on this node, or chosen, or when the
-/// batch is full. So no timer delays a single command, and under load one journal row holds many. The leader's own acceptor gets the same
-/// messages at the same time as the fastest quorum (see <see cref="Replication"/>), and its vote counts only when it is durable.
+/// Lamport, "Paxos Made Simple" (2001), §2.2 and §3. A batch waits only for the previous one:
+/// see <see cref="Flush"/>. No timer delays a single command, and under load one journal row holds many. The leader's own acceptor gets
+/// each batch at the same time as the fastest quorum (see <see cref="Replication"/>), and its vote counts only when it is durable.
 /// </remarks>
 internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, PhaseOne phaseOne, ProposerState state)
 {
@@ -163,6 +163,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
                 break;
             case (Phase.Leading leading, SendHeldBack):
                 leading.Replication.SendHeldBack(_progress.Values, effects);
+                SendBatches(leading, mayWait: false, effects);
                 break;
             case (_, Reject reject) when reject.Ballot == Ballot && reject.Promised > Ballot:
                 Resign();
@@ -230,19 +231,13 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     }
 
     /// <summary>
-    /// Sends the pending commands in batches, as far as the previous batch is written and the window has room. A full batch does not wait
-    /// for the write.
+    /// Sends the pending commands in batches, as far as the previous batch is written and the window has room. While batches follow
+    /// closely, the next one waits until the previous is chosen, or until <see cref="SendHeldBack"/>. A full batch waits for neither.
     /// </summary>
     public void Flush(Effects effects)
     {
-        if (Phase is not Phase.Leading { Adopted.Log: var log } leading)
-            return;
-        while (_pending.Count > 0 && log.HasRoom && (IsWritten(log) || _pending.IsBatchFull))
-        {
-            log.AddBatch(_pending);
-            Rounds.Begin();
-            leading.Replication.OfferToAll(_progress.Values, effects);
-        }
+        if (Phase is Phase.Leading leading)
+            SendBatches(leading, mayWait: leading.Replication.IsHoldingBack, effects);
     }
 
     /// <summary>Whether a promise belongs to this ballot, and not to an earlier one.</summary>
@@ -380,7 +375,16 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
             effects.Send(RoleAddress.Acceptor(progress.Member), commit);
     }
 
-    private bool IsWritten(BallotLog log) => log.Committed >= log.Last || Written >= log.Last;
+    private void SendBatches(Phase.Leading leading, bool mayWait, Effects effects)
+    {
+        var log = leading.Adopted.Log;
+        while (_pending.Count > 0 && log.HasRoom && (_pending.IsBatchFull || Committed >= Last || (!mayWait && Written >= Last)))
+        {
+            log.AddBatch(_pending);
+            Rounds.Begin();
+            leading.Replication.OfferToAll(_progress.Values, effects);
+        }
+    }
 
     /// <summary>
     /// An established leader must make progress in its own journal, because its learner answers the clients. Before that, progress of any

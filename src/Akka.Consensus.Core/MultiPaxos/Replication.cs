@@ -11,9 +11,11 @@ namespace Akka.Consensus.Core.MultiPaxos;
 /// </remarks>
 internal sealed class Replication(Ballot ballot, BallotLog log, QuorumRounds rounds, GroupSettings settings)
 {
-    // Whether a SendHeldBack is due, and whether an acceptor waits for it.
-    private bool _isHoldingBack;
+    // Whether an acceptor waits for the SendHeldBack.
     private bool _hasHeldBack;
+
+    /// <summary>Whether a <see cref="MultiPaxos.SendHeldBack"/> is due within the send delay.</summary>
+    public bool IsHoldingBack { get; private set; }
 
     /// <summary>Starts to send the log to an acceptor.</summary>
     /// <param name="progress">What is known about the acceptor.</param>
@@ -57,16 +59,16 @@ internal sealed class Replication(Ballot ballot, BallotLog log, QuorumRounds rou
             isAnySlower |= progress.IsSlower;
         }
 
-        if (_isHoldingBack || !isAnySlower)
+        if (IsHoldingBack || !isAnySlower)
             return;
-        _isHoldingBack = true;
+        IsHoldingBack = true;
         effects.Remind(settings.MaxSendDelay, new SendHeldBack());
     }
 
     /// <summary>Sends more entries, now or a moment later. A stop-sign ends the ballot, so it cannot wait.</summary>
     public void Offer(Progress progress, Effects effects)
     {
-        if (_isHoldingBack && progress.IsSlower && !log.EndsWithStopSign)
+        if (IsHoldingBack && progress.IsSlower && !log.EndsWithStopSign)
             _hasHeldBack |= progress.Stream?.Sent < log.Last;
         else
             SendMore(progress, effects);
@@ -76,7 +78,7 @@ internal sealed class Replication(Ballot ballot, BallotLog log, QuorumRounds rou
     public void SendHeldBack(IEnumerable<Progress> acceptors, Effects effects)
     {
         var isAnyWaiting = _hasHeldBack;
-        _isHoldingBack = _hasHeldBack = false;
+        IsHoldingBack = _hasHeldBack = false;
         if (isAnyWaiting)
             OfferToAll(acceptors, effects);
     }

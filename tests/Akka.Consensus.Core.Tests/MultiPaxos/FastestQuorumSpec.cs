@@ -79,8 +79,30 @@ public sealed class FastestQuorumSpec
         Establish(new GroupSettings { MaxSendDelay = TimeSpan.Zero });
 
         Propose(Entry(2));
+        Vote(upTo: 2, "a");
+        Propose(Entry(3));
 
-        Assert.Equal("a:1 b:1 c:1", TakeSent());
+        Assert.Equal("a:1 b:1 c:1 a:1 b:1 c:1", TakeSent());
+    }
+
+    [Theory(DisplayName = "Commands behind an undecided batch should be sent together, when it is chosen or after the send delay")]
+    [InlineData(true, "a:2 b:2")]
+    [InlineData(false, "c:1 a:2 b:2")]
+    public void Commands_should_share_the_next_batch(bool isChosen, string sent)
+    {
+        Establish(new GroupSettings());
+        Propose(Entry(2));
+        Vote(upTo: 2, "a");
+        Propose(Entry(3));
+        Propose(Entry(4));
+        Assert.Equal("a:1 b:1", TakeSent());
+
+        if (isChosen)
+            Vote(upTo: 2, "b");
+        else
+            _proposer.Receive(Members[0], new SendHeldBack(), _effects);
+
+        Assert.Equal(sent, TakeSent());
     }
 
     private static ExpireSession Entry(long number) => new(new SessionId(number));
