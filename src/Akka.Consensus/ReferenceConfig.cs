@@ -5,5 +5,8 @@ namespace Akka.Consensus;
 /// <summary>The library's defaults: <c>reference.conf</c>.</summary>
 internal static class ReferenceConfig
 {
-    public static Config Read() => ConfigurationFactory.FromResource<ConsensusConfigurationException>("Akka.Consensus.reference.conf");
+    private static readonly Config Parsed =
+        ConfigurationFactory.FromResource<ConsensusConfigurationException>("Akka.Consensus.reference.conf");
+
+    public static Config Read() => Parsed;
 }
