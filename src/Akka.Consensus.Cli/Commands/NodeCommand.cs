@@ -46,6 +46,7 @@ internal static class NodeCommand
             interruption.ListenToInput();
         using var pid = PidFile.Claim(settings.Id, settings.Folder);
         Permissions.Check(settings.Folder, settings.Files);
+        using var heap = HeapGrowth.Limit();
         _ = NodeLog.BoundAsync(interruption.Token);
 
         // Before the node, whose start takes long with a large journal: a probe of liveness must not end it meanwhile.
