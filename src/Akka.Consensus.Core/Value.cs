@@ -11,11 +11,16 @@ internal sealed class Value : IEquatable<Value>
     /// <summary>Creates a value from a copy of the bytes.</summary>
     public Value(ReadOnlySpan<byte> bytes) => _bytes = bytes.ToArray();
 
+    private Value(byte[] bytes) => _bytes = bytes;
+
     /// <summary>The bytes.</summary>
     public ReadOnlyMemory<byte> Bytes => _bytes;
 
     /// <summary>The number of bytes.</summary>
     public int Length => _bytes.Length;
+
+    /// <summary>Creates a value without a copy. The array must never be modified again.</summary>
+    public static Value Wrap(byte[] bytes) => new(bytes);
 
     /// <summary>Creates a value from a text, as UTF-8.</summary>
     public static Value Of(string text) => new(Encoding.UTF8.GetBytes(text));

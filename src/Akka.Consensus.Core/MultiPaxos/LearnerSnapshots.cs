@@ -8,6 +8,8 @@ namespace Akka.Consensus.Core.MultiPaxos;
 /// </summary>
 internal sealed class LearnerSnapshots(NodeId self, GroupSettings settings)
 {
+    private const int LongLogBytes = 48 * 1024 * 1024;
+
     private readonly Turn _turn = new(settings);
 
     // A large snapshot that is captured, and waits for this node's turn.
@@ -46,11 +48,13 @@ internal sealed class LearnerSnapshots(NodeId self, GroupSettings settings)
     /// <summary>
     /// Whether a snapshot is due after the entries between two indexes. All replicas take one at about the same indexes, so that a transfer
     /// can continue from another node. A large state is written less often, so that snapshots do not write more than the log does.
+    /// They may write twice as much to cut a long log, which takes memory and makes a restart slow.
     /// </summary>
     public bool IsDue(LogIndex before, LogIndex applied)
     {
         var hasPassedInterval = before.Value / settings.SnapshotInterval < applied.Value / settings.SnapshotInterval;
-        return (hasPassedInterval || _bytesSince >= settings.SnapshotBytes) && _bytesSince >= (Newest?.State.Length ?? 0);
+        var size = Newest?.State.Length ?? 0;
+        return (hasPassedInterval || _bytesSince >= settings.SnapshotBytes) && _bytesSince >= Math.Clamp(LongLogBytes, size / 2, size);
     }
 
     /// <summary>Stores a small snapshot. A large one is only captured.</summary>

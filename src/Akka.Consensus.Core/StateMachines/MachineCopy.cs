@@ -61,9 +61,7 @@ internal sealed class MachineCopy(LogIndex index, MachineTerms terms, Rope? save
     public static MachineCopy Read(StateReader reader)
     {
         var (index, terms) = (new LogIndex(reader.ReadNumber()), ReadTerms(reader));
-
-        // Copied, or this would keep the whole snapshot in memory.
-        var copy = new MachineCopy(index, terms, reader.ReadNumber() == 0 ? null : (Rope)reader.ReadBytes().ToArray());
+        var copy = new MachineCopy(index, terms, reader.ReadNumber() == 0 ? null : (Rope)reader.ReadBytesToKeep());
         for (var count = reader.ReadCount(); count > 0; count--)
         {
             var (kind, at) = ((StepKind)reader.ReadInt(), new LogIndex(reader.ReadNumber()));

@@ -83,6 +83,13 @@ internal sealed class StateReader(ReadOnlyMemory<byte> bytes)
         return bytes.Slice(_position - length, length);
     }
 
+    /// <summary>Reads bytes that may outlive the rest. A small part is copied, because a slice keeps the whole buffer in memory.</summary>
+    public ReadOnlyMemory<byte> ReadBytesToKeep()
+    {
+        var part = ReadBytes();
+        return part.Length >= bytes.Length / 3 ? part : part.ToArray();
+    }
+
     /// <summary>Reads a text that may be null.</summary>
     public string? ReadOptionalText() => ReadNumber() == 0 ? null : ReadText();
 }

@@ -119,7 +119,7 @@ internal sealed class RowChain(string journal, string persistenceId, SerializerW
     {
         try
         {
-            return (IEvent)serializer.FromBinary(row.Event.ToByteArray(), row.Manifest);
+            return (IEvent)serializer.FromBinary(EventMapping.ArrayOf(row.Event), row.Manifest);
         }
         catch (Exception unknown) when (unknown is SerializationException or InvalidProtocolBufferException)
         {

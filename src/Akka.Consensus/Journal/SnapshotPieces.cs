@@ -52,12 +52,16 @@ internal sealed class SnapshotPieces(DatabaseThread database, string persistence
     {
         var length = database.Command($"SELECT sum(length(piece)) {OfOne}", persistenceId, created).ExecuteScalar() as long?;
         var (state, filled) = (new byte[length ?? throw new InvalidDataException("the snapshot has no pieces")], 0);
-        using var reader = database.Command($"SELECT start, piece {OfOne} ORDER BY start", persistenceId, created).ExecuteReader();
+
+        // With the rowid, the driver streams a piece instead of copying it.
+        using var reader = database.Command($"SELECT start, piece, rowid {OfOne} ORDER BY start", persistenceId, created).ExecuteReader();
         while (reader.Read())
         {
-            var piece = reader.GetInt64(0) == filled ? (byte[])reader[1] : throw new InvalidDataException("the snapshot lacks a piece");
-            piece.CopyTo(state, filled);
-            filled += piece.Length;
+            using var piece = reader.GetInt64(0) == filled
+                ? reader.GetStream(1)
+                : throw new InvalidDataException("the snapshot lacks a piece");
+            piece.ReadExactly(state, filled, (int)piece.Length);
+            filled += (int)piece.Length;
         }
 
         return state;

@@ -117,7 +117,7 @@ internal static class EventMapping
         new(new LogIndex(snapshot.Index), new Fingerprint(snapshot.Log), ArrayOf(snapshot.State), new Fingerprint(snapshot.Checksum));
 
     // A state may have many megabytes. It is never modified, so it needs no copy.
-    private static byte[] ArrayOf(Google.Protobuf.ByteString bytes) =>
+    public static byte[] ArrayOf(Google.Protobuf.ByteString bytes) =>
         MemoryMarshal.TryGetArray(bytes.Memory, out var part) && part.Count == part.Array!.Length ? part.Array : bytes.ToByteArray();
 
     public static Proto.Snapshot ToProto(Snapshot snapshot) => new()

@@ -11,9 +11,9 @@ namespace Akka.Consensus.Serialization;
 internal static class StateMachineMapping
 {
     public static Proto.ForStateMachine ToProto(string name, Value content) =>
-        new() { Name = name, Content = ByteString.CopyFrom(content.Bytes.Span) };
+        new() { Name = name, Content = UnsafeByteOperations.UnsafeWrap(content.Bytes) };
 
-    public static ApplyCommand FromProto(Proto.ForStateMachine apply) => new(apply.Name, new Value(apply.Content.Span));
+    public static ApplyCommand FromProto(Proto.ForStateMachine apply) => new(apply.Name, Value.Wrap(EventMapping.ArrayOf(apply.Content)));
 
     public static Proto.StateMachineQuery ToProto(StateMachineQuery query) => new()
     {

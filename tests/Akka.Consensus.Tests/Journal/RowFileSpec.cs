@@ -78,7 +78,7 @@ public sealed class RowFileSpec : IDisposable
     public void A_row_that_contains_a_batch_should_not_turn_a_torn_write_into_damage()
     {
         var end = BatchFormat.HeaderSize + BatchFormat.HeadSize + Row("a", 1, 0).Size;
-        var content = Write([new LogRecord("a", 1, BatchFormat.New().Write(end, [Row("a", 2, 10)]))]);
+        var content = Write([new LogRecord("a", 1, BatchFormat.New().Write(end, [Row("a", 2, 10)]).ToArray())]);
         content.AsSpan(BatchFormat.HeaderSize, BatchFormat.HeadSize).Clear();
         File.WriteAllBytes(_path, content);
 
@@ -187,7 +187,7 @@ public sealed class RowFileSpec : IDisposable
 
         AssertHas(file, new() { ["a"] = [batch[1]] });
         Assert.Equal(stored[BatchFormat.HeaderSize..],
-            BatchFormat.Of(stored.AsSpan(0, BatchFormat.HeaderSize)).Write(BatchFormat.HeaderSize, batch));
+            BatchFormat.Of(stored.AsSpan(0, BatchFormat.HeaderSize)).Write(BatchFormat.HeaderSize, batch).ToArray());
     }
 
     public void Dispose() => _folder.Dispose();

@@ -2,11 +2,12 @@ using System.Buffers.Binary;
 using System.Numerics;
 using System.Security.Cryptography;
 using System.Text;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Journal.LogFile;
 
 /// <summary>
-/// The format of <c>journal.dat</c>: a header, then batches of records, then zeros. A batch is one write and one sync. Its head has the
+/// The format of <c>journal.dat</c>: a header, then batches of records, then zeros. A batch is synced as a whole. Its head has the
 /// length of its records, their checksum, and a checksum of the head itself. Immutable.
 /// </summary>
 /// <remarks>
@@ -52,26 +53,26 @@ internal sealed class BatchFormat
         return header;
     }
 
-    /// <summary>The bytes of a batch that begins at an offset.</summary>
-    public byte[] Write(long offset, IReadOnlyList<LogRecord> records)
+    /// <summary>The bytes of a batch that begins at an offset. They share the rows, because a checkpoint may be very large.</summary>
+    public Rope Write(long offset, IReadOnlyList<LogRecord> records)
     {
-        var batch = new byte[HeadSize + records.Sum(r => r.Size)];
-        var rest = batch.AsSpan(HeadSize);
+        var (head, sum) = (new byte[HeadSize], 0u);
+        List<ReadOnlyMemory<byte>> pieces = [head];
         foreach (var (role, number, row) in records)
         {
-            var name = Encoding.UTF8.GetBytes(role, rest[LogRecord.HeadSize..]);
-            BinaryPrimitives.WriteInt64LittleEndian(rest, number);
-            BinaryPrimitives.WriteInt32LittleEndian(rest[8..], row?.Length ?? Deletion);
-            BinaryPrimitives.WriteInt32LittleEndian(rest[12..], name);
-            rest = rest[(LogRecord.HeadSize + name)..];
-            row?.CopyTo(rest);
-            rest = rest[(row?.Length ?? 0)..];
+            var prefix = new byte[LogRecord.HeadSize + Encoding.UTF8.GetByteCount(role)];
+            var name = Encoding.UTF8.GetBytes(role, prefix.AsSpan(LogRecord.HeadSize));
+            BinaryPrimitives.WriteInt64LittleEndian(prefix, number);
+            BinaryPrimitives.WriteInt32LittleEndian(prefix.AsSpan(8), row?.Length ?? Deletion);
+            BinaryPrimitives.WriteInt32LittleEndian(prefix.AsSpan(12), name);
+            pieces.AddRange(prefix, row);
+            sum = Sum(row, Sum(prefix, sum));
         }
 
-        BinaryPrimitives.WriteInt32LittleEndian(batch, batch.Length - HeadSize);
-        BinaryPrimitives.WriteUInt32LittleEndian(batch.AsSpan(4), Sum(batch.AsSpan(HeadSize)));
-        BinaryPrimitives.WriteUInt32LittleEndian(batch.AsSpan(8), SumOfHead(offset, batch));
-        return batch;
+        BinaryPrimitives.WriteInt32LittleEndian(head, records.Sum(r => r.Size));
+        BinaryPrimitives.WriteUInt32LittleEndian(head.AsSpan(4), sum);
+        BinaryPrimitives.WriteUInt32LittleEndian(head.AsSpan(8), SumOfHead(offset, head));
+        return new Rope(pieces);
     }
 
     /// <summary>The length of the batch that has this head, with the head; null if no batch was written at this offset.</summary>
@@ -101,9 +102,9 @@ internal sealed class BatchFormat
     private uint SumOfHead(long offset, ReadOnlySpan<byte> head) =>
         BitOperations.Crc32C(BitOperations.Crc32C(_salt, (ulong)offset), BinaryPrimitives.ReadUInt64LittleEndian(head));
 
-    private static uint Sum(ReadOnlySpan<byte> bytes)
+    private static uint Sum(ReadOnlySpan<byte> bytes, uint ofPrecedingBytes = 0)
     {
-        var sum = uint.MaxValue;
+        var sum = ~ofPrecedingBytes;
         for (; bytes.Length >= sizeof(ulong); bytes = bytes[sizeof(ulong)..])
             sum = BitOperations.Crc32C(sum, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
         foreach (var octet in bytes)

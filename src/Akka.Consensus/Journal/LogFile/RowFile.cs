@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Files;
 using Microsoft.Win32.SafeHandles;
 
@@ -15,6 +16,9 @@ namespace Akka.Consensus.Journal.LogFile;
 internal sealed class RowFile : IDisposable
 {
     private const int CopiedBatchBytes = 1 << 20;
+
+    // A larger buffer would be on the large object heap, and stay there until a full collection.
+    private const int WriteBytes = 64 << 10;
 
     // Writes wait for a compaction. It copies at most a fifth of the file.
     private const int DeletedPerLiveByte = 4;
@@ -185,7 +189,7 @@ internal sealed class RowFile : IDisposable
         try
         {
             _length = null;
-            RandomAccess.Write(Handle, batch, _index.End);
+            WriteAt(Handle, batch, _index.End);
             if (end > length)
                 length = Extend(end);
             DiskSync.File(Handle);
@@ -199,6 +203,17 @@ internal sealed class RowFile : IDisposable
 
         _length = length;
         _index.Add(records);
+    }
+
+    private static void WriteAt(SafeFileHandle file, Rope batch, long offset)
+    {
+        var buffer = new byte[Math.Min(batch.Length, WriteBytes)];
+        for (var done = 0; done < batch.Length; done += buffer.Length)
+        {
+            var part = buffer.AsSpan(0, Math.Min(buffer.Length, batch.Length - done));
+            batch.CopyTo(done, part);
+            RandomAccess.Write(file, part, offset + done);
+        }
     }
 
     private void Compact()
@@ -243,7 +258,7 @@ internal sealed class RowFile : IDisposable
 
         void WriteBatch(SafeFileHandle file)
         {
-            RandomAccess.Write(file, format.Write(index.End, batch), index.End);
+            WriteAt(file, format.Write(index.End, batch), index.End);
             index.Add(batch);
             batch.Clear();
             bytes = 0;

@@ -10,7 +10,8 @@ namespace Akka.Consensus.Journal.LogFile;
 /// </remarks>
 internal sealed class RowFileScan
 {
-    private const int Window = 1 << 20;
+    // Small enough to stay off the large object heap.
+    private const int Window = 64 << 10;
 
     private readonly SafeFileHandle _file;
     private readonly long _length;
