@@ -1,3 +1,5 @@
+using System.Runtime;
+
 namespace Akka.Consensus.Cli;
 
 /// <summary>
@@ -15,7 +17,9 @@ internal static class HeapGrowth
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>Limits the growth until the result is disposed.</summary>
-    public static IDisposable Limit() => new Timer(_ => CollectIfGrown(), null, Interval, Interval);
+    /// <returns>Null if background collections are turned off, because each collection would then pause the node.</returns>
+    public static IDisposable? Limit() =>
+        GCSettings.LatencyMode == GCLatencyMode.Batch ? null : new Timer(_ => CollectIfGrown(), null, Interval, Interval);
 
     private static void CollectIfGrown()
     {

@@ -7,6 +7,7 @@ namespace Akka.Consensus.Journal;
 /// <summary>
 /// The table <c>snapshot_piece</c>, which holds the state of a large snapshot. One commit of a hundred megabytes would delay every other
 /// sync on the disk, and SQLite would copy it twice in memory. The snapshot's own row is written last, and has the same <c>created</c>.
+/// Only for SQLite.
 /// </summary>
 internal sealed class SnapshotPieces(DatabaseThread database, string persistenceId)
 {
