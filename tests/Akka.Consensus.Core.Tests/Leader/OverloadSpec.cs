@@ -28,7 +28,8 @@ public sealed class OverloadSpec
         var effects = _node.Ask(Request(2), Request(3), Request(4), Request(5), Request(6));
 
         Assert.Equal((Client, (IMessage)new Overloaded(Taken: 3)), Assert.Single(effects.Select(e => (e.To, e.Message!))));
-        Assert.Equal([2, 3, 4], Proposed(_node.Accept(First, 1)));
+        _node.Accept(First, 1);
+        Assert.Equal([2, 3, 4], Proposed(_node.Accept(Second, 1)));
     }
 
     [Fact]
@@ -63,8 +64,9 @@ public sealed class OverloadSpec
         _node.Ask(Request(2));
 
         Assert.Empty(_node.Ask(Request(1, acknowledged: 0), Request(2)));
-        Assert.Equal([2], Proposed(_node.Accept(First, 1)));
         Assert.Equal(2, _node.Role.Requests.Count);
+        _node.Accept(First, 1);
+        Assert.Equal([2], Proposed(_node.Accept(Second, 1)));
     }
 
     [Fact]

@@ -121,6 +121,7 @@ public sealed class ProposerSpec
         _proposer.Propose(Entry(2));
         _proposer.Propose(Entry(3));
         Assert.Empty(Flush());
+        Assert.Empty(Receive(0, new SendHeldBack()));
 
         Assert.Equal([Entry(2), Entry(3)], Batch(Receive(0, new Accepted(Own, new LogIndex(1), 1, default, default))));
     }

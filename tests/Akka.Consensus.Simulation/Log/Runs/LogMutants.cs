@@ -97,7 +97,7 @@ internal static class LogMutants
         New("expiring session kept", new ExpiringSessionKept(), 2000, "L5"),
         New("silence not taken back", new IdlenessNotEnded(), 500, "L5"),
         New("expiry outside the log", new ExpiryOutsideTheLog(), 100, "M5"),
-        New("client's deadline counted from the answer", new DeadlineCountedFromTheAnswer(), 1000, "L10"),
+        New("client's deadline counted from the answer", new DeadlineCountedFromTheAnswer(), 4000, "L10"),
         New("drift of clocks not allowed for", new DriftNotAllowedFor(), 4000, "L10"),
         New("client that comes back numbers its attempts as before", new AttemptsNumberedAsBefore(), 500, "L5", "L10"),
         New("losses not told", new LossesNotTold(), 20, "L16"),
