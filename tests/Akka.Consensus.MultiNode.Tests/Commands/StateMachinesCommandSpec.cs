@@ -65,7 +65,7 @@ public sealed class StateMachinesCommandSpec : IAsyncLifetime
         AssertSays(await RunAsync("state-machines skip orders 1"), 1, "No member is stuck at log index 1");
         await machines.ApplyAsync("orders", default, Patience);
         AssertSays(await RunAsync("state-machines repair orders --from node-9"), 1, "node-9 is not a member");
-        AssertSays(await RunAsync("state-machines repair orders --from node-1"), 0, "the voters agree on 'orders'");
+        AssertSays(await RunAsync("state-machines repair orders --from node-1"), 0, "The voters agree on the state of 'orders'");
     }
 
     [Fact]

@@ -84,7 +84,7 @@ public sealed class NodeSpec(HealedCluster healed) : HealedSpec(healed)
         Directory.Move(cluster.Nodes[1].Folder, aside); // up does not start this founder, so nobody can lead yet
         await using (var up = LoggedProcess.Start(Tool.Executable, "up", "--data", cluster.Folder, $"--base-port={cluster.Nodes[0].Port}"))
         {
-            await up.SaidAsync("still waiting");
+            await up.SaidAsync("Still waiting");
             await using var late = LoggedProcess.StartNode("node-2", aside);
             await up.SaidAsync("ready");
 
