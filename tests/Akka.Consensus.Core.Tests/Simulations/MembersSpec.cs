@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Consensus.Core.Tests.Simulations;
 
 /// <summary>Membership changes, restore and recovery, under faults.</summary>
-public sealed class MembersSpec() : SubjectSpec(new MembersSubject(), seeds: 150)
+public sealed class MembersSpec() : SubjectSpec(new MembersSubject(), seeds: 300)
 {
     public static TheoryData<string> Mutants => [.. new MembersSubject().Mutants.Select(m => m.Name)];
 

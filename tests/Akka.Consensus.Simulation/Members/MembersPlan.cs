@@ -40,7 +40,7 @@ internal sealed record MembersPlan(FaultPlan Faults, int Founders, bool LosesDis
     {
         var (random, changes) = (new Prng(request.Seed, RandomStream.Plan), request.Changes);
         var faults = FaultPlan.Draw(random);
-        var rates = Excluded.Aggregate(faults.Rates, (left, fault) => left.Without(fault)).Scaled(random.Pick([60, 100, 100, 150]));
+        var rates = Excluded.Aggregate(faults.Rates, (left, fault) => left.Without(fault)).Scaled(random.Pick([60, 100, 150, 150]));
         var founders = random.Pick([1, 3, 3, 3, 3, 5]);
         var group = new GroupSettings
         {

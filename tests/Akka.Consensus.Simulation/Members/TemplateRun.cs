@@ -135,7 +135,7 @@ internal sealed class TemplateRun
         foreach (var pod in _pods.All)
             pod.Start();
         DemandSettled();
-        if (!HasTwoGroups && _pods.Voters == 3 && Random.Percent(50))
+        if (!HasTwoGroups && _pods.Voters == 3)
             ReplaceHosts();
     }
 
