@@ -116,8 +116,14 @@ public sealed class BankCluster : IAsyncLifetime
     }
 
     /// <summary>Waits until every process answers and has no open transaction.</summary>
-    public Task UntilNothingIsOpenAsync() => UntilAsync(async () =>
-        await ListsAsync() is var lists && lists.Count == _cluster.Nodes.Count + 1 && lists.All(l => l.Items.Count == 0));
+    public Task UntilNothingIsOpenAsync()
+    {
+        IReadOnlyList<TransactionList> lists = [];
+        return UntilAsync(async () => (lists = await ListsAsync()).Count == _cluster.Nodes.Count + 1 && lists.All(l => l.Items.Count == 0),
+            () => string.Join('\n', lists.Select(l => $"{l.Process} has [{string.Join(", ", l.Items)}]")
+                .Concat(Akka.Cluster.Cluster.Get(_member).State.Members.Select(member => $"{member}"))
+                .Concat(_cluster.Nodes.SelectMany(node => _cluster.LogOf(node).Split('\n').TakeLast(40).Prepend($"{node}:")))));
+    }
 
     /// <summary>The status of a transaction at the bank on node-2; null if the bank is not in doubt about it.</summary>
     private async Task<TransactionStatus?> DoubtOfBankAsync(string id)
