@@ -2,7 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Core;
 using Akka.Consensus.Remoting;
+using Akka.Consensus.Serialization;
+using Akka.Event;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Actors;
@@ -26,6 +29,29 @@ public sealed class UnreachablePeerSpec
         await UntilAsync(() => gates.TryPass(_peer));
 
         _log.ShouldBe($"127.0.0.1:{_peer.Port}. The connection was refused");
+    }
+
+    [Fact]
+    public async Task No_message_for_a_participant_should_reach_Akka_while_its_address_is_gated()
+    {
+        using var system = ActorSystem.Create("shop", "akka { loglevel = OFF, stdout-loglevel = OFF }");
+        var gates = new Gates(TimeSpan.FromHours(1), new PeerProblems(_log, TimeSpan.Zero, isSeeking: () => true));
+        var routes = new ParticipantRoutes((ExtendedActorSystem)system, gates);
+
+        // Without Akka.Remote, each message for another process is a dead letter.
+        using var letters = Inbox.Create(system);
+        system.EventStream.Subscribe<AllDeadLetters>(letters.Receiver);
+
+        gates.Close(_peer);
+        Send("while-gated");
+        gates.Open(_peer);
+        Send("afterwards");
+
+        var first = Assert.IsAssignableFrom<AllDeadLetters>(await letters.ReceiveAsync(Patience));
+        Assert.Equal($"{_peer}/user/afterwards", Assert.IsType<Packet>(first.Message).RelayTo);
+
+        void Send(string name) => routes.Send($"{_peer}/user/{name}",
+            new Packet(RoleAddress.Proposer(new NodeId("node-1")), new StatusQuery(new ClientId("any"), 1)), letters.Receiver);
     }
 
     [Theory]

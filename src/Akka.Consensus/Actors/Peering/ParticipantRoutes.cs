@@ -14,7 +14,7 @@ namespace Akka.Consensus.Actors.Peering;
 /// A process of an earlier release drops what it should relay. So a message also goes directly to the participant, unless its process has
 /// just said that it has a relay. The protocols tolerate duplicates.
 /// </remarks>
-internal sealed class ParticipantRoutes(ExtendedActorSystem system)
+internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates)
 {
     private const int MaxRelays = 1024;
 
@@ -31,10 +31,10 @@ internal sealed class ParticipantRoutes(ExtendedActorSystem system)
         _relays[process] = Clock.Now + TrustedFor;
     }
 
-    /// <summary>Sends to a participant. The message is lost if the name is not an actor path.</summary>
+    /// <summary>Sends to a participant. The message is lost if the name is not an actor path, or its address is gated.</summary>
     public void Send(string participant, Packet packet, IActorRef sender)
     {
-        if (!ActorPath.TryParse(participant, out var path))
+        if (!ActorPath.TryParse(participant, out var path) || !gates.TryPass(path.Address))
             return;
         if (!IsLocal(path))
             Resolve(path.Root / "system" / TransactionsActor.Name).Tell(packet with { RelayTo = participant }, sender);
