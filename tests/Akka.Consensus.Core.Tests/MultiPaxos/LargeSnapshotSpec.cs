@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Support;
 using Xunit;
 
@@ -19,5 +20,28 @@ public sealed class LargeSnapshotSpec
 
         Assert.Equal(saved, read.ToArray());
         Assert.Equal(isShared, read.Span.Overlaps(snapshot));
+    }
+
+    [Theory(DisplayName = "A snapshot should be due when the log is as large as the state, or has 48 MiB and is half as large")]
+    [InlineData(10, 10)]
+    [InlineData(60, 48)]
+    [InlineData(200, 100)]
+    public void A_larger_state_should_be_written_less_often(int stateMiB, int logMiB)
+    {
+        var mebibyte = new ReadOnlyMemory<byte>(new byte[1 << 20]);
+        var snapshots = new LearnerSnapshots(new NodeId("a"), new GroupSettings { SnapshotInterval = 1 });
+        snapshots.Recover(new Snapshot(new LogIndex(1), default, new Rope([.. Enumerable.Repeat(mebibyte, stateMiB)]), default));
+
+        snapshots.Count(new Entry(logMiB * mebibyte.Length - 1));
+        Assert.False(snapshots.IsDue(new LogIndex(1), new LogIndex(2)));
+        snapshots.Count(new Entry(1));
+        Assert.True(snapshots.IsDue(new LogIndex(2), new LogIndex(3)));
+    }
+
+    private sealed record Entry(int Bytes) : Command
+    {
+        public override int Size => Bytes;
+
+        public override void AddTo(ref Fingerprint fingerprint) => fingerprint.Add(Bytes);
     }
 }
