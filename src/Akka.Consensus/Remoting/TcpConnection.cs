@@ -51,9 +51,6 @@ internal sealed class TcpConnection : AssociationHandle
     /// <summary>Completes when the connection has ended.</summary>
     public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Takes the peer's handshake before Akka does. Set it before reading begins.</summary>
-    public Action<ByteString>? OnFirstFrame { private get; set; }
-
     /// <summary>Reads on the calling thread until the connection ends. Waits first until Akka has set a listener.</summary>
     public void Read()
     {
@@ -168,11 +165,7 @@ internal sealed class TcpConnection : AssociationHandle
             _frames.Came(count);
             using var scope = new InlineScope();
             while (_frames.TryRead(out var frame))
-            {
-                OnFirstFrame?.Invoke(frame);
-                OnFirstFrame = null;
                 listener.Notify(new InboundPayload(frame));
-            }
         }
     }
 

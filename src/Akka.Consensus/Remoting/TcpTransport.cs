@@ -224,7 +224,7 @@ internal sealed class TcpTransport : Transport
             if (!Keep(connection))
                 return;
             listener.Notify(new InboundAssociation(connection));
-            ReadInbound(connection);
+            connection.Read();
         }
         catch (Exception gone) when (gone is SocketException or ObjectDisposedException)
         {
@@ -237,36 +237,6 @@ internal sealed class TcpTransport : Transport
         finally
         {
             socket.Dispose();
-        }
-    }
-
-    /// <summary>
-    /// When two nodes connect to each other at once, Akka may stop reading its own connection in favor of the inbound one, and it does not
-    /// resume when that one ends. Heartbeats would keep the unread connection open, so it is closed too, and Akka connects again.
-    /// </summary>
-    private void ReadInbound(TcpConnection connection)
-    {
-        List<TcpConnection> crossed = [];
-        if (System.Settings.Config.GetBoolean("akka.remote.use-passive-connections", true))
-            connection.OnFirstFrame = handshake => crossed = ConnectionsToSenderOf(handshake);
-        connection.Read();
-        crossed.ForEach(outbound => outbound.Close());
-    }
-
-    private List<TcpConnection> ConnectionsToSenderOf(Google.Protobuf.ByteString handshake)
-    {
-        try
-        {
-            if (Proto.Frame.Parser.ParseFrom(handshake).Control?.Handshake?.Origin is not { } origin)
-                return [];
-            var sender = new Address(SchemeIdentifier, origin.System, origin.Host, unchecked((int)origin.Port));
-            lock (_connections)
-                return [.. _connections.Where(c => c.RemoteAddress == sender)];
-        }
-        catch (Google.Protobuf.InvalidProtocolBufferException)
-        {
-            // Akka gets the same frame, and closes the connection.
-            return [];
         }
     }
 

@@ -1,49 +1,133 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Remoting;
+using Akka.Event;
+using Akka.Remote;
 using Google.Protobuf;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Remoting;
 
-public sealed class CrossedConnectionsSpec
+/// <summary>
+/// A node connects to its peer, and then gets a second connection with the peer's handshake, as when both connect at the same time. Akka
+/// then reads only the second one, while the peer writes to the first.
+/// </summary>
+public sealed class CrossedConnectionsSpec : IAsyncLifetime
 {
-    [Fact(DisplayName = "A connection that Akka has stopped reading should be closed when the peer abandons the one that replaced it")]
-    public async Task An_unread_connection_should_be_closed()
+    private readonly List<ExtendedActorSystem> _systems = [];
+    private readonly ConcurrentQueue<AssociationEvent> _events = [];
+
+    public enum Second
     {
-        using var system = ActorSystem.Create("crossed", ConfigurationFactory.ParseString("""
-            akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
+        IsClosed,
+        StaysOpen,
+        IsClosedBeforeConsensusStarts,
+    }
+
+    [Theory]
+    [InlineData(Second.IsClosed, false)]
+    [InlineData(Second.IsClosed, true)]
+    [InlineData(Second.StaysOpen, false)]
+    [InlineData(Second.StaysOpen, true)]
+    [InlineData(Second.IsClosedBeforeConsensusStarts, false)]
+    public async Task A_node_should_reconnect_to_a_peer_whose_messages_Akka_drops(Second second, bool hasOurTransport)
+    {
+        var peer = Start("remote", hasOurTransport);
+        var node = await StartNodeAsync(hasOurTransport, seeds: [peer]);
+        if (second != Second.IsClosedBeforeConsensusStarts)
+            Consensus.Get(node);
+
+        using var socket = await CrossAsync(node, peer);
+        if (second != Second.StaysOpen)
+        {
+            socket.Close();
+            await UntilAsync(() => _events.Any(e => e is DisassociatedEvent { IsInbound: true }));
+        }
+
+        Consensus.Get(node);
+
+        await UntilAsync(() => IsClosed(peer));
+        await UntilRespondsAsync(node, peer);
+    }
+
+    [Fact]
+    public async Task A_node_should_keep_a_connection_that_works_and_one_to_a_system_outside_its_cluster()
+    {
+        var (working, outside, dropped) = (Start("remote"), Start("remote"), Start("remote"));
+        var node = await StartNodeAsync(hasOurTransport: true, seeds: [working, dropped]);
+        await UntilRespondsAsync(node, outside);
+        using var first = await CrossAsync(node, outside);
+        Consensus.Get(node);
+
+        // Its check begins last.
+        using var last = await CrossAsync(node, dropped);
+        await UntilAsync(() => IsClosed(dropped));
+        await UntilRespondsAsync(node, dropped);
+
+        Assert.False(IsClosed(working));
+        Assert.False(IsClosed(outside));
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => Task.WhenAll(_systems.Select(LocalGroup.AbortAsync));
+
+    private static async Task UntilRespondsAsync(ActorSystem node, ExtendedActorSystem peer)
+    {
+        var answers = new ConcurrentQueue<ActorIdentity>();
+        var asker = node.ActorOf(Props.Create(() => new Collector<ActorIdentity>(answers)));
+        await UntilAsync(() =>
+        {
+            node.ActorSelection($"{peer.Provider.DefaultAddress}/user").Tell(new Identify(1), asker);
+            return !answers.IsEmpty;
+        });
+    }
+
+    private bool IsClosed(ExtendedActorSystem peer) =>
+        _events.Any(e => e is DisassociatedEvent { IsInbound: false } && e.RemoteAddress == peer.Provider.DefaultAddress);
+
+    private ExtendedActorSystem Start(string provider, bool hasOurTransport = true, string settings = "")
+    {
+        var system = (ExtendedActorSystem)ActorSystem.Create("crossed", ConfigurationFactory.ParseString($$"""
+            akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = {{provider}} }
+            akka.coordinated-shutdown.run-by-clr-shutdown-hook = off
             akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
-            akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 3600s
-            """).WithFallback(Consensus.ThreadsConfig()));
-        using var patience = new CancellationTokenSource(Patience);
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        var peer = new Address("akka.tcp", "crossed", "127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port);
+            {{settings}}
+            """).WithFallback(hasOurTransport ? Consensus.ThreadsConfig() : Config.Empty));
+        _systems.Add(system);
+        return system;
+    }
+
+    private async Task<ExtendedActorSystem> StartNodeAsync(bool hasOurTransport, ExtendedActorSystem[] seeds)
+    {
+        var addresses = string.Join(", ", seeds.Select(seed => $"\"{seed.Provider.DefaultAddress}\""));
+        var node = Start("cluster", hasOurTransport, $"akka.cluster.seed-nodes = [{addresses}]");
+        node.EventStream.Subscribe<AssociationEvent>(node.ActorOf(Props.Create(() => new Collector<AssociationEvent>(_events))));
+        foreach (var seed in seeds)
+            await UntilRespondsAsync(node, seed);
+        return node;
+    }
+
+    private async Task<Socket> CrossAsync(ExtendedActorSystem node, ExtendedActorSystem peer)
+    {
+        var address = peer.Provider.DefaultAddress;
+        var frame = Frames.Associate(address);
+        frame.Control.Handshake.Uid = unchecked((ulong)AddressUidExtension.Uid(peer));
         var handshake = new OutBuffer();
-        handshake.Add(Frames.Associate(peer).ToByteArray());
-        var buffer = new byte[4096];
-        system.ActorSelection($"{peer}/user/any").Tell("hello");
-        using var first = await listener.AcceptSocketAsync(patience.Token);
-        await first.ReceiveAsync(buffer, patience.Token);
-        await GreetAsync(first);
+        handshake.Add(frame.ToByteArray());
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(IPAddress.Loopback, node.Provider.DefaultAddress.Port!.Value);
+        await socket.SendAsync(handshake.Bytes.ToArray());
+        await UntilAsync(() => _events.Any(e => e is AssociatedEvent { IsInbound: true } && e.RemoteAddress == address));
+        return socket;
+    }
 
-        using (var second = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp))
-        {
-            await second.ConnectAsync(IPAddress.Loopback, ((ExtendedActorSystem)system).Provider.DefaultAddress.Port!.Value);
-            await GreetAsync(second);
-        }
-
-        await using var stream = new NetworkStream(first);
-        Assert.Null(await Record.ExceptionAsync(() => stream.CopyToAsync(Stream.Null, patience.Token)));
-
-        async Task GreetAsync(Socket socket)
-        {
-            await socket.SendAsync(handshake.Bytes.ToArray(), patience.Token);
-            Assert.NotEqual(0, await socket.ReceiveAsync(buffer, patience.Token));
-        }
+    private sealed class Collector<T> : ReceiveActor
+    {
+        public Collector(ConcurrentQueue<T> all) => Receive<T>(all.Enqueue);
     }
 }

@@ -1,4 +1,4 @@
-using Akka.Consensus.Remoting.Proto;
+using Akka.Consensus.Actors.Peering.Proto;
 using Akka.Consensus.Serialization;
 using Google.Protobuf;
 using NodeAddress = Akka.Actor.Address;
@@ -34,8 +34,8 @@ internal static class Frames
     {
         var envelope = new Envelope
         {
-            Sender = new Remoting.Proto.Actor { Path = sender },
-            Recipient = new Remoting.Proto.Actor { Path = recipient },
+            Sender = new Proto.Actor { Path = sender },
+            Recipient = new Proto.Actor { Path = recipient },
             Content = new Content
             {
                 Serializer = ConsensusSerializer.Id,
