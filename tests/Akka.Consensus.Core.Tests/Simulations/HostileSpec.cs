@@ -17,6 +17,10 @@ public sealed class HostileSpec() : SubjectSpec(new HostileSubject(), seeds: 25)
     [Fact(DisplayName = "The reference model should expect a command for an unknown state machine to be refused")]
     public void A_command_for_an_unknown_state_machine_should_be_no_violation() => Assert.Null(new HostileSubject().Run(39).Failure);
 
+    [Fact]
+    public void A_lock_delay_that_a_restarted_proposer_counts_again_should_be_no_violation() =>
+        Assert.Null(new HostileSubject().Run(819836610549).Failure);
+
     [Fact(DisplayName = "The messages of malicious clients should appear in the trace")]
     [Trait("Tier", "gate")]
     public void What_strangers_say_should_be_written_down()

@@ -91,10 +91,15 @@ internal sealed class Departure
         Revoke(taker, new ForceRelease(LostName, token, "operator"), 1);
         _recovery.Demand("an operator takes it away within TTL + 6E", _settled, IsLostEverywhere, () =>
         {
-            var free = _cluster.World.Schedule.Now + Recovery.BySlowestClock(TimeSpan.FromMicroseconds(Delay),
-                _cluster.Plan.Faults.WidestDrift) + 2 * _election;
-            DemandAfter(3 * _election,
-                () => _recovery.Demand(LostLock, free - _cluster.World.Schedule.Now, () => KeptBack.All(k => k.Token != token)));
+            var lostAt = _cluster.World.Schedule.Now;
+            var limit = Recovery.BySlowestClock(TimeSpan.FromMicroseconds(Delay), _cluster.Plan.Faults.WidestDrift) + 2 * _election;
+            DemandAfter(3 * _election, () =>
+            {
+                // A proposer that restarts cannot know how much of the delay has passed, so it waits for all of it.
+                var successorRestarts = _cluster.Voters.Any(n => n != _leader && n.Proposer.Disk.HasStrayWrite);
+                var passed = successorRestarts ? 0 : _cluster.World.Schedule.Now - lostAt;
+                _recovery.Demand(LostLock, limit - passed, () => KeptBack.All(k => k.Token != token));
+            });
         });
     }
 
