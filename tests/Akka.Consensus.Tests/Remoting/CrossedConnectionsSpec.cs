@@ -50,7 +50,7 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
 
         Consensus.Get(node);
 
-        await UntilAsync(() => IsClosed(peer));
+        await UntilAsync(() => IsClosed(peer) && _events.Any(e => e is DisassociatedEvent { IsInbound: true }));
         await UntilRespondsAsync(node, peer);
     }
 
@@ -61,10 +61,9 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
         var node = await StartNodeAsync(hasOurTransport: true, seeds: [working, dropped]);
         await UntilRespondsAsync(node, outside);
         using var first = await CrossAsync(node, outside);
-        Consensus.Get(node);
-
-        // Its check begins last.
         using var last = await CrossAsync(node, dropped);
+
+        Consensus.Get(node);
         await UntilAsync(() => IsClosed(dropped));
         await UntilRespondsAsync(node, dropped);
 

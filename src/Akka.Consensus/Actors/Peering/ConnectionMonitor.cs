@@ -1,19 +1,18 @@
 using System.Net;
 using Akka.Actor;
+using Akka.Consensus.Remoting;
 using Akka.Event;
-using Akka.Remote;
 using NodeAddress = Akka.Actor.Address;
 
 namespace Akka.Consensus.Actors.Peering;
 
 /// <summary>
-/// Closes a connection to a node of the cluster if Akka.Remote drops everything that arrives on it. Akka then connects again.
+/// Closes the connections to a node of the cluster that is running, but does not respond on them. Akka.Remote then connects again.
 /// </summary>
 /// <remarks>
-/// When two nodes connect to each other at the same time, Akka stops reading the outbound connection and never resumes. A peer that takes
-/// this node for a new incarnation abandons its own connection, with or without closing it, and writes to the unread one. Transport
-/// heartbeats keep that one open indefinitely. Akka does not expose this state. It can begin only when an inbound connection opens or
-/// closes, or before this actor starts, so the connection is probed only then.
+/// When two nodes connect to each other at the same time, Akka may end up not reading the connection to which the peer writes. Transport
+/// heartbeats keep that connection open indefinitely. Akka reports neither this state nor every step that leads to it, so it is detected
+/// by its effect: see <see cref="ConnectionCheck"/>. Nothing is sent to a member whose cluster heartbeats work.
 /// <para>
 /// A wrong decision has the effect of a TCP reset: messages in flight are lost, and system messages are sent again. Akka's public
 /// <c>Quarantine</c> is not used, because it discards the sequence numbers of system messages, and the peer would quarantine this node.
@@ -21,73 +20,108 @@ namespace Akka.Consensus.Actors.Peering;
 /// </remarks>
 internal sealed class ConnectionMonitor(Peers peers) : UntypedActor, IWithTimers
 {
-    // Probes are counted, not timed, so that a pause of this process is not held against the peer.
-    private const int MaxProbes = 6;
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(3);
 
+    private readonly ExtendedActorSystem _system = (ExtendedActorSystem)Context.System;
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.System.ConsensusLog("peers");
+    private readonly Dictionary<NodeAddress, ConnectionCheck> _checks = [];
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private IEnumerable<NodeAddress> Nodes => peers.Discovery.Candidates.Union(peers.Members).Union(_cluster.Settings.SeedNodes);
-
-    protected override void PreStart()
-    {
-        Context.System.EventStream.Subscribe<AssociationEvent>(Self);
-        foreach (var node in Nodes)
-            Schedule(new Check(node));
-    }
-
-    protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
+    protected override void PreStart() => Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, Interval);
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            case AssociationEvent { IsInbound: true, RemoteAddress: var node }:
-                Schedule(new Check(node));
+            case Tick when !peers.Routes.IsSilent:
+                FindReaders();
                 break;
-            case Check check when !peers.Routes.IsSilent && Nodes.Contains(check.Node):
-                // Without a reader there is no connection, and the check ends.
-                Context.ActorSelection(ReaderOf(check.Node)).Tell(new Identify(check), Self);
+            case ActorIdentity { MessageId: FindReader find, Subject: IInternalActorRef reader }:
+                Advance(find.Node, reader);
                 break;
-            case ActorIdentity { MessageId: Check check, Subject: IInternalActorRef reader }:
-                ProbeOrClose(reader.Equals(check.Reader) ? check : new Check(check.Node, reader), reader);
+            case ActorIdentity { MessageId: FindInbound, Subject: IInternalActorRef endpoint }:
+                endpoint.Stop();
                 break;
-            case ActorIdentity { Subject.Path.Address: var node }:
-                Timers.Cancel(node);
+            case ActorIdentity { MessageId: int, Subject.Path.Address: var node }:
+                _checks.GetValueOrDefault(node)?.OnResponse();
+                break;
+            case Handshake { Announced: { } announced } handshake when announced != handshake.Node:
+                _checks.GetValueOrDefault(handshake.Node)?.OnOtherAddress();
+                break;
+            case Handshake handshake:
+                _checks.GetValueOrDefault(handshake.Node)?.OnHandshake(hasSucceeded: handshake.Announced is not null);
                 break;
         }
     }
 
-    /// <summary>The path of Akka's reader of the connection to which this node writes. Its parent owns that connection.</summary>
-    private static string ReaderOf(NodeAddress node) =>
-        $"/system/endpointManager/reliableEndpointWriter-{WebUtility.UrlEncode(node.ToString())}-*/endpointWriter/endpointReader-*";
+    private static string NameOf(NodeAddress node) => WebUtility.UrlEncode(node.ToString());
 
-    private void Schedule(Check check) => Timers.StartSingleTimer(check.Node, check, Interval);
+    /// <summary>Akka has no API for its connections, so this finds their actors by name.</summary>
+    private void Find(string endpoint, object purpose) =>
+        Context.ActorSelection($"/system/endpointManager/{endpoint}").Tell(new Identify(purpose), Self);
 
-    private void ProbeOrClose(Check check, IInternalActorRef reader)
+    /// <summary>Only an open connection has a reader. A probe must not make Akka connect to a node that is down.</summary>
+    private void FindReaders()
     {
-        if (check.Probes >= MaxProbes && !IsReceivingFrom(check.Node))
+        var detector = _cluster.FailureDetector;
+        var nodes = peers.Discovery.Candidates.Concat(_cluster.Settings.SeedNodes).Concat(peers.Members.Where(detector.IsMonitoring))
+            .Where(node => node != _cluster.SelfAddress).ToHashSet();
+        foreach (var gone in _checks.Keys.Except(nodes).ToList())
+            _checks.Remove(gone);
+        foreach (var node in nodes)
         {
-            _log.Info("The connection to {0} is open, but no messages arrive on it. This node closes it and connects again.", check.Node);
-            reader.Parent.Stop();
-            return;
+            // The detector reports a new member as available for some seconds, whether it responds or not.
+            var isAvailable = detector.IsMonitoring(node) && detector.IsAvailable(node);
+            if (!isAvailable || _checks.GetValueOrDefault(node) is { IsWaiting: true })
+                Find($"reliableEndpointWriter-{NameOf(node)}-*/endpointWriter/endpointReader-*", new FindReader(node));
         }
-
-        // Every ActorSystem responds to this, whatever its version. Untrusted mode would drop a selection.
-        var provider = ((ExtendedActorSystem)Context.System).Provider;
-        provider.ResolveActorRef(new RootActorPath(check.Node) / "system").Tell(new Identify(check.Probes), Self);
-        Schedule(check with { Probes = check.Probes + 1 });
     }
 
-    /// <summary>On a congested connection the response waits in a queue, but other messages keep arriving.</summary>
-    private bool IsReceivingFrom(NodeAddress node) => peers.Book.IsHeardAt(Clock.Now, node)
-        || (_cluster.FailureDetector.IsMonitoring(node) && _cluster.FailureDetector.IsAvailable(node));
+    private void Advance(NodeAddress node, IInternalActorRef reader)
+    {
+        if (!_checks.TryGetValue(node, out var check))
+            _checks[node] = check = new ConnectionCheck(canHandshake: Association.Suits(_system));
+        switch (check.Advance(connection: reader))
+        {
+            case ConnectionCheck.Step.Probe:
+                // Every ActorSystem responds to this, on Akka's internal dispatcher. Untrusted mode would drop a selection.
+                _system.Provider.ResolveActorRef(new RootActorPath(node) / "system").Tell(new Identify(0), Self);
+                break;
+            case ConnectionCheck.Step.Handshake:
+                HandshakeAsync(node).PipeTo(Self);
+                break;
+            case ConnectionCheck.Step.Close:
+                _log.Info("The peer {0} does not respond on its open connection. This node closes the connection and opens another.", node);
+                reader.Parent.Stop();
+                Find($"endpointWriter-{NameOf(node)}-*", new FindInbound());
+                break;
+        }
+    }
 
-    /// <param name="Node">The peer.</param>
-    /// <param name="Reader">Identifies the connection that is probed; null before the first probe.</param>
-    /// <param name="Probes">How many probes are without a response.</param>
-    private sealed record Check(NodeAddress Node, IActorRef? Reader = null, int Probes = 0) : INoSerializationVerificationNeeded;
+    /// <summary>The separate connection has an address of its own, so it does not disturb Akka's.</summary>
+    private async Task<Handshake> HandshakeAsync(NodeAddress node)
+    {
+        var association = new Association(node, TcpTransport.TlsOf(_system), post: _ => { });
+        association.Start();
+        await ((Task)association.Announced).WaitAsync(HandshakeTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _ = association.CloseAsync();
+        return new Handshake(node, await association.Announced.ConfigureAwait(false));
+    }
+
+    /// <summary>Finds the reader of the connection to which this node writes. Its parent owns that connection.</summary>
+    private sealed record FindReader(NodeAddress Node);
+
+    /// <summary>Finds the owner of a second connection, from which this node only reads.</summary>
+    private sealed record FindInbound;
+
+    /// <summary>A handshake has ended. The peer has announced its own address, unless it has failed.</summary>
+    private sealed record Handshake(NodeAddress Node, NodeAddress? Announced);
+
+    private sealed class Tick
+    {
+        public static Tick Instance { get; } = new();
+    }
 }

@@ -1,0 +1,88 @@
+namespace Akka.Consensus.Actors.Peering;
+
+/// <summary>
+/// Decides when to close an open connection to one peer: when the peer completes a handshake on a separate connection, and still responds
+/// to no probe on this one. A peer that is paused or cut off completes no handshake, so its connection stays as the application has
+/// configured it. Time is counted in ticks, so that a pause of this process is not held against the peer. Not thread-safe.
+/// </summary>
+/// <param name="canHandshake">False if the transport allows no separate connection. Then a much longer wait takes its place.</param>
+internal sealed class ConnectionCheck(bool canHandshake)
+{
+    private const int TicksAfterResponse = 10;
+    private const int TicksAfterHandshake = 4;
+    private const int TicksWithoutHandshake = 60;
+    private const int MaxPatience = 128;
+
+    private object? _connection;
+    private Phase _phase;
+
+    // Since the phase began.
+    private int _ticks;
+
+    // Doubles with each closing that does not help, so that a congested connection eventually has enough time.
+    private int _patience = TicksAfterHandshake;
+
+    public enum Step
+    {
+        None,
+        Probe,
+        Handshake,
+        Close,
+    }
+
+    private enum Phase
+    {
+        Probing,
+        Handshaking,
+        PeerIsRunning,
+        Responded,
+        Misaddressed,
+    }
+
+    /// <summary>Whether a response to a probe is outstanding.</summary>
+    public bool IsWaiting => _phase is not (Phase.Responded or Phase.Misaddressed);
+
+    /// <summary>A tick has passed, and a connection is open.</summary>
+    /// <param name="connection">Identifies the connection. The check begins again for a new one.</param>
+    public Step Advance(object connection)
+    {
+        if (!connection.Equals(_connection) || (_phase == Phase.Responded && _ticks >= TicksAfterResponse))
+            Enter(Phase.Probing);
+        _connection = connection;
+        _ticks++;
+        switch (_phase)
+        {
+            case Phase.Probing when canHandshake && _ticks > 1:
+                Enter(Phase.Handshaking);
+                return Step.Handshake;
+            case Phase.Probing when _ticks > TicksWithoutHandshake:
+            case Phase.PeerIsRunning when _ticks > _patience:
+                _patience = Math.Min(2 * _patience, MaxPatience);
+                Enter(Phase.Probing);
+                return Step.Close;
+            case Phase.Probing or Phase.PeerIsRunning:
+                return Step.Probe;
+            default:
+                return Step.None;
+        }
+    }
+
+    /// <summary>The peer has responded to a probe.</summary>
+    public void OnResponse()
+    {
+        _patience = TicksAfterHandshake;
+        Enter(Phase.Responded);
+    }
+
+    /// <summary>The handshake on a separate connection has ended.</summary>
+    public void OnHandshake(bool hasSucceeded)
+    {
+        if (_phase == Phase.Handshaking)
+            Enter(hasSucceeded ? Phase.PeerIsRunning : Phase.Probing);
+    }
+
+    /// <summary>The peer calls itself by another address. It would drop each probe and log an error, on a new connection too.</summary>
+    public void OnOtherAddress() => Enter(Phase.Misaddressed);
+
+    private void Enter(Phase phase) => (_phase, _ticks) = (phase, 0);
+}
