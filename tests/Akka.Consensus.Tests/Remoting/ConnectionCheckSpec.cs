@@ -8,7 +8,7 @@ public sealed class ConnectionCheckSpec
 {
     private const int Ticks = 1000;
 
-    private readonly ConnectionCheck _check = new(canHandshake: true);
+    private readonly ConnectionCheck _check = new(canHandshake: true, gateTicks: 10);
 
     [Fact]
     public void The_connection_to_a_paused_peer_should_stay_open()
@@ -34,11 +34,11 @@ public sealed class ConnectionCheckSpec
     [Fact]
     public void Closing_should_be_repeated_with_a_longer_wait_until_the_peer_responds()
     {
-        Assert.Equal([7, 11, 19, 35, 67, 131, 131], Enumerable.Range(0, 7).Select(connection => TicksUntilClosed(connection)));
+        Assert.Equal([17, 31, 59, 115, 227, 227], Enumerable.Range(0, 6).Select(connection => TicksUntilClosed(connection)));
 
         _check.OnResponse();
 
-        Assert.Equal(7, TicksUntilClosed("another"));
+        Assert.Equal(17, TicksUntilClosed("another"));
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class ConnectionCheckSpec
         Assert.Equal([Step.Probe, Step.Handshake], [_check.Advance("first"), _check.Advance("first")]);
         _check.OnHandshake(hasSucceeded: true);
 
-        Assert.Equal(7, TicksUntilClosed("second"));
+        Assert.Equal(17, TicksUntilClosed("second"));
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class ConnectionCheckSpec
     [Fact]
     public void Without_a_handshake_the_connection_should_be_closed_after_a_long_wait()
     {
-        var check = new ConnectionCheck(canHandshake: false);
+        var check = new ConnectionCheck(canHandshake: false, gateTicks: 10);
 
         Assert.Equal([.. Enumerable.Repeat(Step.Probe, 60), Step.Close], Enumerable.Range(0, 61).Select(_ => check.Advance("first")));
     }

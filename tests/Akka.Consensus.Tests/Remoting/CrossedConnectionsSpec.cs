@@ -94,6 +94,7 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
         var system = (ExtendedActorSystem)ActorSystem.Create("crossed", ConfigurationFactory.ParseString($$"""
             akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = {{provider}} }
             akka.coordinated-shutdown.run-by-clr-shutdown-hook = off
+            akka.remote.retry-gate-closed-for = 1s
             akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
             {{settings}}
             """).WithFallback(hasOurTransport ? Consensus.ThreadsConfig() : Config.Empty));

@@ -6,12 +6,13 @@ namespace Akka.Consensus.Actors.Peering;
 /// configured it. Time is counted in ticks, so that a pause of this process is not held against the peer. Not thread-safe.
 /// </summary>
 /// <param name="canHandshake">False if the transport allows no separate connection. Then a much longer wait takes its place.</param>
-internal sealed class ConnectionCheck(bool canHandshake)
+/// <param name="gateTicks">Akka's <c>retry-gate-closed-for</c>: a peer may send nothing for that long after a failure.</param>
+internal sealed class ConnectionCheck(bool canHandshake, int gateTicks)
 {
     private const int TicksAfterResponse = 10;
     private const int TicksAfterHandshake = 4;
     private const int TicksWithoutHandshake = 60;
-    private const int MaxPatience = 128;
+    private const int MaxBackoff = 16;
 
     private object? _connection;
     private Phase _phase;
@@ -20,7 +21,7 @@ internal sealed class ConnectionCheck(bool canHandshake)
     private int _ticks;
 
     // Doubles with each closing that does not help, so that a congested connection eventually has enough time.
-    private int _patience = TicksAfterHandshake;
+    private int _backoff = 1;
 
     public enum Step
     {
@@ -56,8 +57,8 @@ internal sealed class ConnectionCheck(bool canHandshake)
                 Enter(Phase.Handshaking);
                 return Step.Handshake;
             case Phase.Probing when _ticks > TicksWithoutHandshake:
-            case Phase.PeerIsRunning when _ticks > _patience:
-                _patience = Math.Min(2 * _patience, MaxPatience);
+            case Phase.PeerIsRunning when _ticks > _backoff * (gateTicks + TicksAfterHandshake):
+                _backoff = Math.Min(2 * _backoff, MaxBackoff);
                 Enter(Phase.Probing);
                 return Step.Close;
             case Phase.Probing or Phase.PeerIsRunning:
@@ -70,7 +71,7 @@ internal sealed class ConnectionCheck(bool canHandshake)
     /// <summary>The peer has responded to a probe.</summary>
     public void OnResponse()
     {
-        _patience = TicksAfterHandshake;
+        _backoff = 1;
         Enter(Phase.Responded);
     }
 

@@ -83,7 +83,11 @@ internal sealed class ConnectionMonitor(Peers peers) : UntypedActor, IWithTimers
     private void Advance(NodeAddress node, IInternalActorRef reader)
     {
         if (!_checks.TryGetValue(node, out var check))
-            _checks[node] = check = new ConnectionCheck(canHandshake: Association.Suits(_system));
+        {
+            var gate = _system.Settings.Config.GetTimeSpan("akka.remote.retry-gate-closed-for", TimeSpan.Zero);
+            _checks[node] = check = new ConnectionCheck(Association.Suits(_system), (int)Math.Ceiling(gate / Interval));
+        }
+
         switch (check.Advance(connection: reader))
         {
             case ConnectionCheck.Step.Probe:
