@@ -8,7 +8,7 @@ public sealed class ConnectionCheckSpec
 {
     private const int Ticks = 1000;
 
-    private readonly ConnectionCheck _check = new(canHandshake: true, gateTicks: 10);
+    private readonly ConnectionCheck _check = new(canHandshake: true, gateTicks: 10, silenceTicks: 200);
 
     [Fact]
     public void The_connection_to_a_paused_peer_should_stay_open()
@@ -17,6 +17,14 @@ public sealed class ConnectionCheckSpec
 
         Assert.Contains(Step.Handshake, steps);
         Assert.DoesNotContain(Step.Close, steps);
+    }
+
+    [Fact]
+    public void The_connection_should_stay_open_if_a_partition_begins_again_after_the_handshake()
+    {
+        var handshakes = 0;
+
+        Assert.DoesNotContain(Step.Close, Run(() => _check.OnHandshake(hasSucceeded: handshakes++ == 0)));
     }
 
     [Fact]
@@ -34,11 +42,11 @@ public sealed class ConnectionCheckSpec
     [Fact]
     public void Closing_should_be_repeated_with_a_longer_wait_until_the_peer_responds()
     {
-        Assert.Equal([17, 31, 59, 115, 227, 227], Enumerable.Range(0, 6).Select(connection => TicksUntilClosed(connection)));
+        Assert.Equal([18, 32, 60, 116, 228, 228], Enumerable.Range(0, 6).Select(connection => TicksUntilClosed(connection)));
 
         _check.OnResponse();
 
-        Assert.Equal(17, TicksUntilClosed("another"));
+        Assert.Equal(18, TicksUntilClosed("another"));
     }
 
     [Fact]
@@ -47,7 +55,7 @@ public sealed class ConnectionCheckSpec
         Assert.Equal([Step.Probe, Step.Handshake], [_check.Advance("first"), _check.Advance("first")]);
         _check.OnHandshake(hasSucceeded: true);
 
-        Assert.Equal(17, TicksUntilClosed("second"));
+        Assert.Equal(18, TicksUntilClosed("second"));
     }
 
     [Fact]
@@ -55,11 +63,11 @@ public sealed class ConnectionCheckSpec
         Assert.Equal([Step.Probe, Step.Handshake], Run(_check.OnOtherAddress).Where(step => step != Step.None));
 
     [Fact]
-    public void Without_a_handshake_the_connection_should_be_closed_after_a_long_wait()
+    public void Without_a_handshake_the_connection_should_be_closed_only_if_Akka_has_kept_it_open()
     {
-        var check = new ConnectionCheck(canHandshake: false, gateTicks: 10);
+        var check = new ConnectionCheck(canHandshake: false, gateTicks: 10, silenceTicks: 200);
 
-        Assert.Equal([.. Enumerable.Repeat(Step.Probe, 60), Step.Close], Enumerable.Range(0, 61).Select(_ => check.Advance("first")));
+        Assert.Equal([.. Enumerable.Repeat(Step.Probe, 214), Step.Close], Enumerable.Range(0, 215).Select(_ => check.Advance("first")));
     }
 
     private int TicksUntilClosed(object connection) =>

@@ -5,13 +5,19 @@ namespace Akka.Consensus.Actors.Peering;
 /// to no probe on this one. A peer that is paused or cut off completes no handshake, so its connection stays as the application has
 /// configured it. Time is counted in ticks, so that a pause of this process is not held against the peer. Not thread-safe.
 /// </summary>
-/// <param name="canHandshake">False if the transport allows no separate connection. Then a much longer wait takes its place.</param>
+/// <remarks>
+/// If the next attempt to connect fails, Akka discards its unacknowledged system messages, and a watcher never gets its
+/// <c>Terminated</c>. So a second handshake confirms that the peer is still reachable, immediately before the connection is closed.
+/// </remarks>
+/// <param name="canHandshake">False if the transport allows no separate connection.</param>
 /// <param name="gateTicks">Akka's <c>retry-gate-closed-for</c>: a peer may send nothing for that long after a failure.</param>
-internal sealed class ConnectionCheck(bool canHandshake, int gateTicks)
+/// <param name="silenceTicks">
+/// When Akka closes a connection without transport heartbeats. One that stays open for longer proves as much as a handshake.
+/// </param>
+internal sealed class ConnectionCheck(bool canHandshake, int gateTicks, int silenceTicks)
 {
     private const int TicksAfterResponse = 10;
     private const int TicksAfterHandshake = 4;
-    private const int TicksWithoutHandshake = 60;
     private const int MaxBackoff = 16;
 
     private object? _connection;
@@ -36,6 +42,8 @@ internal sealed class ConnectionCheck(bool canHandshake, int gateTicks)
         Probing,
         Handshaking,
         PeerIsRunning,
+        Confirming,
+        Confirmed,
         Responded,
         Misaddressed,
     }
@@ -51,13 +59,17 @@ internal sealed class ConnectionCheck(bool canHandshake, int gateTicks)
             Enter(Phase.Probing);
         _connection = connection;
         _ticks++;
+        var patience = _backoff * (gateTicks + TicksAfterHandshake);
         switch (_phase)
         {
             case Phase.Probing when canHandshake && _ticks > 1:
                 Enter(Phase.Handshaking);
                 return Step.Handshake;
-            case Phase.Probing when _ticks > TicksWithoutHandshake:
-            case Phase.PeerIsRunning when _ticks > _backoff * (gateTicks + TicksAfterHandshake):
+            case Phase.PeerIsRunning when _ticks > patience:
+                Enter(Phase.Confirming);
+                return Step.Handshake;
+            case Phase.Probing when _ticks > silenceTicks + patience:
+            case Phase.Confirmed:
                 _backoff = Math.Min(2 * _backoff, MaxBackoff);
                 Enter(Phase.Probing);
                 return Step.Close;
@@ -80,6 +92,8 @@ internal sealed class ConnectionCheck(bool canHandshake, int gateTicks)
     {
         if (_phase == Phase.Handshaking)
             Enter(hasSucceeded ? Phase.PeerIsRunning : Phase.Probing);
+        else if (_phase == Phase.Confirming)
+            Enter(hasSucceeded ? Phase.Confirmed : Phase.Probing);
     }
 
     /// <summary>The peer calls itself by another address. It would drop each probe and log an error, on a new connection too.</summary>

@@ -84,8 +84,10 @@ internal sealed class ConnectionMonitor(Peers peers) : UntypedActor, IWithTimers
     {
         if (!_checks.TryGetValue(node, out var check))
         {
-            var gate = _system.Settings.Config.GetTimeSpan("akka.remote.retry-gate-closed-for", TimeSpan.Zero);
-            _checks[node] = check = new ConnectionCheck(Association.Suits(_system), (int)Math.Ceiling(gate / Interval));
+            // Akka's deadline is the pause plus one interval, and it checks the deadline once in each interval.
+            var silence = TicksOf("transport-failure-detector.acceptable-heartbeat-pause")
+                + 2 * TicksOf("transport-failure-detector.heartbeat-interval");
+            _checks[node] = check = new ConnectionCheck(Association.Suits(_system), TicksOf("retry-gate-closed-for"), silence);
         }
 
         switch (check.Advance(connection: reader))
@@ -105,10 +107,13 @@ internal sealed class ConnectionMonitor(Peers peers) : UntypedActor, IWithTimers
         }
     }
 
+    private int TicksOf(string key) =>
+        (int)Math.Ceiling(_system.Settings.Config.GetTimeSpan($"akka.remote.{key}", TimeSpan.Zero) / Interval);
+
     /// <summary>The separate connection has an address of its own, so it does not disturb Akka's.</summary>
     private async Task<Handshake> HandshakeAsync(NodeAddress node)
     {
-        var association = new Association(node, TcpTransport.TlsOf(_system), post: _ => { });
+        var association = new Association(node, TcpTransport.TlsOf(_system), post: _ => { }) { Prober = _cluster.SelfAddress };
         association.Start();
         await ((Task)association.Announced).WaitAsync(HandshakeTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _ = association.CloseAsync();
