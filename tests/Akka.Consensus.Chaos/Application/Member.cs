@@ -1,0 +1,126 @@
+using System.Globalization;
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Cluster.Routing;
+using Akka.Cluster.Sharding;
+using Akka.Consensus.Hosting;
+using Akka.Hosting;
+using Akka.Remote;
+using Akka.Remote.Hosting;
+using Akka.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Akka.Consensus.Chaos.Application;
+
+/// <summary>One process of the application, set up as in the README. It reads the driver's commands from its standard input.</summary>
+internal sealed class Member(Layout layout, int index)
+{
+    public const string Command = "member";
+
+    private const string RouteePath = "/user/routee";
+
+    public async Task RunAsync()
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Logging.AddSimpleConsole(o => (o.SingleLine, o.TimestampFormat) = (true, "HH:mm:ss.fff "))
+            .AddFilter("Microsoft.Extensions.Diagnostics", LogLevel.None);
+        builder.Services.AddHealthChecks();
+        builder.Services.AddAkka(Layout.SystemName, akka => AddActors(AddCluster(akka)));
+        if (!layout.IsPlain)
+            builder.Services.AddReplicatedLocks().AddLockedWorker<RecordingWorker>(RecordingWorker.Name);
+        using var host = builder.Build();
+        await host.StartAsync();
+
+        var system = (ExtendedActorSystem)host.Services.GetRequiredService<ActorSystem>();
+        var prober = system.ActorOf(Props.Create<Prober>(layout, Routes(system), host.Services.GetRequiredService<HealthCheckService>()));
+        new Thread(() => ExecuteCommands(system, prober)) { IsBackground = true }.Start();
+        await host.WaitForShutdownAsync();
+    }
+
+    private static void ExecuteCommands(ExtendedActorSystem system, IActorRef prober)
+    {
+        while (Console.ReadLine() is { } line)
+        {
+            switch (line.Split(' '))
+            {
+                case ["request", .. var actors]:
+                    prober.Tell(new Prober.RequestOnce(actors));
+                    break;
+                case ["starve", var until]:
+                    var end = double.Parse(until, CultureInfo.InvariantCulture);
+                    for (var i = 0; i < 500; i++)
+                        ThreadPool.QueueUserWorkItem(_ => Thread.Sleep(TimeSpan.FromSeconds(Math.Max(0, end - Record.Now))));
+                    break;
+                case ["bulk", var address]:
+                    system.ActorSelection(address + RouteePath).Tell(new byte[50_000]);
+                    break;
+                case ["quarantine", var address]:
+                    var other = Cluster.Cluster.Get(system).State.Members.Single(m => $"{m.Address}" == address);
+                    ((IRemoteActorRefProvider)system.Provider).Quarantine(other.Address, other.UniqueAddress.Uid);
+                    break;
+            }
+        }
+    }
+
+    private AkkaConfigurationBuilder AddCluster(AkkaConfigurationBuilder akka)
+    {
+        var voters = Enumerable.Range(0, Layout.Voters).ToList();
+        akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
+            .AddHocon("akka { log-dead-letters = off, cluster.sharding.distributed-data.durable.keys = [] }", HoconAddMode.Prepend)
+            .WithRemoting(Layout.HostOf(index), Layout.Port);
+        if (layout.IsPlain)
+            return akka.WithClustering(new ClusterOptions { SeedNodes = [.. voters.Select(Layout.AddressOf)] });
+
+        var options = new ConsensusOptions { Peers = [.. voters.Select(i => $"{Layout.HostOf(i)}:{Layout.Port}")], AllowPlaintext = true };
+        if (index < Layout.Voters + layout.Learners)
+        {
+            options.Name = options.DataDirectory = $"node-{index}";
+            options.BootstrapNodes = [.. voters.Select(i => $"node-{i}")];
+        }
+
+        akka.WithClustering().WithConsensus(options).WithConsensusClustering().WithConsensusHealthChecks();
+        return layout.HasOurTransport ? akka.WithConsensusThreads() : akka;
+    }
+
+    private void AddActors(AkkaConfigurationBuilder akka) => akka
+        .WithSingleton<IdleKey>("idle", PropsOf(ActorNames.Singleton))
+        .WithSingleton<BusyKey>("busy", PropsOf(ActorNames.BusySingleton))
+        .WithShardRegion<EntityKey>("entity", PropsOf, new ShardPerEntity(), new ShardOptions { StateStoreMode = StateStoreMode.DData })
+        .WithShardRegion<RememberedKey>("remembered", PropsOf, new ShardPerEntity(), new ShardOptions
+        {
+            StateStoreMode = StateStoreMode.DData,
+            RememberEntities = true,
+            RememberEntitiesStore = RememberEntitiesStore.DData,
+        })
+        .WithShardedDaemonProcess<DaemonKey>("daemon", ActorNames.Daemons, (_, _, _) => i => PropsOf($"daemon:{i}"));
+
+    private Props PropsOf(string name) => Props.Create<Recording>(name, layout);
+
+    private Func<string, IActorRef> Routes(ActorSystem system)
+    {
+        system.ActorOf(Props.Create<Routee>(index), "routee");
+        var group = new ClusterRouterGroup(new RoundRobinGroup(RouteePath), new ClusterRouterGroupSettings(100, [RouteePath], true));
+        var (router, registry) = (system.ActorOf(group.Props()), ActorRegistry.For(system));
+        return name => name.Split(':')[0] switch
+        {
+            "singleton" => ActorNames.IsBusy(name) ? registry.Get<BusyKey>() : registry.Get<IdleKey>(),
+            "entity" => registry.Get<EntityKey>(),
+            "remembered" => registry.Get<RememberedKey>(),
+            "daemon" => registry.Get<DaemonKey>(),
+            _ => router,
+        };
+    }
+
+    private sealed class IdleKey;
+
+    private sealed class BusyKey;
+
+    private sealed class EntityKey;
+
+    private sealed class RememberedKey;
+
+    private sealed class DaemonKey;
+}

@@ -1,0 +1,64 @@
+using Akka.Actor;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Akka.Consensus.Chaos.Application;
+
+/// <summary>Sends requests to all actors, watches the instances that respond, and reports this member's view.</summary>
+internal sealed class Prober(Layout layout, Func<string, IActorRef> route, HealthCheckService health) : UntypedActor, IWithTimers
+{
+    private const int MaxOneTimeRequests = 50;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    private readonly Dictionary<IActorRef, Guid> _watched = [];
+    private readonly HashSet<string> _unanswered = [];
+    private bool _isChecking;
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), new Tick(), Interval);
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case Tick:
+                foreach (var actor in ActorNames.Probed(layout).Concat(_unanswered.Take(MaxOneTimeRequests)))
+                    route(actor).Tell(new Request(actor, Record.Now));
+                if (!_isChecking)
+                    health.CheckHealthAsync().PipeTo(Self);
+                _isChecking = true;
+                break;
+            case RequestOnce once:
+                _unanswered.UnionWith(once.Actors);
+                break;
+            case Response response:
+                new Reached(response.Actor, response.SentAt).Write();
+                _unanswered.Remove(response.Actor);
+                if (response.Instance != Guid.Empty)
+                    _watched[Context.Watch(Sender)] = response.Instance;
+                break;
+            case Terminated terminated:
+                _watched.Remove(terminated.ActorRef);
+                break;
+            case HealthReport report:
+                _isChecking = false;
+                Describe(report).Write();
+                break;
+        }
+    }
+
+    private View Describe(HealthReport report)
+    {
+        var state = Cluster.Cluster.Get(Context.System).State;
+        var up = state.Members.Except(state.Unreachable).Where(m => m.Status == Cluster.MemberStatus.Up).Select(m => $"{m.UniqueAddress}");
+        var problems = report.Entries.Where(e => e.Value.Status != HealthStatus.Healthy).Select(e => $"{e.Key}: {e.Value.Description}");
+        var tolerated = report.Entries.Values.Select(e => e.Data.GetValueOrDefault("toleratedFailures") as int?).Max();
+        return new View([.. up], state.Members.Count, [.. _watched.Values], _unanswered.Count, [.. problems], tolerated);
+    }
+
+    /// <summary>Repeats a request to each of these actors until it responds.</summary>
+    public sealed record RequestOnce(string[] Actors);
+
+    private sealed record Tick;
+}

@@ -1,0 +1,69 @@
+using System.Collections.Concurrent;
+using Akka.Consensus.Chaos.Application;
+
+namespace Akka.Consensus.Chaos.Driver;
+
+/// <summary>The processes of the application, and their supervisor, which restarts what exits. Thread-safe.</summary>
+internal sealed class Deployment : IAsyncDisposable
+{
+    private readonly ConcurrentQueue<MemberProcess> _started = [];
+    private readonly PeriodicTimer _timer = new(TimeSpan.FromMilliseconds(250));
+    private readonly Task _supervisor;
+    private readonly int[] _holds;
+
+    public Deployment(Layout layout, string folder)
+    {
+        (Layout, Network, _holds) = (layout, new Network(layout.Count), new int[layout.Count]);
+        foreach (var member in Members)
+            _started.Enqueue(new MemberProcess(layout, member, Network, folder));
+        _supervisor = SuperviseAsync(folder);
+    }
+
+    public Layout Layout { get; }
+
+    public Network Network { get; }
+
+    public IEnumerable<int> Members => Enumerable.Range(0, Layout.Count);
+
+    /// <summary>All processes, present and former.</summary>
+    public IEnumerable<MemberProcess> Processes => _started;
+
+    /// <summary>The member with the singletons and the shard coordinators.</summary>
+    public int Oldest => Instance.In(Processes).Last(instance => instance.Actor == ActorNames.Singleton).Process.Index;
+
+    /// <summary>The latest process of a member.</summary>
+    public MemberProcess this[int member] => _started.Last(process => process.Index == member);
+
+    public static void Say(string line) => Console.WriteLine($"{DateTime.Now:HH:mm:ss.f} {line}");
+
+    /// <summary>Keeps the supervisor from restarting a member, until <see cref="Release"/>.</summary>
+    public void Hold(int member) => Interlocked.Increment(ref _holds[member]);
+
+    public void Release(int member) => Interlocked.Decrement(ref _holds[member]);
+
+    public async ValueTask DisposeAsync()
+    {
+        _timer.Dispose();
+        await _supervisor;
+        foreach (var process in _started)
+        {
+            process.Send(Signal.Kill);
+            await process.Exit;
+            process.Dispose();
+        }
+
+        Network.Dispose();
+    }
+
+    private async Task SuperviseAsync(string folder)
+    {
+        while (await _timer.WaitForNextTickAsync())
+        {
+            foreach (var member in Members.Where(m => this[m].Exit.IsCompleted && Volatile.Read(ref _holds[m]) == 0))
+            {
+                Say(this[member].IsLost ? $"member {member} has exited by itself, and restarts" : $"member {member} restarts");
+                _started.Enqueue(new MemberProcess(Layout, member, Network, folder));
+            }
+        }
+    }
+}

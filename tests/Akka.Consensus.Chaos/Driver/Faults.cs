@@ -1,0 +1,134 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+
+namespace Akka.Consensus.Chaos.Driver;
+
+/// <summary>A time in which something held for a member.</summary>
+internal readonly record struct Period(int Member, double From, double To);
+
+/// <summary>Injects faults, and remembers whom they touched. Each task completes when its fault has ended. Thread-safe.</summary>
+internal sealed class Faults(Deployment deployment)
+{
+    private readonly Dictionary<MemberProcess, int> _pauseDepths = [];
+
+    /// <summary>The members that a fault has touched since the cluster last recovered.</summary>
+    public ConcurrentBag<int> Touched { get; } = [];
+
+    public ConcurrentQueue<Period> Pauses { get; } = [];
+
+    /// <summary>When a member had no link to any other.</summary>
+    public ConcurrentQueue<Period> Isolations { get; } = [];
+
+    public static Task Seconds(double seconds) => Task.Delay(TimeSpan.FromSeconds(seconds));
+
+    /// <summary>Ends a process, and delays its restart.</summary>
+    public async Task StopAsync(int member, Signal signal, double seconds)
+    {
+        Begin($"{signal}, restart after {seconds:0} s", member);
+        deployment.Hold(member);
+        deployment[member].Send(signal);
+
+        // Kubernetes' default grace period.
+        await Task.WhenAny(deployment[member].Exit, Seconds(30));
+        deployment[member].Send(Signal.Kill);
+        await Seconds(seconds);
+        deployment.Release(member);
+    }
+
+    public Task PauseAsync(int member, double seconds)
+    {
+        Begin($"Pause for {seconds:0} s", member);
+        return SuspendAsync(deployment[member], seconds);
+    }
+
+    /// <summary>Short pauses, as under a CPU limit.</summary>
+    public async Task StutterAsync(int member, double seconds, Random random)
+    {
+        Begin($"Short pauses for {seconds:0} s", member);
+        for (var end = Record.Now + seconds; Record.Now < end; await Seconds(0.3))
+            await SuspendAsync(deployment[member], 0.6 + 1.2 * random.NextDouble());
+    }
+
+    public Task StarveAsync(int member, double seconds)
+    {
+        Begin($"Exhausted thread pool for {seconds:0} s", member);
+        deployment[member].Command($"starve {Record.Now + seconds}");
+        return Seconds(seconds);
+    }
+
+    public Task CutLinkAsync(int one, int other, double seconds, bool isOneWay = false)
+    {
+        Begin($"Dead link{(isOneWay ? ", one-way," : "")} for {seconds:0} s", one, other);
+        return CutAsync(isOneWay ? [(one, other)] : [(one, other), (other, one)], resets: false, seconds);
+    }
+
+    /// <summary>Cuts each of these members off from all others.</summary>
+    public async Task IsolateAsync(int[] members, double seconds, bool resets = false)
+    {
+        Begin($"Outage that {(resets ? "resets" : "drops")} for {seconds:0} s", members);
+        var links = deployment.Members.SelectMany(from => deployment.Members.Except([from]), (from, to) => (from, to));
+        var start = Record.Now;
+        await CutAsync([.. links.Where(link => members.Contains(link.from) || members.Contains(link.to))], resets, seconds);
+        foreach (var member in members)
+            Isolations.Enqueue(new Period(member, start, start + seconds));
+    }
+
+    public async Task HangDiskAsync(int member, double seconds)
+    {
+        Begin($"Hanging disk for {seconds:0} s", member);
+        using var tracer = Process.Start("strace", ["-fqq", "-o/dev/null", "--trace=fsync,fdatasync",
+            "--inject=fsync,fdatasync:delay_enter=600s", $"--attach={deployment[member].Id}"]);
+        await Seconds(seconds);
+        tracer.Kill();
+        await tracer.WaitForExitAsync();
+    }
+
+    public async Task FailWritesAsync(int member, double seconds)
+    {
+        Begin($"Failing writes for {seconds:0} s", member);
+        var id = deployment[member].Id;
+        Limit("0");
+        await Seconds(seconds);
+        Limit("unlimited");
+
+        void Limit(string size) => Network.Shell($"prlimit --pid={id} --fsize={size}: 2> /dev/null || [ ! -e /proc/{id}/cwd ]");
+    }
+
+    public void Quarantine(int member, int by)
+    {
+        Begin($"Quarantine by member {by}", member);
+        deployment[by].Command($"quarantine {Layout.AddressOf(member)}");
+    }
+
+    private void Begin(string fault, params int[] members)
+    {
+        Deployment.Say($"{fault}: member {string.Join(", ", members)}");
+        foreach (var member in members)
+            Touched.Add(member);
+    }
+
+    private async Task CutAsync(List<(int From, int To)> links, bool resets, double seconds)
+    {
+        deployment.Network.Change(links, resets, isCut: true);
+        await Seconds(seconds);
+        deployment.Network.Change(links, resets, isCut: false);
+    }
+
+    private async Task SuspendAsync(MemberProcess process, double seconds)
+    {
+        var start = Record.Now;
+        ChangeDepth(+1);
+        await Seconds(seconds);
+        ChangeDepth(-1);
+        Pauses.Enqueue(new Period(process.Index, start, Record.Now));
+
+        void ChangeDepth(int change)
+        {
+            lock (_pauseDepths)
+            {
+                _pauseDepths[process] = _pauseDepths.GetValueOrDefault(process) + change;
+                process.Send(_pauseDepths[process] > 0 ? Signal.Stop : Signal.Continue);
+            }
+        }
+    }
+}

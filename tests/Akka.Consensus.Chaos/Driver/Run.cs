@@ -1,0 +1,82 @@
+using Akka.Consensus.Chaos.Application;
+
+namespace Akka.Consensus.Chaos.Driver;
+
+/// <summary>One cluster from its start to its end. The members' logs are kept if there is a violation.</summary>
+internal sealed class Run : IAsyncDisposable
+{
+    private const double RecoveryLimit = 30;
+
+    // Longer than the limit, to tell a slow recovery from none, and because plain Akka needs more time.
+    private const double Patience = 90;
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-chaos-");
+    private readonly HashSet<string> _violations = [];
+    private readonly Oracles _oracles;
+    private double _recoveredAt;
+    private int _newShards;
+
+    public Run(Layout layout)
+    {
+        Deployment = new Deployment(layout, _folder.FullName);
+        Faults = new Faults(Deployment);
+        _oracles = new Oracles(Deployment, Faults);
+    }
+
+    public Deployment Deployment { get; }
+
+    public Faults Faults { get; }
+
+    public bool HasPassed => _violations.Count == 0;
+
+    /// <summary>Figures that only one scenario has.</summary>
+    public Dictionary<string, string> Figures { get; } = [];
+
+    public Task StartAsync()
+    {
+        Deployment[0].Command($"request {ActorNames.Remembered}");
+        return RecoverAsync(Patience);
+    }
+
+    /// <summary>Waits until the cluster is whole, and judges the time since it last was. Call it when all faults have ended.</summary>
+    public async Task RecoverAsync(double limit = RecoveryLimit)
+    {
+        var (since, newShard, asked) = (Record.Now, $"entity:new{++_newShards}", new HashSet<MemberProcess>());
+        List<string> missing;
+        var isLate = false;
+        do
+        {
+            foreach (var process in Deployment.Members.Select(member => Deployment[member]).Where(asked.Add))
+                process.Command($"request {newShard}");
+            await Faults.Seconds(0.5);
+            missing = _oracles.Unrecovered(since, newShard);
+            if (!isLate && Record.Now - since >= limit)
+            {
+                isLate = true;
+                Report(missing.Select(what => $"After {limit} s: {what}"));
+            }
+        }
+        while (missing.Count > 0 && Record.Now - since < Patience);
+
+        Deployment.Say($"the cluster is {(missing.Count > 0 ? "not " : "")}whole after {Record.Now - since:0.0} s");
+        Report([.. missing, .. _oracles.Overlaps(), .. _oracles.NeedlessExits(_recoveredAt), .. _oracles.FalseHealth()]);
+        _recoveredAt = Record.Now;
+        Faults.Touched.Clear();
+    }
+
+    /// <summary>Plain Akka is measured, but not judged.</summary>
+    public void Report(params IEnumerable<string> violations)
+    {
+        foreach (var violation in violations.Where(v => !Deployment.Layout.IsPlain && _violations.Add(v)))
+            Console.WriteLine($"VIOLATION {violation}");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Deployment.DisposeAsync();
+        if (HasPassed && Environment.GetEnvironmentVariable("CHAOS_KEEP_LOGS") is null)
+            _folder.Delete(recursive: true);
+        else
+            Console.WriteLine($"The members' logs are in {_folder}.");
+    }
+}

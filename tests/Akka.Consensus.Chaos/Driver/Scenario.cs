@@ -1,0 +1,57 @@
+using Akka.Consensus.Chaos.Application;
+
+namespace Akka.Consensus.Chaos.Driver;
+
+/// <summary>A named fault, which runs with plain Akka and with Akka.Consensus.</summary>
+/// <param name="Name">Its name on the command line.</param>
+/// <param name="Layout">The members.</param>
+/// <param name="InjectAsync">Takes the run and its oldest member, and completes when the fault has ended.</param>
+internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task> InjectAsync)
+{
+    /// <summary>Prints the figures side by side.</summary>
+    /// <returns>Whether there was no violation.</returns>
+    public async Task<bool> CompareAsync(bool withPlain)
+    {
+        var plain = withPlain ? (await MeasureAsync(Layout with { IsPlain = true })).Figures : [];
+        var (ours, hasPassed) = await MeasureAsync(Layout);
+        Console.WriteLine($"| {Name,-32} | plain Akka | Akka.Consensus |");
+        foreach (var (figure, value) in ours)
+            Console.WriteLine($"| {figure,-32} | {plain.GetValueOrDefault(figure),10} | {value,14} |");
+        return hasPassed;
+    }
+
+    /// <summary>The longest time in which an actor responded to no member that was running from the fault to the end.</summary>
+    private static double LongestOutage(Deployment deployment, double since)
+    {
+        var survivors = deployment.Processes.Take(deployment.Layout.Count).Where(process => process.ExitedAt is null).ToList();
+        var responses = (survivors.Count > 0 ? survivors : deployment.Processes).SelectMany(process => process.Recorded<Reached>())
+            .Where(reached => reached.At > since).ToLookup(reached => reached.Actor, reached => reached.At);
+        return ActorNames.Idle.Max(actor =>
+        {
+            List<double> times = [since, .. responses[actor].Order(), Record.Now];
+            return times.Zip(times.Skip(1), (earlier, later) => later - earlier).Max();
+        });
+    }
+
+    private async Task<(Dictionary<string, string> Figures, bool HasPassed)> MeasureAsync(Layout layout)
+    {
+        Deployment.Say($"{Name}: {layout}");
+        await using var run = new Run(layout);
+        await run.StartAsync();
+        if (!run.HasPassed)
+            return ([], false);
+
+        // The first rebalance of the shards is no part of the fault.
+        await Faults.Seconds(10);
+        var since = Record.Now;
+        await InjectAsync(run, run.Deployment.Oldest);
+        await run.RecoverAsync();
+
+        var before = Instance.In(run.Deployment.Processes)
+            .FindAll(i => i.Actor != RecordingWorker.Name && i.Start.At < since && (i.End is null || i.End > since));
+        run.Figures["longest outage, s"] = $"{LongestOutage(run.Deployment, since):0.0}";
+        run.Figures["actors restarted"] = $"{before.Count(instance => instance.End is not null)} of {before.Count}";
+        run.Figures["processes lost"] = $"{run.Deployment.Processes.Count(process => process.IsLost)}";
+        return (run.Figures, run.HasPassed);
+    }
+}

@@ -1,0 +1,53 @@
+namespace Akka.Consensus.Chaos.Driver;
+
+/// <summary>Rounds of two or three overlapping faults. A seed fixes the faults and their times, but not how the processes react.</summary>
+internal static class SeededRun
+{
+    private const double LatestStart = 8;
+    private const double Shortest = 3;
+    private const double Longest = 30;
+
+    /// <param name="seed">An odd one selects our transport.</param>
+    /// <param name="seconds">No further round begins after this time.</param>
+    /// <returns>Whether there was no violation.</returns>
+    public static async Task<bool> RunAsync(int seed, int seconds)
+    {
+        var (random, layout) = (new Random(seed), new Layout(Learners: 1, Clients: 1) { HasOurTransport = int.IsOddInteger(seed) });
+        Deployment.Say($"seed {seed}: {layout}");
+        await using var run = new Run(layout);
+        await run.StartAsync();
+        for (var end = Record.Now + seconds; run.HasPassed && Record.Now < end;)
+        {
+            var oldest = run.Deployment.Oldest;
+            await Task.WhenAll(Enumerable.Range(0, random.Next(2, 4)).Select(_ => InjectAsync(run, oldest, new Random(random.Next()))));
+            await run.RecoverAsync();
+        }
+
+        Deployment.Say($"seed {seed} {(run.HasPassed ? "passed" : "failed")}");
+        return run.HasPassed;
+    }
+
+    private static async Task InjectAsync(Run run, int oldest, Random random)
+    {
+        var (faults, count) = (run.Faults, run.Deployment.Layout.Count);
+        var member = random.Next(3) == 0 ? oldest : random.Next(count);
+        var other = (member + random.Next(1, count)) % count;
+        var seconds = Shortest + (Longest - Shortest) * random.NextDouble();
+        var isVariant = random.Next(2) == 0;
+        Func<Task>[] kinds =
+        [
+            () => faults.StopAsync(member, Signal.Kill, isVariant ? 0 : seconds),
+            () => faults.StopAsync(member, Signal.Terminate, isVariant ? 0 : seconds / 2),
+            () => faults.PauseAsync(member, seconds),
+            () => faults.StutterAsync(member, seconds, random),
+            () => faults.StarveAsync(member, seconds),
+            () => faults.CutLinkAsync(member, other, seconds + LatestStart, isOneWay: isVariant),
+            () => faults.IsolateAsync([member], seconds, resets: isVariant),
+            () => faults.IsolateAsync([.. run.Deployment.Members], seconds, resets: isVariant),
+            () => faults.HangDiskAsync(member % Layout.Voters, seconds),
+            () => faults.FailWritesAsync(member % Layout.Voters, seconds),
+        ];
+        await Faults.Seconds(LatestStart * random.NextDouble());
+        await kinds[random.Next(kinds.Length)]();
+    }
+}

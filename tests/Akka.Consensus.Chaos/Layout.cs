@@ -1,0 +1,27 @@
+namespace Akka.Consensus.Chaos;
+
+/// <summary>The members of a run. The voters come first, then the learners, and then the members without a node.</summary>
+internal sealed record Layout(int Learners = 0, int Clients = 0)
+{
+    public const int Voters = 3;
+    public const int Port = 4053;
+    public const string SystemName = "chaos";
+
+    /// <summary>Whether the application runs without Akka.Consensus, with Akka's defaults.</summary>
+    public bool IsPlain { get; init; }
+
+    /// <summary>Whether the application calls <c>WithConsensusThreads</c>.</summary>
+    public bool HasOurTransport { get; init; }
+
+    /// <summary>The number of messages that the busy actors always have queued. Each takes 50 ms.</summary>
+    public int Backlog { get; init; } = 80;
+
+    public int Count => Voters + Learners + Clients;
+
+    public static string HostOf(int member) => $"10.42.0.{10 + member}";
+
+    public static string AddressOf(int member) => $"akka.tcp://{SystemName}@{HostOf(member)}:{Port}";
+
+    public override string ToString() => IsPlain ? $"plain Akka, {Count} members"
+        : $"voters {Voters}, learners {Learners}, other members {Clients}, {(HasOurTransport ? "our" : "Akka's")} transport";
+}

@@ -1,0 +1,54 @@
+using System.CommandLine;
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json;
+using Akka.Consensus.Chaos;
+using Akka.Consensus.Chaos.Application;
+using Akka.Consensus.Chaos.Driver;
+
+if (args is [Member.Command, var index, var layout])
+{
+    await new Member(JsonSerializer.Deserialize<Layout>(layout)!, int.Parse(index, CultureInfo.InvariantCulture)).RunAsync();
+    return Environment.ExitCode;
+}
+
+var seeds = new Argument<int[]>("SEED") { Description = "By default, one random seed.", DefaultValueFactory = _ => [Random.Shared.Next()] };
+var seconds = new Option<int>("--seconds") { Description = "How long each seed injects faults.", DefaultValueFactory = _ => 180 };
+seconds.Validators.Add(given =>
+{
+    if (given.GetValueOrDefault<int>() < 1)
+        given.AddError("--seconds must be at least 1.");
+});
+var seeded = new Command("seeds", "Inject overlapping faults that a seed generates.") { seeds, seconds };
+seeded.SetAction(parsed => RunEachAsync(parsed.GetRequiredValue(seeds), seed => SeededRun.RunAsync(seed, parsed.GetValue(seconds))));
+
+var scenarios = Scenarios.All.ToDictionary(scenario => scenario.Name);
+var names = new Argument<string[]>("NAME") { DefaultValueFactory = _ => [.. scenarios.Keys] }.AcceptOnlyFromAmong([.. scenarios.Keys]);
+var noPlain = new Option<bool>("--no-plain") { Description = "Skip the runs with plain Akka." };
+var named = new Command("scenarios", "Run named faults with plain Akka and with Akka.Consensus.") { names, noPlain };
+named.SetAction(parsed => RunEachAsync(parsed.GetRequiredValue(names), name => scenarios[name].CompareAsync(!parsed.GetValue(noPlain))));
+
+return await new RootCommand("The chaos test for applications, on real processes. Linux only.") { seeded, named }.Parse(args).InvokeAsync();
+
+async Task<int> RunEachAsync<T>(T[] items, Func<T, Task<bool>> passes)
+{
+    const string Isolated = "CHAOS_IS_ISOLATED";
+    if (Environment.GetEnvironmentVariable(Isolated) is null)
+    {
+        // In namespaces of its own, no fault reaches the host's network. No member outlives the driver, which is their process 1.
+        string[] asRoot = Environment.IsPrivilegedProcess ? [] : ["--map-root-user"];
+        using var driver = Process.Start("unshare", [.. asRoot, "--net", "--pid", "--mount-proc", "--kill-child", "sh", "-ec",
+            $"mount -t tmpfs none /run; PATH=$PATH:/usr/sbin {Isolated}=1 exec \"$@\"", "sh", MemberProcess.Executable, .. args]);
+        AppDomain.CurrentDomain.ProcessExit += KillDriver;
+        await driver.WaitForExitAsync();
+        AppDomain.CurrentDomain.ProcessExit -= KillDriver;
+        return driver.ExitCode;
+
+        void KillDriver(object? sender, EventArgs e) => driver.Kill();
+    }
+
+    var hasPassed = true;
+    foreach (var item in items)
+        hasPassed &= await passes(item);
+    return hasPassed ? 0 : 1;
+}

@@ -1,0 +1,46 @@
+using System.Diagnostics;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Akka.Consensus.Chaos;
+
+/// <summary>What a member reports to the driver, as one line of its standard output.</summary>
+[JsonDerivedType(typeof(Started), "started")]
+[JsonDerivedType(typeof(Began), "began")]
+[JsonDerivedType(typeof(Stopped), "stopped")]
+[JsonDerivedType(typeof(Reached), "reached")]
+[JsonDerivedType(typeof(BulkReceived), "bulk")]
+[JsonDerivedType(typeof(View), "view")]
+internal abstract record Record
+{
+    public const string LineStart = "{\"$type\"";
+
+    /// <summary>Seconds on the monotonic clock, which all processes of a Linux host share.</summary>
+    public static double Now => (double)Stopwatch.GetTimestamp() / Stopwatch.Frequency;
+
+    public double At { get; init; } = Now;
+
+    public void Write() => Console.WriteLine(JsonSerializer.Serialize(this));
+}
+
+/// <summary>An instance of a singleton or an entity has started. The token is zero with plain Akka.</summary>
+internal sealed record Started(string Actor, Guid Instance, long Token) : Record;
+
+/// <summary>An instance has begun to process a message.</summary>
+internal sealed record Began(Guid Instance) : Record;
+
+internal sealed record Stopped(Guid Instance) : Record;
+
+/// <summary>An actor has responded to a request of this member.</summary>
+internal sealed record Reached(string Actor, double SentAt) : Record;
+
+internal sealed record BulkReceived : Record;
+
+/// <summary>A member's own view.</summary>
+/// <param name="Up">The members that are up and reachable.</param>
+/// <param name="Members">The number of all members.</param>
+/// <param name="Watched">The instances that it watches, and for which it has received no <c>Terminated</c>.</param>
+/// <param name="Unanswered">The number of one-time requests that are still being repeated.</param>
+/// <param name="Problems">What the health checks report, unless they are healthy.</param>
+/// <param name="ToleratedFailures">How many more voters may fail; null with plain Akka.</param>
+internal sealed record View(string[] Up, int Members, Guid[] Watched, int Unanswered, string[] Problems, int? ToleratedFailures) : Record;
