@@ -2,11 +2,12 @@ using Akka.Configuration;
 using Akka.Consensus.Cli;
 using Akka.Consensus.Cli.Lab.Demo.Transfer;
 using Akka.Consensus.Cli.Wire;
+using Akka.Consensus.Core.Members;
 using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
 
-/// <summary>Rolling upgrades from the last release, which these tests build. They need a clone with its history.</summary>
+/// <summary>Rolling upgrades from earlier releases, which these tests build. They need a clone with its history.</summary>
 [Collection(Alone.Name)]
 [Trait("Tier", "long")]
 public sealed class UpgradeSpec
@@ -14,15 +15,17 @@ public sealed class UpgradeSpec
     // Small intervals, so that snapshots and checkpoints are written and exchanged between the versions.
     private const string Settings = "akka.consensus { election-timeout = 2s, snapshot-interval = 20, log-tail = 5, trim-interval = 10 }";
 
-    private const string Release = "336d371e";
+    private const string Release = "90af721f";
 
     // Its nodes are two formats behind, and cannot run beside this version. Its CLI and its clients still work.
     private const string EarlierRelease = "94e72c09";
 
-    [Fact]
-    public async Task A_group_should_go_from_the_last_release_to_this_version_without_losing_a_lock()
+    [Theory]
+    [InlineData(Release, Versions.Fourth)]
+    [InlineData("336d371e", Versions.Third)]
+    public async Task A_group_should_go_from_a_release_to_this_version_without_losing_a_lock(string commit, int format)
     {
-        var release = await BuildAsync(Release);
+        var release = await BuildAsync(commit);
         await using var cluster = await RealCluster.StartNodesAsync((_, _) => Settings, program: release);
         var load = await LockLoad.StartAsync(cluster);
         await cluster.DoAsync("decide colour red");
@@ -37,7 +40,7 @@ public sealed class UpgradeSpec
             await RunReleasedAsync(cluster, release, "health");
             await cluster.DoAsync($"leader transfer {node}");
             await cluster.EachVoterVotesAsync();
-            Assert.Contains("Level: 3", await cluster.DoAsync("cluster show"), StringComparison.Ordinal);
+            Assert.Contains($"Level: {format}", await cluster.DoAsync("cluster show"), StringComparison.Ordinal);
         }
 
         await RestartAsync(cluster, load, "node-1", Tool.Executable);
@@ -50,12 +53,19 @@ public sealed class UpgradeSpec
                 await RunReleasedAsync(cluster, cli, command);
         }
 
-        await cluster.StopAsync("node-1");
-        cluster.Program = release;
-        Assert.Equal(ExitCodes.Failure, await cluster.Restart("node-1").EndAsync());
-        Assert.Contains("version", cluster.LogOf("node-1").Trim().Split('\n')[^1], StringComparison.Ordinal);
-        cluster.Program = Tool.Executable;
-        await cluster.HealAsync();
+        if (format == Versions.Current)
+        {
+            await RestartAsync(cluster, load, "node-1", release);
+        }
+        else
+        {
+            await cluster.StopAsync("node-1");
+            cluster.Program = release;
+            Assert.Equal(ExitCodes.Failure, await cluster.Restart("node-1").EndAsync());
+            Assert.Contains("version", cluster.LogOf("node-1").Trim().Split('\n')[^1], StringComparison.Ordinal);
+            cluster.Program = Tool.Executable;
+            await cluster.HealAsync();
+        }
 
         await load.JudgeAsync(cluster);
         Assert.Equal("red", await cluster.DoAsync("decide colour blue"));

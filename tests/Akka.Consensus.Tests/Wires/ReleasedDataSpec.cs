@@ -11,9 +11,10 @@ namespace Akka.Consensus.Tests.Wires;
 
 /// <summary>
 /// What released versions have stored opens. The files in testdata/released were written by those versions, and are never written again:
-/// format 1 by a0398e3, which had no backups, format 2 by 94e72c09, and format 3 by 336d371e. Each folder is that of a sole voter that was
-/// killed. It has a snapshot with the lock "early", a trimmed log with the lock "late", and a register. That of format 1 has also
-/// coordinated transactions, and has each kind of lock below "in snapshot/" and below "in log/". The voter of format 3 has a name.
+/// format 1 by a0398e3, which had no backups, format 2 by 94e72c09, format 3 by 336d371e, and format 4 by 90af721f. Each folder is that of
+/// a sole voter that was killed. It has a snapshot with the lock "early", a trimmed log with the lock "late", and a register. That of
+/// format 1 has also coordinated transactions, and has each kind of lock below "in snapshot/" and below "in log/". From format 3 on, the
+/// voter has a name.
 /// </summary>
 public sealed class ReleasedDataSpec : IDisposable
 {
@@ -32,6 +33,7 @@ public sealed class ReleasedDataSpec : IDisposable
     [InlineData(1, 2, 55)]
     [InlineData(2, 2, 30)]
     [InlineData(3, 3, 95)]
+    [InlineData(4, 3, 100)]
     public async Task A_voter_should_go_on_from_the_folder_of_a_released_format(int format, long firstToken, long lastToken)
     {
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(Released, $"format-{format}.zip"), _folder);
@@ -39,7 +41,7 @@ public sealed class ReleasedDataSpec : IDisposable
         // The second start reads what this version has written behind the old rows.
         for (var start = 0; start < 2; start++)
         {
-            await using var voter = format < 3 ? new SoleVoter(_folder, Settings) : StartNamed();
+            await using var voter = format < 3 ? new SoleVoter(_folder, Settings) : StartNamed(format);
             var locks = ReplicatedLocks.Get(voter.System);
             await voter.LockOnceAsync();
 
@@ -87,6 +89,7 @@ public sealed class ReleasedDataSpec : IDisposable
     [Theory]
     [InlineData(2, 30)]
     [InlineData(3, 95)]
+    [InlineData(4, 100)]
     public async Task A_released_backup_should_be_restored_and_so_should_a_backup_of_the_result(int format, long token)
     {
         var backup = BackupFile.Read(Path.Combine(Released, $"format-{format}.backup"));
@@ -121,12 +124,12 @@ public sealed class ReleasedDataSpec : IDisposable
         Assert.Equal("Held, Bergen, here, akka.consensus.locks, HoldLocks", said);
     }
 
-    /// <summary>Starts the voter of format 3 with the id that its folder has.</summary>
-    private SoleVoter StartNamed()
+    /// <summary>Starts a named voter with the id that its folder has.</summary>
+    private SoleVoter StartNamed(int format)
     {
         var named = ConfigurationFactory.ParseString($"akka.consensus {{ name = pod-0, data-dir = \"{_folder}\" }}");
         var id = Consensus.Identify(named).GetString("akka.consensus.node-id");
-        Assert.Equal("pod-0~cdf2cdac", id);
+        Assert.Equal(format == 3 ? "pod-0~cdf2cdac" : "pod-0~faea47fe", id);
         return new SoleVoter(_folder, $"name = pod-0, voters = 1, members = []\n{Settings}", id);
     }
 
