@@ -55,6 +55,7 @@ public sealed class ConsensusSettings
         FounderMaps = ReadFounderMaps(config, Members);
         MaxBacklog = AtLeastOne(config, "max-backlog");
         PublishEvents = config.GetSwitch("publish-events", Section);
+        MonitorsConnections = config.GetSwitch("connection-monitor", Section);
         MinBackoff = Positive(config, "restart.min-backoff");
         MaxBackoff = Positive(config, "restart.max-backoff");
         var swaps = config.GetString("auto-replace-after", "").Equals("auto", StringComparison.OrdinalIgnoreCase);
@@ -169,6 +170,9 @@ public sealed class ConsensusSettings
 
     /// <summary>Whether this node publishes lock and session events while it is the leader.</summary>
     public bool PublishEvents { get; }
+
+    /// <summary>Whether this node closes a connection whose messages Akka.Remote discards.</summary>
+    internal bool MonitorsConnections { get; }
 
     /// <summary>The limits of the group.</summary>
     internal GroupSettings Limits { get; }

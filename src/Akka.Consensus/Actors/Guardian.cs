@@ -54,7 +54,8 @@ internal sealed class Guardian : UntypedActor, IWithTimers
             typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationEvent));
         var peers = _consensus.Peers;
-        Context.ActorOf(Props.Create(() => new ConnectionMonitor(peers)));
+        if (_consensus.Settings.MonitorsConnections)
+            Context.ActorOf(Props.Create(() => new ConnectionMonitor(peers)));
         if (!_group.IsNobody())
             Timers.StartPeriodicTimer(Seek.Instance, Seek.Instance, SeekInterval);
     }

@@ -50,8 +50,8 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
 
         Consensus.Get(node);
 
-        await UntilAsync(() => IsClosed(peer) && _events.Any(e => e is DisassociatedEvent { IsInbound: true }));
         await UntilRespondsAsync(node, peer);
+        await UntilAsync(() => IsClosed(peer) && _events.Any(e => e is DisassociatedEvent { IsInbound: true }));
     }
 
     [Fact]
@@ -64,11 +64,29 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
         using var last = await CrossAsync(node, dropped);
 
         Consensus.Get(node);
-        await UntilAsync(() => IsClosed(dropped));
+        await UntilAsync(() =>
+        {
+            foreach (var peer in new[] { working, outside, dropped })
+                node.ActorSelection($"{peer.Provider.DefaultAddress}/user").Tell(new Identify(1), node.Guardian);
+            return IsClosed(dropped);
+        });
         await UntilRespondsAsync(node, dropped);
 
         Assert.False(IsClosed(working));
         Assert.False(IsClosed(outside));
+    }
+
+    [Theory]
+    [InlineData("on", 1)]
+    [InlineData("off", 0)]
+    public async Task The_monitor_should_have_a_switch(string value, int monitors)
+    {
+        var node = Start("cluster", settings: $"akka.consensus.connection-monitor = {value}");
+        Consensus.Get(node);
+
+        var guardian = (ActorRefWithCell)await node.ActorSelection("/system/consensus").ResolveOne(Patience);
+
+        Assert.Equal(monitors, guardian.Children.Cast<ActorRefWithCell>().Count(c => c.Underlying.Props.Type == typeof(ConnectionMonitor)));
     }
 
     public Task InitializeAsync() => Task.CompletedTask;

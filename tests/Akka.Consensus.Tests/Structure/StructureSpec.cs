@@ -29,7 +29,7 @@ public sealed class StructureSpec
         "Akka.Consensus.dll",
         new Layers("Akka.Consensus",
             ["Security"],
-            ["Names", "Threads", "Files", "Telemetry", "Fencing", "Events", "Registers"],
+            ["Names", "Threads", "Files", "Telemetry", "Fencing", "Events", "Registers", "Internals"],
             ["Tls"],
             ["Remoting"],
             ["Serialization"],

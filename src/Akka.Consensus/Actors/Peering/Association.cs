@@ -98,9 +98,6 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
     /// <summary>Whether the node's certificate must be for the name by which it is reached, if the settings ask for that.</summary>
     public bool ChecksName { get; init; } = true;
 
-    /// <summary>The node that only tests the connection. Its host and port then appear in the peer's log. Null for a client.</summary>
-    public NodeAddress? Prober { get; init; }
-
     /// <summary>The address by which the node calls itself; null if the association has ended before the node has said it.</summary>
     public Task<NodeAddress?> Announced => _announced.Task;
 
@@ -240,8 +237,7 @@ internal sealed class Association(NodeAddress node, TlsHandshake? tls, Action<ob
             : tls.Connect(socket, node, ChecksName) ?? throw new IOException("The TLS handshake failed.");
         socket.SendTimeout = (int)SendTimeout.TotalMilliseconds;
         var own = (IPEndPoint)socket.LocalEndPoint!;
-        var self = Prober?.WithSystem($"probe-{Random.Shared.NextInt64():x}")
-            ?? new NodeAddress(node.Protocol, $"client-{Random.Shared.NextInt64():x}", TcpTransport.HostOf(own.Address), own.Port);
+        var self = new NodeAddress(node.Protocol, $"client-{Random.Shared.NextInt64():x}", TcpTransport.HostOf(own.Address), own.Port);
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_endedAt is not null || _self is not null, this);

@@ -1,0 +1,83 @@
+using System.Reflection;
+using Akka.Actor;
+
+namespace Akka.Consensus.Internals;
+
+/// <summary>Akka.Remote's actors for one peer.</summary>
+/// <param name="Peer">The peer's address.</param>
+/// <param name="Supervisor">Keeps the unacknowledged system messages, across connections.</param>
+/// <param name="Reader">The reader of the connection to which this node writes. Its parent owns that connection.</param>
+/// <param name="InboundReader">The reader of a second connection, which the peer has opened; null if there is none.</param>
+internal sealed record Endpoint(Address Peer, ActorCell Supervisor, ActorCell Reader, ActorCell? InboundReader);
+
+/// <summary>All that this library knows about the private parts of Akka.Remote, which has no API for its connections.</summary>
+internal static class AkkaEndpoints
+{
+    private const BindingFlags Private = BindingFlags.Instance | BindingFlags.NonPublic;
+
+    private static readonly Type? SupervisorType = RemoteType("ReliableDeliverySupervisor");
+    private static readonly Type? WriterType = RemoteType("EndpointWriter");
+    private static readonly Type? ReaderType = RemoteType("EndpointReader");
+    private static readonly Type? ShutDownType = RemoteType("ShutDownAssociation");
+    private static readonly PropertyInfo? Disassociation = RemoteType("InvalidAssociation")?.GetProperty("DisassociationInfo");
+    private static readonly PropertyInfo? Instance = typeof(ActorCell).GetProperty("Actor", Private);
+    private static readonly PropertyInfo? Strategy = typeof(ActorBase).GetProperty("SupervisorStrategyInternal", Private);
+    private static readonly FieldInfo? State = typeof(ActorCell).GetField("_state", Private);
+    private static readonly MethodInfo? Behavior = State?.FieldType.GetMethod("GetCurrentBehavior");
+
+    /// <summary>Whether this version of Akka.NET has all these parts. Call nothing else otherwise.</summary>
+    public static bool AreKnown(ActorSystem system) => ManagerOf(system) is not null && Array.TrueForAll<object?>(
+        [SupervisorType, WriterType, ReaderType, ShutDownType, Disassociation, Instance, Strategy?.SetMethod, Behavior],
+        part => part is not null);
+
+    /// <summary>The peers to which a connection is open.</summary>
+    public static IEnumerable<Endpoint> Find(ActorSystem system)
+    {
+        var manager = ManagerOf(system);
+        var inbound = ChildrenOf(manager, WriterType).SelectMany(writer => ChildrenOf(writer, ReaderType)).ToLookup(PeerOf);
+        return
+            from supervisor in ChildrenOf(manager, SupervisorType)
+            from writer in ChildrenOf(supervisor, WriterType)
+            from reader in ChildrenOf(writer, ReaderType)
+            let peer = PeerOf(reader)
+            where peer is not null
+            select new Endpoint(peer, supervisor, reader, inbound[peer].FirstOrDefault());
+    }
+
+    /// <summary>The owners of the connections from which this node only reads.</summary>
+    public static IEnumerable<(Address Peer, ActorCell Owner)> FindInbound(ActorSystem system) =>
+        from owner in ChildrenOf(ManagerOf(system), WriterType)
+        let peer = PeerOf(owner)
+        where peer is not null
+        select (peer, owner);
+
+    /// <summary>Whether a reader discards what it receives. That is its only behavior besides the initial one.</summary>
+    public static bool IsDiscarding(ActorCell reader) =>
+        Behavior!.Invoke(State!.GetValue(reader), null) is Receive { Target: not ActorBase };
+
+    /// <summary>
+    /// Whether an attempt to connect has failed, or the peer seems to have shut down, which is how Akka's transport reports a TCP reset. A
+    /// peer's quarantine has the type of a failed attempt, but names its reason.
+    /// </summary>
+    public static bool MayBeNetworkFailure(Exception failure) => failure.GetType() == ShutDownType
+        || (failure.GetType() == Disassociation!.DeclaringType && Disassociation.GetValue(failure) is null);
+
+    public static void ChangeStrategy(ActorCell supervisor, Func<SupervisorStrategy, SupervisorStrategy> change)
+    {
+        if (Instance!.GetValue(supervisor) is { } actor)
+            Strategy!.SetValue(actor, change((SupervisorStrategy)Strategy.GetValue(actor)!));
+    }
+
+    private static Type? RemoteType(string name) => typeof(Remote.RemoteSettings).Assembly.GetType($"Akka.Remote.{name}");
+
+    private static ActorCell? ManagerOf(ActorSystem system) =>
+        CellOf(((ExtendedActorSystem)system).SystemGuardian.GetChild(["endpointManager"]));
+
+    private static ActorCell? CellOf(IActorRef actor) => (actor as ActorRefWithCell)?.Underlying as ActorCell;
+
+    private static IEnumerable<ActorCell> ChildrenOf(ActorCell? parent, Type? type) =>
+        parent?.GetChildren().Select(CellOf).OfType<ActorCell>().Where(child => child.Props.Type == type) ?? [];
+
+    // Each of these actors takes the local address first. One that has stopped has no arguments.
+    private static Address? PeerOf(ActorCell actor) => actor.Props.Arguments?.OfType<Address>().ElementAtOrDefault(1);
+}
