@@ -9,6 +9,7 @@ internal static class ClusterLocks
     public const string Prefix = "akka.cluster/";
     public const string MemberPrefix = Prefix + "member/";
     public const string LinkPrefix = Prefix + "link/";
+    public const string QuarantinePrefix = Prefix + "quarantine/";
     public const string DownedPrefix = Prefix + "downed/";
 
     private const string Up = "up";
@@ -19,7 +20,10 @@ internal static class ClusterLocks
     public static string Member(string id) => MemberPrefix + id;
 
     /// <summary>Held by a member that cannot reach another. The value is the id of the other.</summary>
-    public static string Link(string from, string to) => $"{LinkPrefix}{from}/{to[(to.LastIndexOf('#') + 1)..]}";
+    public static string Link(string from, string to) => $"{LinkPrefix}{from}/{UidOf(to)}";
+
+    /// <summary>Held by a member whose Akka.Remote has quarantined another. The value is the id of the other.</summary>
+    public static string Quarantine(string by, string of) => $"{QuarantinePrefix}{by}/{UidOf(of)}";
 
     /// <summary>Its grant is the decision to down a member. The value is the reason.</summary>
     public static string Downed(string id) => DownedPrefix + id;
@@ -41,4 +45,9 @@ internal static class ClusterLocks
 
     /// <summary>A member's address, <c>system@host:port</c>.</summary>
     public static string AddressOf(string id) => id.LastIndexOf('#') is >= 0 and var uid ? id[..uid] : id;
+
+    /// <summary>Whether a lock below <see cref="Prefix"/> names a member. Without our provider, applications may use that prefix.</summary>
+    public static bool NamesMember(string name) => IsReserved(name) && name.Contains('@') && name.Contains('#');
+
+    private static string UidOf(string id) => id[(id.LastIndexOf('#') + 1)..];
 }

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.Downing;
 
 /// <summary>Two members that are alive, but cannot exchange messages. The ids are in ordinal order.</summary>
@@ -6,20 +8,25 @@ internal readonly record struct Link(string One, string Other)
     public static Link Between(string a, string b) => string.CompareOrdinal(a, b) < 0 ? new(a, b) : new(b, a);
 
     public bool Has(string id) => One == id || Other == id;
+
+    public string PeerOf(string id) => One == id ? Other : One;
 }
 
-/// <summary>
-/// Chooses which end of a dead link to down. The choice depends only on the registry, so that all members make the same, even one that the
-/// others have already removed. Not thread-safe.
-/// </summary>
-/// <param name="timeToLive">The time to live of a member's session.</param>
-internal class DeadLinks(TimeSpan timeToLive)
+/// <summary>Chooses which end of a dead link to down. Not thread-safe.</summary>
+/// <remarks>
+/// Akka removes a downed member, and moves its actors, only when no dead link is left among the others. So this plans the downings that
+/// resolve all links, and chooses nobody unless that plan is complete. A plan downs only the worse end of a link, and keeps the quorum.
+/// </remarks>
+/// <param name="wait">See <see cref="DowningSettings.LinkWait"/>.</param>
+internal class DeadLinks(TimeSpan wait)
 {
-    // In times to live. If only one end reports a link, the other may have crashed, and its session must expire first.
-    private const int OneSidedWait = 3;
-
-    private Dictionary<Link, TimeSpan> _since = [];
+    // The members that run and are not downed, with their nodes. Both ends of each link in _deadSince are among them.
     private Dictionary<string, NodeId?> _alive = [];
+    private Dictionary<Link, TimeSpan> _deadSince = [];
+
+    // Voters that work, but whose process is not a member. Akka admits no restarted process while a link is dead.
+    private Dictionary<NodeId, TimeSpan> _outsideSince = [];
+    private TimeSpan _settledAt = TimeSpan.MinValue;
 
     /// <summary>The links that have been dead for long enough to down one end.</summary>
     public IReadOnlyList<Link> Due { get; private set; } = [];
@@ -28,40 +35,132 @@ internal class DeadLinks(TimeSpan timeToLive)
     public (string Id, string Peer)? Choice { get; private set; }
 
     /// <summary>Forgets how long the links have been dead.</summary>
-    public void Reset() => (_since, Due, Choice) = ([], [], null);
+    public void Reset() => (_deadSince, _outsideSince, Due, Choice) = ([], [], [], null);
 
     /// <param name="now">The time on the member's monotonic clock.</param>
     /// <param name="registry">A new reading.</param>
-    /// <param name="unregistered">Voters that are alive, but do not follow this rule. They are never chosen.</param>
-    public void Observe(TimeSpan now, Registry registry, IEnumerable<ClusterMember> unregistered)
+    /// <param name="cluster">The members of this process's cluster, including itself.</param>
+    /// <param name="followsRule">Whether a member was ever seen to hold its lock. No other is chosen: it may have no leases.</param>
+    public void Observe(TimeSpan now, Registry registry, IReadOnlyList<ClusterMember> cluster, Predicate<string> followsRule)
     {
-        _alive = unregistered.Select(m => (m.Id, m.Node)).Concat(registry.Members.Select(m => (Id: m.Key, m.Value.Node)))
-            .Where(m => !IsDecided(registry, m.Id)).ToDictionary(m => m.Id, m => m.Node);
-        var links = registry.Reports.Where(r => _alive.ContainsKey(r.From) && _alive.ContainsKey(r.To))
-            .CountBy(r => Link.Between(r.From, r.To)).ToList();
-        _since = links.ToDictionary(l => l.Key, l => _since.GetValueOrDefault(l.Key, now));
-        Due = [.. links.Where(l => now - _since[l.Key] >= WaitFor(isMutual: l.Value > 1)).Select(l => l.Key)];
-        Choice = Due.SelectMany(link => new (string Id, string Peer)[] { (link.One, link.Other), (link.Other, link.One) })
-            .Where(end => registry.Members.ContainsKey(end.Id) && CanSpare(registry, end.Id))
-            .OrderByDescending(end => LinksOf(end.Id)).ThenBy(end => IsCostly(registry, _alive[end.Id]))
-            .ThenByDescending(end => registry.Members[end.Id].Token.Value).Cast<(string, string)?>().FirstOrDefault();
+        FindAlive(now, registry, cluster);
+        FindLinks(now, registry);
+        Due = [.. _deadSince.Keys.Where(link => IsDue(now, registry, link))];
+        Choice = null;
+        if (Due.Count == 0)
+            return;
+
+        var members = cluster.Select(member => member.Id).ToHashSet();
+        foreach (var (id, resolved) in Plan(now, registry, MayChoose))
+        {
+            foreach (var link in resolved.Intersect(Due))
+                Choice ??= (id, link.PeerOf(id));
+        }
+
+        // A quarantine never ends, and two clusters never merge. Waiting is useless there, so the better end goes if the other is needed.
+        bool MayChoose(string id, Link link)
+        {
+            var isPermanent = IsQuarantine(registry, link) || !members.Contains(link.One) || !members.Contains(link.Other);
+            return followsRule(id) && (isPermanent || IsWorseEnd(id, link));
+        }
     }
 
     /// <summary>A member that is already downed resolves its links, and does not count as a voter, although it may still run.</summary>
     protected virtual bool IsDecided(Registry registry, string id) => registry.Downed.ContainsKey(id);
 
-    protected virtual TimeSpan WaitFor(bool isMutual) => timeToLive * (isMutual ? 1 : OneSidedWait);
+    /// <summary>A quarantine needs only the time for the other reports to arrive.</summary>
+    protected virtual bool IsDue(TimeSpan now, Registry registry, Link link) =>
+        now >= _settledAt && now - _deadSince[link] >= (IsQuarantine(registry, link) ? wait / 2 : wait);
 
-    /// <summary>The member with the most dead links goes first, so that one faulty host does not cost all its peers.</summary>
-    protected virtual int LinksOf(string id) => _since.Keys.Count(link => link.Has(id));
+    /// <summary>The end with more dead links is the faulty one. With equal numbers, either may be.</summary>
+    protected virtual bool IsWorseEnd(string id, Link link) =>
+        _deadSince.Keys.Count(l => l.Has(id)) >= _deadSince.Keys.Count(l => l.Has(link.PeerOf(id)));
+
+    protected virtual bool Helps(int linksLeft) => linksLeft == 0;
+
+    protected virtual bool IsQuarantined(Registry registry, string id) => registry.Quarantines.Exists(q => q.Of == id);
 
     protected virtual bool IsCostly(Registry registry, NodeId? node) => registry.IsVoter(node);
 
-    /// <summary>Whether, without this member, a majority of working voters remains that all reach each other.</summary>
-    protected virtual bool CanSpare(Registry registry, string id) => !registry.IsVoter(_alive[id]) || HasConnected(
-        [.. _alive.Where(m => m.Value != _alive[id] && registry.Works(m.Key, m.Value)).Select(m => m.Key)], registry.Voters.Count / 2 + 1);
+    /// <summary>Whether, without this member and the planned ones, a connected majority of working voters remains.</summary>
+    protected virtual bool CanSpare(TimeSpan now, Registry registry, string id, IEnumerable<string> planned)
+    {
+        if (!registry.IsVoter(_alive[id]))
+            return true;
+        var leaving = planned.Append(id).Select(member => _alive[member]).ToHashSet();
+        var remaining = _alive.Where(m => !leaving.Contains(m.Value) && registry.Works(m.Key, m.Value)).Select(m => m.Key).ToList();
 
-    private bool HasConnected(List<string> voters, int count) => count == 0 || voters.Index().Any(first => HasConnected(
-        [.. voters.Skip(first.Index + 1).Where(v => _alive[v] != _alive[first.Item] && !_since.ContainsKey(Link.Between(first.Item, v)))],
-        count - 1));
+        // A process that is shutting down also votes without being a member, but not for that long.
+        var outside = _outsideSince.Values.Count(since => now - since >= wait);
+        return HasConnected(remaining, registry.Voters.Count / 2 + 1 - outside);
+    }
+
+    private static bool IsQuarantine(Registry registry, Link link) => registry.Quarantines.Exists(q => Link.Between(q.By, q.Of) == link);
+
+    /// <summary>A member is alive if it holds its lock, or if the leader can reach its voter.</summary>
+    private void FindAlive(TimeSpan now, Registry registry, IReadOnlyList<ClusterMember> cluster)
+    {
+        var running = registry.Members.ToDictionary(m => m.Key, m => m.Value.Node);
+        foreach (var member in cluster.Where(m => !m.IsGoing && registry.MayBeVoting(m)))
+            running.TryAdd(member.Id, member.Node);
+        _alive = running.Where(m => !IsDecided(registry, m.Key)).ToDictionary();
+        _outsideSince = registry.Voters.Where(voter => voter.Health == MemberHealth.Healthy && !running.ContainsValue(voter.Node))
+            .ToDictionary(voter => voter.Node, voter => _outsideSince.GetValueOrDefault(voter.Node, now));
+    }
+
+    private void FindLinks(TimeSpan now, Registry registry)
+    {
+        var dead = registry.Reports.Select(report => Link.Between(report.From, report.To)).Where(HasLiveEnds).ToHashSet();
+
+        // The links of a faulty member recover one after another, and the last would seem to have two equal ends. Links that were dead
+        // only briefly do not count, so that one that flaps cannot postpone all decisions.
+        var recovered = _deadSince.Where(link => !dead.Contains(link.Key) && HasLiveEnds(link.Key));
+        if (recovered.Any(link => now - link.Value >= wait / 2))
+            _settledAt = now + wait / 2;
+        _deadSince = dead.ToDictionary(link => link, link => _deadSince.GetValueOrDefault(link, now));
+
+        bool HasLiveEnds(Link link) => _alive.ContainsKey(link.One) && _alive.ContainsKey(link.Other);
+    }
+
+    /// <returns>The members to down, each with the links for which it was chosen. Empty if they would not repair the cluster.</returns>
+    private List<(string Id, List<Link> Links)> Plan(TimeSpan now, Registry registry, Func<string, Link, bool> mayChoose)
+    {
+        var plan = new List<(string Id, List<Link> Links)>();
+        var left = _deadSince.Keys.ToList();
+        while (WorstFirst(registry, left).FirstOrDefault(IsCandidate) is { } id)
+        {
+            plan.Add((id, [.. LinksAgainst(id)]));
+            var resolved = left.RemoveAll(link => link.Has(id));
+            Invariant.Require(resolved > 0, "Each planned downing must resolve a link.");
+        }
+
+        return Helps(left.Count) ? plan : [];
+
+        IEnumerable<Link> LinksAgainst(string id) => left.Where(link => link.Has(id) && mayChoose(id, link));
+
+        bool IsCandidate(string id) => LinksAgainst(id).Any() && CanSpare(now, registry, id, plan.Select(step => step.Id));
+    }
+
+    /// <summary>A member that does not even report its dead link is worse than one that does. The last resort is the youngest.</summary>
+    private IEnumerable<string> WorstFirst(Registry registry, List<Link> links) => _alive.Keys
+        .OrderByDescending(id => links.Count(link => link.Has(id)))
+        .ThenByDescending(id => IsQuarantined(registry, id))
+        .ThenBy(id => IsCostly(registry, _alive[id]))
+        .ThenBy(id => registry.Reports.Exists(report => report.From == id))
+        .ThenByDescending(id => registry.Members.TryGetValue(id, out var registration) ? registration.Token.Value : long.MaxValue);
+
+    /// <summary>Whether this many of these members are different nodes, with no dead link among them.</summary>
+    private bool HasConnected(List<string> voters, int count)
+    {
+        if (count <= 0)
+            return true;
+        foreach (var (index, first) in voters.Index())
+        {
+            var peers = voters.Skip(index + 1).Where(v => _alive[v] != _alive[first] && !_deadSince.ContainsKey(Link.Between(first, v)));
+            if (HasConnected([.. peers], count - 1))
+                return true;
+        }
+
+        return false;
+    }
 }

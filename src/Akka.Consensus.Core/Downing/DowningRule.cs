@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.Downing;
 
 /// <summary>
@@ -37,7 +39,7 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     private long _grantsInRegistry;
 
     public DowningRule(ClusterMember self, DowningSettings settings)
-        : this(self, settings, new DeadLinks(settings.SessionTimeToLive))
+        : this(self, settings, new DeadLinks(settings.LinkWait))
     {
     }
 
@@ -55,6 +57,9 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
         public TimeSpan? DecidedAt { get; set; }
 
         public bool IsDowned { get; set; }
+
+        /// <summary>Whether this process refuses all its connections.</summary>
+        public bool IsQuarantined { get; set; }
     }
 
     /// <summary>Whether this member holds its lock, and has read since then that it is not downed. Only then may it take leases.</summary>
@@ -84,6 +89,9 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
 
     /// <summary>A member refuses all connections from this process. Akka does that to a member that was downed and removed.</summary>
     public void QuarantinedBy(string id) => _quarantinedBy.Add(id);
+
+    /// <summary>This process refuses all connections from a member, permanently.</summary>
+    public void Quarantined(string id) => _peers.GetValueOrDefault(id)?.IsQuarantined = true;
 
     /// <param name="now">The time on the member's monotonic clock.</param>
     /// <param name="others">The other members of the cluster.</param>
@@ -137,6 +145,12 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
             ? $"It was out of contact with the quorum, and {ClusterLocks.AddressOf(other)} has quarantined it."
             : null);
 
+    /// <summary>
+    /// A voter that the leader can reach is not downed for its session. Holding its lock would only keep it from registering again, and
+    /// so from taking leases.
+    /// </summary>
+    protected virtual bool MayClaim(ClusterMember member) => _registry?.MayBeVoting(member) != true;
+
     /// <summary>Waits for the lock of an unreachable member.</summary>
     /// <returns>Whether it is granted. Then the member's own clock has already told it that its locks and leases are lost.</returns>
     protected virtual bool Claim(TimeSpan now, string id, Effects effects) =>
@@ -148,7 +162,7 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
 
     /// <summary>The members that this one cannot reach. It never hears from one that holds its lock but is in another cluster.</summary>
     protected virtual IEnumerable<string> OutOfReach(IReadOnlyList<ClusterMember> others, IEnumerable<string> registered) =>
-        others.Where(m => m is { IsSuspectedHere: true, IsGoing: false }).Select(m => m.Id)
+        others.Where(m => !m.IsGoing && (m.IsSuspectedHere || _peers[m.Id].IsQuarantined)).Select(m => m.Id)
             .Concat(registered.Where(id => id != self.Id && !_peers.ContainsKey(id)));
 
     private void Remember(TimeSpan now, IReadOnlyList<ClusterMember> others)
@@ -170,9 +184,14 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
         if (peer.IsRegistered && SuccessorOf(member, others) is { } successor)
         {
             Decide(now, member.Id, $"Its node {member.Node} has restarted at {ClusterLocks.AddressOf(successor.Id)}.");
+            return;
         }
-        else if ((peer.IsRegistered || now - peer.ReachableAt >= settings.UnregisteredWait) && Claim(now, member.Id, effects)
-            && Current?.MayBeVoting(member) == false)
+
+        var mayUseOtherProvider = !peer.IsRegistered && now - peer.ReachableAt < settings.UnregisteredWait;
+        if (mayUseOtherProvider || !MayClaim(member))
+            return;
+        var hasLostItsLock = Claim(now, member.Id, effects);
+        if (hasLostItsLock && Current?.MayBeVoting(member) == false)
         {
             Decide(now, member.Id, peer.IsRegistered
                 ? "It is unreachable, and its session has expired."
@@ -181,35 +200,57 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     }
 
     /// <summary>A node's data directory is used by one process at a time, so a node that runs elsewhere has ended here.</summary>
-    private ClusterMember? SuccessorOf(ClusterMember member, IReadOnlyList<ClusterMember> others) =>
-        member.Node is null || _registry is not { } registry ? null : others.Append(self).FirstOrDefault(m => m.Node == member.Node
-            && m is { IsUnreachable: false, IsGoing: false } && registry.Members.TryGetValue(m.Id, out var successor)
-            && successor.Token.Value > registry.Members.GetValueOrDefault(member.Id).Token.Value);
+    private ClusterMember? SuccessorOf(ClusterMember member, IReadOnlyList<ClusterMember> others)
+    {
+        if (member.Node is null || _registry is not { } registry)
+            return null;
+        var running = others.Append(self).Where(m => m.Node == member.Node && m is { IsUnreachable: false, IsGoing: false });
+        return running.FirstOrDefault(m => TokenOf(m) > TokenOf(member));
+
+        long TokenOf(ClusterMember m) => registry.Members.GetValueOrDefault(m.Id).Token.Value;
+    }
 
     private void JudgeLinks(TimeSpan now, IReadOnlyList<ClusterMember> others, Effects effects)
     {
         if (_registry is not { } registry)
             return;
-        foreach (var id in OutOfReach(others, registry.Members.Keys.Except(registry.Downed.Keys)).Take(MaxReports))
-            _locks.Want(now, ClusterLocks.Link(self.Id, id), id, waits: true, effects);
+        ReportLinks(now, others, registry, effects);
         if (_isNewlyRead)
-            links.Observe(now, registry, others.Where(m => !_peers[m.Id].IsRegistered && registry.MayBeVoting(m)));
-
-        // A decision lasts as long as the session of its maker, so the chosen member leaves it to the others if it can.
-        var choice = links.Choice is { } end && (end.Id != self.Id || registry.Members.Count == 1) ? links.Choice : null;
-        var isDeciding = _decisions.Keys.Any(id => !_locks.Holds(ClusterLocks.Downed(id)));
-        if (choice is var (chosen, peer) && Arbitrate(now, effects) && !isDeciding)
-            Decide(now, chosen, $"It cannot exchange messages with {ClusterLocks.AddressOf(peer)}.");
-        else if (isDeciding && _locks.Holds(ClusterLocks.Arbiter(ClusterLocks.SystemOf(self.Id))))
-            Arbitrate(now, effects);
+            links.Observe(now, registry, [self, .. others], followsRule: id => _peers.GetValueOrDefault(id)?.IsRegistered ?? true);
+        DownChosenEnd(now, registry, effects);
 
         _unresolved.IntersectWith(links.Due);
         foreach (var link in links.Due.Where(l => links.Choice is null && l.Has(self.Id) && _unresolved.Add(l)))
             effects.Tell(new LinkUnresolved(link));
     }
 
+    private void ReportLinks(TimeSpan now, IReadOnlyList<ClusterMember> others, Registry registry, Effects effects)
+    {
+        foreach (var id in OutOfReach(others, registry.Members.Keys.Except(registry.Downed.Keys)).Take(MaxReports))
+        {
+            _locks.Want(now, ClusterLocks.Link(self.Id, id), id, waits: true, effects);
+            if (_peers.GetValueOrDefault(id) is { IsQuarantined: true })
+                _locks.Want(now, ClusterLocks.Quarantine(self.Id, id), id, waits: true, effects);
+        }
+    }
+
+    private void DownChosenEnd(TimeSpan now, Registry registry, Effects effects)
+    {
+        // The arbiter keeps its lock until its decision is in the log, so that the next arbiter reads it.
+        var isDeciding = _decisions.Keys.Any(id => !_locks.Holds(ClusterLocks.Downed(id)));
+        if (isDeciding && _locks.Holds(ClusterLocks.Arbiter(ClusterLocks.SystemOf(self.Id))))
+            Arbitrate(now, effects);
+        if (isDeciding || links.Choice is not var (chosen, peer))
+            return;
+
+        // A decision lasts as long as the session of its maker, so the chosen member leaves it to the others if it can.
+        if ((chosen != self.Id || registry.Members.Count == 1) && Arbitrate(now, effects))
+            Decide(now, chosen, $"It cannot exchange messages with {ClusterLocks.AddressOf(peer)}.");
+    }
+
     private void Decide(TimeSpan now, string id, string reason)
     {
+        Invariant.Require(_locks.Holds(_ownLock), "Only a member that holds its own lock may decide.");
         if (Current?.Downed.ContainsKey(id) == false)
             _decisions.TryAdd(id, (reason, now + settings.Retention));
     }
@@ -234,8 +275,8 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
             if (_registry?.Downed.GetValueOrDefault(member.Id) is not { } reason || peer.IsDowned)
                 continue;
             peer.DecidedAt ??= now;
-            peer.IsDowned = !_registry.Members.ContainsKey(member.Id) || member.IsGoing || SuccessorOf(member, others) is not null
-                || now - peer.DecidedAt >= settings.SessionTimeToLive;
+            var hasStopped = !_registry.Members.ContainsKey(member.Id) || SuccessorOf(member, others) is not null;
+            peer.IsDowned = hasStopped || member.IsGoing || now - peer.DecidedAt >= settings.SessionTimeToLive;
             if (peer.IsDowned)
                 effects.Tell(new DownMember(member.Id, reason));
         }
@@ -243,11 +284,14 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
 
     private void ReadIfDue(TimeSpan now, IReadOnlyList<ClusterMember> others, Effects effects)
     {
-        var isCalm = IsAdmitted && _registry is { Reports.Count: 0 } && others.All(m => !m.IsUnreachable
-            && _peers[m.Id] is var peer && (peer.IsRegistered || now - peer.KnownSince > settings.SessionTimeToLive));
-        if (_isReading || (_readAt != TimeSpan.MinValue && now - _readAt < (isCalm ? settings.SessionTimeToLive : settings.ReadInterval)))
+        var expectsChange = others.Any(m => m.IsUnreachable || IsAboutToRegister(_peers[m.Id]));
+        var isCalm = IsAdmitted && _registry is { Reports.Count: 0 } && !expectsChange;
+        var isDue = _readAt == TimeSpan.MinValue || now - _readAt >= (isCalm ? settings.SessionTimeToLive : settings.ReadInterval);
+        if (_isReading || !isDue)
             return;
         (_isReading, _readAt, _grantsAtRequest) = (true, now, _grants);
         effects.Tell(new ReadRegistry());
+
+        bool IsAboutToRegister(Peer peer) => !peer.IsRegistered && now - peer.KnownSince <= settings.SessionTimeToLive;
     }
 }

@@ -17,9 +17,21 @@ internal sealed record ClusterMember(string Id, NodeId? Node)
 
 /// <summary>The times of the <see cref="DowningRule"/>.</summary>
 /// <param name="SessionTimeToLive">The time to live of a member's session.</param>
-/// <param name="UnregisteredWait">How long a member without this rule must be unreachable before it is downed.</param>
-internal sealed record DowningSettings(TimeSpan SessionTimeToLive, TimeSpan UnregisteredWait)
+/// <param name="StableAfter">How long Akka's resolver would tolerate an unreachable member.</param>
+internal sealed record DowningSettings(TimeSpan SessionTimeToLive, TimeSpan StableAfter)
 {
+    /// <summary>
+    /// How long a member without this rule must be unreachable before it is downed: as long as Akka's resolver takes to down it, and
+    /// then waits for it to stop.
+    /// </summary>
+    public TimeSpan UnregisteredWait => 2 * StableAfter + TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// How long a link must be dead before one end is downed. It may only be busy, so this is no shorter than with Akka's resolver. One
+    /// end may have crashed, so its session must have time to expire, also across a change of leader.
+    /// </summary>
+    public TimeSpan LinkWait => StableAfter > 2 * SessionTimeToLive ? StableAfter : 2 * SessionTimeToLive;
+
     /// <summary>How long a decision stays visible, for operators and for a downed member that was cut off or paused.</summary>
     public TimeSpan Retention { get; init; } = TimeSpan.FromMinutes(10);
 
@@ -39,5 +51,5 @@ internal sealed record ReadRegistry : IOutcome;
 /// <summary>Down a member, which may be this one.</summary>
 internal sealed record DownMember(string Id, string Reason) : IOutcome;
 
-/// <summary>A link is dead, but neither end can be downed.</summary>
+/// <summary>A link is dead, but no downing would repair the cluster.</summary>
 internal sealed record LinkUnresolved(Link Link) : IOutcome;

@@ -26,6 +26,8 @@ internal sealed class Registry
                 Downed[downed] = value;
             else if (IdIn(ClusterLocks.LinkPrefix) is { } reporter)
                 Reports.Add((reporter.Split('/')[0], value));
+            else if (IdIn(ClusterLocks.QuarantinePrefix) is { } by)
+                Quarantines.Add((by.Split('/')[0], value));
 
             string? IdIn(string prefix) =>
                 held.Name.StartsWith($"{prefix}{system}@", StringComparison.Ordinal) ? held.Name[prefix.Length..] : null;
@@ -40,6 +42,9 @@ internal sealed class Registry
 
     /// <summary>Which members cannot reach which.</summary>
     public List<(string From, string To)> Reports { get; } = [];
+
+    /// <summary>Which members have quarantined which.</summary>
+    public List<(string By, string Of)> Quarantines { get; } = [];
 
     public IReadOnlyList<VoterStatus> Voters { get; }
 

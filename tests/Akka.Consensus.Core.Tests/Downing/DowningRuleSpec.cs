@@ -11,7 +11,7 @@ public sealed class DowningRuleSpec
     private static readonly ClusterMember Other = new("app@other:1#2", Voter) { IsUnreachable = true };
 
     private readonly DowningRule _rule = new(new ClusterMember("app@self:1#1", Node: null),
-        new DowningSettings(SessionTimeToLive: TimeSpan.FromSeconds(10), UnregisteredWait: TimeSpan.FromSeconds(45)));
+        new DowningSettings(SessionTimeToLive: TimeSpan.FromSeconds(10), StableAfter: TimeSpan.FromSeconds(20)));
 
     [Fact]
     public void A_member_with_another_provider_should_be_downed_only_after_the_time_of_that_provider() =>

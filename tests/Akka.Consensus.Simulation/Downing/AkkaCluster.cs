@@ -51,7 +51,7 @@ internal sealed class AkkaCluster
     {
         host.Node?.Start();
         var self = new ClusterMember($"{host.Address}#{_members.Count + 1}", host.Node?.Id);
-        var settings = new DowningSettings(Log.Plan.Client.SessionTimeToLive, UnregisteredWait: 4 * Log.Plan.Client.SessionTimeToLive);
+        var settings = new DowningSettings(Log.Plan.Client.SessionTimeToLive, StableAfter: 2 * Log.Plan.Client.SessionTimeToLive);
         _members[self.Id] = host.Member = new SimulatedMember(this, host, self.Id, _newRule(self, settings));
         Route();
     }
@@ -76,6 +76,12 @@ internal sealed class AkkaCluster
         Route();
     }
 
+    public void Restore(Host one, Host other)
+    {
+        _cuts.ExceptWith([(one, other), (other, one)]);
+        Route();
+    }
+
     /// <summary>Restores all links, and resumes all processes.</summary>
     public void Heal()
     {
@@ -84,6 +90,7 @@ internal sealed class AkkaCluster
         {
             host.Node?.Resume();
             host.Member.Client.Resume();
+            host.Member.IsStarved = false;
         }
 
         Route();
@@ -92,6 +99,10 @@ internal sealed class AkkaCluster
     public bool Sends(Host from, Host to) => !_cuts.Contains((from, to));
 
     public bool AreLinked(Host one, Host other) => Sends(one, other) && Sends(other, one);
+
+    public bool HasConnectedMajority(IReadOnlyList<Host> voters) => voters.Count >= Majority
+        && (voters.All(one => voters.All(other => AreLinked(one, other)))
+            || voters.Any(without => HasConnectedMajority([.. voters.Except([without])])));
 
     private void Route()
     {

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Downing;
 
@@ -34,6 +35,21 @@ internal sealed class DowningChecker(AkkaCluster cluster)
 
     public void Allow(Budget budget) => (_budget, _spent) = (budget, 0);
 
+    /// <summary>Whether the members that are not downed form a cluster without dead links, or the manual says why they cannot.</summary>
+    public bool AreLinksResolved(bool mayExcuse)
+    {
+        var hosts = cluster.Hosts.Where(host => !IsDowned(host.Member)).ToList();
+        if (AkkaCluster.IsSettled(hosts))
+            return true;
+        var voters = cluster.Voters.Intersect(hosts).ToList();
+        var hasWorseVoter = voters.Exists(voter => CutFrom(voter).Exists(peer => CutFrom(peer).Count < CutFrom(voter).Count));
+        var betterEnds = voters.FindAll(voter => CutFrom(voter).TrueForAll(peer => CutFrom(peer).Count > CutFrom(voter).Count));
+        var isNeeded = hasWorseVoter && !cluster.HasConnectedMajority(betterEnds);
+        return mayExcuse && cluster.World.IsExcused(Excuse.QuorumNeedsTheWorseEnd, isNeeded);
+
+        List<Host> CutFrom(Host host) => hosts.FindAll(other => !cluster.AreLinked(host, other));
+    }
+
     /// <summary>Takes the answer to a linearizable read.</summary>
     public void Read(IEnumerable<HeldLock> locks) => _decided.UnionWith(locks.Select(held => held.Name));
 
@@ -52,7 +68,7 @@ internal sealed class DowningChecker(AkkaCluster cluster)
             world.Violate(Decided, $"{by.Id} downs {member.Id} without a decision: {reason}");
         foreach (var (_, probe) in DowningProbes.ByReason.Where(p => reason.Contains(p.Words, StringComparison.Ordinal)))
             world.Probes.Hit(probe);
-        if (!_downed.Add(member) || _astray.Contains(member))
+        if (!_downed.Add(member) || world.IsExcused(Excuse.JoinedThroughADownedMember, _astray.Contains(member)))
             return;
         if (!_budget.Suspects.Contains(member))
             world.Violate(Innocent, $"{by.Id} downs {member.Id}: {reason}");

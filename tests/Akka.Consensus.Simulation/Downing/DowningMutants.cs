@@ -44,27 +44,52 @@ internal sealed class NeverArbitrates(ClusterMember self, DowningSettings settin
 }
 
 /// <summary>Takes the report of a crashed member for a dead link.</summary>
-internal sealed class ResolvesAtOnce(TimeSpan timeToLive) : DeadLinks(timeToLive)
+internal sealed class ResolvesAtOnce(TimeSpan wait) : DeadLinks(wait)
 {
-    protected override TimeSpan WaitFor(bool isMutual) => TimeSpan.Zero;
+    protected override bool IsDue(TimeSpan now, Registry registry, Core.Downing.Link link) => true;
 }
 
 /// <summary>Downs a voter where a member that does not vote would do.</summary>
-internal sealed class PrefersVoters(TimeSpan timeToLive) : DeadLinks(timeToLive)
+internal sealed class PrefersVoters(TimeSpan wait) : DeadLinks(wait)
 {
     protected override bool IsCostly(Registry registry, NodeId? node) => !base.IsCostly(registry, node);
 }
 
 /// <summary>Downs the other end of a link too, while the first still runs.</summary>
-internal sealed class ResolvesTwice(TimeSpan timeToLive) : DeadLinks(timeToLive)
+internal sealed class ResolvesTwice(TimeSpan wait) : DeadLinks(wait)
 {
     protected override bool IsDecided(Registry registry, string id) => false;
 
-    protected override bool CanSpare(Registry registry, string id) => !registry.Downed.ContainsKey(id) && base.CanSpare(registry, id);
+    protected override bool CanSpare(TimeSpan now, Registry registry, string id, IEnumerable<string> planned) =>
+        !registry.Downed.ContainsKey(id) && base.CanSpare(now, registry, id, planned);
 }
 
 /// <summary>Downs a voter that the quorum needs.</summary>
-internal sealed class SparesAnyVoter(TimeSpan timeToLive) : DeadLinks(timeToLive)
+internal sealed class SparesAnyVoter(TimeSpan wait) : DeadLinks(wait)
 {
-    protected override bool CanSpare(Registry registry, string id) => true;
+    protected override bool CanSpare(TimeSpan now, Registry registry, string id, IEnumerable<string> planned) => true;
+}
+
+/// <summary>Keeps the lock of a voter that it will not down.</summary>
+internal sealed class ClaimsAnyVoter(ClusterMember self, DowningSettings settings) : DowningRule(self, settings)
+{
+    protected override bool MayClaim(ClusterMember member) => true;
+}
+
+/// <summary>Downs the healthy peers of a faulty voter that the quorum needs.</summary>
+internal sealed class DownsTheBetterEnd(TimeSpan wait) : DeadLinks(wait)
+{
+    protected override bool IsWorseEnd(string id, Core.Downing.Link link) => true;
+}
+
+/// <summary>Downs a member although another dead link keeps Akka from removing it.</summary>
+internal sealed class DownsInVain(TimeSpan wait) : DeadLinks(wait)
+{
+    protected override bool Helps(int linksLeft) => true;
+}
+
+/// <summary>Treats both ends of a quarantine alike.</summary>
+internal sealed class IgnoresQuarantines(TimeSpan wait) : DeadLinks(wait)
+{
+    protected override bool IsQuarantined(Registry registry, string id) => false;
 }

@@ -8,16 +8,17 @@ using Akka.Consensus.Simulation.Log;
 namespace Akka.Consensus.Simulation.Downing;
 
 /// <summary>
-/// One run: three or five voters and up to three other members suffer a few faults, one after another. Each fault has a budget of members
+/// One run: three or five voters and up to three other members go through episodes of faults. Each episode has a budget of members
 /// that it may cost. After each, the links heal, stopped processes restart, and the cluster must become whole again.
 /// </summary>
 internal sealed class DowningRun
 {
     public const string Removed = "a member that is gone is removed";
     public const string Resolved = "dead links are resolved";
+    public const string Readmitted = "a reachable voter gets its member lock back";
     public const string Whole = "there is one whole cluster";
 
-    private const int Episodes = 2;
+    private const int Episodes = 3;
 
     private readonly AkkaCluster _cluster;
     private readonly World _world;
@@ -67,7 +68,11 @@ internal sealed class DowningRun
             // A member judges others only after a whole time to live.
             _cluster.Checker.Allow(Budget.Of());
             _world.Pass(_random.Between(TimeToLive, 2 * TimeToLive));
-            _random.Pick<Action>([CutLinks, CutLinks, CutLinks, LoseMembers, Restart, Hiccup, LoseQuorum, FormSecondCluster])();
+            _random.Pick<Action>(
+            [
+                CutLinks, CutLinks, CutLinks, CongestLink, Quarantine, LoseMembers, Restart, Hiccup, LoseQuorum, FormSecondCluster,
+                LoseSessionAtDeadLink, ImpairNeededVoter, ImpairNeededVoter, Overlap, Overlap, Overlap,
+            ])();
             Recover();
         }
 
@@ -88,10 +93,86 @@ internal sealed class DowningRun
         foreach (var link in links.Select(link => Some(link, 2)))
             Cut(link[0], link[1], isOneWay: _random.Percent(40));
         _world.Pass(TimeToLive / 2);
-        if (HasConnectedMajority(_cluster.Voters))
-            Demand(Resolved, 20 * TimeToLive, () => AkkaCluster.IsSettled([.. Hosts.Where(h => !_cluster.Checker.IsDowned(h.Member))]));
-        else
+        var excusedFrom = _world.Schedule.Now + 8 * TimeToLive;
+        if (_world.IsExcused(Excuse.NoMajorityIsConnected, !_cluster.HasConnectedMajority(_cluster.Voters)))
             _world.Pass(_random.Between(0, 8 * TimeToLive));
+        else
+            Demand(Resolved, 20 * TimeToLive, () => _cluster.Checker.AreLinksResolved(mayExcuse: _world.Schedule.Now >= excusedFrom));
+    }
+
+    /// <summary>A link passes no heartbeats for a time that Akka's resolver would tolerate.</summary>
+    private void CongestLink()
+    {
+        var ends = Some(Hosts, 2);
+        Cut(ends[0], ends[1], isOneWay: true);
+        _world.Pass(_random.Between(TimeToLive, 9 * TimeToLive / 5));
+    }
+
+    private void Quarantine()
+    {
+        var ends = Some(Hosts, 2);
+        _cluster.Checker.Allow(Budget.Of(ends[1]));
+        ends[0].Member.Quarantine(ends[1].Member);
+        Cut(ends[0], ends[1], isOneWay: false);
+        _world.Pass(TimeToLive / 2);
+        Demand(Resolved, 8 * TimeToLive, () => _cluster.Checker.AreLinksResolved(mayExcuse: false));
+    }
+
+    /// <summary>A voter at a dead link loses its session, and keeps voting. It must be able to take leases again.</summary>
+    private void LoseSessionAtDeadLink()
+    {
+        var voter = _random.Pick(_cluster.Voters);
+        var other = Some(Hosts.Except([voter]), 1)[0];
+        _cluster.Checker.Allow(Budget.Of(voter, other) with { Most = 1, KeepsQuorum = true });
+        Cut(voter, other, isOneWay: false);
+        voter.Member.Client.Pause();
+        _world.Pass(6 * TimeToLive / 5);
+        voter.Member.Client.Resume();
+        _world.Pass(TimeToLive / 10);
+        Demand(Readmitted, TimeToLive / 2, () => voter.Member.IsAdmitted || _cluster.Checker.IsDowned(voter.Member));
+        Demand(Resolved, 20 * TimeToLive, () => _cluster.Checker.AreLinksResolved(mayExcuse: false));
+    }
+
+    /// <summary>
+    /// As many voters crash as the group tolerates. Another then starves, or loses its links to the members that do not vote. Those links
+    /// return one by one. Downing anybody else would not help, even at a further dead link.
+    /// </summary>
+    private void ImpairNeededVoter()
+    {
+        var voters = Some(_cluster.Voters, _cluster.Majority);
+        var (needed, crashed, others) = (voters[0], voters[1..], Hosts.Except(_cluster.Voters).ToList());
+        _cluster.Checker.Allow(Budget.Of(voters));
+        crashed.ForEach(Crash);
+        _world.Pass(_random.Between(0, 3 * TimeToLive));
+        if (others.Count < 2 || _random.Percent(50))
+            Starve(needed);
+        else
+            others.ForEach(other => Cut(needed, other, isOneWay: false));
+        if (others.Count >= 2 && needed.Member.IsStarved)
+            Cut(others[0], others[1], isOneWay: false);
+        _world.Pass(_random.Between(2 * TimeToLive, 5 * TimeToLive));
+        foreach (var other in others)
+        {
+            _cluster.Restore(needed, other);
+            _world.Pass(_random.Between(0, TimeToLive / 2));
+        }
+    }
+
+    /// <summary>Any faults, at any times. Only the members that they touch may be downed.</summary>
+    private void Overlap()
+    {
+        var touched = Some(Hosts, (int)_random.Between(2, 3));
+        _cluster.Checker.Allow(Budget.Of(touched));
+        foreach (var host in touched)
+        {
+            if (host.IsRunning)
+                _random.Pick<Action<Host>>([Crash, Pause, Isolate, Starve, CutOneLink])(host);
+            _world.Pass(_random.Between(0, 2 * TimeToLive));
+        }
+
+        _world.Pass(_random.Between(0, 3 * TimeToLive));
+
+        void CutOneLink(Host host) => Cut(host, touched.First(other => other != host), isOneWay: _random.Percent(40));
     }
 
     /// <summary>Members that the quorum does not need crash, pause or are cut off, until the others have removed them.</summary>
@@ -184,10 +265,6 @@ internal sealed class DowningRun
         _world.RunUntilLive();
     }
 
-    private bool HasConnectedMajority(IReadOnlyList<Host> voters) => voters.Count >= _cluster.Majority
-        && (voters.All(one => voters.All(other => _cluster.AreLinked(one, other)))
-            || voters.Any(without => HasConnectedMajority([.. voters.Except([without])])));
-
     private List<T> Some<T>(IEnumerable<T> items, int count) => [.. items.OrderBy(_ => _random.Next()).Take(count)];
 
     private void Crash(Host host)
@@ -200,6 +277,12 @@ internal sealed class DowningRun
     {
         _world.Faults.Note(Fault.NodePause, host.Member.Id, "is paused");
         _cluster.Pause(host);
+    }
+
+    private void Starve(Host host)
+    {
+        _world.Faults.Note(Fault.NodePause, host.Member.Id, "has an exhausted thread pool");
+        host.Member.IsStarved = true;
     }
 
     private void Isolate(Host host)

@@ -20,6 +20,7 @@ internal sealed class DowningSubject : Subject
     [
         DowningChecker.Decided, DowningChecker.Innocent, DowningChecker.Cost, DowningChecker.Quorum,
         Liveness.Rule(DowningRun.Removed), Liveness.Rule(DowningRun.Resolved), Liveness.Rule(DowningRun.Whole),
+        Liveness.Rule(DowningRun.Readmitted),
     ];
 
     /// <inheritdoc/>
@@ -31,10 +32,15 @@ internal sealed class DowningSubject : Subject
         New("never claims a lock", (self, times) => new NeverClaims(self, times), Liveness.Rule(DowningRun.Removed)),
         New("never resolves a link", (self, times) => new NeverArbitrates(self, times), Liveness.Rule(DowningRun.Resolved)),
         New("ignores a second cluster", (self, times) => new IgnoresOtherClusters(self, times), Liveness.Rule(DowningRun.Whole)),
-        New("resolves a link at once", timeToLive => new ResolvesAtOnce(timeToLive), DowningChecker.Innocent),
-        New("prefers to down a voter", timeToLive => new PrefersVoters(timeToLive), DowningChecker.Innocent),
-        New("downs both ends of a link", timeToLive => new ResolvesTwice(timeToLive), DowningChecker.Cost),
-        New("downs a voter that the quorum needs", timeToLive => new SparesAnyVoter(timeToLive), DowningChecker.Quorum),
+        New("resolves a link at once", wait => new ResolvesAtOnce(wait), DowningChecker.Innocent),
+        New("prefers to down a voter", wait => new PrefersVoters(wait), DowningChecker.Innocent),
+        New("downs both ends of a link", wait => new ResolvesTwice(wait), DowningChecker.Cost),
+        New("downs a voter that the quorum needs", wait => new SparesAnyVoter(wait), DowningChecker.Quorum),
+        New("keeps a reachable voter's lock", (self, times) => new ClaimsAnyVoter(self, times), Liveness.Rule(DowningRun.Readmitted)),
+        New("downs the better end of a link", wait => new DownsTheBetterEnd(wait), DowningChecker.Innocent),
+        New("downs a member in vain", wait => new DownsInVain(wait), DowningChecker.Innocent),
+        New("downs the end that has quarantined", wait => new IgnoresQuarantines(wait), DowningChecker.Innocent),
+        New("is less patient than Akka", wait => new DeadLinks(wait / 2), DowningChecker.Innocent),
     ];
 
     /// <inheritdoc/>
@@ -44,7 +50,7 @@ internal sealed class DowningSubject : Subject
         new(name, request => Run(request, rule), Seeds: 500, oracle);
 
     private static Mutant New(string name, Func<TimeSpan, DeadLinks> links, string oracle) =>
-        New(name, (self, times) => new DowningRule(self, times, links(times.SessionTimeToLive)), oracle);
+        New(name, (self, times) => new DowningRule(self, times, links(times.LinkWait)), oracle);
 
     private static RunResult Run(RunRequest request, Func<ClusterMember, DowningSettings, DowningRule> rule) =>
         new DowningRun(request, rule).Run(request.Seed);

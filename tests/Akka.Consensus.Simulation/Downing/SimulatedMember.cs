@@ -39,9 +39,12 @@ internal sealed class SimulatedMember
 
     public bool IsAdmitted => _rule.IsAdmitted && !_isDown;
 
+    /// <summary>With an exhausted thread pool, Akka's cluster and the rule stand still. The voter and the session keep working.</summary>
+    public bool IsStarved { get; set; }
+
     private long Now => _cluster.World.Schedule.Now;
 
-    private bool IsRunning => Client is { IsUp: true, IsPaused: false };
+    private bool IsRunning => Client is { IsUp: true, IsPaused: false } && !IsStarved;
 
     private bool HasJoined => Gossip.StatusOf(Id) is not null;
 
@@ -49,13 +52,15 @@ internal sealed class SimulatedMember
 
     public void Form() => Gossip.Raise(Id, GossipStatus.Up);
 
+    public void Quarantine(SimulatedMember other) => _rule.Quarantined(other.Id);
+
     private void TickLater() => Later(_cluster.World.Random.Between(TickInterval / 2, 3 * TickInterval / 2), () =>
     {
         if (_isDown)
             return;
-        if (HasJoined)
+        if (HasJoined && !IsStarved)
             Tick();
-        else
+        else if (!IsStarved)
             TryJoin();
         TickLater();
     });
@@ -106,7 +111,7 @@ internal sealed class SimulatedMember
 
     private void Step()
     {
-        if (_isDown)
+        if (_isDown || IsStarved)
             return;
         List<ClusterMember> others =
         [

@@ -107,6 +107,15 @@ internal enum Excuse
 
     /// <summary>R10: a node gives up a pledge that all voters have stored, because one of them is back with an empty volume.</summary>
     VolumeWasLostDuringTheBootstrap,
+
+    /// <summary>Downing: a member outside the fault's budget is downed, because it joined through a member that was downed.</summary>
+    JoinedThroughADownedMember,
+
+    /// <summary>Downing: dead links stay, because no majority of the voters all reach each other.</summary>
+    NoMajorityIsConnected,
+
+    /// <summary>Downing: dead links stay, because the quorum needs a voter that has more of them than the other end.</summary>
+    QuorumNeedsTheWorseEnd,
 }
 
 /// <summary>Counts the uses of each <see cref="Excuse"/>, beside the probes of the run.</summary>
