@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Names;
 using Medallion.Threading;
 
 namespace Akka.Consensus.DistributedLock;

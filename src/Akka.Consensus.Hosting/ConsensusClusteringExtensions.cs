@@ -8,15 +8,17 @@ namespace Akka.Consensus.Hosting;
 /// <summary>Lets the replicated log decide the membership of an application's Akka cluster.</summary>
 public static class ConsensusClusteringExtensions
 {
-    // Each of these intervals adds to every failover.
     private static readonly (string Key, int Akkas, int Ours)[] Milliseconds =
     [
+        // Each of these intervals adds to every failover.
         ("akka.cluster.gossip-interval", 1000, 500),
         ("akka.cluster.leader-actions-interval", 1000, 250),
         ("akka.cluster.unreachable-nodes-reaper-interval", 1000, 250),
         ("akka.cluster.singleton-proxy.singleton-identification-interval", 1000, 250),
         ("akka.cluster.sharding.retry-interval", 2000, 500),
-        .. LeaseCheck.Sections.Select(section => ($"{section}.lease-retry-interval", 5000, 500)),
+
+        // After an outage of this length, the members would quarantine each other.
+        ("akka.remote.initial-system-message-delivery-timeout", 180_000, 86_400_000),
     ];
 
     /// <summary>
@@ -39,9 +41,10 @@ public static class ConsensusClusteringExtensions
     {
         var provider = typeof(ConsensusDowningProvider);
         var settings = new Hocon("").Add("akka.cluster.downing-provider-class", $"{provider.FullName}, {provider.Assembly.GetName().Name}");
-        foreach (var key in LeaseCheck.Sections.Select(section => $"{section}.use-lease").Where(k => present.GetString(k, "").Length == 0))
+        var sections = LeaseCheck.SectionsIn(present).ToList();
+        foreach (var key in sections.Select(section => $"{section}.use-lease").Where(k => present.GetString(k, "").Length == 0))
             settings.Add(key, LeaseCheck.LeasePath);
-        foreach (var (key, akkas, ours) in Milliseconds)
+        foreach (var (key, akkas, ours) in Milliseconds.Concat(sections.Select(section => ($"{section}.lease-retry-interval", 5000, 500))))
         {
             if (!present.HasPath(key) || present.GetTimeSpan(key) == TimeSpan.FromMilliseconds(akkas))
                 settings.Add(key, TimeSpan.FromMilliseconds(ours));
@@ -58,7 +61,8 @@ public static class ConsensusClusteringExtensions
                 + "with WithConsensusDowning or another downing provider.");
         }
 
-        new LeaseCheck(system).Require();
+        LeaseCheck.Of(system).Require();
+        LeaseCheck.Of(system).Report();
         HostStop.WhenNodeEnds(system);
     }
 }

@@ -1,3 +1,4 @@
+using Akka.Consensus.Lease;
 using Akka.Consensus.Locks;
 using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -6,7 +7,8 @@ namespace Akka.Consensus.Hosting;
 
 /// <summary>
 /// The check <c>akka.consensus.session</c>. Healthy while the process's session is held, or if there is none, because then no lock is held.
-/// Degraded while the session is suspended, because the cluster has not responded for half its time to live. Sends no request.
+/// Degraded while the session is suspended, because the cluster has not responded for half its time to live, and while the lease
+/// of a singleton or a shard stays refused. Sends no request.
 /// </summary>
 public sealed class SessionHealthCheck : IAkkaHealthCheck
 {
@@ -17,7 +19,10 @@ public sealed class SessionHealthCheck : IAkkaHealthCheck
     public Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(context);
-        return Task.FromResult(Of(ReplicatedLocks.Get(context.ActorSystem).Session));
+        var session = Of(ReplicatedLocks.Get(context.ActorSystem).Session);
+        return Task.FromResult(RefusedLeases.Of(context.ActorSystem).Problems.ToList() is [var first, ..] refused
+            ? HealthCheckResult.Degraded($"{session.Description} Refused leases: {refused.Count}. {first}", data: session.Data)
+            : session);
     }
 
     internal static HealthCheckResult Of(SessionState state)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
@@ -29,6 +30,8 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
     // Akka asks its seed nodes again only after five seconds, which is long while a cluster is forming.
     private static readonly TimeSpan JoinInterval = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan LongJoin = TimeSpan.FromMinutes(1);
+
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(system);
     private readonly HashSet<string> _outside = [];
     private readonly Stopwatch _sure = Stopwatch.StartNew();
@@ -47,14 +50,23 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         try
         {
             var config = system.Settings.Config;
-            if (!cluster.Settings.SeedNodes.IsEmpty || config.HasPath("akka.management.cluster.bootstrap"))
+            if (OtherWayOfJoining(config) is { } way)
+            {
+                system.ConsensusLog().Info("This node joins the Akka cluster through {0}.", way);
+                await Task.Delay(LongJoin).ConfigureAwait(false);
+                if (cluster is { IsTerminated: false, SelfMember.Status: Cluster.MemberStatus.Removed })
+                {
+                    system.ConsensusLog().Warning("This node has not joined an Akka cluster through {0}. To let the log form the cluster, "
+                        + "set akka.consensus.peers, and configure neither seed nodes nor Cluster Bootstrap.", way);
+                }
+
                 return;
+            }
 
             // The cluster starts before the ActorSystem is complete, and the application may prepare something before consensus starts.
             for (var waited = TimeSpan.Zero; waited < Silence && !system.HasExtension<Consensus>(); waited += Pause)
                 await Task.Delay(Pause).ConfigureAwait(false);
-            if (HostAndPort.ListOf(config, "akka.consensus.peers").IsEmpty)
-                return;
+            system.ConsensusLog().Info("This node joins or forms the Akka cluster through akka.consensus.peers and the log.");
             var (consensus, formation) =
                 (Consensus.Get(system), new ClusterFormation(system, line => system.ConsensusLog().Info("{0}", line)));
             if (!consensus.IsVoter)
@@ -94,6 +106,22 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         status.Members.All(m => outside.Contains(m.Id))
         || (sure > Silence && outside.Count * 2 > status.Members.Count && status.Members.All(m => !m.Reachable || outside.Contains(m.Id)));
 
+    /// <summary>How the application joins its cluster; null if it leaves that to the log.</summary>
+    internal static string? OtherWayOfJoining(Config config)
+    {
+        if (config.GetStringList("akka.cluster.seed-nodes", []).Count > 0)
+            return "its seed nodes";
+
+        // Akka.Management alone adds the section too. The application may start Cluster Bootstrap later, but not without discovery.
+        const string Bootstrap = "akka.management.cluster.bootstrap";
+        var method = config.GetString($"{Bootstrap}.contact-point-discovery.discovery-method", "akka.discovery");
+        var hasDiscovery = method != "akka.discovery" || config.GetString("akka.discovery.method", "<method>") != "<method>";
+        var startsByItself = config.GetStringList("akka.extensions", []).Any(e => e.Contains("ClusterBootstrap", StringComparison.Ordinal));
+        if (startsByItself || (config.HasPath(Bootstrap) && hasDiscovery))
+            return "Cluster Bootstrap";
+        return HostAndPort.ListOf(config, "akka.consensus.peers").IsEmpty ? "the application's own call of Cluster.Join" : null;
+    }
+
     /// <summary>Each query goes to another voter, which reports the members as it sees them itself.</summary>
     private async Task<GroupStatus?> TryGetStatusAsync(ImmutableArray<NodeId> voters, CancellationToken stop)
     {
@@ -125,7 +153,7 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         Join(status.Members.Any(m => m.IsMember)
             ? status.Members.Where(m => m is { IsMember: true, Reachable: true, Address: not null } && m.Id != id)
                 .Select(m => Address.Parse(m.Address))
-            : await FindSurvivorsAsync(status).ConfigureAwait(false));
+            : await FindRegisteredAsync(status).ConfigureAwait(false));
         if (!MayForm(status, _outside, _sure.Elapsed))
             return false;
         if (ConsensusDowningProvider.IsUsedBy(system))
@@ -147,8 +175,11 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         await using var held = formation.ConfigureAwait(false);
         if (await RegistryReader.TryReadAsync(Locks.Client, system.Name).ConfigureAwait(false) is not { } registry)
             return false;
-        var members = registry.Members.Where(m => !registry.Downed.ContainsKey(m.Key) && !_outside.Contains(m.Value.Node?.Value ?? ""))
-            .Select(m => AddressOf(m.Key)).ToList();
+
+        // The lock of a voter that has reported no cluster is that of its former process, unless a founder has to wait to be up.
+        var mayWaitToBeUp = _cluster.Settings.MinNrOfMembers > 1 || !_cluster.Settings.MinNrOfMembersOfRole.IsEmpty;
+        var members = registry.Members.Where(m => mayWaitToBeUp || !_outside.Contains(m.Value.Node?.Value ?? "")).Select(m => m.Key)
+            .Except(registry.Downed.Keys).Select(AddressOf).ToList();
         Join(members);
         if (members.Count > 0 || formation.State != LockState.Held || !IsOutside)
             return false;
@@ -157,12 +188,13 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         return true;
     }
 
-    /// <summary>The members that have outlived all voters. Akka admits no voter there until each has replaced its former self.</summary>
-    private async Task<IEnumerable<Address>> FindSurvivorsAsync(GroupStatus status) =>
+    /// <summary>
+    /// The members of a cluster in which no voter is up. They have outlived all voters, or the founder waits for <c>min-nr-of-members</c>.
+    /// </summary>
+    private async Task<IEnumerable<Address>> FindRegisteredAsync(GroupStatus status) =>
         status.Leader is not null && ConsensusDowningProvider.IsUsedBy(system)
         && await RegistryReader.TryReadAsync(Locks.Client, system.Name).ConfigureAwait(false) is { } registry
-            ? registry.Members.Where(m => !registry.Downed.ContainsKey(m.Key) && !registry.IsVoter(m.Value.Node))
-                .Select(m => AddressOf(m.Key))
+            ? registry.Members.Keys.Except(registry.Downed.Keys).Select(AddressOf)
             : [];
 
     private Address AddressOf(string id) => Address.Parse($"{_cluster.SelfAddress.Protocol}://{ClusterLocks.AddressOf(id)}");

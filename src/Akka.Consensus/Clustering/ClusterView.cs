@@ -15,6 +15,8 @@ internal sealed class ClusterView(Cluster.Cluster cluster)
     /// <summary>This member; null before it has joined, and after its removal.</summary>
     public Member? Self => Find(IdOf(cluster.SelfUniqueAddress));
 
+    public IEnumerable<Member> Members => _members.Values;
+
     public static string IdOf(UniqueAddress member) => $"{member.Address.HostPort()}#{member.Uid}";
 
     public static ClusterMember Describe(Member member, ConsensusSettings settings) =>
@@ -41,6 +43,20 @@ internal sealed class ClusterView(Cluster.Cluster cluster)
             case ClusterEvent.ReachableMember { Member.UniqueAddress: var reachable }:
                 _unreachable.Remove(IdOf(reachable));
                 break;
+        }
+    }
+
+    /// <summary>
+    /// The events that subscribers lack to arrive at the gossip's state. Akka never announces that a quarantined member is reachable
+    /// again, although it is once the member that quarantined it is removed. Routers would leave it out permanently.
+    /// </summary>
+    public IEnumerable<ClusterEvent.IReachabilityEvent> MissingEvents(ClusterEvent.CurrentClusterState state)
+    {
+        foreach (var member in state.Members.Where(m => m.UniqueAddress != cluster.SelfUniqueAddress))
+        {
+            var isUnreachable = state.Unreachable.Contains(member);
+            if (isUnreachable != _unreachable.Contains(IdOf(member.UniqueAddress)))
+                yield return isUnreachable ? new ClusterEvent.UnreachableMember(member) : new ClusterEvent.ReachableMember(member);
         }
     }
 

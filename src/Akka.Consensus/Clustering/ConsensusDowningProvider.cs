@@ -27,6 +27,5 @@ public sealed class ConsensusDowningProvider : IDowningProvider
     /// <inheritdoc/>
     public Props DowningActorProps { get; }
 
-    internal static bool IsUsedBy(ActorSystem system) =>
-        system.Settings.HasCluster && Cluster.Cluster.Get(system).Settings.DowningProviderType == typeof(ConsensusDowningProvider);
+    internal static bool IsUsedBy(ActorSystem system) => Locks.Session.Admission.Of(system).HasProvider;
 }

@@ -17,7 +17,6 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Admission _admission = Admission.Of(Context.System);
-    private readonly LeaseCheck _leases = new(Context.System);
     private readonly ClusterView _view = new(cluster);
     private readonly Effects _effects = new();
     private readonly Dictionary<long, CancellationTokenSource> _requests = [];
@@ -33,6 +32,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
             typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
         Context.System.EventStream.Subscribe(Self, typeof(Remote.ThisActorSystemQuarantinedEvent));
+        Context.System.EventStream.Subscribe(Self, typeof(Remote.QuarantinedEvent));
         var system = (ExtendedActorSystem)Context.System;
         _ = Task.Run(() => ClusterFormation.RunInApplicationAsync(system, cluster)); // ends when the node has joined or has stopped
     }
@@ -57,6 +57,9 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
     {
         switch (message)
         {
+            case ClusterEvent.CurrentClusterState state:
+                PublishMissingEvents(state);
+                break;
             case ClusterEvent.IClusterDomainEvent happened:
                 Observe(happened);
                 break;
@@ -82,6 +85,9 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
             case Remote.ThisActorSystemQuarantinedEvent quarantine when _view.IdAt(quarantine.RemoteAddress) is { } by:
                 _started?.Rule.QuarantinedBy(by);
                 break;
+            case Remote.QuarantinedEvent quarantine:
+                _started?.Rule.Quarantined(ClusterView.IdOf(new UniqueAddress(quarantine.Address, quarantine.Uid)));
+                break;
         }
 
         if (_started is { } running && _view.Self is not null)
@@ -92,15 +98,29 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
     {
         _view.Observe(happened);
         if (happened is ClusterEvent.MemberUp)
-            _leases.Report(_log);
+            LeaseCheck.Of(Context.System).Report();
+        if (happened is ClusterEvent.MemberRemoved && !cluster.IsTerminated)
+            cluster.SendCurrentClusterState(Self);
+        _admission.IsLastMember = !_view.Members.Any(m => m.Status == Cluster.MemberStatus.Up && m.Address != cluster.SelfAddress);
         if (_hasJoined || _view.Self is not { } self)
             return;
         _hasJoined = true;
         _admission.DependOn(null);
+        new ShutdownWithoutLeases(Context.System).Register();
+        Context.ActorOf(Props.Create(() => new SystemMessageRetention(cluster)).WithDispatcher("akka.actor.internal-dispatcher"));
 
         // The first use of the locks may open a journal, which blocks.
         var system = Context.System;
         Task.Run(() => Start(system, self)).PipeTo(Self);
+    }
+
+    /// <summary>A correction can cross one of Akka's own events, so the state is compared again afterwards.</summary>
+    private void PublishMissingEvents(ClusterEvent.CurrentClusterState state)
+    {
+        var missing = _view.MissingEvents(state).ToList();
+        missing.ForEach(Context.System.EventStream.Publish);
+        if (missing.Count > 0)
+            cluster.SendCurrentClusterState(Self);
     }
 
     private static Started Start(ActorSystem system, Member self)
@@ -108,10 +128,8 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
         LeaseCheck.Require(system.Settings.Config);
         var settings = Consensus.Get(system).Settings;
         var client = system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client;
-
-        // As long as Akka's resolver takes to down a member, and then waits for it to stop.
-        var resolver = system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after");
-        var times = new DowningSettings(settings.Client.SessionTimeToLive, UnregisteredWait: 2 * resolver + TimeSpan.FromSeconds(5));
+        var times = new DowningSettings(settings.Client.SessionTimeToLive,
+            system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after"));
         return new Started(new DowningRule(ClusterView.Describe(self, settings), times), client, settings);
     }
 
@@ -149,8 +167,9 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
                     cluster.Down(member.Address);
                 break;
             case LinkUnresolved { Link: var link }:
-                _log.Warning("{0} and {1} cannot exchange messages, and neither can be downed without losing the quorum. No member can "
-                    + "join or leave until the network is repaired.", ClusterLocks.AddressOf(link.One), ClusterLocks.AddressOf(link.Other));
+                _log.Warning("{0} and {1} cannot exchange messages, and the quorum needs a member that would have to be downed. No member "
+                    + "can join or leave meanwhile. Repair the network or the unresponsive process, or start the missing voters.",
+                    ClusterLocks.AddressOf(link.One), ClusterLocks.AddressOf(link.Other));
                 break;
         }
     }

@@ -1,33 +1,47 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
-using Akka.Event;
+using Akka.Consensus.Internals;
 
 namespace Akka.Consensus.Clustering;
 
 /// <summary>
 /// Finds singletons and shard regions without a lease. A member can be downed while it still runs, so only a lease keeps their successors
-/// from starting too early. Not thread-safe.
+/// from starting too early. Thread-safe.
 /// </summary>
-internal sealed class LeaseCheck(ActorSystem system)
+internal sealed class LeaseCheck(ActorSystem system) : IExtension
 {
     public const string LeasePath = "akka.coordination.lease.consensus";
 
     // An actor with more children hosts entities, not singletons.
     private const int MaxChildren = 1000;
 
-    private readonly HashSet<ActorPath> _reported = [];
+    private readonly ConcurrentDictionary<string, bool> _reported = [];
 
-    /// <summary>The sections whose <c>use-lease</c> applies to singletons, shards, and sharded daemon processes.</summary>
-    public static IReadOnlyList<string> Sections { get; } =
-        ["akka.cluster.singleton", "akka.cluster.sharding", "akka.cluster.sharded-daemon-process.sharding"];
+    /// <summary>The shard regions of this process, without the proxies.</summary>
+    public IEnumerable<ActorRefWithCell> Regions => TopActors().Where(actor => AkkaSharding.OfRegion(actor.Underlying.Props) is not null);
 
-    /// <exception cref="ConsensusConfigurationException">The configuration lets a singleton or a shard run without a lease.</exception>
+    public static LeaseCheck Of(ActorSystem system) => system.WithExtension<LeaseCheck, Provider>();
+
+    /// <summary>The sections whose <c>use-lease</c> applies to singletons, shards, their coordinators, and daemon processes.</summary>
+    public static IEnumerable<string> SectionsIn(Config config)
+    {
+        const string Singleton = "akka.cluster.singleton";
+        string[] sharding = ["akka.cluster.sharding", "akka.cluster.sharded-daemon-process.sharding"];
+        return sharding.Prepend(Singleton).Union(sharding.Select(key => config.GetString($"{key}.coordinator-singleton", Singleton)));
+    }
+
+    /// <exception cref="ConsensusConfigurationException">A singleton or a shard could run without a lease.</exception>
     public static void Require(Config config)
     {
-        var coordinator = config.GetString("akka.cluster.sharding.coordinator-singleton", Sections[0]);
-        if (Sections.Append(coordinator)
-            .FirstOrDefault(section => config.GetString($"{section}.use-lease", "").Length == 0) is { } unleased)
+        if (!AkkaSharding.IsKnown)
+        {
+            throw new ConsensusConfigurationException($"{nameof(ConsensusDowningProvider)} does not recognize the shards of this version "
+                + "of Akka.Cluster.Sharding, so it cannot stop them when their leases are lost. Upgrade Akka.Consensus.");
+        }
+
+        if (SectionsIn(config).FirstOrDefault(section => config.GetString($"{section}.use-lease", "").Length == 0) is { } unleased)
         {
             throw new ConsensusConfigurationException($"{nameof(ConsensusDowningProvider)} requires a lease for every singleton and shard. "
                 + $"Set {unleased}.use-lease = \"{LeasePath}\".");
@@ -41,33 +55,49 @@ internal sealed class LeaseCheck(ActorSystem system)
             throw new ConsensusConfigurationException(Describe(unleased));
     }
 
-    /// <summary>Logs an error for each that was started after the host.</summary>
-    public void Report(ILoggingAdapter log)
+    /// <summary>Logs, once, each actor that was started later without a lease, and each region without a durable coordinator.</summary>
+    public void Report()
     {
-        foreach (var unleased in FindUnleased().Where(_reported.Add))
-            log.Error("{0}", Describe(unleased));
+        foreach (var problem in FindUnleased().Select(Describe).Where(IsNew))
+            system.ConsensusLog().Error("{0}", problem);
+        foreach (var region in Regions.Where(UsesInMemoryJournal).Select(region => region.Path.Name).Where(IsNew))
+        {
+            system.ConsensusLog().Warning("The coordinator of the shard region '{0}' keeps its state in the in-memory journal. After a "
+                + "failover it allocates running shards again, and their leases are refused. Set StateStoreMode.DData "
+                + "(akka.cluster.sharding.state-store-mode = ddata), or use a journal that all members share.", region);
+        }
+
+        bool IsNew(string finding) => _reported.TryAdd(finding, true);
     }
 
     private static string Describe(ActorPath unleased) =>
         $"{unleased.ToStringWithoutAddress()} has no lease, so with {nameof(ConsensusDowningProvider)} it can run on two nodes at once. "
         + "Create its settings from the ActorSystem's configuration, and do not remove their LeaseSettings.";
 
-    private IEnumerable<ActorPath> FindUnleased()
+    private IEnumerable<ActorPath> FindUnleased() => TopActors().Where(actor => LacksLease(actor.Underlying.Props)).Select(a => a.Path);
+
+    private IEnumerable<ActorRefWithCell> TopActors()
     {
         var extended = (ExtendedActorSystem)system;
         var top = ChildrenOf(extended.Guardian).Concat(ChildrenOf(extended.SystemGuardian)).ToList();
-        return top.Concat(top.SelectMany(ChildrenOf)).Where(actor => LacksLease(actor.Underlying.Props)).Select(actor => actor.Path);
+        return top.Concat(top.SelectMany(ChildrenOf));
+    }
+
+    private bool UsesInMemoryJournal(ActorRefWithCell region)
+    {
+        const string InMemory = "akka.persistence.journal.inmem";
+        var plugin = AkkaSharding.OfRegion(region.Underlying.Props)?.Journal;
+        return (plugin == "" ? system.Settings.Config.GetString("akka.persistence.journal.plugin", InMemory) : plugin) == InMemory;
     }
 
     private static IEnumerable<ActorRefWithCell> ChildrenOf(IActorRef actor) =>
         (actor as ActorRefWithCell)?.Children.Take(MaxChildren).OfType<ActorRefWithCell>() ?? [];
 
-    // This package does not reference Akka.Cluster.Sharding. A region's proxy has no entity Props, and needs no lease.
-    private static bool LacksLease(Props props) => props.Arguments.Any(argument => argument switch
+    private static bool LacksLease(Props props) => AkkaSharding.OfRegion(props) is { HasLease: false }
+        || props.Arguments.Any(argument => argument is ClusterSingletonManagerSettings { LeaseSettings: null });
+
+    private sealed class Provider : ExtensionIdProvider<LeaseCheck>
     {
-        ClusterSingletonManagerSettings singleton => singleton.LeaseSettings is null,
-        _ => argument?.GetType() is { FullName: "Akka.Cluster.Sharding.ClusterShardingSettings" } type
-            && props.Arguments.OfType<Func<string, Props>>().Any() && type.GetField("LeaseSettings") is { } lease
-            && lease.GetValue(argument) is null,
-    });
+        public override LeaseCheck CreateExtension(ExtendedActorSystem system) => new(system);
+    }
 }

@@ -47,6 +47,7 @@ public sealed class ConsensusInspector
             Downed =
             [
                 .. downed.Items.OrderByDescending(l => l.Token.Value)
+                    .Where(l => ClusterLocks.NamesMember(l.Name))
                     .Select(l => new DownedMember(ClusterLocks.AddressOf(l.Name[ClusterLocks.DownedPrefix.Length..]), l.Value ?? "")),
             ],
         };
@@ -109,7 +110,7 @@ public sealed class ConsensusInspector
         ];
 
         // A node that has started from a snapshot does not know which waiters are standbys. At these locks all are.
-        var standbys = locks.RemoveAll(l => ElectionName.IsReserved(l.Name) || ClusterLocks.IsReserved(l.Name));
+        var standbys = locks.RemoveAll(l => ElectionName.IsReserved(l.Name) || ClusterLocks.NamesMember(l.Name));
         return new Contention(RootBlockers.Of(locks), locks, answer.Count - standbys);
     }
 

@@ -20,6 +20,9 @@ internal sealed class LeaseGrant(LockHandle handle, Action<Exception>? onLost)
     /// <summary>The lock.</summary>
     public LockHandle Handle => handle;
 
+    /// <summary>Called at a loss before the callback, and also if a release still waits for the actors under the lease.</summary>
+    public Action? StopUsers { get; init; }
+
     /// <summary>Whether the lease is certainly held. Compares the handle's deadline with the clock.</summary>
     public bool IsHeld => !_isOver && handle.State is LockState.Held or LockState.Suspended;
 
@@ -50,9 +53,10 @@ internal sealed class LeaseGrant(LockHandle handle, Action<Exception>? onLost)
     /// </summary>
     public void Watch(Exception reason, Action<Exception> onCallbackFailed) => handle.Lost.UnsafeRegister(_ =>
     {
+        StopUsers?.Invoke();
         if (!TryEnd(out var told))
             return;
-        _repeat = Tell;
+        _repeat = StopUsers + Tell;
         Tell();
 
         void Tell()

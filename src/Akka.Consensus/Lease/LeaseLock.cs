@@ -3,27 +3,39 @@ using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Names;
 using Akka.Coordination;
 
 namespace Akka.Consensus.Lease;
 
 /// <summary>Asks for the lock of one lease until it is granted or refused, or the time is up. One call at a time.</summary>
 /// <param name="system">The ActorSystem whose locks are used.</param>
-/// <param name="name">The name of the lock.</param>
+/// <param name="lease">The name of the lease.</param>
+/// <param name="uniqueName">See <see cref="LeaseOwner.UniqueName"/>.</param>
 /// <param name="limit">How long to retry.</param>
-internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
+internal sealed class LeaseLock(ActorSystem system, string lease, string? uniqueName, TimeSpan limit)
 {
+    private static readonly LockOptions Standby = new() { IsStandby = true };
+
+    // Release 0.4 takes only the first lock, exclusively. Holding it in shared mode excludes that release, but no other role.
+    private readonly Acquire _request = uniqueName is null
+        ? new(LeaseName.ToLock(lease), Waits: false)
+        : new(LeaseName.ToLock(lease), Waits: false) { Mode = LockMode.Shared, Others = [new(LeaseName.ToLock(uniqueName))] };
+
     private AcquireFailure? _lastFailure;
 
     // An earlier request got no answer. It may still be granted, and is then released; until then it is in the way of the next one.
     private bool _isUnanswered;
 
+    private string Name => _request.Name;
+
     /// <summary>Acquires the lock.</summary>
     /// <param name="before">A release that must complete first. Otherwise this process would still hold the lock and be refused.</param>
+    /// <param name="owner">The actor that asks; null if it is no actor.</param>
     /// <returns>Null if another owner holds the lock.</returns>
     /// <exception cref="LeaseException">It is unknown whether another owner holds the lock. Nothing is held, or it is being
     /// released.</exception>
-    public async Task<LockHandle?> AcquireAsync(Task before)
+    public async Task<LockHandle?> AcquireAsync(Task before, LeaseOwner? owner)
     {
         using var timeout = new CancellationTokenSource(limit);
         _lastFailure = null;
@@ -31,16 +43,19 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
         {
             await before.WaitAsync(timeout.Token).ConfigureAwait(false);
             var client = await ClientAsync(timeout.Token).ConfigureAwait(false);
-            return await AskAsync(client, timeout.Token).ConfigureAwait(false);
+            var granted = await AskAsync(client, queues: owner is { HasNoMargin: true }, timeout.Token).ConfigureAwait(false);
+            if (granted is null && owner is { IsShard: true } or { IsSingletonManager: true })
+                _ = RefusedLeases.Of(system).AddAsync(owner, _request, client.Settings.Core.SessionTimeToLive);
+            return granted;
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
             var why = _lastFailure is { } failure ? $" (last: {failure})" : "";
-            throw new LeaseTimeoutException($"The cluster did not confirm within {Durations.Text(limit)} whether '{name}' is free{why}.");
+            throw new LeaseTimeoutException($"The cluster did not confirm within {Durations.Text(limit)} whether '{Name}' is free{why}.");
         }
         catch (Exception failure) when (failure is not LeaseException)
         {
-            throw new LeaseException($"'{name}' cannot be requested: {failure.Message}", failure);
+            throw new LeaseException($"'{Name}' cannot be requested: {failure.Message}", failure);
         }
     }
 
@@ -48,26 +63,34 @@ internal sealed class LeaseLock(ActorSystem system, string name, TimeSpan limit)
     private Task<SessionClient> ClientAsync(CancellationToken timeout) =>
         Task.Run(() => system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client, CancellationToken.None).WaitAsync(timeout);
 
-    private async Task<LockHandle?> AskAsync(SessionClient client, CancellationToken timeout)
+    /// <summary>
+    /// In a hand-over, the successor asks while the release is still on its way. It queues for the lock, because Akka would retry a refusal
+    /// only after <c>lease-retry-interval</c>.
+    /// </summary>
+    private async Task<LockHandle?> AskAsync(SessionClient client, bool queues, CancellationToken timeout)
     {
         while (true)
         {
             await Admission.Of(system).WaitAsync(timeout).ConfigureAwait(false);
-            var mayBlockItself = _isUnanswered && await client.HasUnfinishedAsync(name).WaitAsync(timeout).ConfigureAwait(false);
+            var mayBlockItself = _isUnanswered && await client.HasUnfinishedAsync(Name).WaitAsync(timeout).ConfigureAwait(false);
             _isUnanswered = true;
-            var answer = await client.AcquireAsync(new Acquire(name, Waits: false), LockOptions.Default, timeout: null, queued: null,
-                timeout).ConfigureAwait(false);
+            var answer = await client.AcquireAsync(_request with { Waits = queues }, queues ? Standby : LockOptions.Default,
+                queues ? limit / 4 : null, queued: null, timeout).ConfigureAwait(false);
             switch (answer)
             {
+                // A waiter moves on to the next session, in which this member may not be admitted.
+                case { Handle: { } early } when !Admission.Of(system).IsOpen:
+                    await early.ReleaseAsync(timeout).ConfigureAwait(false);
+                    break;
                 case { Handle: { State: not LockState.Lost } granted }:
                     _isUnanswered = mayBlockItself;
                     return granted;
-                case { Failure.Reason: AcquireFailure.Denied } when !mayBlockItself:
+                case { Failure.Reason: AcquireFailure.Denied or AcquireFailure.TimedOut } when !mayBlockItself:
                     _isUnanswered = false;
                     return null;
                 case { Failure.Reason: AcquireFailure.Closed }:
                     throw new LeaseException(
-                        $"'{name}' cannot be acquired, because the client has been closed or its ActorSystem has terminated.");
+                        $"'{Name}' cannot be acquired, because the client has been closed or its ActorSystem has terminated.");
             }
 
             _lastFailure = answer.Failure?.Reason ?? AcquireFailure.SessionLost;

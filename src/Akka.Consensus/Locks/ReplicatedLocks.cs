@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Elections;
@@ -52,6 +53,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     public IReplicatedLock Get(string name, LockOptions? options = null)
     {
         LockNames.Check(name, nameof(name));
+        CheckUnreserved(name, nameof(name));
         var how = (options ?? LockOptions.Default).Checked();
         return new ReplicatedLock(new Acquire(name, Waits: true) { Mode = how.Mode }, how, Client);
     }
@@ -60,6 +62,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     public IReplicatedLock GetSemaphore(string name, int permits, int count = 1, LockOptions? options = null)
     {
         LockNames.Check(name, nameof(name));
+        CheckUnreserved(name, nameof(name));
         ArgumentOutOfRangeException.ThrowIfLessThan(permits, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(count, permits);
@@ -71,6 +74,8 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
     public IReplicatedLock GetAll(IEnumerable<LockDemand> demands, LockOptions? options = null)
     {
         var all = LockNames.Checked(demands, nameof(demands));
+        foreach (var demand in all)
+            CheckUnreserved(demand.Name, nameof(demands));
         var first = all[0];
         var request = new Acquire(first.Name, Waits: true)
         {
@@ -212,6 +217,12 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 
     private IActorRef StartBroker(ExtendedActorSystem system) => system.SystemActorOf(
         Props.Create(() => new BrokerActor(this, Client.MaxOperations)).WithDispatcher("akka.consensus.dispatcher"), "consensus-locks");
+
+    private void CheckUnreserved(string name, string parameter)
+    {
+        if (ClusterLocks.IsReserved(name) && System is not null && Admission.Of(System).HasProvider)
+            throw new ArgumentException($"Names that begin with '{ClusterLocks.Prefix}' are reserved for the downing provider.", parameter);
+    }
 }
 
 /// <summary>Creates the extension.</summary>

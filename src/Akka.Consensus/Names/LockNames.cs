@@ -18,11 +18,9 @@ internal static class LockNames
             throw new ArgumentException($"'{name}' is the lock of an Akka.Coordination lease. Use the lease.", parameter);
         if (ElectionName.IsReserved(name))
             throw new ArgumentException($"'{name}' is the lock of an election. Use GetElection.", parameter);
-        if (ClusterLocks.IsReserved(name))
-            throw new ArgumentException($"Names that begin with '{ClusterLocks.Prefix}' are reserved for the downing provider.", parameter);
     }
 
-    /// <summary>Whether the name is that of a lease, an election or the downing provider, which <see cref="Check"/> refuses.</summary>
+    /// <summary>Whether the name is that of a lease, an election or the downing provider.</summary>
     public static bool IsReserved(string name) =>
         LeaseName.IsReserved(name) || ElectionName.IsReserved(name) || ClusterLocks.IsReserved(name);
 

@@ -298,6 +298,14 @@ public abstract class LeaseSpec(TestCluster cluster)
         Assert.Single(await locks.ListAsync(ConsensusLease.LockNamePrefix + "shared-name"));
     }
 
+    [Fact]
+    public async Task Without_our_downing_provider_its_lock_names_should_be_free()
+    {
+        await using var held = await ReplicatedLocks.Get(First).Get("akka.cluster/leader").AcquireAsync(Patience);
+
+        Assert.Null(await ReplicatedLocks.Get(Second).Get("akka.cluster/leader").TryAcquireAsync());
+    }
+
     private sealed class Blocker : UntypedActor
     {
         public Blocker(ManualResetEventSlim entered, ManualResetEventSlim leave)

@@ -36,13 +36,15 @@ public sealed class OutsideLeaseSpec : LeaseSpec, IClassFixture<TestCluster>
         Assert.True(await lease.Release());
     }
 
-    [Fact(DisplayName = "An empty or overlong name should be rejected when the lease is created, and the error should give the limit")]
-    public void A_name_that_cannot_be_used_should_be_refused()
+    [Fact(DisplayName = "An empty name should be rejected, and long names that differ only at their end should be different leases")]
+    public async Task Any_name_but_the_empty_one_should_work()
     {
         var longest = new string('x', 512 - ConsensusLease.LockNamePrefix.Length);
 
-        Assert.NotNull(Make(longest));
-        Assert.Contains("488 bytes", Assert.Throws<ArgumentException>(() => Make(longest + "x")).Message, StringComparison.Ordinal);
+        foreach (var end in new[] { "", "a", "b" })
+            Assert.True(await Lease(First, longest + end).Acquire());
+        Assert.False(await Lease(Second, longest + "a").Acquire());
+        Assert.Single(await ReplicatedLocks.Get(First).ListAsync(ConsensusLease.LockNamePrefix + longest));
         Assert.Throws<ArgumentException>(() => Make(""));
     }
 

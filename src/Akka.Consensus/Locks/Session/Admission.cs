@@ -6,7 +6,7 @@ namespace Akka.Consensus.Locks.Session;
 /// Whether this process may take leases. A downed member can open a new session before it learns of the decision. It would then start its
 /// singletons again, and keep them from their new host. Always open without our downing provider. Thread-safe.
 /// </summary>
-internal sealed class Admission : IExtension
+internal sealed class Admission(ActorSystem system) : IExtension
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
@@ -16,8 +16,20 @@ internal sealed class Admission : IExtension
     /// <summary>Why this member was downed; null if it was not, or if the reason is unknown.</summary>
     public string? DownReason { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether no other member is up, so that nothing can be handed over.</summary>
+    public bool IsLastMember { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Whether our downing provider is configured. It is the only one in this assembly.</summary>
+    public bool HasProvider =>
+        system.Settings.HasCluster && Cluster.Cluster.Get(system).Settings.DowningProviderType.Assembly == typeof(Admission).Assembly;
+
     /// <summary>Whether this process is a member of a cluster with our downing provider.</summary>
     public bool IsRequired => _isRequired;
+
+    /// <summary>Whether a lease may be taken now.</summary>
+    public bool IsOpen => !_isRequired || HoldsMemberLock;
+
+    private bool HoldsMemberLock => _memberLock is { State: LockState.Held or LockState.Suspended };
 
     public static Admission Of(ActorSystem system) => system.WithExtension<Admission, Provider>();
 
@@ -29,12 +41,12 @@ internal sealed class Admission : IExtension
 
     public async Task WaitForMemberLockAsync(CancellationToken timeout)
     {
-        while (_memberLock is not { State: LockState.Held or LockState.Suspended })
+        while (!HoldsMemberLock)
             await Task.Delay(Pause, timeout).ConfigureAwait(false);
     }
 
     private sealed class Provider : ExtensionIdProvider<Admission>
     {
-        public override Admission CreateExtension(ExtendedActorSystem system) => new();
+        public override Admission CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

@@ -13,14 +13,18 @@ namespace Akka.Consensus.Locks.Session;
 /// </remarks>
 internal static class SessionShutdown
 {
+    // The last member of several voters has a quorum only if the others are still shutting down.
+    private static readonly TimeSpan WithoutOtherVoters = TimeSpan.FromMilliseconds(250);
+
     /// <summary>Registers the task with CoordinatedShutdown.</summary>
     public static void BeforeLeaving(ActorSystem system, SessionClient client, TimeSpan limit) => CoordinatedShutdown.Get(system)
         .AddTask(CoordinatedShutdown.PhaseClusterExitingDone, "consensus-close-session", async () =>
         {
             var users = LeaseOwners.Of(system).WhenAllStoppedAsync();
             await users.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var isAlone = Admission.Of(system).IsLastMember && Consensus.Get(system).Peers.Voters.Length > 1;
             if (users.IsCompleted)
-                await client.CloseAsync(limit).ConfigureAwait(false);
+                await client.CloseAsync(isAlone && limit > WithoutOtherVoters ? WithoutOtherVoters : limit).ConfigureAwait(false);
             return Done.Instance;
         });
 }

@@ -2,9 +2,8 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Consensus.Core.Support;
-using Akka.Consensus.Names;
 
-namespace Akka.Consensus.DistributedLock;
+namespace Akka.Consensus.Names;
 
 /// <summary>Converts any text into the name of a lock.</summary>
 internal static class SafeName
@@ -17,6 +16,9 @@ internal static class SafeName
         var isReserved = LockNames.IsReserved(name);
         return ResourceName.IsValid(name) && !isReserved ? name : Beginning(isReserved ? "_" + name : name) + "#" + Hash(name);
     }
+
+    /// <summary>Like <see cref="Of"/>, for a name of the library's own, whose reserved prefix must stay.</summary>
+    public static string OfReserved(string name) => ResourceName.IsValid(name) ? name : Beginning(name) + "#" + Hash(name);
 
     /// <summary>Cuts between characters, and replaces invalid ones.</summary>
     private static string Beginning(string name)

@@ -1,0 +1,90 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Internals;
+
+namespace Akka.Consensus.Clustering;
+
+/// <summary>Makes Akka.Remote keep the system messages for an unreachable member, so that watchers get their <c>Terminated</c>.</summary>
+/// <remarks>
+/// When a connection is closed, Akka keeps these messages and their sequence numbers. When it is reset, or the next attempt to connect
+/// fails, Akka discards both, and expects the member to be downed. Our provider may keep the member. So for a member, this treats those
+/// failures like a closed connection. Akka's own limits still end in a quarantine: <c>system-message-buffer-size</c> and
+/// <c>initial-system-message-delivery-timeout</c>.
+/// <para>
+/// Renewing the watches afterwards would not do. A paused process makes no attempt, so it keeps its sequence numbers, and then
+/// quarantines every healthy peer that has discarded them.
+/// </para>
+/// </remarks>
+internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedActor, IWithTimers
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+
+    private readonly ClusterView _view = new(cluster);
+
+    // Read by Akka's endpoint actors.
+    private volatile HashSet<Address> _staying = [];
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    protected override void PreStart()
+    {
+        if (!AkkaEndpoints.AreKnown(Context.System))
+        {
+            Context.System.ConsensusLog().Error("This version of Akka.Remote is not supported. After a network outage, watchers may get "
+                + "no Terminated, and singletons may stay unreachable. Upgrade Akka.Consensus.");
+            return;
+        }
+
+        cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
+        Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, Interval);
+    }
+
+    protected override void PostStop()
+    {
+        _staying = [];
+        Context.System.EventStream.Unsubscribe(Self);
+    }
+
+    protected override void OnReceive(object message)
+    {
+        if (message is ClusterEvent.IMemberEvent happened)
+        {
+            _view.Observe(happened);
+            _staying = [.. _view.Members.Where(m => m.Status is not (MemberStatus.Exiting or MemberStatus.Down)).Select(m => m.Address)];
+        }
+
+        foreach (var endpoint in AkkaEndpoints.Find(Context.System))
+            Cover(endpoint.Supervisor, endpoint.Peer, (akkas, failure) => akkas.Decide(new IOException(failure.Message)));
+
+        // If a former process at that address was quarantined, a reset of the second connection would make Akka abandon the first.
+        foreach (var (peer, owner) in AkkaEndpoints.FindInbound(Context.System))
+            Cover(owner, peer, (_, _) => Directive.Stop);
+    }
+
+    private void Cover(ActorCell supervisor, Address peer, Func<IDecider, Exception, Directive> asClosed)
+    {
+        if (_staying.Contains(peer))
+            AkkaEndpoints.ChangeStrategy(supervisor, present => new Retaining(Retaining.Unwrap(present), IsTransient, asClosed));
+
+        bool IsTransient(Exception failure) => AkkaEndpoints.MayBeNetworkFailure(failure) && _staying.Contains(peer);
+    }
+
+    private sealed class Retaining(SupervisorStrategy akkas, Predicate<Exception> isTransient,
+        Func<IDecider, Exception, Directive> asClosed) : OneForOneStrategy
+    {
+        private readonly SupervisorStrategy _akkas = akkas;
+
+        public static SupervisorStrategy Unwrap(SupervisorStrategy strategy) => (strategy as Retaining)?._akkas ?? strategy;
+
+        protected override Directive Handle(IActorRef child, Exception exception) =>
+            isTransient(exception) ? asClosed(_akkas.Decider, exception) : _akkas.Decider.Decide(exception);
+
+        // Akka logs a warning for a closed connection.
+        protected override void LogFailure(IActorContext context, IActorRef child, Exception cause, Directive directive)
+        {
+            if (!isTransient(cause))
+                base.LogFailure(context, child, cause, directive);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+using Akka.Actor;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Locks.Session;
+using Akka.Coordination;
+
+namespace Akka.Consensus.Lease;
+
+/// <summary>The acquires, grants and releases of one holder of a <see cref="ConsensusLease"/>. Thread-safe.</summary>
+/// <param name="system">The ActorSystem whose locks are used.</param>
+/// <param name="settings">The lease's settings.</param>
+/// <param name="uniqueName">See <see cref="LeaseOwner.UniqueName"/>.</param>
+internal sealed class LeaseHolder(ActorSystem system, LeaseSettings settings, string? uniqueName)
+{
+    private static readonly TimeSpan GrantDelivery = TimeSpan.FromMilliseconds(300);
+
+    private readonly Lock _gate = new();
+    private readonly LeaseLock _lock = new(system, settings.LeaseName, uniqueName, settings.TimeoutSettings.OperationTimeout);
+    private LeaseGrant? _grant;
+    private LeaseAttempt? _attempt;
+    private Task _ending = Task.CompletedTask;
+    private volatile LeaseOwner? _owner;
+
+    /// <inheritdoc cref="ConsensusLease.Token"/>
+    public FencingToken? Token => Volatile.Read(ref _grant) is { IsHeld: true } held ? held.Handle.Token : null;
+
+    public Task<bool> Acquire(LeaseOwner? caller, Action<Exception>? onLost)
+    {
+        lock (_gate)
+        {
+            _owner = caller ?? _owner;
+            if (_grant?.TryTell(onLost) == true)
+            {
+                _owner?.EndWaiting(_grant.Handle);
+                return Task.FromResult(true);
+            }
+
+            _owner?.BeginWaiting();
+            if (_attempt is not { IsWanted: true } attempt)
+            {
+                var before = _ending;
+                _attempt = attempt = new LeaseAttempt();
+                attempt.Ended = Task.Run(() => RunAsync(attempt, before));
+            }
+
+            attempt.OnLost = onLost ?? attempt.OnLost;
+            return attempt.Result.Task;
+        }
+    }
+
+    public Task<bool> Release(LeaseOwner? caller)
+    {
+        var users = _owner?.WhenStoppedAsync() ?? Task.CompletedTask;
+        lock (_gate)
+        {
+            _owner?.EndWaiting(granted: null);
+            if (_attempt is { IsWanted: true } running)
+            {
+                running.IsWanted = false;
+                _ending = running.Ended;
+            }
+            else if (_grant?.TryRelease() == true)
+            {
+                _ending = users.IsCompleted ? _grant.Handle.ReleaseAsync() : ReleaseAfterAsync(users, _grant.Handle);
+            }
+
+            // A shard blocks a pool thread in its PostStop until this completes. Hundreds of them would leave no thread for the answers.
+            return caller is { IsShard: true } ? Task.FromResult(true) : ConfirmAsync(users, _ending);
+        }
+    }
+
+    private static async Task ReleaseAfterAsync(Task users, LockHandle handle)
+    {
+        await users.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await handle.ReleaseAsync().ConfigureAwait(false);
+    }
+
+    private async Task RunAsync(LeaseAttempt attempt, Task before)
+    {
+        try
+        {
+            var handle = await _lock.AcquireAsync(before, _owner).ConfigureAwait(false);
+            var grant = End(attempt, handle);
+            attempt.Result.SetResult(grant is not null);
+            if (grant is not null)
+                _ = WatchAsync(grant);
+            else if (handle is not null)
+                await handle.ReleaseAsync().ConfigureAwait(false);
+        }
+        catch (LeaseException failure)
+        {
+            End(attempt, null);
+            attempt.Result.SetException(failure);
+        }
+    }
+
+    /// <summary>
+    /// A grant reaches the caller through the thread pool, and a loss does not. So the loss can arrive first. Akka's singleton manager
+    /// then ignores it, and runs without the lease. Such a loss is reported again after the pool has had time for the grant.
+    /// </summary>
+    private async Task WatchAsync(LeaseGrant grant)
+    {
+        grant.Watch(new LeaseTimeoutException(Lost),
+            failure => system.ConsensusLog().Error(failure, "The callback for the loss of {0} failed.", settings.LeaseName));
+
+        // Each wait ends with a turn in the pool's queue. There are several because a pause of the process may use up one.
+        for (var i = 0; i < 3; i++)
+            await Task.Delay(GrantDelivery).ConfigureAwait(false);
+        grant.RepeatUnansweredLoss();
+    }
+
+    /// <summary>Ends the attempt.</summary>
+    /// <returns>The grant that begins; null if there is none, or if it is no longer wanted.</returns>
+    private LeaseGrant? End(LeaseAttempt attempt, LockHandle? granted)
+    {
+        lock (_gate)
+        {
+            if (_attempt == attempt)
+                _attempt = null;
+            if (!attempt.IsWanted)
+                return null;
+            var grant = granted is null ? null : new LeaseGrant(granted, attempt.OnLost) { StopUsers = () => _owner?.StopUsers(granted) };
+            if (granted is not null)
+                _owner?.EndWaiting(granted);
+            Volatile.Write(ref _grant, grant);
+            return grant;
+        }
+    }
+
+    private string Lost =>
+        $"The lease '{settings.LeaseName}' was lost, and may be granted to another owner. "
+        + "The client's session was closed, or was not renewed within its time to live.";
+
+    private async Task<bool> ConfirmAsync(Task users, Task ending)
+    {
+        // A singleton that is slow to stop is no failure of the release.
+        await users.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ending.WaitAsync(settings.TimeoutSettings.OperationTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return ending.IsCompletedSuccessfully;
+    }
+}

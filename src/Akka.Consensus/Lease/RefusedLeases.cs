@@ -1,0 +1,79 @@
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Locks.Session;
+
+namespace Akka.Consensus.Lease;
+
+/// <summary>
+/// The singletons and shards of this process that do not run, because another holder keeps their lease. Akka only retries. Thread-safe.
+/// </summary>
+internal sealed class RefusedLeases(ActorSystem system) : IExtension
+{
+    // An owner that stops asking does not always release, so a refusal also ends by its age.
+    private static readonly TimeSpan Recent = TimeSpan.FromSeconds(30);
+
+    private readonly ConditionalWeakTable<LeaseOwner, Refusal> _refusals = [];
+
+    /// <summary>One description for each lease that has been refused for long, and still is.</summary>
+    public IEnumerable<string> Problems => _refusals
+        .Where(entry => entry.Value.WaitingSince == entry.Key.WaitingSince && Clock.Now - entry.Value.Last < Recent)
+        .Select(entry => entry.Value.Problem).OfType<string>();
+
+    public static RefusedLeases Of(ActorSystem system) => system.WithExtension<RefusedLeases, Provider>();
+
+    /// <summary>Records a refusal. Warns once, when the session of a crashed holder would have expired.</summary>
+    public async Task AddAsync(LeaseOwner owner, Acquire request, TimeSpan timeToLive)
+    {
+        if (owner.WaitingSince is not { } since)
+            return;
+        if (!_refusals.TryGetValue(owner, out var refusal) || refusal.WaitingSince != since)
+            _refusals.AddOrUpdate(owner, refusal = new Refusal(since));
+        refusal.Last = Clock.Now;
+        var lasted = refusal.Last - refusal.First;
+        if (refusal.Problem is not null || (lasted < 1.5 * timeToLive && lasted < Recent))
+            return;
+        if (await FindHolderAsync(request).ConfigureAwait(false) is not { } held)
+            return;
+        refusal.Problem = $"{owner.Actor.Path.ToStringWithoutAddress()} cannot start, because its lease '{held.Name}' is held by "
+            + $"{held.Holder}{(held.Node is null ? "" : $" on {held.Node}")}, in session {held.Session}. Check whether that process is "
+            + "stuck, or belongs to another cluster with the same system name.";
+        system.ConsensusLog().Warning("{0}", refusal.Problem);
+    }
+
+    private async Task<Locks.LockStatus?> FindHolderAsync(Acquire request)
+    {
+        try
+        {
+            // The exclusive lock comes last. Other roles may hold the shared one without being in the way.
+            foreach (var demand in request.Demands.Reverse())
+            {
+                if (await ReplicatedLocks.Get(system).ListAsync(demand.Name).ConfigureAwait(false) is [var held])
+                    return held;
+            }
+        }
+        catch (Exception failure) when (failure is ConsensusUnavailableException or ConsensusOverloadedException or ObjectDisposedException)
+        {
+            // The next refusal asks again.
+        }
+
+        return null;
+    }
+
+    private sealed class Refusal(TimeSpan waitingSince)
+    {
+        public TimeSpan WaitingSince => waitingSince;
+
+        public TimeSpan First { get; } = Clock.Now;
+
+        public TimeSpan Last { get; set; }
+
+        public string? Problem { get; set; }
+    }
+
+    private sealed class Provider : ExtensionIdProvider<RefusedLeases>
+    {
+        public override RefusedLeases CreateExtension(ExtendedActorSystem system) => new(system);
+    }
+}

@@ -1,0 +1,62 @@
+using Akka.Actor;
+using Akka.Consensus.Tests.Hosting;
+using Akka.Remote;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Clustering;
+
+/// <summary>Akka expects that an unreachable member is downed. These members are not.</summary>
+[Trait("Tier", "gate")]
+public sealed class OutageSpec : ClusteredHosts
+{
+    [Fact]
+    public async Task A_watcher_should_get_the_Terminated_of_an_actor_that_stopped_while_connections_failed()
+    {
+        var (firstProxy, firstSettings) = BehindProxy();
+        await using var toFirst = firstProxy;
+        var first = await StartAsync(hocon: firstSettings);
+        var (secondProxy, secondSettings) = BehindProxy();
+        await using var toSecond = secondProxy;
+        var second = await StartAsync(hocon: secondSettings);
+        await UntilUpAsync(first, second);
+        var actor = first.System().ActorOf<Runner>("watched");
+        var (path, port) = ($"akka.tcp://shop@127.0.0.1:{toFirst.Port}/user/watched", $":{toSecond.Port}");
+        var terminated = (await second.System().ActorSelection(path).ResolveOne(Patience)).WatchAsync();
+
+        toFirst.IsBlackhole = toSecond.IsBlackhole = true;
+        await actor.GracefulStop(Patience);
+        await UntilAsync(() => Warnings.Count(line => line.Contains("now gated", StringComparison.Ordinal)
+            && line.Contains(port, StringComparison.Ordinal)) >= 3);
+        toFirst.IsBlackhole = toSecond.IsBlackhole = false;
+
+        await terminated.WaitAsync(Patience);
+        await UntilUpAsync(first, second);
+    }
+
+    [Fact]
+    public async Task A_quarantined_member_should_be_reachable_again_when_the_other_end_is_removed()
+    {
+        var (bystander, quarantined, other) = (await StartAsync(), await StartAsync(), await StartAsync());
+        await UntilUpAsync(bystander, quarantined, other);
+        var (cluster, victim) = (Cluster.Cluster.Get(bystander.System()), Cluster.Cluster.Get(quarantined.System()).SelfUniqueAddress);
+
+        // Only the event, because a real quarantine would make so young a member stop itself.
+        other.System().EventStream.Publish(new QuarantinedEvent(victim.Address, victim.Uid));
+        await UntilAsync(() => cluster.State.Unreachable.Any(member => member.UniqueAddress == victim));
+        cluster.Down(Cluster.Cluster.Get(other.System()).SelfAddress);
+
+        await UntilAsync(() => cluster.State is { Members.Count: 2, Unreachable.Count: 0 });
+    }
+
+    private (TcpProxy Proxy, string Settings) BehindProxy()
+    {
+        var own = FreePorts.Take(1);
+        return (new TcpProxy(own, NextPort), $$"""
+            akka.remote {
+              dot-netty.tcp { port = {{own}}, public-port = {{NextPort}}, connection-timeout = 2s }
+              transport-failure-detector { heartbeat-interval = 200ms, acceptable-heartbeat-pause = 2s }
+              retry-gate-closed-for = 200ms
+            }
+            """);
+    }
+}
