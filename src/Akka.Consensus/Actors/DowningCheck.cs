@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Event;
@@ -17,6 +18,10 @@ internal sealed class DowningCheck(Config config, string role, ILoggingAdapter l
 
     private int _members;
     private bool _hasWarned;
+
+    /// <summary>Whether our downing provider is configured. It is the only one in this assembly.</summary>
+    public static bool HasOurProvider(ActorSystem system) =>
+        system.Settings.HasCluster && Cluster.Cluster.Get(system).Settings.DowningProviderType.Assembly == typeof(DowningCheck).Assembly;
 
     /// <summary>Whether the resolver can keep the wrong side depends on who the members are, so each is checked when it is up.</summary>
     public void Observe(Member member)

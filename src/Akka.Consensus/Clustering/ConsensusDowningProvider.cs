@@ -27,5 +27,5 @@ public sealed class ConsensusDowningProvider : IDowningProvider
     /// <inheritdoc/>
     public Props DowningActorProps { get; }
 
-    internal static bool IsUsedBy(ActorSystem system) => Locks.Session.Admission.Of(system).HasProvider;
+    internal static bool IsUsedBy(ActorSystem system) => Actors.DowningCheck.HasOurProvider(system);
 }

@@ -16,27 +16,39 @@ internal sealed class ShutdownWithoutLeases(ActorSystem system)
     // With a quorum, a lease that is free is granted well within this time.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    public void Register() => CoordinatedShutdown.Get(system)
-        .AddTask(CoordinatedShutdown.PhaseClusterShardingShutdownRegion, "consensus-abandon-leases", () =>
+    private bool HasLostAll => !Admission.Of(system).IsOpen && !LeaseOwners.Of(system).All.Any(owner => owner.IsHolding);
+
+    private IEnumerable<IActorRef> WaitingManagers => HasLostAll || Admission.Of(system).IsLastMember
+        ? LeaseOwners.Of(system).All.Where(o => o.IsSingletonManager && Clock.Now - o.WaitingSince >= Patience).Select(o => o.Actor)
+        : [];
+
+    // Entities whose leases are still valid may work off their mailboxes.
+    private IEnumerable<IActorRef> WaitingRegions => LeaseCheck.Of(system).Regions
+        .Where(region => !LeaseOwners.Of(system).All.Any(owner => owner.IsHolding && owner.Actor.Parent.Equals(region)))
+        .Where(region => HasLostAll || WaitingManagers.Any(manager => manager.Path == AkkaSharding.CoordinatorOf(region.Path)));
+
+    public void Register()
+    {
+        StopFrom(CoordinatedShutdown.PhaseClusterShardingShutdownRegion, () => WaitingRegions);
+
+        // Not earlier: this phase begins with a request to each manager, and waits for its response.
+        StopFrom(CoordinatedShutdown.PhaseClusterExiting, () => WaitingManagers);
+    }
+
+    private void StopFrom(string phase, Func<IEnumerable<IActorRef>> waiting) =>
+        CoordinatedShutdown.Get(system).AddTask(phase, "consensus-abandon-leases", () =>
         {
-            _ = RunAsync();
+            _ = KeepStoppingAsync(waiting);
             return Task.FromResult(Done.Instance);
         });
 
-    private async Task RunAsync()
+    private async Task KeepStoppingAsync(Func<IEnumerable<IActorRef>> waiting)
     {
-        for (var cluster = Cluster.Cluster.Get(system); !cluster.IsTerminated; await Task.Delay(Interval).ConfigureAwait(false))
+        while (!Cluster.Cluster.Get(system).IsTerminated)
         {
-            var owners = LeaseOwners.Of(system).All.ToList();
-            var hasLostAll = !Admission.Of(system).IsOpen && !owners.Exists(owner => owner.IsHolding);
-            if (!hasLostAll && !Admission.Of(system).IsLastMember)
-                continue;
-            var waiting = owners.Where(owner => owner.IsSingletonManager && Clock.Now - owner.WaitingSince >= Patience)
-                .Select(owner => owner.Actor).ToList();
-            var regions = LeaseCheck.Of(system).Regions
-                .Where(region => hasLostAll || waiting.Exists(manager => manager.Path == AkkaSharding.CoordinatorOf(region.Path)));
-            foreach (var actor in waiting.Concat(regions))
-                actor.Stop();
+            await Task.Delay(Interval).ConfigureAwait(false);
+            foreach (var actor in waiting())
+                actor.Tell(PoisonPill.Instance);
         }
     }
 }

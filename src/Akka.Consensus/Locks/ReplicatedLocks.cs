@@ -220,7 +220,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 
     private void CheckUnreserved(string name, string parameter)
     {
-        if (ClusterLocks.IsReserved(name) && System is not null && Admission.Of(System).HasProvider)
+        if (ClusterLocks.IsReserved(name) && System is not null && Actors.DowningCheck.HasOurProvider(System))
             throw new ArgumentException($"Names that begin with '{ClusterLocks.Prefix}' are reserved for the downing provider.", parameter);
     }
 }

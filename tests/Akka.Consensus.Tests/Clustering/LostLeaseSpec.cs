@@ -84,6 +84,7 @@ public sealed class LostLeaseSpec : ClusteredHosts
         var region = await ClusterSharding.Get(last.System()).StartAsync("many", Props.Create<Runner>(),
             ClusterShardingSettings.Create(last.System()).WithStateStoreMode(StateStoreMode.DData), ByText);
         region.Tell("a");
+        await UntilAsync(() => Warnings.Any(line => line.Contains("Trying to register to coordinator", StringComparison.Ordinal)));
 
         await last.StopAsync().WaitAsync(Patience);
 

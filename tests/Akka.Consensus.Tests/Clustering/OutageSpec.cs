@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Consensus.Tests.Hosting;
 using Akka.Remote;
@@ -19,18 +20,26 @@ public sealed class OutageSpec : ClusteredHosts
         await using var toSecond = secondProxy;
         var second = await StartAsync(hocon: secondSettings);
         await UntilUpAsync(first, second);
-        var actor = first.System().ActorOf<Runner>("watched");
-        var (path, port) = ($"akka.tcp://shop@127.0.0.1:{toFirst.Port}/user/watched", $":{toSecond.Port}");
-        var terminated = (await second.System().ActorSelection(path).ResolveOne(Patience)).WatchAsync();
+        var (actor, earlier) = (first.System().ActorOf<Runner>("watched"), first.System().ActorOf<Runner>("earlier"));
+        var (terminated, inEffect) = (await WatchAsync(actor), await WatchAsync(earlier));
 
+        // System messages are ordered, so the second watch proves that the first has arrived.
+        earlier.Tell(PoisonPill.Instance);
+        await inEffect.WaitAsync(Patience);
         toFirst.IsBlackhole = toSecond.IsBlackhole = true;
+        Warnings.Clear();
         await actor.GracefulStop(Patience);
-        await UntilAsync(() => Warnings.Count(line => line.Contains("now gated", StringComparison.Ordinal)
-            && line.Contains(port, StringComparison.Ordinal)) >= 3);
+        await UntilAsync(() => FailuresAt(toFirst) >= 3 && FailuresAt(toSecond) >= 3);
+        Assert.False(terminated.IsCompleted);
         toFirst.IsBlackhole = toSecond.IsBlackhole = false;
 
         await terminated.WaitAsync(Patience);
         await UntilUpAsync(first, second);
+
+        async Task<Task> WatchAsync(IActorRef local) => (await second.System()
+            .ActorSelection($"akka.tcp://shop@127.0.0.1:{toFirst.Port}/user/{local.Path.Name}").ResolveOne(Patience)).WatchAsync();
+
+        int FailuresAt(TcpProxy proxy) => Warnings.Count(line => Regex.IsMatch(line, $@":{proxy.Port}\b.* now gated"));
     }
 
     [Fact]

@@ -4,7 +4,7 @@ namespace Akka.Consensus.Actors.Peering;
 /// Decides when to close one connection to a peer: when messages keep arriving on it, Akka discards them, and it delivers none from that
 /// peer. A link that is busy, cut or paused never looks like that. Not thread-safe.
 /// </summary>
-/// <param name="silenceTicks">When Akka itself would close a silent connection, and the peer would have connected again.</param>
+/// <param name="silenceTicks">After how much silence of a member plain Akka would have given up. The connection is closed then too.</param>
 internal sealed class ConnectionCheck(int silenceTicks)
 {
     // A few discarded messages are normal: acknowledgements, and what the peer sent before it changed connections.
@@ -38,8 +38,6 @@ internal sealed class ConnectionCheck(int silenceTicks)
         }
 
         _discardingTicks += discarded == last.Value.Discarded ? 0 : 1;
-
-        // Only transport heartbeats can keep a connection open for that long, so the peer runs, and its messages end elsewhere.
         _silentTicks = isSuspected ? _silentTicks + 1 : 0;
         if (_discardingTicks >= MaxDiscardingTicks || _silentTicks > silenceTicks)
             return Step.Close;

@@ -64,9 +64,13 @@ internal sealed class ConnectionMonitor(Peers peers) : UntypedActor, IWithTimers
         }
     }
 
-    // Akka's deadline is the pause plus one interval, and it checks the deadline once in each interval.
     private int SilenceTicks()
     {
+        // Akka's resolver would down the member now. Ours may keep it, and TCP's back-off would then almost double the outage.
+        if (DowningCheck.HasOurProvider(_system))
+            return (int)Math.Ceiling(_system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after") / Interval);
+
+        // Akka's deadline is the pause plus one interval, and it checks the deadline once in each interval.
         var pause = Setting("transport-failure-detector.acceptable-heartbeat-pause");
         var silence = (pause > ShortestSilence ? pause : ShortestSilence) + 2 * Setting("transport-failure-detector.heartbeat-interval");
         return (int)Math.Ceiling((silence + Setting("retry-gate-closed-for")) / Interval);

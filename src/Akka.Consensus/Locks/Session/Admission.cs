@@ -6,7 +6,7 @@ namespace Akka.Consensus.Locks.Session;
 /// Whether this process may take leases. A downed member can open a new session before it learns of the decision. It would then start its
 /// singletons again, and keep them from their new host. Always open without our downing provider. Thread-safe.
 /// </summary>
-internal sealed class Admission(ActorSystem system) : IExtension
+internal sealed class Admission : IExtension
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
@@ -18,10 +18,6 @@ internal sealed class Admission(ActorSystem system) : IExtension
 
     /// <summary>Whether no other member is up, so that nothing can be handed over.</summary>
     public bool IsLastMember { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
-    /// <summary>Whether our downing provider is configured. It is the only one in this assembly.</summary>
-    public bool HasProvider =>
-        system.Settings.HasCluster && Cluster.Cluster.Get(system).Settings.DowningProviderType.Assembly == typeof(Admission).Assembly;
 
     /// <summary>Whether this process is a member of a cluster with our downing provider.</summary>
     public bool IsRequired => _isRequired;
@@ -47,6 +43,6 @@ internal sealed class Admission(ActorSystem system) : IExtension
 
     private sealed class Provider : ExtensionIdProvider<Admission>
     {
-        public override Admission CreateExtension(ExtendedActorSystem system) => new(system);
+        public override Admission CreateExtension(ExtendedActorSystem system) => new();
     }
 }

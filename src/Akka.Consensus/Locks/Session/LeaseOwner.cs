@@ -28,7 +28,7 @@ internal sealed class LeaseOwner
         // itself may rely on those names. Our provider gives it to every actor unasked.
         var role = singleton?.Role ?? shard?.Role ?? "";
         var isAmbiguous = role.Length > 0 || (IsShard && (actor.Path.Parent.Name + actor.Path.Name).Contains('-'));
-        if (isAmbiguous && admission.HasProvider)
+        if (isAmbiguous && DowningCheck.HasOurProvider(actor.Underlying.System))
             UniqueName = $"{actor.Path.Address.System}@{role}{actor.Path.ToStringWithoutAddress()}";
     }
 
