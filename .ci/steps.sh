@@ -7,9 +7,13 @@ export DOTNET_NOLOGO=1 DOTNET_CLI_TELEMETRY_OPTOUT=1
 command -v dotnet > /dev/null || { echo "the .NET 10 SDK is missing: https://dotnet.microsoft.com/download"; exit 1; }
 
 # The tiers gate and long start a PostgreSQL server for themselves, set the wall clock of processes, and open the console in a browser.
+# The chaos test cuts networks and stalls disks.
 packages+=()
 command -v kill > /dev/null && command -v runuser > /dev/null || packages+=(procps util-linux)
 command -v initdb > /dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || packages+=(postgresql)
+PATH=$PATH:/usr/sbin command -v ip > /dev/null || packages+=(iproute2)
+PATH=$PATH:/usr/sbin command -v nft > /dev/null || packages+=(nftables)
+command -v strace > /dev/null || packages+=(strace)
 command -v shellcheck > /dev/null || packages+=(shellcheck)
 command -v chromium > /dev/null || packages+=(chromium)
 compgen -G '/usr/lib*/*/faketime/libfaketimeMT.so.1' > /dev/null || compgen -G '/usr/lib*/faketime/libfaketimeMT.so.1' > /dev/null \
@@ -66,6 +70,8 @@ tests() {
 }
 
 simulation() { dotnet run --no-build -c Release --project tests/Akka.Consensus.Simulation -- "$@" | tee -a "$results"; }
+
+chaos() { tests/Akka.Consensus.Chaos/bin/Release/net10.0/akka-consensus-chaos "$@" | tee -a "$results"; }
 
 sum() { { grep -E '^(Passed|Failed)! ' "$results" | grep -oE "$1: +[0-9]+" || true; } | awk '{ total += $2 } END { print total + 0 }'; }
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Akka.Consensus.Chaos.Driver;
 
-/// <summary>One network namespace per member, on a bridge. Faults act on packets, so the kernel's TCP reacts to them. Thread-safe.</summary>
+/// <summary>One network namespace per member, on a bridge. Faults act on packets, so the kernel's TCP reacts. Thread-safe.</summary>
 internal sealed class Network : IDisposable
 {
     private const int Nobody = 0xff;

@@ -20,11 +20,16 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
         return hasPassed;
     }
 
-    /// <summary>The longest time in which an actor responded to no member that was running from the fault to the end.</summary>
+    /// <summary>The longest wait of a surviving member for an actor. If none survived, all members count as one caller.</summary>
     private static double LongestOutage(Deployment deployment, double since)
     {
         var survivors = deployment.Processes.Take(deployment.Layout.Count).Where(process => process.ExitedAt is null).ToList();
-        var responses = (survivors.Count > 0 ? survivors : deployment.Processes).SelectMany(process => process.Recorded<Reached>())
+        return survivors.Count > 0 ? survivors.Max(process => LongestGap([process], since)) : LongestGap(deployment.Processes, since);
+    }
+
+    private static double LongestGap(IEnumerable<MemberProcess> callers, double since)
+    {
+        var responses = callers.SelectMany(process => process.Recorded<Reached>())
             .Where(reached => reached.At > since).ToLookup(reached => reached.Actor, reached => reached.At);
         return ActorNames.Idle.Max(actor =>
         {

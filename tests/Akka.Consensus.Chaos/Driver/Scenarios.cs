@@ -12,7 +12,8 @@ internal static class Scenarios
     [
         new("kill", Three, (run, oldest) => run.Faults.StopAsync(oldest, Signal.Kill, 30)),
         new("cut-off", Three, (run, oldest) => run.Faults.IsolateAsync([oldest], 30)),
-        new("outage-drop", WithThreads, (run, _) => run.Faults.IsolateAsync([.. run.Deployment.Members], 30)),
+        new("outage-drop", Three, (run, _) => run.Faults.IsolateAsync([.. run.Deployment.Members], 30)),
+        new("outage-threads", WithThreads, (run, _) => run.Faults.IsolateAsync([.. run.Deployment.Members], 30)),
         new("outage-reset", Three, (run, _) => run.Faults.IsolateAsync([.. run.Deployment.Members], 30, resets: true)),
         new("pause-two", WithThreads with { Clients = 2 }, (run, oldest) =>
             Task.WhenAll(run.Faults.PauseAsync(Voter(oldest + 1), 30), run.Faults.PauseAsync(Voter(oldest + 2), 30))),
@@ -87,6 +88,8 @@ internal static class Scenarios
     {
         foreach (var member in run.Deployment.Members)
         {
+            // Long enough for the last member to lose its session.
+            await Faults.Seconds(member == Layout.Voters - 1 ? 12 : 0);
             var start = Record.Now;
             run.Deployment.Hold(member);
             await run.Faults.StopAsync(member, Signal.Terminate, 0);

@@ -15,22 +15,11 @@ public sealed class FailoverSpec(ITestOutputHelper output)
 
     private static readonly int[] All = [.. Enumerable.Range(0, Replicas.Count)];
 
-    [Fact(DisplayName = "A dead link should cost one member, and the singleton and the shards of a killed member should move")]
-    [Trait("Tier", "gate")]
-    public async Task A_dead_link_and_a_crash_should_each_cost_one_member()
+    [Fact(DisplayName = "With a short session-ttl, the singleton and the shards of a killed member should move")]
+    [Trait("Tier", "long")]
+    public async Task Actors_should_fail_over()
     {
         await using var replicas = await OpenAsync(ShortSessions);
-        await CutAsync(replicas, "01 10");
-        await KillAsync(replicas);
-    }
-
-    [Theory(DisplayName = "The singleton and the shards of a killed member should move")]
-    [Trait("Tier", "long")]
-    [InlineData("--Consensus:SessionTimeToLive=00:00:10")]
-    [InlineData(ShortSessions)]
-    public async Task Actors_should_fail_over(string timeToLive)
-    {
-        await using var replicas = await OpenAsync(timeToLive);
         for (var i = 0; i < Replicas.Count; i++)
             await KillAsync(replicas);
     }
@@ -96,23 +85,6 @@ public sealed class FailoverSpec(ITestOutputHelper output)
 
         await JudgeAsync(replicas);
         Assert.False(survivor.HasExited);
-    }
-
-    [Fact(DisplayName = "A three-way split that heals should down nobody")]
-    [Trait("Tier", "long")]
-    public async Task A_split_should_down_nobody()
-    {
-        await using var replicas = await OpenAsync();
-        foreach (var (from, to) in All.SelectMany(from => All.Except([from]), (from, to) => (from, to)))
-            replicas.CutOneWay(from, to);
-
-        await Task.Delay(TimeSpan.FromSeconds(45)); // the length of the fault
-        replicas.Heal();
-        await TimeAsync("the healing", replicas, 0);
-        await Task.Delay(TimeSpan.FromSeconds(45)); // longer than the rule waits before any decision
-
-        await JudgeAsync(replicas);
-        Assert.Empty(replicas.Decisions);
     }
 
     [Fact(DisplayName = "A paused member should be replaced, its late write should be refused, and it should exit")]

@@ -33,7 +33,7 @@ internal sealed partial class Replicas : IAsyncDisposable
     private readonly ITestOutputHelper _output;
 
     /// <param name="output">Gets, at the end, what the processes have logged about downing and connections.</param>
-    /// <param name="canBeCut">Whether the replicas reach each other through proxies, which <see cref="Cut"/> needs.</param>
+    /// <param name="canBeCut">Whether the replicas reach each other through proxies, which <see cref="CutOneWay"/> needs.</param>
     public Replicas(ITestOutputHelper output, bool canBeCut = false)
     {
         _output = output;
@@ -132,19 +132,6 @@ internal sealed partial class Replicas : IAsyncDisposable
     /// </summary>
     public void ClosePort(int replica) => _network.At(_ports[replica].Public)?.Refuse();
 
-    /// <summary>Makes all writes of a replica to its files fail, or work again.</summary>
-    public async Task FailWritesAsync(int replica, bool fails)
-    {
-        var limit = await Tool.EndAsync(Tool.Start("prlimit", [$"--pid={this[replica].Id}", $"--fsize={(fails ? "0" : "unlimited")}:"]));
-        Assert.Equal(0, limit.ExitCode);
-    }
-
-    public void Cut(int replica)
-    {
-        Assert.NotNull(_network.At(_ports[replica].Public));
-        _network.Cut(_ports[replica].Public);
-    }
-
     public void CutOneWay(int from, int to) => _network.CutOneWay(_ports[from].Public, _ports[to].Public);
 
     public void Heal() => _network.Heal();
@@ -207,7 +194,7 @@ internal sealed partial class Replicas : IAsyncDisposable
     {
         _started.Add(LoggedProcess.Start("env",
         [
-            "--ignore-signal=XFSZ", .. Variables, Executable, $"--Urls=http://127.0.0.1:{ports.Http}", $"--Remote:Port={ports.Own}",
+            .. Variables, Executable, $"--Urls=http://127.0.0.1:{ports.Http}", $"--Remote:Port={ports.Own}",
             "--Logging:Console:FormatterName=simple", "--Logging:Console:FormatterOptions:SingleLine=true",
             $"--Consensus:Peers={string.Join(',', _ports.Select(peer => $"127.0.0.1:{peer.Public}"))}", $"--Consensus:Voters={Count}",
             $"--ConnectionStrings:Shop={Database}", .. own, .. Arguments,
