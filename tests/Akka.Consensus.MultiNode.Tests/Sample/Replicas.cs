@@ -3,7 +3,6 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Consensus.Inspection;
-using Xunit;
 using Xunit.Abstractions;
 
 namespace Akka.Consensus.MultiNode.Tests.Sample;
