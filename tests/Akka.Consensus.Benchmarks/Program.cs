@@ -13,15 +13,13 @@ if (args is ["node", ..])
     return Akka.Consensus.Cli.Program.Main(args);
 
 // So are the applications of `peers`.
-if (args is [Embedded.WithDefaults or Embedded.WithThreads or DotNextRaft.Kind or ShardedApplication.Plain or ShardedApplication.Ours,
-    var index, var port, var folder])
+if (args is [Embedded.WithDefaults or Embedded.WithThreads or DotNextRaft.Kind, var index, var port, var folder])
 {
     var invariant = CultureInfo.InvariantCulture;
     var place = new Applications.Place(int.Parse(index, invariant), int.Parse(port, invariant), folder);
     await (args[0] switch
     {
         DotNextRaft.Kind => DotNextRaft.RunAsync(place),
-        ShardedApplication.Plain or ShardedApplication.Ours => ShardedApplication.RunAsync(args[0], place),
         _ => Embedded.RunAsync(args[0], place),
     });
     return ExitCodes.Success;
@@ -48,9 +46,6 @@ var sessions = new Command("sessions", "Measure only clients with a session each
 sessions.SetAction((parsed, stop) => PeerComparison.RunSessionsAsync(parsed.GetValue(rounds), parsed.GetValue(seconds), stop));
 peers.Add(sessions);
 
-var failover = new Command("failover", "Measure a crash and a rolling restart of singletons and shards, beside plain Akka.") { rounds };
-failover.SetAction((parsed, stop) => SingletonFailover.RunAsync(parsed.GetValue(rounds), stop));
-
 var scaling = new Command("scaling", "Draw throughput by clients, and latency by voters.") { picture, seconds };
 scaling.SetAction((parsed, stop) => Scaling.RunAsync(parsed.GetRequiredValue(picture), parsed.GetValue(seconds), stop));
 
@@ -71,5 +66,5 @@ micro.SetAction(_ =>
     return summaries.All(s => !s.HasCriticalValidationErrors && s.Reports.All(r => r.Success)) ? ExitCodes.Success : ExitCodes.Failure;
 });
 
-return await new RootCommand("The benchmarks of Akka.Consensus, for Linux.") { peers, failover, scaling, machines, console, micro }
+return await new RootCommand("The benchmarks of Akka.Consensus, for Linux.") { peers, scaling, machines, console, micro }
     .Parse(args).InvokeAsync();

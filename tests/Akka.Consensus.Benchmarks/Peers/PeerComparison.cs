@@ -56,8 +56,6 @@ internal static class PeerComparison
                 }
             }
 
-            foreach (var (system, kind) in new[] { ("plain Akka", ShardedApplication.Plain), (Default, ShardedApplication.Ours) })
-                Report(new Figure(round, system, SingletonFailover.Figure, await SingletonFailover.MeasureKillAsync(kind, stop)));
             await WatchesAsync(round, seconds, basePort: null, Report, stop);
             await ColdStartAsync(round, Report, stop);
             using var large = new Embedded(Embedded.WithDefaults);
