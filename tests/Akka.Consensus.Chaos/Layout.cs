@@ -16,6 +16,9 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     /// <summary>The number of messages that the busy actors always have queued. Each takes 50 ms.</summary>
     public int Backlog { get; init; } = 80;
 
+    /// <summary>Akka's <c>handoff-timeout</c>, in seconds. A shard whose hand-off a fault interrupts is unavailable for so long.</summary>
+    public int HandOffTimeout { get; init; } = 60;
+
     public int Count => Voters + Learners + Clients;
 
     public static string HostOf(int member) => $"10.42.0.{10 + member}";

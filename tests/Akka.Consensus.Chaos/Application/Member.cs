@@ -70,6 +70,8 @@ internal sealed class Member(Layout layout, int index)
         var voters = Enumerable.Range(0, Layout.Voters).ToList();
         akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
             .AddHocon("akka { log-dead-letters = off, cluster.sharding.distributed-data.durable.keys = [] }", HoconAddMode.Prepend)
+            .AddHocon($"akka.cluster.sharding.handoff-timeout = {layout.HandOffTimeout}s", HoconAddMode.Prepend)
+            .AddHocon($"akka.cluster.sharded-daemon-process.sharding.handoff-timeout = {layout.HandOffTimeout}s", HoconAddMode.Prepend)
             .WithRemoting(Layout.HostOf(index), Layout.Port);
         if (layout.IsPlain)
             return akka.WithClustering(new ClusterOptions { SeedNodes = [.. voters.Select(Layout.AddressOf)] });

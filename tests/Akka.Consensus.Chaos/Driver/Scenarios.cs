@@ -22,6 +22,7 @@ internal static class Scenarios
         new("quarantine", Three, QuarantineAsync),
         new("starved-voter", WithThreads with { Clients = 2 }, StarveNeededVoterAsync),
         new("hand-over", Three with { Backlog = 120 }, (run, _) => HandOverAsync(run)),
+        new("interrupted-hand-off", Three with { Clients = 2 }, (run, _) => InterruptHandOffAsync(run)),
         new("roll", Three, (run, _) => RollAsync(run)),
         new("stop-all", Three with { Backlog = 0 }, (run, _) => StopAllAsync(run)),
     ];
@@ -70,6 +71,15 @@ internal static class Scenarios
         var instances = Instance.In(run.Deployment.Processes).FindAll(instance => instance.Actor == ActorNames.Singleton);
         var gaps = instances.Zip(instances.Skip(1), (former, next) => next.Start.At - former.End);
         run.Figures["time without a singleton, s"] = $"{gaps.Min():0.00}-{gaps.Max():0.00}";
+    }
+
+    /// <summary>Akka's hand-off waits for the region that is cut off, and misses that the shard's own region stops meanwhile.</summary>
+    private static async Task InterruptHandOffAsync(Run run)
+    {
+        var hosts = Instance.In(run.Deployment.Processes).Where(i => i.End is null && ActorNames.Idle.Contains(i.Actor));
+        var stopping = hosts.Select(instance => instance.Process.Index).Except([run.Deployment.Oldest]).Max();
+        var outage = run.Faults.IsolateAsync([run.Deployment.Members.Except([stopping]).Max()], 45);
+        await Task.WhenAll(outage, run.Faults.StopAsync(stopping, Signal.Terminate, 0));
     }
 
     private static async Task RollAsync(Run run)

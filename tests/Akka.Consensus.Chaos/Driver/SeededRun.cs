@@ -12,7 +12,9 @@ internal static class SeededRun
     /// <returns>Whether there was no violation.</returns>
     public static async Task<bool> RunAsync(int seed, int seconds)
     {
-        var (random, layout) = (new Random(seed), new Layout(Learners: 1, Clients: 1) { HasOurTransport = int.IsOddInteger(seed) });
+        // With the default timeout, Akka itself can exceed the time for a recovery: see the scenario interrupted-hand-off.
+        var layout = new Layout(Learners: 1, Clients: 1) { HasOurTransport = int.IsOddInteger(seed), HandOffTimeout = 15 };
+        var random = new Random(seed);
         Deployment.Say($"seed {seed}: {layout}");
         await using var run = new Run(layout);
         await run.StartAsync();
