@@ -12,7 +12,8 @@ internal static class ClusterLocks
     public const string QuarantinePrefix = Prefix + "quarantine/";
     public const string DownedPrefix = Prefix + "downed/";
 
-    private const string Up = "up";
+    // Version 0.4 writes "up", and reads only the length of this word.
+    private const string Up = "Up";
 
     public static bool IsReserved(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
 
@@ -39,6 +40,9 @@ internal static class ClusterLocks
 
     /// <summary>Reads a value of <see cref="ValueOf"/>.</summary>
     public static NodeId? NodeIn(string value) => value.Length > Up.Length ? new NodeId(value[(Up.Length + 1)..]) : null;
+
+    /// <summary>Whether the member with this value keeps Akka's system messages across a failed connection.</summary>
+    public static bool RetainsMessages(string value) => value.StartsWith(Up, StringComparison.Ordinal);
 
     /// <summary>The name of a member's ActorSystem. Clusters with different names may share one group.</summary>
     public static string SystemOf(string id) => id[..Math.Max(0, id.IndexOf('@'))];

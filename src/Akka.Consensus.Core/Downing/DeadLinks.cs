@@ -20,6 +20,9 @@ internal readonly record struct Link(string One, string Other)
 /// <param name="wait">See <see cref="DowningSettings.LinkWait"/>.</param>
 internal class DeadLinks(TimeSpan wait)
 {
+    // Up to this size, each member of a cluster monitors all others: Akka's monitored-by-nr-of-members is 9.
+    private const int FullyMonitored = 10;
+
     // The members that run and are not downed, with their nodes. Both ends of each link in _deadSince are among them.
     private Dictionary<string, NodeId?> _alive = [];
     private Dictionary<Link, TimeSpan> _deadSince = [];
@@ -61,7 +64,7 @@ internal class DeadLinks(TimeSpan wait)
         bool MayChoose(string id, Link link)
         {
             var isPermanent = IsQuarantine(registry, link) || !members.Contains(link.One) || !members.Contains(link.Other);
-            return followsRule(id) && (isPermanent || IsWorseEnd(id, link));
+            return followsRule(id) && (isPermanent || IsWorseEnd(registry, id, link));
         }
     }
 
@@ -72,9 +75,17 @@ internal class DeadLinks(TimeSpan wait)
     protected virtual bool IsDue(TimeSpan now, Registry registry, Link link) =>
         now >= _settledAt && now - _deadSince[link] >= (IsQuarantine(registry, link) ? wait / 2 : wait);
 
-    /// <summary>The end with more dead links is the faulty one. With equal numbers, either may be.</summary>
-    protected virtual bool IsWorseEnd(string id, Link link) =>
-        _deadSince.Keys.Count(l => l.Has(id)) >= _deadSince.Keys.Count(l => l.Has(link.PeerOf(id)));
+    /// <summary>
+    /// An end that should notice its dead link, but reports none, is stalled. Otherwise the end with more dead links is the faulty one.
+    /// With equal numbers, either may be.
+    /// </summary>
+    protected virtual bool IsWorseEnd(Registry registry, string id, Link link)
+    {
+        var peer = link.PeerOf(id);
+        if (_alive.Count <= FullyMonitored && registry.HasReported(id) != registry.HasReported(peer))
+            return registry.HasReported(peer);
+        return _deadSince.Keys.Count(l => l.Has(id)) >= _deadSince.Keys.Count(l => l.Has(peer));
+    }
 
     protected virtual bool Helps(int linksLeft) => linksLeft == 0;
 
@@ -146,7 +157,7 @@ internal class DeadLinks(TimeSpan wait)
         .OrderByDescending(id => links.Count(link => link.Has(id)))
         .ThenByDescending(id => IsQuarantined(registry, id))
         .ThenBy(id => IsCostly(registry, _alive[id]))
-        .ThenBy(id => registry.Reports.Exists(report => report.From == id))
+        .ThenBy(registry.HasReported)
         .ThenByDescending(id => registry.Members.TryGetValue(id, out var registration) ? registration.Token.Value : long.MaxValue);
 
     /// <summary>Whether this many of these members are different nodes, with no dead link among them.</summary>

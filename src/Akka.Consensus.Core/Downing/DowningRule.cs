@@ -60,6 +60,8 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
 
         /// <summary>Whether this process refuses all its connections.</summary>
         public bool IsQuarantined { get; set; }
+
+        public bool RetainsMessages { get; set; } = true;
     }
 
     /// <summary>Whether this member holds its lock, and has read since then that it is not downed. Only then may it take leases.</summary>
@@ -126,6 +128,7 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
             links.Reset();
         }
 
+        ReportRetention(now, mayJudge, effects);
         KeepDecisions(now, effects);
         _locks.DropOthers(effects);
         ApplyDecisions(now, others, effects);
@@ -175,6 +178,21 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
             peer.IsRegistered |= _registry?.Members.ContainsKey(member.Id) == true;
             if (!member.IsUnreachable)
                 peer.ReachableAt = now;
+        }
+    }
+
+    private void ReportRetention(TimeSpan now, bool mayJudge, Effects effects)
+    {
+        foreach (var (id, peer) in _peers)
+        {
+            var usesOtherProvider = mayJudge && !peer.IsRegistered && peer.ReachableAt == now
+                && now - peer.KnownSince >= settings.SessionTimeToLive;
+            var retains = _registry?.Members.TryGetValue(id, out var registration) == true
+                ? registration.RetainsMessages
+                : peer.RetainsMessages && !usesOtherProvider;
+            if (retains != peer.RetainsMessages)
+                effects.Tell(new RetentionChanged(id, retains));
+            peer.RetainsMessages = retains;
         }
     }
 

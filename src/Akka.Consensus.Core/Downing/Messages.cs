@@ -51,5 +51,8 @@ internal sealed record ReadRegistry : IOutcome;
 /// <summary>Down a member, which may be this one.</summary>
 internal sealed record DownMember(string Id, string Reason) : IOutcome;
 
+/// <summary>Whether a member keeps Akka's system messages across a failed connection. Until this says otherwise, it does.</summary>
+internal sealed record RetentionChanged(string Id, bool Retains) : IOutcome;
+
 /// <summary>A link is dead, but no downing would repair the cluster.</summary>
 internal sealed record LinkUnresolved(Link Link) : IOutcome;

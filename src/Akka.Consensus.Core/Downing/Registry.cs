@@ -5,7 +5,8 @@ namespace Akka.Consensus.Core.Downing;
 /// <summary>A member that holds its own lock.</summary>
 /// <param name="Node">Its consensus node; null if it has none.</param>
 /// <param name="Token">The token of the grant. A higher one was granted later.</param>
-internal readonly record struct Registration(NodeId? Node, FencingToken Token);
+/// <param name="RetainsMessages">See <see cref="ClusterLocks.RetainsMessages"/>.</param>
+internal readonly record struct Registration(NodeId? Node, FencingToken Token, bool RetainsMessages);
 
 /// <summary>What the log says about the members of one Akka cluster: the held <see cref="ClusterLocks"/>, and the voters.</summary>
 internal sealed class Registry
@@ -21,7 +22,7 @@ internal sealed class Registry
             if (held.Value is not { } value)
                 continue;
             if (IdIn(ClusterLocks.MemberPrefix) is { } member)
-                Members[member] = new Registration(ClusterLocks.NodeIn(value), held.Token);
+                Members[member] = new Registration(ClusterLocks.NodeIn(value), held.Token, ClusterLocks.RetainsMessages(value));
             else if (IdIn(ClusterLocks.DownedPrefix) is { } downed)
                 Downed[downed] = value;
             else if (IdIn(ClusterLocks.LinkPrefix) is { } reporter)
@@ -52,13 +53,15 @@ internal sealed class Registry
     public bool MayBeVoting(ClusterMember member) => Voters.Any(v => v.Node == member.Node && v.Health != MemberHealth.Silent
         && v.Location?.EndsWith($"/{ClusterLocks.AddressOf(member.Id)}", StringComparison.Ordinal) != false);
 
+    public bool HasReported(string id) => Reports.Exists(report => report.From == id);
+
     public bool IsVoter(NodeId? node) => Voters.Any(v => v.Node == node);
 
     /// <summary>Whether a member's node votes. One that the leader cannot hear counts only if it has reported a dead link itself.</summary>
     public bool Works(string id, NodeId? node) => Voters.FirstOrDefault(v => v.Node == node)?.Health switch
     {
         MemberHealth.Healthy or MemberHealth.NotApplying => true,
-        MemberHealth.Silent => Reports.Exists(report => report.From == id),
+        MemberHealth.Silent => HasReported(id),
         _ => false,
     };
 }

@@ -22,6 +22,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
     private readonly Dictionary<long, CancellationTokenSource> _requests = [];
     private readonly string _id = ClusterView.IdOf(cluster.SelfUniqueAddress);
     private bool _hasJoined;
+    private IActorRef _retention = ActorRefs.Nobody;
     private Started? _started;
     private LockHandle? _memberLock;
 
@@ -107,7 +108,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
         _hasJoined = true;
         _admission.DependOn(null);
         new ShutdownWithoutLeases(Context.System).Register();
-        Context.ActorOf(Props.Create(() => new SystemMessageRetention(cluster)).WithDispatcher("akka.actor.internal-dispatcher"));
+        _retention = Context.ActorOf(Props.Create(() => new SystemMessageRetention(cluster)).WithDispatcher("akka.actor.internal-dispatcher"));
 
         // The first use of the locks may open a journal, which blocks.
         var system = Context.System;
@@ -165,6 +166,9 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
                 _log.Warning("Downing {0}. {1}", ClusterLocks.AddressOf(down.Id), down.Reason);
                 if (member.Status != Cluster.MemberStatus.Down)
                     cluster.Down(member.Address);
+                break;
+            case RetentionChanged changed:
+                _retention.Tell(new SystemMessageRetention.Peer(changed.Id, changed.Retains));
                 break;
             case LinkUnresolved { Link: var link }:
                 _log.Warning("{0} and {1} cannot exchange messages, and the quorum needs a member that would have to be downed. No member "

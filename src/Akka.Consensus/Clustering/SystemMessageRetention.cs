@@ -13,7 +13,7 @@ namespace Akka.Consensus.Clustering;
 /// <c>initial-system-message-delivery-timeout</c>.
 /// <para>
 /// Renewing the watches afterwards would not do. A paused process makes no attempt, so it keeps its sequence numbers, and then
-/// quarantines every healthy peer that has discarded them.
+/// quarantines every healthy peer that has discarded them. For the same reason, a peer that discards them is treated as Akka does.
 /// </para>
 /// </remarks>
 internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedActor, IWithTimers
@@ -21,6 +21,7 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     private readonly ClusterView _view = new(cluster);
+    private readonly HashSet<string> _discarding = [];
 
     // Read by Akka's endpoint actors.
     private volatile HashSet<Address> _staying = [];
@@ -48,12 +49,23 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
 
     protected override void OnReceive(object message)
     {
-        if (message is ClusterEvent.IMemberEvent happened)
+        switch (message)
         {
-            _view.Observe(happened);
-            _staying = [.. _view.Members.Where(m => m.Status is not (MemberStatus.Exiting or MemberStatus.Down)).Select(m => m.Address)];
+            case ClusterEvent.IMemberEvent happened:
+                _view.Observe(happened);
+                if (happened is ClusterEvent.MemberRemoved)
+                    _discarding.Remove(ClusterView.IdOf(happened.Member.UniqueAddress));
+                break;
+            case Peer { Retains: true } peer:
+                _discarding.Remove(peer.Id);
+                break;
+            case Peer peer:
+                _discarding.Add(peer.Id);
+                break;
         }
 
+        if (message is not Tick)
+            _staying = [.. _view.Members.Where(IsCovered).Select(member => member.Address)];
         foreach (var endpoint in AkkaEndpoints.Find(Context.System))
             Cover(endpoint.Supervisor, endpoint.Peer, (akkas, failure) => akkas.Decide(new IOException(failure.Message)));
 
@@ -62,6 +74,9 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
             Cover(owner, peer, (_, _) => Directive.Stop);
     }
 
+    private bool IsCovered(Member member) =>
+        member.Status is not (MemberStatus.Exiting or MemberStatus.Down) && !_discarding.Contains(ClusterView.IdOf(member.UniqueAddress));
+
     private void Cover(ActorCell supervisor, Address peer, Func<IDecider, Exception, Directive> asClosed)
     {
         if (_staying.Contains(peer))
@@ -69,6 +84,8 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
 
         bool IsTransient(Exception failure) => AkkaEndpoints.MayBeNetworkFailure(failure) && _staying.Contains(peer);
     }
+
+    public sealed record Peer(string Id, bool Retains) : INoSerializationVerificationNeeded;
 
     private sealed class Retaining(SupervisorStrategy akkas, Predicate<Exception> isTransient,
         Func<IDecider, Exception, Directive> asClosed) : OneForOneStrategy

@@ -21,14 +21,29 @@ public sealed class DowningRuleSpec
     public void A_voter_with_another_provider_should_not_be_downed_while_the_leader_hears_it() =>
         Assert.Null(SecondOfDowning(MemberHealth.Healthy));
 
-    /// <summary>Grants every lock at once.</summary>
-    private int? SecondOfDowning(MemberHealth health)
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData("up voter", true)]
+    [InlineData("Up voter", false)]
+    public void System_messages_should_be_retained_only_for_a_member_that_retains_them_too(string? registration, bool discards)
     {
-        var held = new List<HeldLock>();
+        var own = new HeldLock(ClusterLocks.Member(Other.Id), default, default, "", Waiting: 0) { Value = registration };
+
+        var outcomes = Run(Other with { IsUnreachable = false }, MemberHealth.Healthy, [own]).Select(step => step.Outcome);
+
+        Assert.Equal(discards, outcomes.Contains(new RetentionChanged(Other.Id, Retains: false)));
+    }
+
+    private int? SecondOfDowning(MemberHealth health) =>
+        Run(Other, health, []).FirstOrDefault(step => step.Outcome is DownMember down && down.Id == Other.Id).Second;
+
+    /// <summary>Grants every lock at once.</summary>
+    private IEnumerable<(int? Second, IOutcome? Outcome)> Run(ClusterMember other, MemberHealth health, List<HeldLock> held)
+    {
         for (var second = 0; second < 120; second++)
         {
             var effects = new Effects();
-            _rule.Step(TimeSpan.FromSeconds(second), [Other], isConfirmed: true, effects);
+            _rule.Step(TimeSpan.FromSeconds(second), [other], isConfirmed: true, effects);
             foreach (var outcome in effects.Items.Select(effect => effect.Outcome))
             {
                 switch (outcome)
@@ -41,12 +56,11 @@ public sealed class DowningRuleSpec
                         _rule.Read(new Registry("app", held,
                             [new VoterStatus(Voter, true, "tcp://app@other:1", true) { Health = health }]));
                         break;
-                    case DownMember down when down.Id == Other.Id:
-                        return second;
+                    default:
+                        yield return (second, outcome);
+                        break;
                 }
             }
         }
-
-        return null;
     }
 }

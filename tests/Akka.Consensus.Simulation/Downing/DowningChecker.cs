@@ -35,6 +35,9 @@ internal sealed class DowningChecker(AkkaCluster cluster)
 
     public void Allow(Budget budget) => (_budget, _spent) = (budget, 0);
 
+    /// <summary>Call it when the cluster is whole. A decision whose maker crashed before another member read it had no effect.</summary>
+    public void ForgetLostDecisions() => _downed.ExceptWith(cluster.Hosts.Select(host => host.Member));
+
     /// <summary>Whether the members that are not downed form a cluster without dead links, or the manual says why they cannot.</summary>
     public bool AreLinksResolved(bool mayExcuse)
     {

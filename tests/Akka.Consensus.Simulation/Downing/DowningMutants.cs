@@ -79,7 +79,7 @@ internal sealed class ClaimsAnyVoter(ClusterMember self, DowningSettings setting
 /// <summary>Downs the healthy peers of a faulty voter that the quorum needs.</summary>
 internal sealed class DownsTheBetterEnd(TimeSpan wait) : DeadLinks(wait)
 {
-    protected override bool IsWorseEnd(string id, Core.Downing.Link link) => true;
+    protected override bool IsWorseEnd(Registry registry, string id, Core.Downing.Link link) => true;
 }
 
 /// <summary>Downs a member although another dead link keeps Akka from removing it.</summary>

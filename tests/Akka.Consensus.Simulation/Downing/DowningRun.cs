@@ -240,6 +240,8 @@ internal sealed class DowningRun
         Demand(Whole, 12 * TimeToLive, () =>
         {
             StartStopped();
+            if (!Hosts.Any(host => host.Member.HasJoined))
+                _cluster.Voters[0].Member.Form();
             return _cluster.IsWhole;
         });
 
@@ -247,6 +249,7 @@ internal sealed class DowningRun
         _world.Pass(TimeToLive);
         if (!_cluster.IsWhole)
             Recover();
+        _cluster.Checker.ForgetLostDecisions();
     }
 
     private void StartStopped()

@@ -42,11 +42,11 @@ internal sealed class SimulatedMember
     /// <summary>With an exhausted thread pool, Akka's cluster and the rule stand still. The voter and the session keep working.</summary>
     public bool IsStarved { get; set; }
 
+    public bool HasJoined => Gossip.StatusOf(Id) is not null;
+
     private long Now => _cluster.World.Schedule.Now;
 
     private bool IsRunning => Client is { IsUp: true, IsPaused: false } && !IsStarved;
-
-    private bool HasJoined => Gossip.StatusOf(Id) is not null;
 
     private IEnumerable<string> Others => Gossip.Members.Where(id => id != Id);
 
