@@ -20,6 +20,7 @@ internal static class AkkaEndpoints
     private static readonly Type? ReaderType = RemoteType("EndpointReader");
     private static readonly Type? ShutDownType = RemoteType("ShutDownAssociation");
     private static readonly PropertyInfo? Disassociation = RemoteType("InvalidAssociation")?.GetProperty("DisassociationInfo");
+    private static readonly MethodInfo? ConfirmUid = SupervisorType?.GetProperty("UidConfirmed")?.SetMethod;
     private static readonly PropertyInfo? Instance = typeof(ActorCell).GetProperty("Actor", Private);
     private static readonly PropertyInfo? Strategy = typeof(ActorBase).GetProperty("SupervisorStrategyInternal", Private);
     private static readonly FieldInfo? State = typeof(ActorCell).GetField("_state", Private);
@@ -27,7 +28,7 @@ internal static class AkkaEndpoints
 
     /// <summary>Whether this version of Akka.NET has all these parts. Call nothing else otherwise.</summary>
     public static bool AreKnown(ActorSystem system) => ManagerOf(system) is not null && Array.TrueForAll<object?>(
-        [SupervisorType, WriterType, ReaderType, ShutDownType, Disassociation, Instance, Strategy?.SetMethod, Behavior],
+        [SupervisorType, WriterType, ReaderType, ShutDownType, Disassociation, ConfirmUid, Instance, Strategy?.SetMethod, Behavior],
         part => part is not null);
 
     /// <summary>The peers to which a connection is open.</summary>
@@ -61,6 +62,17 @@ internal static class AkkaEndpoints
     /// </summary>
     public static bool MayBeNetworkFailure(Exception failure) => failure.GetType() == ShutDownType
         || (failure.GetType() == Disassociation!.DeclaringType && Disassociation.GetValue(failure) is null);
+
+    /// <summary>Closes the connections to a peer. Akka opens another with the next message.</summary>
+    public static void Close(Endpoint endpoint)
+    {
+        // Akka does this only when a connection fails. If the peer has restarted, it would get its predecessor's system messages, and
+        // then discard later ones as duplicates.
+        if (Instance!.GetValue(endpoint.Supervisor) is { } supervisor)
+            ConfirmUid!.Invoke(supervisor, [false]);
+        endpoint.Reader.Parent.Stop();
+        endpoint.InboundReader?.Parent.Stop();
+    }
 
     public static void ChangeStrategy(ActorCell supervisor, Func<SupervisorStrategy, SupervisorStrategy> change)
     {

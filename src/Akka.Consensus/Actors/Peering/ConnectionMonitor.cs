@@ -58,8 +58,7 @@ internal sealed class ConnectionMonitor(Peers peers) : UntypedActor, IWithTimers
             case ConnectionCheck.Step.Close:
                 _log.Info("Akka.Remote delivers no message from the open connection to {0}. This node closes it and opens another.",
                     endpoint.Peer);
-                endpoint.Reader.Parent.Stop();
-                endpoint.InboundReader?.Parent.Stop();
+                AkkaEndpoints.Close(endpoint);
                 break;
         }
     }
