@@ -102,8 +102,14 @@ internal partial class LockClient
 
         if (commands.Count > 0)
             effects.Send(to, Commands(commands));
-        if (_session!.Next(now, self, _operations.Waiting) is { } keepAlive)
-            effects.Send(to, keepAlive with { Secret = secret });
+        if (_session!.Next(now, self, _operations.Waiting) is not { } keepAlive)
+            return;
+        effects.Send(to, keepAlive with { Secret = secret });
+
+        // While no election succeeds, the other nodes know no leader to forward it to, but the last one may still acknowledge it.
+        var isLate = now - _session.HeardAt > settings.KeepAliveInterval + 3 * settings.RetryInterval;
+        if (isLate && _session.HeardBy is { } last && last != _target)
+            effects.Send(RoleAddress.Proposer(last), keepAlive with { Secret = secret });
     }
 
     private ClientCommands Commands(IReadOnlyList<Command> commands) => new(self, commands)

@@ -216,6 +216,7 @@ internal partial class LockClient(ClientId self, ClientSecret secret, ClientSett
             case KeepAliveAnswer answer when answer.Session == Session:
                 _target = from.Node;
                 _session!.Acknowledge(now, answer.Number);
+                _session.HeardBy = from.Node;
                 break;
             case SessionEnded ended when ended.Session == Session:
                 End(effects, ended.By);

@@ -31,6 +31,9 @@ internal class SessionKeeper
     /// <summary>When the last acknowledged message was sent.</summary>
     public TimeSpan HeardAt { get; private set; }
 
+    /// <summary>The node that acknowledged it; null before the first keep-alive.</summary>
+    public NodeId? HeardBy { get; set; }
+
     /// <summary>From this moment the session counts as lost.</summary>
     public TimeSpan Deadline => HeardAt + _settings.SessionTimeToLive * (1 - DriftMargin);
 

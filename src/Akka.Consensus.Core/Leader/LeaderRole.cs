@@ -2,6 +2,7 @@ using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
+using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Core.Support;
 
@@ -43,6 +44,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
     /// <summary>The watch of the application's state machines; null if there is none.</summary>
     public MachineSupervisor? Machines { get; } = watches.OfType<MachineSupervisor>().FirstOrDefault();
+
+    /// <summary>Keeps sessions alive while the log makes no progress.</summary>
+    public SessionFallback Fallback { private get; init; } = new(settings);
 
     /// <summary>Whether the group has registered this node's journal.</summary>
     public bool IsAdmitted => _isAdmitted;
@@ -111,6 +115,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
+        if (message is KeepAlive alive && IsAcceptable(alive) && Fallback.TryAdd(now, alive))
+            Hear(now, alive);
         switch (message)
         {
             case VotingStatus standing:
@@ -145,6 +151,10 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
                 handOver.Refused(from.Node, refused.Ballot, proposer.Ballot);
                 HandOver(now, effects);
                 break;
+            case AcceptedBallot report:
+                foreach (var confirmed in Fallback.Receive(from.Node, report, proposer, _applied))
+                    _ = watches.Any(watch => watch.Answer(confirmed, propose: _ => false, effects));
+                break;
             case LearnerStarted:
                 questions.Learner.Clear();
                 break;
@@ -177,8 +187,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
                 Propose(now, commands, effects);
                 break;
             case ClientMessage ask:
-                foreach (var watch in watches)
-                    watch.Hear(now, ask);
+                Hear(now, ask);
                 questions.Add(ask, proposer, effects);
                 break;
             default:
@@ -222,6 +231,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         }
 
         AnswerConfirmed(now, effects);
+        Fallback.Tick(effects);
         HandOver(now, effects);
         if (CanAnswer() && !handOver.IsUnderWay)
         {
@@ -266,6 +276,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         quorum = QuorumOf(membership);
         election.Reconfigure(quorum);
         proposer.Reconfigure(quorum);
+        Fallback.End();
         ClearLeaderState();
         if (!hasJustBegun || membership.FirstLeader is not { } first)
             return;
@@ -325,6 +336,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         if (!_wasEstablished)
         {
             _wasEstablished = true;
+            Fallback.End();
             _changes.Observe(now, proposer.Ballot);
             foreach (var watch in watches)
                 watch.Elected(now);
@@ -332,8 +344,16 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             _waiting.Redirect(self, effects);
         }
 
-        if (CanAnswer())
-            questions.AnswerConfirmed(proposer, _applied, (at, message) => AnswerQuestion(now, at, message, effects), effects);
+        if (!CanAnswer())
+            return;
+        Fallback.Serving(now, proposer, quorum);
+        questions.AnswerConfirmed(proposer, _applied, (at, message) => AnswerQuestion(now, at, message, effects), effects);
+    }
+
+    private void Hear(TimeSpan now, ClientMessage message)
+    {
+        foreach (var watch in watches)
+            watch.Hear(now, message);
     }
 
     /// <summary>The learner has applied entries. Changes are of no use before the full state to which they apply.</summary>

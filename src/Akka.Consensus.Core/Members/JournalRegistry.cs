@@ -26,6 +26,10 @@ internal class JournalRegistry
     /// <summary>The registered journal of a node; null if there is none.</summary>
     public JournalMark? Find(NodeId node) => _known.TryGetValue(node, out var mark) ? mark : null;
 
+    /// <summary>Whether a journal is the registered one, and has lost no known event. Its newest events need not be durable.</summary>
+    public bool IsIntact(NodeId node, JournalMark mark) =>
+        Find(node) is { } known && known.Incarnation == mark.Incarnation && known.Position <= mark.Position;
+
     /// <summary>Restores the stored registry.</summary>
     public void Recover(IReadOnlyList<KnownJournal> journals)
     {

@@ -127,6 +127,9 @@ internal class Acceptor(NodeId self, GroupSettings settings, AcceptorState state
             case Commit commit when VotesIn(commit.Ballot) && CheckBallot(from, commit.Ballot, effects):
                 OnCommit(from, commit, effects);
                 break;
+            case GetAcceptedBallot(var ballot, var round) when VotesIn(ballot):
+                effects.Send(from, new AcceptedBallot(ballot, round, Accepted, state.Mark));
+                break;
             case CatchUp catchUp when VotesIn(catchUp.Ballot) && CheckBallot(from, catchUp.Ballot, effects):
                 if (_transfer.Begin(catchUp))
                     FetchMissing(effects);

@@ -70,6 +70,9 @@ internal sealed record GroupSettings : QueryLimits
     /// <summary>Whether, among nodes with names, an unresponsive voter and a learner swap their roles.</summary>
     public bool SwapsUnresponsiveVoters { get; init; } = true;
 
+    /// <summary>Among nodes with names, how many running learners are enough.</summary>
+    public int MaxLearners { get; init; } = 5;
+
     /// <summary>How many entries lie between two snapshots. If snapshots are large, there are more.</summary>
     public int SnapshotInterval { get; init; } = 20_000;
 

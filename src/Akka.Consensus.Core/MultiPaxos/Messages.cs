@@ -64,6 +64,12 @@ internal sealed record Reject(Ballot Ballot, Ballot Promised) : IMessage;
 /// <param name="Snapshotted">The last index for which a quorum has durable snapshots.</param>
 internal sealed record Commit(Ballot Ballot, LogIndex Committed, long Round, LogIndex Snapshotted) : IMessage;
 
+/// <summary>The leader of a ballot asks whether a later one was accepted. The answer does not wait for the journal.</summary>
+internal sealed record GetAcceptedBallot(Ballot Ballot, long Round) : IMessage;
+
+/// <summary>The acceptor has sent no vote for a ballot above <paramref name="Accepted"/>. This is not a vote.</summary>
+internal sealed record AcceptedBallot(Ballot Ballot, long Round, Ballot Accepted, JournalMark Journal) : IMessage;
+
 /// <summary>
 /// The acceptor lacks chosen entries that the proposer no longer keeps. It must first fetch them from <paramref name="Source"/>.
 /// </summary>

@@ -45,6 +45,9 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     /// <summary>Whether this ballot ends with a stop-sign. Other voters may choose the entries after it, without its knowledge.</summary>
     public virtual bool IsSealed => Phase is Phase.Leading { IsSealed: true };
 
+    /// <summary>The last ballot in which this proposer has proposed a stop-sign. It outlasts a resignation.</summary>
+    public Ballot SealedBallot { get; private set; } = Ballot.Zero;
+
     /// <summary>The quorum rounds by which this leader checks that it still leads.</summary>
     public QuorumRounds Rounds { get; private set; } = new(quorum);
 
@@ -128,7 +131,8 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     {
         if (Phase is not Phase.Leading leading || IsSealed || !_pending.TryAdd(command))
             return false;
-        leading.IsSealed |= command is Reconfigure { IsStopSign: true };
+        if (command is Reconfigure { IsStopSign: true })
+            (leading.IsSealed, SealedBallot) = (true, Ballot);
         return true;
     }
 

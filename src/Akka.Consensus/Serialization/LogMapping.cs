@@ -57,6 +57,18 @@ internal static class LogMapping
                     Snapshotted = commit.Snapshotted.Value,
                 };
                 return true;
+            case GetAcceptedBallot asked:
+                to.Commit = new Proto.Commit { Ballot = CommandMapping.ToProto(asked.Ballot), AcceptedBallotRound = asked.Round };
+                return true;
+            case AcceptedBallot report:
+                to.AcceptedBallot = new Proto.AcceptedBallot
+                {
+                    Ballot = CommandMapping.ToProto(report.Ballot),
+                    Round = report.Round,
+                    Accepted = CommandMapping.ToProto(report.Accepted),
+                    Journal = CommandMapping.ToProto(report.Journal),
+                };
+                return true;
             case CatchUp catchUp:
                 to.CatchUp = new Proto.CatchUp
                 {
@@ -136,6 +148,10 @@ internal static class LogMapping
         Body.Accepted => new Accepted(CommandMapping.FromProto(from.Accepted.Ballot), new LogIndex(from.Accepted.UpTo), from.Accepted.Round,
             new LogIndex(from.Accepted.Snapshot), CommandMapping.FromProto(from.Accepted.Journal)),
         Body.Reject => new Reject(CommandMapping.FromProto(from.Reject.Ballot), CommandMapping.FromProto(from.Reject.Promised)),
+        Body.AcceptedBallot => new AcceptedBallot(CommandMapping.FromProto(from.AcceptedBallot.Ballot), from.AcceptedBallot.Round,
+            CommandMapping.FromProto(from.AcceptedBallot.Accepted), CommandMapping.FromProto(from.AcceptedBallot.Journal)),
+        Body.Commit when from.Commit.HasAcceptedBallotRound =>
+            new GetAcceptedBallot(CommandMapping.FromProto(from.Commit.Ballot), from.Commit.AcceptedBallotRound),
         Body.Commit => new Commit(CommandMapping.FromProto(from.Commit.Ballot), new LogIndex(from.Commit.Committed), from.Commit.Round,
             new LogIndex(from.Commit.Snapshotted)),
         Body.CatchUp => new CatchUp(CommandMapping.FromProto(from.CatchUp.Ballot), new LogIndex(from.CatchUp.UpTo),

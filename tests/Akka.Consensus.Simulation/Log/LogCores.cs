@@ -31,7 +31,12 @@ internal class LogCores
         IReadOnlyList<ILeaderWatch> machines) =>
         new(self, quorum, settings,
         NewElection(self, quorum, settings), proposer, NewRequests(proposer),
-        [NewMonitor(), NewDelays(), .. machines], NewHandOver(settings), NewQuestions(settings));
+        [NewMonitor(), NewDelays(), .. machines], NewHandOver(settings), NewQuestions(settings))
+        {
+            Fallback = NewFallback(settings),
+        };
+
+    public virtual SessionFallback NewFallback(GroupSettings settings) => new(settings);
 
     /// <summary>Whether the API accepts this request from an application; otherwise the call throws.</summary>
     public virtual bool MayAsk(Request request) => request.IsBounded;

@@ -1,0 +1,83 @@
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Core.Sessions;
+
+namespace Akka.Consensus.Core.Leader;
+
+/// <summary>
+/// Lets the last leader acknowledge keep-alives while the log makes no progress, as when the voters' disks hang. It writes nothing, and
+/// works even after other nodes have begun their own ballots. Not thread-safe.
+/// </summary>
+/// <remarks>
+/// A later leader counts a session's time from the moment at which a quorum has accepted its ballot. So if a quorum reports, after a
+/// keep-alive has arrived, that it has accepted no later ballot, then every later leader counts from after that keep-alive. Only two kinds
+/// of entries could end the session sooner, and this ballot's log has all that can still be chosen. One is a recorded silence or expiry,
+/// for which the <see cref="SessionMonitor"/> acknowledges nothing. The other is a stop-sign, after which this class does nothing.
+/// </remarks>
+internal class SessionFallback(GroupSettings settings)
+{
+    private readonly Queue<(long Round, KeepAlive Message)> _waiting = new();
+    private Term? _term;
+    private long _confirmedRound;
+    private TimeSpan _progressAt;
+    private LogIndex _committed;
+
+    /// <summary>Call this after each step in which the node serves as the leader.</summary>
+    public void Serving(TimeSpan now, Proposer proposer, Quorum quorum)
+    {
+        if (_term?.Ballot != proposer.Ballot)
+            (_term, _confirmedRound) = (new Term(proposer.Ballot, quorum, new QuorumRounds(quorum)), -1);
+        _committed = proposer.Committed;
+        if (proposer.Rounds.Confirmed == _confirmedRound)
+            return;
+        (_confirmedRound, _progressAt) = (proposer.Rounds.Confirmed, now);
+        _waiting.Clear();
+    }
+
+    /// <summary>Another ballot or configuration has begun.</summary>
+    public void End()
+    {
+        _term = null;
+        _waiting.Clear();
+    }
+
+    /// <returns>Whether the keep-alive waits here too, because the log has stalled.</returns>
+    public virtual bool TryAdd(TimeSpan now, KeepAlive message)
+    {
+        if (_term is null || now - _progressAt < settings.ElectionTimeout)
+            return false;
+        if (_waiting.Count == settings.MaxQuestions)
+            _waiting.Dequeue();
+        _waiting.Enqueue((_term.Rounds.Begun + 1, message));
+        return true;
+    }
+
+    /// <summary>Begins a round for the waiting keep-alives.</summary>
+    public void Tick(Effects effects)
+    {
+        if (_term is null || _waiting.Count == 0)
+            return;
+        var request = new GetAcceptedBallot(_term.Ballot, _term.Rounds.Begin());
+        foreach (var voter in _term.Quorum.Members)
+            effects.Send(RoleAddress.Acceptor(voter), request);
+    }
+
+    /// <returns>The keep-alives that may be answered now.</returns>
+    public List<KeepAlive> Receive(NodeId from, AcceptedBallot report, Proposer proposer, LogIndex applied)
+    {
+        var confirmed = new List<KeepAlive>();
+        if (_term is not { } term || report.Ballot != term.Ballot || report.Round > term.Rounds.Begun)
+            return confirmed;
+        if (report.Accepted > term.Ballot || proposer.SealedBallot == term.Ballot)
+            End();
+        else if (proposer.Journals.IsIntact(from, report.Journal))
+            term.Rounds.Answer(from, report.Round);
+        while (applied >= _committed && _waiting.TryPeek(out var next) && IsConfirmed(term.Rounds, next.Round))
+            confirmed.Add(_waiting.Dequeue().Message);
+        return confirmed;
+    }
+
+    protected virtual bool IsConfirmed(QuorumRounds rounds, long round) => round <= rounds.Confirmed;
+
+    private sealed record Term(Ballot Ballot, Quorum Quorum, QuorumRounds Rounds);
+}
