@@ -67,6 +67,9 @@ internal sealed record VoterStatus(NodeId Node, bool IsHeard, string? Location, 
 {
     /// <summary>The voter's health; null from a release that does not report it.</summary>
     public MemberHealth? Health { get; init; }
+
+    /// <summary>The voter's failure domain; empty if it is not known.</summary>
+    public string Zone { get; init; } = "";
 }
 
 /// <summary>What a node knows about the group.</summary>

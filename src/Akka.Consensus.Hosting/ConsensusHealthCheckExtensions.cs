@@ -26,4 +26,18 @@ public static class ConsensusHealthCheckExtensions
             .WithHealthCheck(new AkkaHealthCheckRegistration(QuorumHealthCheck.Name, quorum, failureStatus, given))
             .WithHealthCheck(new AkkaHealthCheckRegistration(SessionHealthCheck.Name, new SessionHealthCheck(), failureStatus, given));
     }
+
+    /// <summary>
+    /// Adds the checks for a readiness probe, instead of <see cref="WithConsensusHealthChecks"/>. <c>akka.consensus.ready</c> is unhealthy
+    /// after a start until the node does its part, so a rollout waits for it. Later it is at worst degraded, so a lost quorum takes no
+    /// replica out of service. The other check is <see cref="SessionHealthCheck"/>. Both have the tags <c>akka</c>, <c>ready</c> and
+    /// <c>akka.consensus</c>.
+    /// </summary>
+    public static AkkaConfigurationBuilder WithConsensusReadinessCheck(this AkkaConfigurationBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        return builder
+            .WithHealthCheck(new AkkaHealthCheckRegistration(ReadinessHealthCheck.Name, new ReadinessHealthCheck(), null, UsualTags))
+            .WithHealthCheck(new AkkaHealthCheckRegistration(SessionHealthCheck.Name, new SessionHealthCheck(), null, UsualTags));
+    }
 }

@@ -1,8 +1,10 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.DependencyInjection;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
 
 namespace Akka.Consensus.Hosting;
 
@@ -96,6 +98,10 @@ public static class ConsensusHostingExtensions
         if (settings.NodeId.Value.Length == 0)
             return;
         UnreadSecrets.Check(system);
+
+        // The ActorSystem may stop much later, after the application's requests and services.
+        DependencyResolver.For(system).Resolver.GetService<IHostApplicationLifetime>()?.ApplicationStopping
+            .Register(() => Consensus.Get(system).View.IsStopping = true);
         if (!system.Settings.HasCluster)
             throw new ConsensusConfigurationException(
                 $"'{settings.NodeId}' is configured as a voter, but this ActorSystem is not a member of a cluster. Call WithClustering.");

@@ -15,6 +15,18 @@ public sealed class ConsensusOptions
     /// <summary>With <see cref="Name"/>: how many nodes vote. A new number takes effect when all running nodes have it.</summary>
     public int? Voters { get; set; }
 
+    /// <summary>
+    /// With <see cref="Name"/>: the voters grow to this number while enough nodes run. With 5, three nodes vote in an application of three
+    /// or four, and five in a larger one.
+    /// </summary>
+    public int? MaxVoters { get; set; }
+
+    /// <summary>With <see cref="Name"/>: how many running learners are enough. Further nodes are clients until they are needed.</summary>
+    public int? MaxLearners { get; set; }
+
+    /// <summary>With <see cref="Name"/>: this node's failure domain, such as its availability zone. Voters are spread over zones.</summary>
+    public string? Zone { get; set; }
+
     /// <summary>Hosts at which other members may run, such as <c>shop:4053</c>, besides the seed nodes and the cluster's members.</summary>
     public IReadOnlyList<string>? Peers { get; set; }
 
@@ -90,6 +102,9 @@ public sealed class ConsensusOptions
         .Add("group", Group)
         .Add("name", Name)
         .Add("voters", Voters)
+        .Add("max-voters", MaxVoters)
+        .Add("max-learners", MaxLearners)
+        .Add("zone", Zone)
         .Add("peers", Peers)
         .Add("bootstrap-nodes", BootstrapNodes)
         .Add("node-id", NodeId)

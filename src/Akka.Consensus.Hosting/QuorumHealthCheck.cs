@@ -41,7 +41,7 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
         try
         {
             await locks.ListAsync(QuorumProbe.Lock, timeout: _timeout, cancellationToken: cancellationToken).ConfigureAwait(false);
-            if (consensus.IsVoter && !consensus.Failed.IsCompleted)
+            if (consensus is { IsVoter: true, Failed.IsCompleted: false, Peers.StandByFor: null })
                 return await CheckOwnNodeAsync(context.ActorSystem, consensus.Settings, cancellationToken).ConfigureAwait(false);
             var tolerated = (await locks.GetStatusAsync(_timeout, cancellationToken).ConfigureAwait(false)).ToleratedFailures;
             return Answered(consensus.Failed.IsCompleted ? await consensus.Failed.ConfigureAwait(false) : null, tolerated);

@@ -10,7 +10,7 @@ internal static class ShopSetup
 {
     public static AkkaConfigurationBuilder WithShop(this AkkaConfigurationBuilder akka) => akka
         .WithConsensusClustering()
-        .WithConsensusHealthChecks()
+        .WithConsensusReadinessCheck()
         .WithAkkaClusterReadinessCheck()
         .WithSingleton<Tickets>("tickets", (_, _, services) => services.Props<Tickets>(),
             new ClusterSingletonOptions { LogSingletonIdentificationFailure = false })

@@ -41,6 +41,8 @@ public sealed class ConsensusSettings
         Join = config.GetSwitch("join", Section);
         Name = config.GetString("name", "");
         Voters = AtLeastOne(config, "voters");
+        MaxVoters = Math.Max(Voters, AtLeast(0, config, "max-voters"));
+        Zone = config.GetString("zone", "").Length > 0 ? Required(config, "zone") : "";
         PeerNames = Read("peers", () => HostAndPort.ListOf(config, "peers"));
         BootstrapNodes = Read("bootstrap-nodes", () => config.GetItems("bootstrap-nodes").Distinct().ToImmutableArray());
         Role = Required(config, "role");
@@ -67,6 +69,7 @@ public sealed class ConsensusSettings
             AutoReplaceAfter = swaps || SettingValues.ParseSwitch(config.GetString("auto-replace-after", "")) == false
                 ? null
                 : Positive(config, "auto-replace-after"),
+            MaxLearners = AtLeast(0, config, "max-learners"),
             MaxBatchBytes = Bytes(config, "max-batch-bytes"),
             MaxInFlightBytes = Bytes(config, "max-in-flight-bytes"),
             MaxSendDelay = config.GetDuration("max-send-delay", Section),
@@ -123,6 +126,12 @@ public sealed class ConsensusSettings
 
     /// <summary>How many voters a group of nodes with a <see cref="Name"/> shall have.</summary>
     public int Voters { get; }
+
+    /// <summary>The number to which the voters grow if there are enough nodes. At least <see cref="Voters"/>.</summary>
+    internal int MaxVoters { get; }
+
+    /// <summary>This node's failure domain; empty if it names none.</summary>
+    internal string Zone { get; }
 
     /// <summary>The names of the nodes that may bootstrap a group; empty for all.</summary>
     internal ImmutableArray<string> BootstrapNodes { get; }
@@ -326,6 +335,12 @@ public sealed class ConsensusSettings
                 + "Set akka.consensus.voters to the number of voters instead.");
         if (Voters > Membership.MaxMembers / 2)
             throw new ConsensusConfigurationException($"akka.consensus.voters must be at most {Membership.MaxMembers / 2}.");
+        if (MaxVoters > Membership.MaxMembers / 2 || int.IsOddInteger(MaxVoters - Voters))
+        {
+            throw new ConsensusConfigurationException($"akka.consensus.max-voters must be at most {Membership.MaxMembers / 2}, and exceed "
+                + $"akka.consensus.voters by an even number, because voters are added in pairs. Use {Voters + 2}, for example.");
+        }
+
         if (FounderMaps.Names is [var map, ..])
         {
             throw new ConsensusConfigurationException($"akka.consensus.maps.{map} keeps its copies on a fixed list of voters, which nodes "
@@ -360,10 +375,12 @@ public sealed class ConsensusSettings
             ? value : throw new ConsensusConfigurationException($"{Section}{key} must not be longer than a day.");
     }
 
-    private static int AtLeastOne(Config config, string key)
+    private static int AtLeastOne(Config config, string key) => AtLeast(1, config, key);
+
+    private static int AtLeast(int least, Config config, string key)
     {
         var value = Read(key, () => config.GetInt(key));
-        return value >= 1 ? value : throw new ConsensusConfigurationException($"{Section}{key} must be at least 1.");
+        return value >= least ? value : throw new ConsensusConfigurationException($"{Section}{key} must be at least {least}.");
     }
 
     private static int Bytes(Config config, string key)

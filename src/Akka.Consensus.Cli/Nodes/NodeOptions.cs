@@ -25,6 +25,11 @@ internal sealed class NodeOptions
     private readonly Option<int> _voters =
         Numbers.Option("--voters", "With --name: how many nodes vote [default: 3]", 0, 1, Membership.MaxMembers / 2);
 
+    private readonly Option<int> _maxVoters =
+        Numbers.Option("--max-voters", "With --name: how many nodes vote while enough are running.", 0, 1, Membership.MaxMembers / 2);
+
+    private readonly Option<string> _zone = Text("--zone", "NAME", "With --name: the node's zone. The voters are spread over the zones.");
+
     private readonly Option<string> _bootstrapNodes =
         Text("--bootstrap-nodes", "NAME,...", "With --name: the nodes that may bootstrap a new group [default: any]");
 
@@ -44,8 +49,9 @@ internal sealed class NodeOptions
 
     public NodeOptions(Command command)
     {
-        _voters.DefaultValueFactory = null;
-        foreach (var option in new Option[] { _id, _name, _voters, _bootstrapNodes, _peers, _listen, _advertise, _config, _data })
+        _voters.DefaultValueFactory = _maxVoters.DefaultValueFactory = null;
+        Option[] options = [_id, _name, _voters, _maxVoters, _zone, _bootstrapNodes, _peers, _listen, _advertise, _config, _data];
+        foreach (var option in options)
             command.Add(option);
         _tls.AddTo(command);
     }
@@ -66,6 +72,8 @@ internal sealed class NodeOptions
         {
             ["consensus.name"] = parsed.GetValue(_name),
             ["consensus.voters"] = parsed.GetValue(_voters) is > 0 and var voters ? $"{voters}" : null,
+            ["consensus.max-voters"] = parsed.GetValue(_maxVoters) is > 0 and var most ? $"{most}" : null,
+            ["consensus.zone"] = parsed.GetValue(_zone),
             ["consensus.bootstrap-nodes"] = parsed.GetValue(_bootstrapNodes),
             ["consensus.peers"] = parsed.GetValue(_peers),
             ["remote.dot-netty.tcp.hostname"] = listen is { Host: var host } ? Ports.Bindable(host.Trim('[', ']')) : null,

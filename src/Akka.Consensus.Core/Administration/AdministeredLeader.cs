@@ -23,15 +23,46 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
     private Ballot _ballot = Ballot.Zero;
     private TimeSpan _drainedAt;
     private bool _mayStop;
+    private bool _isShuttingDown;
+    private int _forwarded;
 
     /// <summary>The role that serves all other clients.</summary>
     public LeaderRole Leader => leader;
 
     /// <summary>The nodes that share this one's configuration.</summary>
-    public Roster Roster { get; init; } = new(self, new Bootstrap(self, voters: 0, settings.ElectionTimeout), settings.ElectionTimeout);
+    public Roster Roster { get; init; } = Roster.OfFixedIds(self, settings.ElectionTimeout);
+
+    /// <summary>The clock of <see cref="Leader"/> and <see cref="Roster"/>. The methods of this class take the real time.</summary>
+    public RunningClock Clock { get; init; } = new(settings.ElectionTimeout);
+
+    /// <summary>Whether a node that is shutting down should still wait.</summary>
+    public Advice StopAdvice { get; private set; } = Advice.Wait;
 
     /// <inheritdoc/>
-    public Pace Pace => leader.IsEstablished && reconfigurer.IsBusy ? Pace.Busy : leader.Pace;
+    public Pace Pace =>
+        (leader.IsEstablished && reconfigurer.IsBusy) || (_isShuttingDown && StopAdvice == Advice.Wait) ? Pace.Busy : leader.Pace;
+
+    private VoteHandOver Vote => field ??= new VoteHandOver(leader, Roster);
+
+    /// <summary>This node is shutting down. It should keep running while <see cref="StopAdvice"/> says so.</summary>
+    public void BeginStop(TimeSpan now)
+    {
+        now = Clock.Read(now);
+        _isShuttingDown = true;
+        Vote.Begin(now);
+        StopAdvice = Vote.StateAt(now);
+    }
+
+    /// <inheritdoc cref="Autopilot.Downed"/>
+    public void Downed(TimeSpan now, NodeId node) => reconfigurer.Autopilot.Downed(Clock.Read(now), node);
+
+    /// <summary>A failure detector reports a node. Just after a pause of this process, it reports healthy ones too.</summary>
+    public void Suspect(TimeSpan now, NodeId node, Effects effects)
+    {
+        now = Clock.Read(now);
+        if (now >= Clock.LastPause.End + settings.ElectionTimeout)
+            leader.Suspect(now, node, effects);
+    }
 
     /// <inheritdoc/>
     public void Recover(IEvent stored) => leader.Recover(stored);
@@ -40,22 +71,44 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
     public void Start(TimeSpan now, Effects effects)
     {
         _twin = new TwinWatch(self, settings.ElectionTimeout, startedAt: now);
-        leader.Start(now, effects);
+        leader.Start(Clock.Read(now), effects);
     }
 
     /// <inheritdoc/>
     public void Tick(TimeSpan now, Effects effects)
     {
-        leader.Election.Health = _health.Tick(now);
+        now = Clock.Read(now);
+        if (Clock.LastPause.Length >= Roster.Times.Stopped && now < Clock.LastPause.End + settings.ElectionTimeout)
+            Roster.BeginProbation(now);
+        leader.Election.Health = _health.Tick(now) with { Zone = Roster.Zone };
         leader.Tick(now, effects);
         Roster.Tick(now, leader.IsServing, effects);
         if (leader.IsServing)
             reconfigurer.Tick(now, effects);
+        TickStop(now);
         AnswerConfirmed(now, effects);
     }
 
     /// <inheritdoc/>
     public void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
+    {
+        if (message is RunsElsewhere report)
+            _twin?.Receive(now, from.Node, report, leader.Membership);
+        else
+            Handle(Clock.Read(now), from, message, effects);
+    }
+
+    private void TickStop(TimeSpan now)
+    {
+        Vote.Tick(now);
+        if (Roster.StoppingSince is null)
+            return;
+        if (Roster.Find(now, self) is { } own)
+            Vote.Receive(now, self, reconfigurer.Advise(now, new Greeting(self, own)));
+        StopAdvice = Vote.StateAt(now);
+    }
+
+    private void Handle(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         switch (message)
         {
@@ -67,14 +120,17 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
                 leader.Receive(now, from, message, effects);
                 break;
             case Hello hello:
-                Roster.Receive(now, from.Node, hello, effects);
+                Roster.Receive(now, from.Node, hello, effects, () => reconfigurer.Advise(now, new Greeting(from.Node, hello)));
+                if (hello.IsReply)
+                    Vote.Receive(now, from.Node, hello.Advice);
 
                 // It may never have read the entry that added it, and so does not follow the log up to its removal.
                 if (leader.Membership.Retired.Contains(from.Node))
                     effects.Send(RoleAddress.Acceptor(from.Node), leader.Membership.NoticeFor(from.Node));
                 break;
-            case RunsElsewhere report:
-                _twin?.Receive(now, from.Node, report, leader.Membership);
+            case ClientMessage { IsForwarded: false } stray when Roster.IsStandingBy && Roster.Contacts(now) is [_, ..] members:
+                _forwarded = (_forwarded + 1) % members.Count;
+                effects.Send(RoleAddress.Proposer(members[_forwarded]), stray with { IsForwarded = true });
                 break;
             case LearnerHalted:
                 _health.IsHalted = true;
@@ -180,22 +236,26 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
     private IReply Drain(TimeSpan now, long number, Effects effects)
     {
         var (voters, election) = (leader.Membership.Voters, leader.Election);
-        var others = voters.Count(id => election.IsAliveAndUndrained(now, id));
+        var others = voters.Where(id => election.IsAliveAndUndrained(now, id) && Roster.StopOf(now, id) is null).ToList();
         if (!election.IsContent || reconfigurer.Membership.IsChanging)
             return new DrainAnswer(number, MayStop: false);
-        if (others <= voters.Length / 2 && voters.Contains(self))
+        if (!VoterPolicy.KeepsQuorum(voters.Length, others) && voters.Contains(self))
         {
             election.IsDrained = _mayStop;
-            return new RequestRefused(number, $"Without {self}, only {others} of {voters.Length} voters are reachable and not drained. "
-                + "Restart the drained voters, or start or add others first.");
+            if (!_mayStop && !_isShuttingDown)
+                Vote.Cancel();
+            return new RequestRefused(number, $"Without {self}, only {others.Count} of {voters.Length} voters are reachable and not "
+                + "drained. Restart the drained voters, or start or add others first.");
         }
 
         if (!election.IsDrained)
             (election.IsDrained, _drainedAt) = (true, now);
+        Vote.Begin(now);
         leader.Leave(now, effects);
 
         // Another node may have been drained at the same moment. Its next heartbeats tell.
-        _mayStop |= leader.HasLeft && leader.Leader.Node != self && now - _drainedAt >= settings.ElectionTimeout;
+        _mayStop |= leader.HasLeft && leader.Leader.Node != self && now - _drainedAt >= settings.ElectionTimeout
+            && Vote.StateAt(now) != Advice.Wait;
         return new DrainAnswer(number, _mayStop);
     }
 }

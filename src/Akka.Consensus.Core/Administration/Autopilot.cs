@@ -10,62 +10,81 @@ namespace Akka.Consensus.Core.Administration;
 internal sealed record VoterPlan(ImmutableArray<NodeId> Voters, MemberRole Dropped);
 
 /// <summary>
-/// Decides the changes of members that an operator would otherwise ask for, in a group whose nodes have names. They are ordinary changes
+/// Decides all automatic changes of members, by applying the <see cref="VoterPolicy"/> to what the leader knows. They are ordinary changes
 /// through the log, so they need a majority, and an id still has one journal. Not thread-safe.
 /// </summary>
 internal class Autopilot(Roster roster, GroupSettings settings)
 {
-    // A learner that was scaled away must not hold back the next upgrade of the format.
-    private TimeSpan ForgetAfter => 600 * settings.ElectionTimeout;
+    // So many members of each zone are kept beyond the limit on learners, because five voters in three zones need them.
+    private const int MembersPerZone = 2;
 
-    /// <summary>How long a voter may be unresponsive before it swaps roles with a learner. A restart takes less.</summary>
-    protected virtual TimeSpan SwapAfter => 30 * settings.ElectionTimeout;
+    private readonly Dictionary<NodeId, TimeSpan> _downedAt = [];
+
+    public VoterPolicy Policy { private get; init; } = new(roster.Voters, roster.Voters + roster.ExtraVoters);
+
+    /// <summary>Whether the nodes have names. Otherwise only <c>auto-replace-after</c> changes the members.</summary>
+    public bool ManagesMembers => roster.Voters > 0;
+
+    protected virtual VoterTimes Times => roster.Times;
+
+    /// <summary>The Akka cluster has downed a node's process, so there is no reason to wait for it.</summary>
+    public virtual void Downed(TimeSpan now, NodeId node)
+    {
+        foreach (var (old, _) in _downedAt.Where(downed => now - downed.Value > Times.Swap).ToList())
+            _downedAt.Remove(old);
+        _downedAt[node] = now;
+    }
 
     /// <summary>The nodes to add as learners. A name that is in use has to fall silent first.</summary>
-    public IEnumerable<NodeId> Newcomers(TimeSpan now, Membership present, MemberMonitor monitor) => roster.Newcomers(now)
-        .Where(id => !present.UsedIds.Contains(id) && !HasRunningNamesake(now, id, present, monitor)).DistinctBy(NodeName.Of);
+    public List<NodeId> Newcomers(TimeSpan now, Membership present, MemberMonitor monitor)
+    {
+        var added = new List<NodeId>();
+        foreach (var (id, hello) in roster.Newcomers(now).OrderBy(greeting => greeting.Node, NodeName.Order))
+        {
+            var isNameFree = !HasRunningNamesake(now, id, present, monitor) && !added.Exists(other => NodeName.AreNamesakes(other, id));
+            if (isNameFree && !present.UsedIds.Contains(id) && MayAdopt(hello, present) && IsNeeded(now, id, added, present, monitor))
+                added.Add(id);
+        }
 
-    /// <summary>The learners that have come back as another incarnation, or are gone for long.</summary>
+        return added;
+    }
+
+    /// <summary>The learners that have come back as another incarnation, are gone for long, or are gone and take the last place.</summary>
     public IReadOnlyList<NodeId> Departed(TimeSpan now, Membership present, MemberMonitor monitor) =>
     [
-        .. present.With(MemberRole.Learner).Where(m => monitor.IsStopped(now, m)
-            && (HasRunningNamesake(now, m.Id, present, monitor) || monitor.SilenceOf(now, m) >= ForgetAfter))
-            .Select(m => m.Id),
+        .. present.With(MemberRole.Learner).Where(m => monitor.IsStopped(now, m) && (HasRunningNamesake(now, m.Id, present, monitor)
+            || monitor.SilenceOf(now, m) >= Times.Forget || present.Members.Length == Membership.MaxMembers)).Select(m => m.Id),
     ];
 
     /// <summary>The next change of the voters; null if none is due.</summary>
     public VoterPlan? Plan(TimeSpan now, Membership present, MemberMonitor monitor)
     {
-        var voters = present.With(MemberRole.Voter).ToList();
-        var ready = present.With(MemberRole.Learner).Where(m => monitor.IsCaughtUp(now, m)).Select(m => m.Id).ToList();
-        ready.Sort(NodeName.Order);
-        foreach (var lost in voters.Where(v => monitor.IsStopped(now, v)))
-        {
-            if (ready.FindAll(id => Succeeds(id, lost.Id)) is [var successor, ..])
-                return new VoterPlan(present.Voters.Replace(lost.Id, successor), MemberRole.Leaving);
-        }
-
-        // A wrong suspicion costs no safety: the swap is a stop-sign, which a majority of the old voters chooses. The number of voters
-        // stays, and one that the leader cannot reach gives way to one that has its log. The former voter stays a member, with its journal.
-        var spares = Spares(ready, present);
-        if (settings.SwapsUnresponsiveVoters && spares.Count > 0 && voters.Find(v => monitor.SilenceOf(now, v) >= SwapAfter) is { } absent)
-            return new VoterPlan(present.Voters.Replace(absent.Id, spares[0]), MemberRole.Learner);
-        if (!IsAgreed(now, present, monitor))
+        var learners = present.With(MemberRole.Learner).Where(m => MayPromote(now, m.Id) && monitor.IsCaughtUp(now, m)).ToList();
+        if (PlanRemoval(now, present, monitor, learners) is { } removal)
+            return new VoterPlan(removal, MemberRole.Leaving);
+        if (!MayDemote(present) || IsGathering(now, present, monitor))
             return null;
-        if (voters.Count < roster.Voters && spares.Count > 0)
-            return new VoterPlan([.. present.Voters, .. spares.Take(roster.Voters - voters.Count)], MemberRole.Learner);
-        if (!monitor.HasLedForElectionTimeout(now))
-            return null;
-        var silent = voters.FindAll(v => !monitor.ProgressOf(now, v).IsHeard);
-        var last = (silent.Count > 0 ? silent : voters).Select(v => v.Id).Max(NodeName.Order);
-        if (voters.Count > roster.Voters)
-            return new VoterPlan(present.Voters.Remove(last), MemberRole.Learner);
-
-        // A StatefulSet that shrinks takes away the last names, so the first ones vote.
-        return silent.Count == 0 && spares is [var first, ..] && NodeName.Order.Compare(first, last) < 0
-            ? new VoterPlan(present.Voters.Replace(last, first), MemberRole.Learner)
+        var voters = present.With(MemberRole.Voter).Select(m => Describe(now, m.Id, AvailabilityOf(now, m, monitor))).ToList();
+        var spares = Spares(learners.Select(m => m.Id), present).ConvertAll(id => Describe(now, id, Availability.Available));
+        var mayImprove = IsAgreed(now, present, monitor) && (voters.Count < roster.Voters || monitor.HasLedFor(now, Times.Timeout));
+        return (Policy.Replace(voters, spares) ?? (mayImprove ? Policy.Improve(voters, spares) : null)) is { } next
+            ? new VoterPlan(next, MemberRole.Learner)
             : null;
     }
+
+    /// <summary>What to tell a stopping node. Call this only while no change of members is proposed and not yet applied.</summary>
+    public virtual Advice AdviseStop(TimeSpan now, NodeId node, Membership present, MemberMonitor monitor)
+    {
+        // A change needs a majority of the former voters until it is complete.
+        if (!present.IsVoter(node) && !present.Former.Contains(node) && !present.Target.Contains(node))
+            return Advice.Released;
+        var mayChange = present.IsChanging || IsGathering(now, present, monitor) || Plan(now, present, monitor) is not null;
+        return mayChange ? Advice.Wait : Advice.NoSuccessor;
+    }
+
+    /// <summary>What to tell a node that wants to be added.</summary>
+    public Advice AdviseNewcomer(TimeSpan now, Greeting newcomer, Membership present, MemberMonitor monitor) =>
+        MayAdopt(newcomer.Hello, present) && !IsNeeded(now, newcomer.Node, [], present, monitor) ? Advice.StandBy : Advice.None;
 
     /// <summary>
     /// Whether a node must not be ready, because a voter has yet to be replaced. A rollout would stop the next voter, and lose the quorum.
@@ -79,6 +98,9 @@ internal class Autopilot(Roster roster, GroupSettings settings)
     /// <param name="verdicts">The leader's verdicts.</param>
     public virtual bool AwaitsReplacement(NodeId node, bool isNew, Membership present, IReadOnlyList<HealthVerdict> verdicts)
     {
+        if (!ManagesMembers)
+            return false;
+
         // A change needs a majority of the former voters until it is complete.
         if (!present.Former.IsEmpty && !present.Former.Contains(node) && (isNew || present.IsVoter(node)))
             return true;
@@ -95,6 +117,75 @@ internal class Autopilot(Roster roster, GroupSettings settings)
     /// <summary>While a rollout changes the number, each leader would otherwise undo what the one before has done.</summary>
     protected virtual bool IsAgreed(TimeSpan now, Membership present, MemberMonitor monitor) =>
         present.Members.All(m => roster.Agrees(m.Id) || monitor.IsStopped(now, m));
+
+    /// <summary>A node with a name must have said lately that it stays.</summary>
+    protected virtual bool MayPromote(TimeSpan now, NodeId learner) =>
+        !ManagesMembers || (roster.Find(now, learner) is not null && roster.StopOf(now, learner) is null);
+
+    /// <summary>A restored group may be a drill. It must not take a node from the group that it came from.</summary>
+    protected virtual bool MayAdopt(Hello newcomer, Membership present) =>
+        present.Epoch == 0 || (!newcomer.IsSearching && (newcomer.OldestGroup == 0 || newcomer.OldestGroup == present.Group));
+
+    /// <summary>Whether a node should be a member. Each learner costs the voters a copy of all their traffic.</summary>
+    protected virtual bool IsNeeded(TimeSpan now, NodeId node, List<NodeId> added, Membership present, MemberMonitor monitor)
+    {
+        if (present.Members.Any(member => NodeName.Of(member.Id) == NodeName.Of(node)))
+            return true;
+
+        // The last place is kept for a member that returns with an empty data directory.
+        var staying = present.Members.Where(m => !monitor.IsStopped(now, m) && roster.StopOf(now, m.Id) is null)
+            .Select(m => m.Id).Concat(added).ToList();
+        if (staying.Count >= Membership.MaxMembers - 1)
+            return false;
+        var voters = roster.Voters + roster.ExtraVoters;
+        var hasAFirstName = staying.Count(other => NodeName.Order.Compare(other, node) < 0) < voters;
+        var zone = roster.Find(now, node)?.Zone ?? "";
+        var isZoneShort = zone.Length > 0 && staying.Select(other => roster.Find(now, other)?.Zone).Distinct().Count() <= voters
+            && staying.Count(other => (roster.Find(now, other)?.Zone ?? zone) == zone) < MembersPerZone;
+        return staying.Count - voters < settings.MaxLearners || hasAFirstName || isZoneShort;
+    }
+
+    /// <summary>Members of format 2 would not let a voter become a learner.</summary>
+    private bool MayDemote(Membership present) => ManagesMembers && present.Level >= Versions.Third;
+
+    /// <summary>Replaces a voter that has lost its journal, or has been unresponsive for <c>auto-replace-after</c>.</summary>
+    private ImmutableArray<NodeId>? PlanRemoval(TimeSpan now, Membership present, MemberMonitor monitor, List<Member> learners)
+    {
+        foreach (var lost in present.With(MemberRole.Voter).Where(voter => MayDemote(present) && monitor.IsStopped(now, voter)))
+        {
+            if (learners.Find(learner => Succeeds(learner.Id, lost.Id)) is { } successor)
+                return present.Voters.Replace(lost.Id, successor.Id);
+        }
+
+        var silent = present.With(MemberRole.Voter).FirstOrDefault(voter => monitor.SilenceOf(now, voter) >= settings.AutoReplaceAfter);
+        var spare = learners.Where(learner => !present.Voters.Any(voter => NodeName.AreNamesakes(voter, learner.Id))).MinBy(m => m.Since);
+        return silent is null || spare is null ? null : present.Voters.Replace(silent.Id, spare.Id);
+    }
+
+    /// <summary>Whether a voter is stopping, and the leader may not know yet who else stops, or who can take its place.</summary>
+    private bool IsGathering(TimeSpan now, Membership present, MemberMonitor monitor)
+    {
+        var stops = present.Voters.Select(voter => now - roster.StopOf(now, voter)).OfType<TimeSpan>().ToList();
+        if (stops.Count == 0)
+            return false;
+        var learners = present.With(MemberRole.Learner).Where(m => MayPromote(now, m.Id)).ToLookup(m => monitor.IsCaughtUp(now, m));
+        var isOneAwaited = learners[true].Count() < stops.Count && (learners[false].Any() || roster.Newcomers(now).Any());
+        return !monitor.HasLedFor(now, Times.Gather) || stops.Min() < (isOneAwaited ? Times.HandOverPatience : Times.Gather);
+    }
+
+    private Availability AvailabilityOf(TimeSpan now, Member voter, MemberMonitor monitor)
+    {
+        var isDowned = _downedAt.TryGetValue(voter.Id, out var at) && now - at < Times.Swap;
+        if (settings.SwapsUnresponsiveVoters && monitor.SilenceOf(now, voter) >= (isDowned ? Times.Timeout : Times.Swap))
+            return Availability.Lost;
+        if (roster.StopOf(now, voter.Id) is not null)
+            return Availability.Stopping;
+        return monitor.ProgressOf(now, voter).IsHeard ? Availability.Available : Availability.Unresponsive;
+    }
+
+    private Candidate Describe(TimeSpan now, NodeId node, Availability availability) => roster.Find(now, node) is { } hello
+        ? new Candidate(node, availability, hello.Zone) { IsOnProbation = hello.IsOnProbation }
+        : new Candidate(node, availability);
 
     private static List<NodeId> Spares(IEnumerable<NodeId> learners, Membership present) =>
         [.. learners.Order(NodeName.Order).ExceptBy(present.Voters.Select(NodeName.Of), NodeName.Of)];

@@ -38,7 +38,7 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
     {
         if (leader.IsServing)
             Observe(now);
-        if (!_wasReady && members.Autopilot is not null)
+        if (!_wasReady && members.Autopilot.ManagesMembers)
             _wasReady = Status(now, id: 0).Health == MemberHealth.Healthy;
         return new HealthReport(leader.Applied, IsHalted, leader.IsServing ? Verdicts(now) : []) { Release = settings.Release };
     }
@@ -63,7 +63,11 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
         {
             Health = HealthOf(self, isHeard: true),
             CannotSnapshot = now < CannotSnapshotUntil,
-            Voters = [.. status.Voters.Select(voter => voter with { Health = HealthOf(voter.Node, voter.IsHeard) })],
+            Voters = [.. status.Voters.Select(voter => voter with
+            {
+                Health = HealthOf(voter.Node, voter.IsHeard),
+                Zone = (voter.Node == self ? leader.Election.Health : leader.Election.HealthReportOf(voter.Node))?.Zone ?? "",
+            })],
         };
 
         // A verdict may be older than this process, so what the node knows about itself comes first.
@@ -77,7 +81,7 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
             // It has not replaced its predecessor yet. A rollout that went on now would take a second voter away.
             if (node == self && leader.Membership.Members.Any(m => m.Role != MemberRole.Learner && NodeName.AreNamesakes(m.Id, self)))
                 return MemberHealth.NotVoting;
-            if (node == self && members.Autopilot?.AwaitsReplacement(self, !_wasReady, leader.Membership, verdicts ?? []) == true)
+            if (node == self && members.Autopilot.AwaitsReplacement(self, !_wasReady, leader.Membership, verdicts ?? []))
                 return MemberHealth.NotVoting;
             if (node == self && verdicts is null && now < FailsUntil)
                 return MemberHealth.NotVoting;

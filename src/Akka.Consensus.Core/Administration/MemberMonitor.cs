@@ -11,9 +11,6 @@ namespace Akka.Consensus.Core.Administration;
 /// </summary>
 internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, TimeSpan electedAt)
 {
-    // In election timeouts: a node that has not answered for this long counts as stopped.
-    private const int TimeoutsToGiveUp = 5;
-
     private readonly SortedDictionary<NodeId, (TimeSpan At, MemberReport Report)> _reports = [];
     private readonly SortedDictionary<NodeId, TimeSpan> _heardAt = [];
     private readonly SortedDictionary<NodeId, (TimeSpan First, TimeSpan Last)> _probed = [];
@@ -27,7 +24,7 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
     /// <summary>The ballot.</summary>
     public Ballot Ballot { get; } = leader.Proposer.Ballot;
 
-    private TimeSpan GiveUpAfter => TimeoutsToGiveUp * settings.ElectionTimeout;
+    private TimeSpan GiveUpAfter { get; } = new VoterTimes(settings.ElectionTimeout).Stopped;
 
     /// <summary>Asks the members that do not vote how far they are, and the roles whether they still need former voters.</summary>
     public void Tick(TimeSpan now, Membership membership, Effects effects)
@@ -143,8 +140,8 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
     public bool StaysFull(TimeSpan now, NodeId id) =>
         ReportOf(now, id) is not null && _fullSince.TryGetValue(id, out var since) && now - since >= GiveUpAfter;
 
-    /// <summary>Whether this leader has led for so long that every running voter has answered it.</summary>
-    public bool HasLedForElectionTimeout(TimeSpan now) => now - electedAt >= settings.ElectionTimeout;
+    /// <summary>Whether this leader has led for some time. After an election timeout, every running voter has answered it.</summary>
+    public bool HasLedFor(TimeSpan now, TimeSpan time) => now - electedAt >= time;
 
     /// <summary>For how long this leader has not heard from a member, at most since its election or the member's addition.</summary>
     public TimeSpan SilenceOf(TimeSpan now, Member member) => now - _heardAt.GetValueOrDefault(member.Id, now);

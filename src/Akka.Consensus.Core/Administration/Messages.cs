@@ -61,6 +61,6 @@ internal sealed record MembersAnswer(long Number, Membership Membership, NodeId 
             && p.Health != MemberHealth.NotVoting));
 
     /// <summary>Whether a majority of the voters answers and has the log up to an index, not counting one node.</summary>
-    public bool HasMajorityWithout(NodeId node, LogIndex index) =>
-        Progress.Count(p => p.Id != node && Membership.IsVoter(p.Id) && p.IsHeard && p.Reached >= index) > Membership.Voters.Length / 2;
+    public bool HasMajorityWithout(NodeId node, LogIndex index) => VoterPolicy.KeepsQuorum(Membership.Voters.Length,
+        Progress.Where(p => p.Id != node && Membership.IsVoter(p.Id) && p.IsHeard && p.Reached >= index));
 }

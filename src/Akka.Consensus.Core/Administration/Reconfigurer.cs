@@ -23,8 +23,8 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     /// <summary>The maps that lose a copy with a founder.</summary>
     public FounderMaps Maps { get; init; } = FounderMaps.None;
 
-    /// <summary>Null if only operators change the members.</summary>
-    public Autopilot? Autopilot { get; init; }
+    /// <summary>Decides the changes that no operator asks for.</summary>
+    public Autopilot Autopilot { get; init; } = new(Roster.OfFixedIds(self, settings.ElectionTimeout), settings);
 
     /// <summary>The newest membership that this node knows. While it serves as the leader, there is no newer one.</summary>
     public Membership Membership => _applied?.Revision > leader.Membership.Revision ? _applied : leader.Membership;
@@ -88,7 +88,7 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
 
         var next = change.Begin(present, NextIndex, id => monitor.ReportOf(now, id)!.Journal);
         if (present.Target.IsEmpty && FindSilentVoters(now, next) is { } unheard)
-            return monitor.HasLedForElectionTimeout(now) ? unheard : null;
+            return monitor.HasLedFor(now, settings.ElectionTimeout) ? unheard : null;
 
         // Only a change that waits for a learner is recorded before its stop-sign, because only such a change can be cancelled.
         if (TryMakeStopSign(now, next) is { } sealedAtOnce)
@@ -96,6 +96,17 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         else if (next.Target.IsEmpty || !next.Target.All(present.IsVoter))
             Propose(next, effects);
         return null;
+    }
+
+    /// <summary>What to tell a node that has greeted this one.</summary>
+    public Advice Advise(TimeSpan now, Greeting greeting)
+    {
+        if (!Autopilot.ManagesMembers || greeting.Hello is { IsMember: true, IsStopping: false })
+            return Advice.None;
+        var monitor = leader.IsServing ? Monitor(now) : null;
+        if (greeting.Hello.IsStopping)
+            return monitor is not null && MayPropose ? Autopilot.AdviseStop(now, greeting.Node, Membership, monitor) : Advice.Wait;
+        return monitor is null ? Advice.None : Autopilot.AdviseNewcomer(now, greeting, Membership, monitor);
     }
 
     /// <summary>The members, and how far each is.</summary>
@@ -125,7 +136,7 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         if (present.Level < Versions.Current && CommonVersion(now) is var common && common > present.Level)
             return present with { Level = common };
         if (present.Former.IsEmpty)
-            return TryMakeStopSign(now, present) ?? TryRetire(now) ?? TryReplace(now);
+            return TryMakeStopSign(now, present) ?? TryRetire(now);
         var ready = present.With(MemberRole.Voter).Count(m => Monitor(now).IsReady(m, Role.RegisterAcceptor));
         return IsHandedOver(ready) ? present with { Former = [] } : null;
     }
@@ -150,28 +161,20 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         return done.Count == 0 ? null : Membership.Retire(done);
     }
 
-    /// <summary><see cref="Maps"/> do not prevent this: the silent voter's copies are away already, and the locks need a voter.</summary>
-    private Membership? TryReplace(TimeSpan now)
-    {
-        var monitor = Monitor(now);
-        if (settings.AutoReplaceAfter is not { } limit || Membership.IsChanging)
-            return null;
-        var silent = Membership.With(MemberRole.Voter).FirstOrDefault(m => monitor.SilenceOf(now, m) >= limit);
-        var spare = Membership.With(MemberRole.Learner).Where(m => monitor.IsCaughtUp(now, m)).MinBy(m => m.Since);
-        return silent is null || spare is null
-            ? null
-            : TryMakeStopSign(now, Membership with { Target = Membership.Voters.Replace(silent.Id, spare.Id) });
-    }
-
-    /// <summary>The next step of the <see cref="Autopilot"/>. Members of version 2 would not let a voter become a learner.</summary>
+    /// <summary>The next step of the <see cref="Autopilot"/>. <see cref="Maps"/> do not prevent it: the locks need their voters.</summary>
     private Membership? TrySteer(TimeSpan now, Effects effects)
     {
         var (monitor, present) = (Monitor(now), Membership);
-        if (Autopilot is null || present.IsChanging || present.Level < Versions.Third)
+        if (present.IsChanging)
             return null;
-        if (Autopilot.Plan(now, present, monitor) is { } plan
+
+        // No keep-alive is acknowledged behind a stop-sign, so none is proposed while the votes for it would not arrive.
+        var voting = present.Voters.Where(voter => leader.Proposer.ProgressOf(voter) is { IsAlive: true });
+        if (VoterPolicy.KeepsQuorum(present.Voters.Length, voting) && Autopilot.Plan(now, present, monitor) is { } plan
             && TryMakeStopSign(now, present with { Target = plan.Voters }, plan.Dropped) is { } next)
             return next;
+        if (!Autopilot.ManagesMembers || present.Level < Versions.Third)
+            return null;
         if (Autopilot.Departed(now, present, monitor) is [_, ..] departed)
             return present.Retire(departed);
         var newcomers = Autopilot.Newcomers(now, present, monitor)

@@ -13,13 +13,9 @@ internal sealed record StopView(Membership Membership, IReadOnlyDictionary<NodeI
     IReadOnlyList<NodeId> Stopping, bool IsFirst);
 
 /// <summary>Whether a node stops now, and a sentence that says why.</summary>
-internal sealed record StopVerdict(bool MayStop, string Reason)
-{
-    /// <summary>A voter to remove, so that the wait can end; null for none.</summary>
-    public NodeId? Remove { get; init; }
-}
+internal sealed record StopVerdict(bool MayStop, string Reason);
 
-/// <summary>Decides when a node that was asked to stop can do so without costing the quorum. Not thread-safe.</summary>
+/// <summary>Decides when a voter that no learner has replaced can stop without costing the quorum. Not thread-safe.</summary>
 /// <remarks>
 /// <para>
 /// Several nodes can be asked at the same time, and each would count on the others. So they queue in the log, and a voter stops only as
@@ -34,13 +30,8 @@ internal sealed record StopVerdict(bool MayStop, string Reason)
 /// </remarks>
 /// <param name="self">This node.</param>
 /// <param name="patience">How long a condition must last before it is no longer taken for a restart or an election.</param>
-/// <param name="mayRemove">Whether the group manages its own members, so that a removed node rejoins by itself.</param>
-internal sealed class StopGuard(NodeId self, TimeSpan patience, bool mayRemove)
+internal sealed class StopGuard(NodeId self, TimeSpan patience)
 {
-    // The smallest group that can tolerate a failure.
-    private const int FewestVoters = 3;
-
-    private readonly Dictionary<NodeId, TimeSpan> _silentSince = [];
     private TimeSpan? _uselessSince;
 
     /// <summary>Decides on the newest view, which is null if no quorum has responded.</summary>
@@ -58,19 +49,18 @@ internal sealed class StopGuard(NodeId self, TimeSpan patience, bool mayRemove)
         if (view is null)
             return new StopVerdict(MayStop: false, useless!);
 
-        NoteSilence(now, view);
         var present = view.Membership;
 
         // A change of voters needs a majority of the former and of the next voters too.
         var needing = new[] { present.Voters, present.Former, present.Target }.Where(voters => voters.Contains(self)).ToList();
         if (needing.Count == 0)
             return new StopVerdict(MayStop: true, "This node does not vote.");
-        if (present.Voters.Length < FewestVoters && !present.IsChanging)
-            return new StopVerdict(MayStop: true, $"A group of fewer than {FewestVoters} voters is unavailable while a voter is stopped.");
+        if (present.Voters.Length < VoterPolicy.FewestTolerant && !present.IsChanging)
+            return new StopVerdict(MayStop: true, "A group of fewer than 3 voters is unavailable while a voter is stopped.");
         if (!view.IsFirst)
             return new StopVerdict(MayStop: false, $"{view.Stopping[0]} is stopping first.");
         if ((needing.Select(voters => FindShortage(view, voters)).FirstOrDefault(s => s is not null) ?? FindSplit(view)) is { } obstacle)
-            return new StopVerdict(MayStop: false, obstacle) { Remove = FindScaledAway(now, view) };
+            return new StopVerdict(MayStop: false, obstacle);
         return new StopVerdict(MayStop: true, "The other voters form a quorum.");
     }
 
@@ -89,7 +79,7 @@ internal sealed class StopGuard(NodeId self, TimeSpan patience, bool mayRemove)
     private string? FindShortage(StopView view, ImmutableArray<NodeId> voters)
     {
         var left = HealthyOthers(view, voters);
-        return left.Count > voters.Length / 2
+        return VoterPolicy.KeepsQuorum(voters.Length, left)
             ? null
             : $"The group would lose its quorum. Of the voters {string.Join(", ", voters)}, the healthy ones left would be: "
               + $"{(left.Count == 0 ? "none" : string.Join(", ", left))}. Start or repair the others.";
@@ -97,43 +87,17 @@ internal sealed class StopGuard(NodeId self, TimeSpan patience, bool mayRemove)
 
     /// <summary>
     /// Health shows only the links to the leader, which may be this node. Two restarted voters can both reach it and not each other, for
-    /// as long as DNS caches their former addresses. An election needs one voter that reaches a majority.
+    /// as long as DNS caches their former addresses.
     /// </summary>
     private string? FindSplit(StopView view)
     {
         var voters = view.Membership.Voters;
         var left = HealthyOthers(view, voters);
-        return left.Exists(voter => view.Reach[voter].Intersect(left).Count() > voters.Length / 2)
+        return VoterPolicy.KeepsQuorum(voters.Length, left, (a, b) => view.Reach[a].Contains(b) || view.Reach[b].Contains(a))
             ? null
             : $"The voters {string.Join(", ", left)} cannot reach each other. If this persists, check DNS and the network.";
     }
 
     private List<NodeId> HealthyOthers(StopView view, ImmutableArray<NodeId> voters) =>
         [.. voters.Where(id => id != self && view.Health.TryGetValue(id, out var health) && health == MemberHealth.Healthy)];
-
-    /// <summary>
-    /// A StatefulSet that shrinks deletes its last pods, while the others still want the former number of voters. They get the new number
-    /// only by a restart, for which the deleted voters must go first. A removed voter that returns cannot help to restore a quorum, so
-    /// none is removed unless the removals end the shortage.
-    /// </summary>
-    private NodeId? FindScaledAway(TimeSpan now, StopView view)
-    {
-        var voters = view.Membership.Voters;
-        if (!mayRemove || view.Membership.IsChanging || FindShortage(view, voters) is null)
-            return null;
-        var gone = voters.OrderDescending(NodeName.Order).SkipLast(FewestVoters)
-            .TakeWhile(id => _silentSince.TryGetValue(id, out var since) && now - since >= patience).ToList();
-        return FindShortage(view, voters.RemoveRange(gone)) is null ? gone[0] : null;
-    }
-
-    private void NoteSilence(TimeSpan now, StopView view)
-    {
-        foreach (var (member, health) in view.Health)
-        {
-            if (health == MemberHealth.Silent)
-                _silentSince.TryAdd(member, now);
-            else
-                _silentSince.Remove(member);
-        }
-    }
 }

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.Downing;
@@ -99,11 +100,13 @@ internal class DeadLinks(TimeSpan wait)
         if (!registry.IsVoter(_alive[id]))
             return true;
         var leaving = planned.Append(id).Select(member => _alive[member]).ToHashSet();
-        var remaining = _alive.Where(m => !leaving.Contains(m.Value) && registry.Works(m.Key, m.Value)).Select(m => m.Key).ToList();
+        var remaining = _alive.Where(m => !leaving.Contains(m.Value) && registry.Works(m.Key, m.Value))
+            .Select(member => (Id: member.Key, Node: member.Value));
 
         // A process that is shutting down also votes without being a member, but not for that long.
-        var outside = _outsideSince.Values.Count(since => now - since >= wait);
-        return HasConnected(remaining, registry.Voters.Count / 2 + 1 - outside);
+        var outside = _outsideSince.Where(voter => now - voter.Value >= wait).Select(voter => (Id: "", Node: (NodeId?)voter.Key));
+        return VoterPolicy.KeepsQuorum(registry.Voters.Count, remaining.Concat(outside),
+            (one, other) => one.Node != other.Node && !_deadSince.ContainsKey(Link.Between(one.Id, other.Id)));
     }
 
     private static bool IsQuarantine(Registry registry, Link link) => registry.Quarantines.Exists(q => Link.Between(q.By, q.Of) == link);
@@ -159,19 +162,4 @@ internal class DeadLinks(TimeSpan wait)
         .ThenBy(id => IsCostly(registry, _alive[id]))
         .ThenBy(registry.HasReported)
         .ThenByDescending(id => registry.Members.TryGetValue(id, out var registration) ? registration.Token.Value : long.MaxValue);
-
-    /// <summary>Whether this many of these members are different nodes, with no dead link among them.</summary>
-    private bool HasConnected(List<string> voters, int count)
-    {
-        if (count <= 0)
-            return true;
-        foreach (var (index, first) in voters.Index())
-        {
-            var peers = voters.Skip(index + 1).Where(v => _alive[v] != _alive[first] && !_deadSince.ContainsKey(Link.Between(first, v)));
-            if (HasConnected([.. peers], count - 1))
-                return true;
-        }
-
-        return false;
-    }
 }

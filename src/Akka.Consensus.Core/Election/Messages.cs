@@ -35,6 +35,9 @@ internal sealed record HealthReport(LogIndex Applied, bool IsHalted, IReadOnlyLi
 {
     /// <summary>The node's version of the product; empty before format 4.</summary>
     public string Release { get; init; } = "";
+
+    /// <inheritdoc cref="Hello.Zone"/>
+    public string Zone { get; init; } = "";
 }
 
 /// <summary>The health of a member according to the leader.</summary>

@@ -100,6 +100,49 @@ internal sealed record Hello(int Voters, bool IsMember, NodeId? Founder, bool Is
 
     /// <summary>The sender's group, if it is a member; 0 from format 3.</summary>
     public long Group { get; init; }
+
+    /// <summary>The epoch of that group.</summary>
+    public int Epoch { get; init; }
+
+    /// <summary>How many more voters than <see cref="Voters"/> the sender wants if there are enough nodes.</summary>
+    public int ExtraVoters { get; init; }
+
+    /// <summary>The sender's failure domain; empty if it names none.</summary>
+    public string Zone { get; init; } = "";
+
+    /// <summary>Whether the sender is shutting down, or was drained.</summary>
+    public bool IsStopping { get; init; }
+
+    /// <summary>See <see cref="VoterTimes.Probation"/>.</summary>
+    public bool IsOnProbation { get; init; }
+
+    /// <summary>From a node without a group: whether it may yet find members of another group.</summary>
+    public bool IsSearching { get; init; }
+
+    /// <summary>From a node without a group: of the groups that it reaches, the one with the lowest epoch; 0 for none.</summary>
+    public long OldestGroup { get; init; }
+
+    /// <summary>In a reply: what the receiver should do.</summary>
+    public Advice Advice { get; init; }
+}
+
+/// <summary>What the leader tells a node that is stopping, or that wants to be added.</summary>
+internal enum Advice
+{
+    /// <summary>Nothing. Version 0.4 gives no advice.</summary>
+    None,
+
+    /// <summary>A change of voters is under way, or may follow.</summary>
+    Wait,
+
+    /// <summary>The node does not vote, and will not be promoted.</summary>
+    Released,
+
+    /// <summary>The node stays a voter, because none can take its place.</summary>
+    NoSuccessor,
+
+    /// <summary>The group has enough learners. The node serves as a client until it is needed.</summary>
+    StandBy,
 }
 
 /// <summary>The journal of a node that does not know its group.</summary>

@@ -5,7 +5,7 @@ internal readonly record struct Greeting(NodeId Node, Hello Hello);
 
 /// <summary>
 /// The nodes that share one configuration. A node without a group greets everybody, so that it is added to a group or takes part in a
-/// <see cref="Members.Bootstrap"/>. A leader greets its members, to learn how many voters they want. Not thread-safe.
+/// <see cref="Members.Bootstrap"/>. A leader greets its members, to learn their settings and their state. Not thread-safe.
 /// </summary>
 /// <param name="self">This node.</param>
 /// <param name="bootstrap">Decides on a new group.</param>
@@ -18,10 +18,13 @@ internal sealed class Roster(NodeId self, Bootstrap bootstrap, TimeSpan timeout)
     private const int MaxNodes = 2 * Membership.MaxMembers;
 
     private readonly SortedDictionary<NodeId, (TimeSpan At, Hello Hello)> _heard = [];
+    private readonly Dictionary<NodeId, (TimeSpan Since, TimeSpan Last)> _stopping = [];
+    private readonly Newcomer _newcomer = new(new VoterTimes(timeout));
 
     // Null until the acceptor has read its journal. Until then this node sends nothing, so nobody takes it for an empty one.
     private VotingStatus? _status;
     private TimeSpan _greetAt = TimeSpan.MinValue;
+    private TimeSpan? _probationEnd;
 
     /// <summary>The receiver of a message for every node that the shell can find.</summary>
     public static NodeId Everyone { get; } = new("*");
@@ -31,6 +34,23 @@ internal sealed class Roster(NodeId self, Bootstrap bootstrap, TimeSpan timeout)
 
     /// <summary>How many voters the group shall have; 0 if an operator changes the members. Then this class only answers.</summary>
     public int Voters => bootstrap.Voters;
+
+    /// <inheritdoc cref="Hello.ExtraVoters"/>
+    public int ExtraVoters { get; init; }
+
+    /// <inheritdoc cref="Hello.Zone"/>
+    public string Zone { get; init; } = "";
+
+    public VoterTimes Times { get; init; } = new(timeout);
+
+    /// <summary>Since when this node is stopping; null if it is not.</summary>
+    public TimeSpan? StoppingSince { get; set; }
+
+    /// <summary>Whether this node is in no group, because the group has enough learners.</summary>
+    public bool IsStandingBy => _status?.NewJournal is not null && _newcomer.IsStandingBy;
+
+    /// <summary>The roster of a node without a name.</summary>
+    public static Roster OfFixedIds(NodeId self, TimeSpan timeout) => new(self, new Bootstrap(self, voters: 0, timeout), timeout);
 
     /// <summary>Takes what is durable in the journal of this node's acceptor.</summary>
     public void Observe(VotingStatus status)
@@ -42,48 +62,99 @@ internal sealed class Roster(NodeId self, Bootstrap bootstrap, TimeSpan timeout)
             bootstrap.MeetMember();
     }
 
+    /// <summary>This node was paused or cut off for so long that it counted as stopped.</summary>
+    public void BeginProbation(TimeSpan now) => _probationEnd = now + Times.Probation;
+
     /// <summary>Takes the greeting of another node, and answers it.</summary>
-    public void Receive(TimeSpan now, NodeId from, Hello hello, Effects effects)
+    public void Receive(TimeSpan now, NodeId from, Hello hello, Effects effects, Func<Advice>? advise = null)
     {
         if (hello.IsMember)
             bootstrap.MeetMember();
         if (_status is null || from == self)
             return;
-        if (Voters > 0 && (_heard.Count < MaxNodes || _heard.ContainsKey(from)))
+        var isMember = _status.Membership.Find(from) is not null;
+        var hasRoom = _heard.Count < MaxNodes || _heard.ContainsKey(from)
+            || _status.Membership.Members.Any(member => NodeName.Of(member.Id) == NodeName.Of(from));
+        if (Voters > 0 && hasRoom)
             _heard[from] = (now, hello);
+        if (Voters > 0 && isMember && hello.IsStopping)
+            _stopping[from] = (StopOf(now, from) ?? now, now);
+        if (_status.NewJournal is not null)
+            _newcomer.Receive(now, from, hello);
         if (!hello.IsReply)
-            effects.Send(RoleAddress.Proposer(from), Greet(_status) with { IsReply = true });
+            effects.Send(RoleAddress.Proposer(from), Greet(now, _status) with { IsReply = true, Advice = advise?.Invoke() ?? default });
     }
 
     /// <summary>Greets the others, and takes the next step of a bootstrap.</summary>
     public void Tick(TimeSpan now, bool leads, Effects effects)
     {
-        if (Voters == 0 || _status is not { } status || (status.Membership.IsKnown && !leads))
+        if (Voters == 0 || _status is not { } status)
             return;
+        _probationEnd ??= now + Times.Probation;
         if (status.NewJournal is { } journal)
+        {
+            _probationEnd = now + Times.FirstProbation;
             bootstrap.Tick(now, journal, Recent(now), effects);
-        if (now < _greetAt)
-            return;
+        }
+
         foreach (var (old, _) in _heard.Where(h => now - h.Value.At > TimeoutsToForget * timeout).ToList())
+        {
             _heard.Remove(old);
-        _greetAt = now + (leads ? timeout : timeout / 4);
-        foreach (var node in leads ? status.Membership.Members.Select(m => m.Id).Where(id => id != self) : [Everyone])
-            effects.Send(RoleAddress.Proposer(node), Greet(status));
+            _stopping.Remove(old);
+        }
+
+        // Any member may be the next leader, and must know of a stop by then.
+        var announcesStop = status.Membership.IsKnown && StoppingSince is not null;
+        if (!announcesStop && (now < _greetAt || (status.Membership.IsKnown && !leads)))
+            return;
+        _greetAt = now + (leads ? timeout : IsStandingBy ? timeout * 3 / 4 : timeout / 4);
+        var receivers = status.Membership.IsKnown
+            ? status.Membership.Members.Select(m => m.Id).Where(id => id != self)
+            : Contacts(now).DefaultIfEmpty(Everyone);
+        foreach (var node in receivers)
+            effects.Send(RoleAddress.Proposer(node), Greet(now, status));
     }
 
     /// <summary>The nodes that want to be added.</summary>
-    public IEnumerable<NodeId> Newcomers(TimeSpan now) =>
-        Recent(now).Where(g => g.Hello is { IsMember: false, Voters: > 0 }).Select(g => g.Node);
+    public IEnumerable<Greeting> Newcomers(TimeSpan now) =>
+        Recent(now).Where(g => g.Hello is { IsMember: false, IsStopping: false, Voters: > 0 });
+
+    /// <inheritdoc cref="Newcomer.Contacts"/>
+    public List<NodeId> Contacts(TimeSpan now) => IsStandingBy ? _newcomer.Contacts(now) : [];
+
+    /// <summary>What a node has lately said about itself; null if nothing.</summary>
+    public Hello? Find(TimeSpan now, NodeId node) =>
+        node == self && _status is { } status ? Greet(now, status) : _heard.GetValueOrDefault(node).Hello;
+
+    /// <summary>Since when a member is stopping; null if it is not. An earlier greeting that arrives late does not undo that.</summary>
+    public TimeSpan? StopOf(TimeSpan now, NodeId node) => node == self ? StoppingSince
+        : _stopping.TryGetValue(node, out var stop) && (now - stop.Last < timeout || Find(now, node) is { IsStopping: true }) ? stop.Since
+        : null;
 
     /// <summary>Whether a node has lately said that it wants as many voters as this one.</summary>
-    public bool Agrees(NodeId node) => node == self || (_heard.TryGetValue(node, out var last) && last.Hello.Voters == Voters);
+    public bool Agrees(NodeId node) =>
+        node == self || (_heard.TryGetValue(node, out var last) && (last.Hello.Voters, last.Hello.ExtraVoters) == (Voters, ExtraVoters));
 
     /// <summary>Tells an operator what this node waits for; null if it is a member, or has not read its journal.</summary>
-    public string? DescribeWait(TimeSpan now) => _status?.NewJournal is { } journal ? bootstrap.DescribeWait(journal, Recent(now)) : null;
+    public string? DescribeWait(TimeSpan now) => _status?.NewJournal is not { } journal ? null
+        : IsStandingBy ? "The group has enough learners (akka.consensus.max-learners). This node is a client until it is needed."
+        : _newcomer.HasMetTwoGroups ? "It reaches two groups, and joins the older one. To join a restored group, stop all old nodes."
+        : bootstrap.DescribeWait(journal, Recent(now));
 
-    private Hello Greet(VotingStatus status) => status.NewJournal is { } journal
-        ? bootstrap.Greet(journal)
-        : new Hello(Voters, IsMember: true, Founder: null, IsReply: false) { Group = status.Membership.Group };
+    private Hello Greet(TimeSpan now, VotingStatus status)
+    {
+        var (group, epoch) = (status.Membership.Group, status.Membership.Epoch);
+        var hello = status.NewJournal is { } journal
+            ? _newcomer.Describe(now, bootstrap.Greet(journal), bootstrap.Search)
+            : new Hello(Voters, IsMember: true, Founder: null, IsReply: false) { Group = group, Epoch = epoch };
+        return hello with
+        {
+            ExtraVoters = ExtraVoters,
+            Zone = Zone,
+            IsStopping = StoppingSince is not null,
+            IsOnProbation = Voters > 0 && now < (_probationEnd ?? TimeSpan.MaxValue),
+        };
+    }
 
     private List<Greeting> Recent(TimeSpan now) =>
         [.. _heard.Where(h => now - h.Value.At < timeout).Select(h => new Greeting(h.Key, h.Value.Hello))];

@@ -13,6 +13,9 @@ internal sealed record Stamp(long? Group, int Epoch, int Level, int Version)
     /// <summary>See <see cref="Membership.RestoredAt"/>.</summary>
     public long RestoredAt { get; init; }
 
+    /// <summary>Whether the sender has joined a restored group, rather than being the node that an operator restored.</summary>
+    public bool IsAdopted { get; init; }
+
     /// <summary>Stands for the stamp of version 1, which sends none. Clients and participants need no stamp.</summary>
     public static Stamp Absent { get; } = new(Group: null, Epoch: 0, Versions.First, Versions.First);
 

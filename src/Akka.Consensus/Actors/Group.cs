@@ -56,7 +56,7 @@ internal sealed class Group : UntypedActor
     private RoleIncarnation NewProposer(ILoggingAdapter log)
     {
         var proposer = _cores.NewProposer();
-        return new RoleIncarnation(proposer, new LeaderHooks(proposer.Leader, proposer.Roster, _consensus, _router, log,
+        return new RoleIncarnation(proposer, new LeaderHooks(proposer, _consensus, _router, log,
             new QuorumLog(_consensus.Settings, Context.System.ConsensusLog("quorum"))));
     }
 
@@ -70,8 +70,8 @@ internal sealed class Group : UntypedActor
     {
         switch (message)
         {
-            case Suspected suspected:
-                _router.Local(Role.Proposer)?.Tell(suspected);
+            case Suspected or Downed:
+                _router.Local(Role.Proposer)?.Tell(message);
                 break;
             case HandOverLeadership:
                 _router.Local(Role.Proposer)?.Forward(message);

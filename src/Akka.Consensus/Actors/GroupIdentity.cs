@@ -24,8 +24,11 @@ internal sealed class GroupIdentity(Func<ILoggingAdapter> log)
     public Membership Membership
     {
         get => _membership;
-        set => (_membership, _stamp) = (value, Stamp.Of(value));
+        set => (_membership, _stamp) = (value, Stamp.Of(value) with { IsAdopted = value.Epoch > 0 && !WasRestoredHere });
     }
+
+    /// <summary>Whether an operator has begun the group on this node. Set it before the membership.</summary>
+    public bool WasRestoredHere { private get; set; }
 
     /// <summary>The stamp of this node's messages; null until its journal is read, and in a process that is only a client.</summary>
     public Stamp? Stamp => _stamp;

@@ -80,6 +80,8 @@ internal sealed class Guardian : UntypedActor, IWithTimers
             _places.Observe(happened);
         if (message is ClusterEvent.MemberUp up)
             _downing.Observe(up.Member);
+        if (message is ClusterEvent.MemberDowned or ClusterEvent.MemberRemoved { PreviousStatus: not MemberStatus.Exiting })
+            ReportDowned(((ClusterEvent.IMemberEvent)message).Member);
         switch (message)
         {
             case ClusterEvent.UnreachableMember { Member: var gone } when _places.SuccessorOf(gone.UniqueAddress) is { } successor:
@@ -180,6 +182,12 @@ internal sealed class Guardian : UntypedActor, IWithTimers
             _consensus.Peers.SetMembership(node, member.Status == MemberStatus.Up);
     }
 
+    private void ReportDowned(Member member)
+    {
+        if (DowningCheck.HasOurProvider(Context.System) && Voter(member) is { } node)
+            _group.Tell(new Downed(node));
+    }
+
     /// <summary>Suspicion from the cluster's failure detector only speeds up the election; it decides nothing.</summary>
     private void Suspect(Member member)
     {
@@ -230,6 +238,9 @@ internal sealed class Guardian : UntypedActor, IWithTimers
 
 /// <summary>Asks the group to announce this node to an address where a voter may run.</summary>
 internal sealed record NodeAnnouncement(Akka.Actor.Address Seed);
+
+/// <summary>A node's process was downed in the Akka cluster.</summary>
+internal sealed record Downed(NodeId Node);
 
 /// <summary>A voter may have failed: the cluster considers it unreachable, or its connection was closed.</summary>
 internal sealed record Suspected(NodeId Node);

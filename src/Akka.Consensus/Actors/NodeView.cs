@@ -1,5 +1,6 @@
 using Akka.Consensus.Actors.Metrics;
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus.Actors;
 
@@ -10,6 +11,7 @@ internal sealed class NodeView(ConsensusSettings settings)
     private long _applied;
     private bool _leads;
     private int _tolerated;
+    private volatile Advice _stopAdvice = Advice.Wait;
 
     /// <summary>The group's name.</summary>
     public string Group => settings.Group;
@@ -62,6 +64,12 @@ internal sealed class NodeView(ConsensusSettings settings)
 
     /// <summary>What a node with a name last waited for, before it was in a group; null for other nodes.</summary>
     public string? Waits { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Whether the node is shutting down. The proposer reads it, so that this survives a restart of that role.</summary>
+    public bool IsStopping { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Whether a stopping node should still wait for the leader.</summary>
+    public Advice StopAdvice { get => _stopAdvice; set => _stopAdvice = value; }
 
     /// <summary>The number of entries that this node knows to be chosen but has not applied.</summary>
     public long Behind => Math.Max(0, Committed - Applied);

@@ -1,18 +1,47 @@
 using Akka.Actor;
+using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus.Actors;
 
 /// <summary>
-/// Hands over this node's leadership before it leaves the cluster, so that the others need not wait for an election timeout.
+/// Hands over this node's vote and its leadership before it leaves the cluster, so that the others keep their quorum and their leader.
 /// </summary>
 internal static class ShutdownHandOver
 {
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+
     /// <summary>
     /// Registers the handover with CoordinatedShutdown. Meanwhile the roles continue to vote: they stop only after the node has left the
     /// cluster.
     /// </summary>
-    public static void BeforeShutdown(ActorSystem system, Consensus consensus, IActorRef guardian) => CoordinatedShutdown.Get(system)
-        .AddTask(CoordinatedShutdown.PhaseBeforeClusterShutdown, "consensus-hand-over", () => HandOverAsync(consensus, guardian));
+    public static void BeforeShutdown(ActorSystem system, Consensus consensus, IActorRef guardian)
+    {
+        var shutdown = CoordinatedShutdown.Get(system);
+
+        // The timeouts of the phases are the application's, so the wait is spread over two of them.
+        foreach (var phase in new[] { CoordinatedShutdown.PhaseServiceRequestsDone, CoordinatedShutdown.PhaseServiceStop })
+        {
+            shutdown.AddTask(phase, "consensus-hand-over-vote", async () =>
+            {
+                await HandOverVoteAsync(consensus, shutdown.Timeout(phase) * 0.9, CancellationToken.None).ConfigureAwait(false);
+                return Done.Instance;
+            });
+        }
+
+        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeClusterShutdown, "consensus-hand-over", () => HandOverAsync(consensus, guardian));
+    }
+
+    /// <summary>Announces the stop, and waits until a learner has taken this node's vote, or none will.</summary>
+    public static async Task HandOverVoteAsync(Consensus consensus, TimeSpan limit, CancellationToken cancellation)
+    {
+        consensus.View.IsStopping = true;
+        var longest = new VoterTimes(consensus.Settings.Limits.ElectionTimeout).LongestHandOver;
+        for (var end = Clock.Now + (limit < longest ? limit : longest); Clock.Now < end && MustWait(consensus);)
+            await Task.Delay(PollInterval, cancellation).ConfigureAwait(false);
+    }
+
+    private static bool MustWait(Consensus consensus) =>
+        consensus is { Settings.Name.Length: > 0, View.StopAdvice: Advice.Wait, Failed.IsCompleted: false };
 
     private static async Task<Done> HandOverAsync(Consensus consensus, IActorRef guardian)
     {

@@ -49,10 +49,14 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
             IsAllowed = !settings.Join && !HasFormerJournal,
             Names = settings.BootstrapNodes,
         };
-        var roster = new Roster(self, bootstrap, _limits.ElectionTimeout);
+        var roster = new Roster(self, bootstrap, _limits.ElectionTimeout)
+        {
+            ExtraVoters = voters > 0 ? settings.MaxVoters - voters : 0,
+            Zone = settings.Zone,
+        };
         var reconfigurer = new Reconfigurer(self, role, _limits)
         {
-            Autopilot = roster.Voters > 0 ? new Autopilot(roster, _limits) : null,
+            Autopilot = new Autopilot(roster, _limits),
             IsSoleFounder = quorum.Members.Length == 1,
             Maps = settings.FounderMaps,
         };

@@ -65,6 +65,7 @@ internal sealed class OfflineNode : IAsyncDisposable
         await AppendAsync(Role.RegisterAcceptor, [new SinglePaxos.AcceptorCheckpoint([]), .. next.CarryOverRegisters(backup.Registers)])
             .ConfigureAwait(false);
         var log = next.Restore(_settings.NodeId, Random.Shared.NextInt64(), backup.Snapshot, backup.Membership);
+        RestoredMark.Write(_settings.DataDirectory, next.Group);
         await AppendAsync(Role.Acceptor, [log]).ConfigureAwait(false);
     }
 
@@ -76,6 +77,7 @@ internal sealed class OfflineNode : IAsyncDisposable
         var log = next.Recover(survivor.Acceptor, survivor.Snapshot) ?? throw new OperationRefusedException(
             $"The snapshot of {_settings.NodeId} is missing or damaged. Recover from another surviving node, or restore a backup.");
         await AppendAsync(Role.RegisterAcceptor, next.CarryOverRegisters(survivor.Decided)).ConfigureAwait(false);
+        RestoredMark.Write(_settings.DataDirectory, next.Group);
         await AppendAsync(Role.Acceptor, [log]).ConfigureAwait(false);
     }
 

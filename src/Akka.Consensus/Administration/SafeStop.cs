@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Client;
@@ -38,22 +39,35 @@ internal sealed class SafeStop
 
     private ConsensusSettings Settings => _consensus.Settings;
 
-    /// <summary>Waits until the node can be stopped, at most for the limit. Call it once, and shut down afterwards.</summary>
+    /// <summary>Waits until the node can be stopped, or until SIGINT. Call it once, and shut down afterwards.</summary>
+    /// <param name="system">The node's ActorSystem.</param>
+    /// <param name="limit">The longest wait. With zero, the node only hands its vote to a learner.</param>
+    /// <param name="cancellation">The host's shutdown timeout.</param>
     public static async Task WaitAsync(ActorSystem system, TimeSpan limit, CancellationToken cancellation)
     {
-        if (limit == TimeSpan.Zero || !TakesPart(system))
+        if (!TakesPart(system))
             return;
-        var stop = new SafeStop((ExtendedActorSystem)system);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        end.CancelAfter(limit);
+        var (consensus, log) = (Consensus.Get(system), system.ConsensusLog("quorum"));
+
+        // Not disposed of, because a signal may arrive late. Kubernetes cannot shorten a termination, so operators need this.
+        var interrupted = new CancellationTokenSource();
+        using var signal = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => interrupted.Cancel());
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellation, interrupted.Token);
+        end.CancelAfter(limit > TimeSpan.Zero ? limit : Timeout.InfiniteTimeSpan);
         try
         {
-            await stop.RunAsync(end.Token).ConfigureAwait(false);
+            await ShutdownHandOver.HandOverVoteAsync(consensus, TimeSpan.MaxValue, end.Token).ConfigureAwait(false);
+            if (consensus.View.StopAdvice == Advice.Released)
+                log.Info("This node stops now. This node does not vote.");
+            else if (limit > TimeSpan.Zero && TakesPart(system))
+                await new SafeStop((ExtendedActorSystem)system).RunAsync(end.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (end.IsCancellationRequested)
         {
-            stop._log.Warning("{0} has expired. This node stops now, although the group may lose its quorum.",
-                cancellation.IsCancellationRequested ? "HostOptions.ShutdownTimeout" : "The stop timeout");
+            var cause = interrupted.IsCancellationRequested ? "SIGINT has ended the wait"
+                : cancellation.IsCancellationRequested ? "HostOptions.ShutdownTimeout has expired"
+                : "The stop timeout has expired";
+            log.Warning("{0}. This node stops now, although the group may lose its quorum.", cause);
         }
         catch (ObjectDisposedException)
         {
@@ -70,8 +84,8 @@ internal sealed class SafeStop
     private async Task RunAsync(CancellationToken end)
     {
         // Long enough for an election, and for the place of a node that has restarted to expire.
-        var patience = new[] { 30 * Settings.Limits.ElectionTimeout, 3 * Settings.Client.SessionTimeToLive }.Max();
-        var guard = new StopGuard(Settings.NodeId, patience, mayRemove: Settings.Name.Length > 0);
+        var patience = new[] { new VoterTimes(Settings.Limits.ElectionTimeout).Swap, 3 * Settings.Client.SessionTimeToLive }.Max();
+        var guard = new StopGuard(Settings.NodeId, patience);
         while (TakesPart(_system))
         {
             var view = await TryLookAsync(end).ConfigureAwait(false);
@@ -82,9 +96,7 @@ internal sealed class SafeStop
                 return;
             }
 
-            WarnOnce($"This node delays its shutdown. {verdict.Reason}");
-            if (verdict.Remove is { } voter)
-                await TryRemoveAsync(voter, end).ConfigureAwait(false);
+            WarnOnce($"This node delays its shutdown. {verdict.Reason} To stop it anyway, send it SIGINT.");
             await Task.Delay(PollInterval, end).ConfigureAwait(false);
         }
     }
@@ -125,20 +137,6 @@ internal sealed class SafeStop
         catch (Exception failure) when (IsTransient(failure))
         {
             return null;
-        }
-    }
-
-    private async Task TryRemoveAsync(NodeId voter, CancellationToken end)
-    {
-        WarnOnce($"Removing the unresponsive voter {voter}, so that this node can be stopped safely. If it returns, it joins again.");
-        try
-        {
-            var change = new MembershipChange([], [], [voter]);
-            await _operator.AskLeaderAsync((client, number) => new ChangeMembers(client, number, change), end).ConfigureAwait(false);
-        }
-        catch (Exception failure) when (failure is OperationRefusedException or UnauthorizedAccessException || IsTransient(failure))
-        {
-            WarnOnce($"The voter {voter} was not removed. {failure.Message}");
         }
     }
 

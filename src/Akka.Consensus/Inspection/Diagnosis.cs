@@ -1,4 +1,5 @@
 using Akka.Consensus.Client;
+using Akka.Consensus.Core.Members;
 using Akka.Consensus.Locks;
 
 namespace Akka.Consensus.Inspection;
@@ -33,7 +34,7 @@ internal static class Diagnosis
         ];
         return new GroupSummary(problems.Count == 0,
             $"Locks are served by {voters - sick.Count} of {Words.Count(voters, "voter")}. "
-            + $"{HealthReading.ToleranceSentence(status.ToleratedFailures)}",
+            + $"{HealthReading.ToleranceSentence(status.ToleratedFailures)}{DescribeZones(voters, [.. status.Members.Except(sick)])}",
             problems, status, contention);
     }
 
@@ -56,4 +57,13 @@ internal static class Diagnosis
     public static string? Caveat<T>(Reading<T> reading) =>
         reading.IsConfirmed ? null : "No quorum has confirmed this. "
             + $"It is the last state known to {reading.AnsweredBy}, and may be out of date.";
+
+    private static string DescribeZones(int voters, List<MemberStatus> healthy)
+    {
+        var zones = healthy.Select(voter => voter.Zone).OfType<string>().Distinct().ToList();
+        var critical = zones.FindAll(zone => !VoterPolicy.KeepsQuorum(voters, healthy.Where(voter => voter.Zone != zone)));
+        if (critical.Count > 0)
+            return $" The loss of the zone {string.Join(" or ", critical.Select(zone => $"'{zone}'"))} would cost the quorum.";
+        return zones.Count > 0 && healthy.TrueForAll(voter => voter.Zone is not null) ? " It can tolerate the loss of any one zone." : "";
+    }
 }

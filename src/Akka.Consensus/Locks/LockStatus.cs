@@ -140,4 +140,7 @@ public sealed record MemberStatus(string Id, string? Address, bool Reachable, bo
 {
     /// <summary>Whether the voter does its part.</summary>
     public MemberHealth Health { get; init; }
+
+    /// <summary>The voter's <c>akka.consensus.zone</c>; null if it has none, or has not reported it.</summary>
+    public string? Zone { get; init; }
 }

@@ -184,6 +184,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
             v.Node.Value == leader ? "leader" : "follower")
         {
             Health = status.HealthOf(v),
+            Zone = v.Zone.Length > 0 ? v.Zone : null,
         });
         return new GroupStatus(Client.Settings.Group, leader, leader is null ? null : status.Leader.ToString(), status.Node.Value,
             [.. members])

@@ -247,7 +247,7 @@ internal static class AnswerMapping
 
     private static Proto.VoterStatus ToProto(VoterStatus voter)
     {
-        var proto = new Proto.VoterStatus { Node = voter.Node.Value, IsHeard = voter.IsHeard, IsMember = voter.IsMember };
+        var proto = new Proto.VoterStatus { Node = voter.Node.Value, IsHeard = voter.IsHeard, IsMember = voter.IsMember, Zone = voter.Zone };
         if (voter.Location is { } location)
             proto.Location = location;
         if (voter.Health is { } health)
@@ -259,5 +259,6 @@ internal static class AnswerMapping
         new(new NodeId(voter.Node), voter.IsHeard, voter.HasLocation ? voter.Location : null, voter.IsMember)
         {
             Health = voter.HasHealth ? HealthMapping.FromProto(voter.Health) : null,
+            Zone = voter.Zone,
         };
 }

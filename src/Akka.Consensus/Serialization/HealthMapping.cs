@@ -11,6 +11,7 @@ internal static class HealthMapping
         Applied = report.Applied.Value,
         IsHalted = report.IsHalted,
         Release = report.Release,
+        Zone = report.Zone,
         Verdicts = { report.Verdicts.Select(v => new Proto.HealthVerdict { Member = v.Member.Value, Health = (int)v.Health }) },
     };
 
@@ -19,6 +20,7 @@ internal static class HealthMapping
         [.. report.Verdicts.Select(v => new HealthVerdict(new NodeId(v.Member), FromProto(v.Health)))])
     {
         Release = report.Release,
+        Zone = report.Zone,
     };
 
     /// <summary>A later release may know further values. A heartbeat must not be refused for that.</summary>

@@ -48,6 +48,14 @@ internal static class MembershipMapping
             Journal = from.Hello.HasJournal ? (long)from.Hello.Journal : null,
             Pledge = from.Hello.Pledge is { } pledge ? FromProto(pledge) : null,
             Group = (long)from.Hello.Group,
+            Epoch = from.Hello.Epoch,
+            ExtraVoters = from.Hello.ExtraVoters,
+            Zone = from.Hello.Zone,
+            IsStopping = from.Hello.IsStopping,
+            IsOnProbation = from.Hello.IsOnProbation,
+            IsSearching = from.Hello.IsSearching,
+            OldestGroup = (long)from.Hello.OldestGroup,
+            Advice = Enum.IsDefined((Advice)from.Hello.Advice) ? (Advice)from.Hello.Advice : Advice.None,
         },
         Body.RunsElsewhere =>
             new RunsElsewhere(from.RunsElsewhere.Location, new TimeSpan(from.RunsElsewhere.HeardForTicks), from.RunsElsewhere.WinsTies),
@@ -108,6 +116,7 @@ internal static class MembershipMapping
             Version = stamp.Version,
             Lineage = (ulong)stamp.Lineage,
             RestoredAt = stamp.RestoredAt,
+            IsAdopted = stamp.IsAdopted,
         };
         if (stamp.Group is { } group)
             proto.Group = (ulong)group;
@@ -118,6 +127,7 @@ internal static class MembershipMapping
     {
         Lineage = (long)from.Lineage,
         RestoredAt = from.RestoredAt,
+        IsAdopted = from.IsAdopted,
     };
 
     public static Proto.FetchVotes ToProto(FetchVotes fetch) => new() { Configuration = fetch.Configuration, After = fetch.After };
@@ -144,6 +154,14 @@ internal static class MembershipMapping
             IsMember = hello.IsMember,
             IsReply = hello.IsReply,
             Group = (ulong)hello.Group,
+            Epoch = hello.Epoch,
+            ExtraVoters = hello.ExtraVoters,
+            Zone = hello.Zone,
+            IsStopping = hello.IsStopping,
+            IsOnProbation = hello.IsOnProbation,
+            IsSearching = hello.IsSearching,
+            OldestGroup = (ulong)hello.OldestGroup,
+            Advice = (int)hello.Advice,
         };
         if (hello.Founder is { } founder)
             proto.Founder = founder.Value;

@@ -102,25 +102,13 @@ public sealed class StopGuardSpec
         Assert.False(guard.Decide(Long, view: null).MayStop);
     }
 
-    [Fact]
-    public void Only_the_last_of_more_than_three_voters_should_be_removed_and_only_if_it_blocks_the_stop()
-    {
-        Assert.Equal(Pod(4), AfterLong(Guard(0), View(5, 3, 4)).Remove);
-        Assert.Equal(Pod(3), AfterLong(Guard(0), View(4, 3)).Remove);
-        Assert.Null(AfterLong(Guard(0), View(5, 1, 4)).Remove);
-        Assert.Null(AfterLong(Guard(0), View(3, 2)).Remove);
-        Assert.Null(AfterLong(Guard(0), View(5, 2, 3)).Remove);
-        Assert.Null(AfterLong(Guard(1), View(5, 3, 4) with { IsFirst = false }).Remove);
-        Assert.Null(AfterLong(new StopGuard(Pod(0), Long, mayRemove: false), View(5, 3, 4)).Remove);
-    }
-
     private static NodeId Pod(int number) => new($"pod-{number}");
 
-    private static StopGuard Guard(int pod) => new(Pod(pod), Long, mayRemove: true);
+    private static StopGuard Guard(int pod) => new(Pod(pod), Long);
 
     private static StopVerdict AfterLong(StopGuard guard, StopView? view)
     {
-        Assert.True(guard.Decide(TimeSpan.Zero, view) is { MayStop: false, Remove: null });
+        Assert.False(guard.Decide(TimeSpan.Zero, view).MayStop);
         return guard.Decide(Long, view);
     }
 

@@ -24,19 +24,34 @@ internal sealed class Disaster(MembersCluster cluster, Observations seen)
     /// <returns>The only voter of the new group.</returns>
     public Node Strike(Func<Node> newNode) => cluster.Plan.Ending == Ending.Restore ? Restore(newNode) : Recover();
 
-    private Node Restore(Func<Node> newNode)
+    /// <summary>Restores a backup on a further node, beside the running group.</summary>
+    public void Drill(Node trial)
     {
-        var decided = seen.Registers.Keys.ToList();
+        var snapshot = cluster.RoleOf(trial, Role.Learner).Snapshots.Durable = TakeBackup();
+        cluster.RoleOf(trial, Role.Acceptor).Disk.Begin(_epoch.Restore(trial.Id, incarnation: 1, snapshot, cluster.Membership));
+        cluster.Log.Ignore([trial]);
+        trial.Start();
+    }
+
+    private Snapshot TakeBackup()
+    {
         Snapshot? snapshot = null;
         cluster.AddClient(client => new BackupTaker(cluster, client, _source.Id, taken => snapshot = taken)).Start();
         World.Liveness.Demand("a backup can be taken", 30 * Schedule.Second, () => snapshot is not null, missing: () => _source.Name);
         World.RunUntilLive();
+        return snapshot!;
+    }
+
+    private Node Restore(Func<Node> newNode)
+    {
+        var decided = seen.Registers.Keys.ToList();
+        var snapshot = TakeBackup();
         var node = newNode();
         if (cluster.Deployment is { } deployment && deployment.Tainted.Contains(_source))
             deployment.Tainted.Add(node);
         cluster.RoleOf(node, Role.Learner).Snapshots.Durable = snapshot;
         World.Probes.Hit(MembersProbe.BackupWasRestored);
-        return Replace(node, _epoch.Restore(node.Id, incarnation: 1, snapshot!, cluster.Membership),
+        return Replace(node, _epoch.Restore(node.Id, incarnation: 1, snapshot, cluster.Membership),
             [.. decided.Select(name => new SinglePaxos.Proposal(new(name), seen.Registers[name]))]);
     }
 

@@ -122,10 +122,15 @@ internal sealed class MembersCluster : Observer
                 [new StateMachineInstaller(Deployment?.RegisteredOn(node) ?? []), Cores.NewSupervisor(id, settings)]);
             if (!Templates.TryGetValue(node, out var template))
                 return new AdministeredLeader(id, settings, leader, Cores.NewReconfigurer(id, leader, settings));
-            var roster = new Roster(id, Cores.NewBootstrap(id, template, settings.ElectionTimeout), settings.ElectionTimeout);
+            var roster = new Roster(id, Cores.NewBootstrap(id, template, settings.ElectionTimeout), settings.ElectionTimeout)
+            {
+                ExtraVoters = template.ExtraVoters,
+                Zone = template.Zone,
+                Times = new VoterTimes(settings.ElectionTimeout) { Probation = Template.Probation },
+            };
             roster.Bootstrap.Search = Search.Complete;
             var reconfigurer = new Reconfigurer(id, leader, settings) { Autopilot = Cores.NewAutopilot(roster, settings) };
-            return new AdministeredLeader(id, settings, leader, reconfigurer) { Roster = roster };
+            return new AdministeredLeader(id, settings, leader, reconfigurer) { Roster = roster, Clock = Cores.NewClock(settings) };
         });
         Add(Role.Learner, () =>
         {

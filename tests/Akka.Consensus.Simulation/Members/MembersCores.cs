@@ -5,6 +5,7 @@ using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.SinglePaxos;
 using Akka.Consensus.Core.StateMachines;
+using Akka.Consensus.Core.Support;
 using Akka.Consensus.Simulation.Log;
 using GroupSettings = Akka.Consensus.Core.MultiPaxos.GroupSettings;
 
@@ -19,6 +20,8 @@ internal class MembersCores : LogCores
         new(self, template.Voters, timeout) { Names = template.BootstrapNodes };
 
     public virtual Autopilot NewAutopilot(Roster roster, GroupSettings settings) => new(roster, settings);
+
+    public virtual RunningClock NewClock(GroupSettings settings) => new(settings.ElectionTimeout);
 
     public virtual KnownGroup NewKnownGroup() => new();
 

@@ -85,7 +85,7 @@ internal sealed record MembersPlan(FaultPlan Faults, int Founders, bool LosesDis
     public MembersPlan WithNames() => this with
     {
         Founders = 0,
-        Group = Group with { AutoReplaceAfter = null },
+        Group = Group with { AutoReplaceAfter = null, MaxLearners = int.MaxValue },
         Machines = Machines is null ? null : Machines with { From = Machines.From + 11 * Schedule.Second },
     };
 

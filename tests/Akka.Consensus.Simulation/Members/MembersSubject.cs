@@ -17,6 +17,8 @@ internal sealed class MembersSubject : Subject
     [
         "R1", "R2", "R3", "R4", "R5", "R6", "R7", "R8", "R9", "R10", "R11", "M5", "amnesia",
         Liveness.Rule(MembersRun.Changes), Liveness.Rule(TemplateRun.Settles), Liveness.Rule(TemplateRun.RollsOut),
+        FleetRun.Quorum, FleetRun.Sessions, FleetRun.Probation, FleetRun.Drills, FleetRun.Learners, FleetRun.Settles,
+        Liveness.Rule(FleetRun.Replaced),
         "A1", "A2", "A3", "A4", "A5", "A6", "A7", "A8",
         Liveness.Rule(MembersMachines.Flagged), Liveness.Rule(MembersMachines.Equal),
     ];
@@ -55,6 +57,17 @@ internal sealed class MembersSubject : Subject
         Named("unresponsive voter is never replaced", new WrongSwap(afterSeconds: 3600), Liveness.Rule(TemplateRun.RollsOut)),
         Named("learner is ready before the replacement", new WrongSwap(isAlwaysReady: true), Liveness.Rule(TemplateRun.RollsOut)),
         Named("number of the leader counts", new LeadersNumberCounts(), "R11"),
+        New("stop does not wait for the leader", FleetFlaw.StopDoesNotWait, FleetEpisode.Stops, FleetRun.Quorum),
+        New("stopping learner is promoted", FleetFlaw.StoppingLearnerPromoted, FleetEpisode.Stops, FleetRun.Quorum),
+        New("voters never become fewer for a stop", FleetFlaw.NeverShrinks, FleetEpisode.Stops, FleetRun.Quorum),
+        New("voters never grow", FleetFlaw.NeverGrows, FleetEpisode.Stops, FleetRun.Settles),
+        New("zones are ignored", FleetFlaw.ZonesIgnored, FleetEpisode.Stops, FleetRun.Settles),
+        New("every node becomes a learner", FleetFlaw.EveryNodeLearns, FleetEpisode.Stops, FleetRun.Learners),
+        New("restarted node votes at once", FleetFlaw.NoProbation, FleetEpisode.CrashLoop, FleetRun.Probation),
+        New("downed voter is awaited", FleetFlaw.DowningIgnored, FleetEpisode.CrashLoop, Liveness.Rule(FleetRun.Replaced)),
+        New("drill adopts a node", FleetFlaw.DrillAdopts, FleetEpisode.Drill, FleetRun.Drills),
+        New("keep-alives wait for the disks", FleetFlaw.KeepAlivesWaitForTheDisk, FleetEpisode.HangingDisks, FleetRun.Sessions),
+        New("own pauses count as silence of others", FleetFlaw.OwnPausesCount, FleetEpisode.ShortPauses, FleetRun.Sessions),
         New("slow state machine in the learner", new MachinesInTheLearner(), Trouble.Slow, "A1"),
         New("large state saved in the learner", new MachinesInTheLearner(), Trouble.Large, "A1"),
         New("missing state machine halts the learner", new MachinesInTheLearner(), Trouble.Missing, "A1"),
@@ -78,12 +91,20 @@ internal sealed class MembersSubject : Subject
         New("retirement ignored", new OperatorIgnored(), Trouble.Abandoned, Liveness.Rule(MembersMachines.Equal)),
     ];
 
-    /// <summary>In every fifth run the nodes have names, whatever its map and its ending are, unless it is calm.</summary>
-    public override RunResult Run(RunRequest request) => request.Seed % 5 == 2 && PlanOf(request) is { Machines: not { IsCalm: true } } plan
-        ? new TemplateRun(request, plan, new MembersCores()).Run(request.Seed)
-        : Run(request, new MembersCores());
+    /// <summary>In every fifth run the nodes have names, unless it is calm. Every twentieth is that of a fleet.</summary>
+    public override RunResult Run(RunRequest request)
+    {
+        if (request.Seed % 20 == 19)
+            return new FleetRun(request, new MembersCores()).Run(request.Seed);
+        return request.Seed % 5 == 2 && PlanOf(request) is { Machines: not { IsCalm: true } } plan
+            ? new TemplateRun(request, plan, new MembersCores()).Run(request.Seed)
+            : Run(request, new MembersCores());
+    }
 
     private static MembersPlan PlanOf(RunRequest request) => MembersPlan.Of(request).WithMap(request.Seed, calm: null);
+
+    private static Mutant New(string name, FleetFlaw flaw, FleetEpisode episode, string oracle) =>
+        new(name, r => new FleetRun(r, new WrongFleet(flaw)).Run(r.Seed, episode), Seeds: 100, oracle);
 
     private static Mutant Named(string name, MembersCores cores, string oracle) =>
         new(name, r => new TemplateRun(r, MembersPlan.Of(r), cores).Run(r.Seed), Seeds: 400, oracle);

@@ -6,7 +6,15 @@ using Akka.Consensus.Simulation.Kit;
 namespace Akka.Consensus.Simulation.Members;
 
 /// <summary>The settings that nodes with names share.</summary>
-internal sealed record Template(int Voters, ImmutableArray<string> BootstrapNodes);
+internal sealed record Template(int Voters, ImmutableArray<string> BootstrapNodes)
+{
+    /// <summary>Shorter than the product's, so that a run settles soon.</summary>
+    public static TimeSpan Probation { get; } = TimeSpan.FromSeconds(8);
+
+    public int ExtraVoters { get; init; }
+
+    public string Zone { get; init; } = "";
+}
 
 /// <summary>Runs nodes with names as a StatefulSet does. A pod that loses its volume, or is removed, comes back with a new id.</summary>
 internal sealed class Pods
@@ -26,6 +34,9 @@ internal sealed class Pods
 
     /// <summary>The present incarnation of each pod.</summary>
     public IReadOnlyList<Node> All => _pods;
+
+    /// <summary>Completes a new pod, given its index.</summary>
+    public Action<Node, int>? Created { get; set; }
 
     private World World => _cluster.World;
 
@@ -59,6 +70,7 @@ internal sealed class Pods
     {
         var node = _cluster.AddNode(NodeName.Incarnation($"pod-{index}", (uint)World.Random.Next()));
         _cluster.Templates[node] = TemplateOf(Voters);
+        Created?.Invoke(node, index);
         return node;
     }
 

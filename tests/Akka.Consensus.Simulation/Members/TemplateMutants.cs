@@ -92,7 +92,8 @@ internal sealed class WrongSwap(int? afterSeconds = null, bool isAlwaysReady = f
 
     private sealed class Wrong(Roster roster, GroupSettings settings, int? afterSeconds, bool isAlwaysReady) : Autopilot(roster, settings)
     {
-        protected override TimeSpan SwapAfter => afterSeconds is { } seconds ? TimeSpan.FromSeconds(seconds) : base.SwapAfter;
+        protected override VoterTimes Times =>
+            afterSeconds is { } seconds ? base.Times with { Swap = TimeSpan.FromSeconds(seconds) } : base.Times;
 
         public override bool AwaitsReplacement(NodeId node, bool isNew, Membership present, IReadOnlyList<HealthVerdict> verdicts) =>
             !isAlwaysReady && base.AwaitsReplacement(node, isNew, present, verdicts);

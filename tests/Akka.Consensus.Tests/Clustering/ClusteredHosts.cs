@@ -27,6 +27,8 @@ public abstract class ClusteredHosts : IAsyncLifetime
 
     protected int Voters { get; set; } = 1;
 
+    protected int Learners { get; set; }
+
     /// <summary>The warnings of all hosts.</summary>
     protected ConcurrentQueue<string> Warnings { get; } = [];
 
@@ -50,7 +52,7 @@ public abstract class ClusteredHosts : IAsyncLifetime
     {
         var port = NextPort;
         var options = new ConsensusOptions { Peers = [.. Enumerable.Range(_port, Voters).Select(p => $"127.0.0.1:{p}")] };
-        if (_hosts.Count < Voters)
+        if (_hosts.Count < Voters + Learners)
             (options.Name, options.Voters, options.DataDirectory) = ($"shop-{_hosts.Count}", Voters, $"{_folder}/{port}");
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.Services.AddHealthChecks();

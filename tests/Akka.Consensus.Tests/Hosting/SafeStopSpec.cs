@@ -74,7 +74,6 @@ public sealed class SafeStopSpec : IAsyncLifetime
     private async Task<IHost> StartAsync(int pod, TimeSpan timeout)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
-        builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout += timeout);
         builder.Services.AddConsensusSafeStop(timeout).AddAkka("shop", akka => akka
             .AddHocon("akka { loggers = [], stdout-loglevel = OFF }", HoconAddMode.Prepend)
             .WithRemoting("127.0.0.1", _firstPort + pod)

@@ -18,6 +18,7 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, ILog
     /// <summary>A node that publishes no membership has no stamp, and so exchanges no message with other nodes.</summary>
     public override void Started()
     {
+        consensus.Peers.Identity.WasRestoredHere = RestoredMark.Exists(consensus.Settings.DataDirectory, acceptor.Membership.Group);
         if (SupersededMark.Read(consensus.Settings.DataDirectory, acceptor.Membership.Group) is not { } reason)
         {
             Publish();

@@ -14,9 +14,10 @@ namespace Akka.Consensus.Actors.Hooks;
 /// The hooks of a proposer: passes on the suspicions of the cluster's failure detector, hands over leadership before the node stops, and
 /// logs changes of the leader and the quorum.
 /// </summary>
-internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus consensus, Router router, ILoggingAdapter log,
+internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, Router router, ILoggingAdapter log,
     QuorumLog quorum) : RoleHooks
 {
+    private readonly LeaderRole _proposer = role.Leader;
     private readonly RoleMeter _meter = new(consensus.Settings, RolePaths.NameOf(Role.Proposer));
     private readonly WaitLog _wait = new(log);
     private readonly OtherGroupWatch _otherGroups = new(consensus, router, log);
@@ -30,17 +31,20 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
         switch (message)
         {
             case Suspected suspected:
-                proposer.Suspect(now, suspected.Node, effects);
+                role.Suspect(now, suspected.Node, effects);
+                return true;
+            case Downed downed:
+                role.Downed(now, downed.Node);
                 return true;
             case HandOverLeadership:
-                if (proposer.IsEstablished)
+                if (_proposer.IsEstablished)
                     log.Info("This node is shutting down and is transferring its leadership.");
                 (_leaving, _isShuttingDown) = (sender, true);
 
                 // The other voters must not count on this one when they are drained or stopped.
-                proposer.Election.IsDrained = true;
-                WatchQuorum(now);
-                proposer.Leave(now, effects);
+                _proposer.Election.IsDrained = true;
+                WatchQuorum(role.Clock.Read(now));
+                _proposer.Leave(role.Clock.Read(now), effects);
                 return true;
             default:
                 return false;
@@ -51,19 +55,19 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
 
     public override void AfterStep()
     {
-        if (_reported != (proposer.Leader, proposer.IsServing))
+        if (_reported != (_proposer.Leader, _proposer.IsServing))
         {
-            _reported = (proposer.Leader, proposer.IsServing);
-            router.ReportLeaderChange(leads: proposer.IsServing);
+            _reported = (_proposer.Leader, _proposer.IsServing);
+            router.ReportLeaderChange(leads: _proposer.IsServing);
         }
 
-        consensus.View.Leads = proposer.IsServing;
-        consensus.View.Latency.Observe(Clock.Now, proposer is { IsServing: true, Proposer: var own }
-            ? new LeaderProgress(own.Last + own.Pending.Count, own.Last, own.Written, own.Committed, proposer.Applied)
+        consensus.View.Leads = _proposer.IsServing;
+        consensus.View.Latency.Observe(Clock.Now, _proposer is { IsServing: true, Proposer: var own }
+            ? new LeaderProgress(own.Last + own.Pending.Count, own.Last, own.Written, own.Committed, _proposer.Applied)
             : null);
 
         // The shutdown waits until another node leads, or none is able to.
-        if (_leaving is null || !proposer.HasLeft)
+        if (_leaving is null || !_proposer.HasLeft)
             return;
         _leaving.Tell(LeadershipHandedOver.Instance);
         _leaving = null;
@@ -71,25 +75,30 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
 
     public override void Ticked(TimeSpan now)
     {
+        if (consensus.View.IsStopping)
+            role.BeginStop(now);
+        consensus.View.StopAdvice = role.StopAdvice;
+        now = role.Clock.Read(now);
+        consensus.Peers.StandByFor = role.Roster.IsStandingBy ? role.Roster.Contacts(now) : null;
         router.ForgetSilentClients();
         WatchQuorum(now);
-        if (proposer.Election.Health is { Verdicts: [_, ..] verdicts })
+        if (_proposer.Election.Health is { Verdicts: [_, ..] verdicts })
         {
             consensus.View.ToleratedFailures =
-                HealthMonitor.ToleratedFailures([.. verdicts.Where(v => proposer.Membership.IsVoter(v.Member)).Select(v => v.Health)]);
+                HealthMonitor.ToleratedFailures([.. verdicts.Where(v => _proposer.Membership.IsVoter(v.Member)).Select(v => v.Health)]);
         }
 
-        if (roster.Voters > 0 && !proposer.Membership.IsKnown)
+        if (role.Roster.Voters > 0 && !_proposer.Membership.IsKnown)
         {
-            roster.Bootstrap.Search = consensus.Peers.Discovery.Search;
-            _wait.Watch(now, consensus.View.Waits = roster.DescribeWait(now));
+            role.Roster.Bootstrap.Search = consensus.Peers.Discovery.Search;
+            _wait.Watch(now, consensus.View.Waits = role.Roster.DescribeWait(now));
         }
 
-        if (proposer.Leader == _leader || proposer.Leader == Ballot.Zero)
+        if (_proposer.Leader == _leader || _proposer.Leader == Ballot.Zero)
             return;
-        _leader = proposer.Leader;
+        _leader = _proposer.Leader;
         _meter.LeaderChanged();
-        if (_leader == proposer.Proposer.Ballot && proposer.HandedOverBy is { } from)
+        if (_leader == _proposer.Proposer.Ballot && _proposer.HandedOverBy is { } from)
             log.Info("{0} is the leader with ballot {1}, after a transfer from {2}.", _leader.Node, _leader, from.Node);
         else
             log.Info("{0} is the leader with ballot {1}.", _leader.Node, _leader);
@@ -100,15 +109,15 @@ internal sealed class LeaderHooks(LeaderRole proposer, Roster roster, Consensus 
     private void WatchQuorum(TimeSpan now)
     {
         // A node that is not admitted logs what it waits for instead.
-        if (!proposer.IsAdmitted || proposer.Membership.Find(consensus.Settings.NodeId) is null || consensus.Peers.Routes.IsSilent)
+        if (!_proposer.IsAdmitted || _proposer.Membership.Find(consensus.Settings.NodeId) is null || consensus.Peers.Routes.IsSilent)
             return;
-        var (voters, election) = (proposer.Membership.Voters, proposer.Election);
+        var (voters, election) = (_proposer.Membership.Voters, _proposer.Election);
         var view =
-            new QuorumView(voters, voters.RemoveAll(id => election.Hears(now, id)), proposer.HasLeader ? election.Leader.Node : null)
+            new QuorumView(voters, voters.RemoveAll(id => election.Hears(now, id)), _proposer.HasLeader ? election.Leader.Node : null)
             {
                 Stopped = voters.RemoveAll(id => !election.WasDrained(id)),
-                Former = proposer.Membership.Former,
-                HasLearners = proposer.Membership.Members.Length > voters.Length,
+                Former = _proposer.Membership.Former,
+                HasLearners = _proposer.Membership.Members.Length > voters.Length,
             };
         if (_isShuttingDown)
             quorum.WatchShutdown(view, staying: voters.Count(id => election.IsAliveAndUndrained(now, id)));

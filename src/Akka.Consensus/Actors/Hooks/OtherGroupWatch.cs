@@ -12,7 +12,7 @@ using NodeAddress = Akka.Actor.Address;
 namespace Akka.Consensus.Actors.Hooks;
 
 /// <summary>
-/// Handles the messages of members of other groups. Both sides report the other. If one group was restored from the other and has taken
+/// Handles the messages of members of other groups. Both sides report the other. If an operator has restored one group from the other in
 /// the place of one of its members, the old group's nodes stop, because they might still be a majority.
 /// </summary>
 internal sealed class OtherGroupWatch(Consensus consensus, Router router, ILoggingAdapter log)
@@ -30,7 +30,8 @@ internal sealed class OtherGroupWatch(Consensus consensus, Router router, ILoggi
         _peers.Identity.Foreign.Meet(other, place);
         if (packet.Message is Heartbeat)
             Answer(packet, sender, own);
-        if (theirs.Succeeds(own) && _peers.Identity.Membership.Members.Any(member => IsReplaced(member.Id, other, place)))
+        var isRestoredNode = theirs.Succeeds(own) && !theirs.IsAdopted;
+        if (isRestoredNode && _peers.Identity.Membership.Members.Any(member => IsReplaced(member.Id, other, place)))
             Stop(group, $"{Printable.Text(other.Value)} at {place}", theirs.Epoch);
     }
 
@@ -43,7 +44,7 @@ internal sealed class OtherGroupWatch(Consensus consensus, Router router, ILoggi
     {
         IMessage answer = own.Succeeds(packet.Stamp!) && _peers.Identity.Knows(packet.From.Node)
             ? new Heartbeat()
-            : new Hello(Voters: 0, IsMember: true, Founder: null, IsReply: true);
+            : new Hello(Voters: 0, IsMember: true, Founder: null, IsReply: true) { Group = own.Group ?? 0, Epoch = own.Epoch };
         sender.Tell(new Packet(RoleAddress.Proposer(_self), answer) { Stamp = own }.Local().For(packet.From), router.Local(Role.Proposer));
     }
 

@@ -128,7 +128,7 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log)
 
     private void WatchCount(TimeSpan now, QuorumView view)
     {
-        var (wanted, present) = (settings.Voters, view.Voters.Length);
+        var (wanted, present) = (Math.Clamp(view.Voters.Length, settings.Voters, settings.MaxVoters), view.Voters.Length);
         if (_otherCountWithoutQuorum.IsDue(now, wanted != present && _noMajority.IsReported, TimeSpan.Zero))
         {
             log.Warning("akka.consensus.voters is {0}, but the group has {1} voters, and cannot change them without a quorum. Start {2} "

@@ -33,8 +33,8 @@ internal sealed class Discovery(ExtendedActorSystem system, Peers peers, Consens
         : Search.Incomplete;
 
     /// <summary>Whether this node is in no group, or does not know where one of its voters is.</summary>
-    public bool IsSeeking =>
-        peers.Identity.Membership is var membership && (!membership.IsKnown || membership.Voters.Any(m => peers.Find(m) is null));
+    public bool IsSeeking => peers.StandByFor is not [_, ..]
+        && peers.Identity.Membership is var membership && (!membership.IsKnown || membership.Voters.Any(m => peers.Find(m) is null));
 
     /// <summary>Whether this node or another member of its group runs at an address.</summary>
     public bool IsOfMember(NodeAddress address) =>

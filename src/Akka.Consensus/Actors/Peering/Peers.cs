@@ -57,6 +57,9 @@ internal sealed class Peers
         ? membership.Voters
         : [.. _settings.Members.Union(Known).Order()];
 
+    /// <summary>Null unless the group has enough learners without this node. Then these are the members that it reaches.</summary>
+    public List<NodeId>? StandByFor { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>This node's id if it is a learner; otherwise null.</summary>
     public NodeId? OwnLearner => Identity.Membership.Find(_settings.NodeId) is { Role: MemberRole.Learner } own ? own.Id : null;
 
@@ -133,6 +136,8 @@ internal sealed class Peers
             turn /= AbsentEvery;
         else
             (nodes, turn) = (Prefer(Prefer(nodes, Current.IsVoter), IsPresent), turn - turn / AbsentEvery);
+        if (StandByFor is { } members)
+            nodes = Prefer(nodes, members.Contains);
         nodes = Prefer(nodes, n => !Book.IsAvoided(Clock.Now, n));
         return nodes.Count == 0 ? null : Find(nodes[turn % nodes.Count], role);
     }

@@ -21,6 +21,7 @@ internal static partial class Samples
                 Name = name,                                      // such as "shop-0"; the same after a restart
                 Peers = peers,                                    // such as "shop-peers:4053"; no seed nodes are needed
                 BootstrapNodes = ["shop-0", "shop-1", "shop-2"],  // the first three voters
+                MaxVoters = 5,                                    // five vote while five or more replicas run
                 DataDirectory = folder,                           // on a durable local disk
             })
             .WithConsensusClustering());

@@ -1,0 +1,27 @@
+using Akka.Hosting;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+
+namespace Akka.Consensus.Hosting;
+
+/// <summary>
+/// Like <see cref="QuorumHealthCheck"/> until that has passed once, so that a rollout waits for each node. From then on it is at worst
+/// degraded: a problem of the group affects all replicas, and they can still serve the requests that need no lock.
+/// </summary>
+internal sealed class ReadinessHealthCheck : IAkkaHealthCheck
+{
+    public const string Name = "akka.consensus.ready";
+
+    // Kubernetes fails a probe that takes a second, whatever its result.
+    private readonly QuorumHealthCheck _quorum = new(TimeSpan.FromMilliseconds(500));
+    private volatile bool _wasReady;
+
+    public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        var result = await _quorum.CheckHealthAsync(context, cancellationToken).ConfigureAwait(false);
+        if (result.Status != HealthStatus.Unhealthy)
+            _wasReady = true;
+        else if (_wasReady)
+            return HealthCheckResult.Degraded(result.Description, data: result.Data);
+        return result;
+    }
+}

@@ -1,0 +1,237 @@
+using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.MultiPaxos;
+using Akka.Consensus.Simulation.Kit;
+
+namespace Akka.Consensus.Simulation.Members;
+
+internal enum FleetEpisode
+{
+    Stops,
+    CrashLoop,
+    HangingDisks,
+    ShortPauses,
+    Drill,
+    Overlap,
+}
+
+/// <summary>
+/// One run of a <see cref="Fleet"/>, in which all automatic actions meet: the autopilot with any form of <c>auto-replace-after</c>,
+/// graceful stops, downing, and a restore drill that keeps running. The group must settle after each episode.
+/// </summary>
+internal sealed class FleetRun
+{
+    public const string Quorum = "graceful stops keep the quorum";
+    public const string Sessions = "sessions outlive a stalled log";
+    public const string Probation = "a crash loop gets no vote";
+    public const string Drills = "a drill adopts no node";
+    public const string Learners = "few learners";
+    public const string Settles = "enough voters are spread over the zones";
+    public const string Replaced = "a downed voter is replaced";
+
+    private const long Second = Schedule.Second;
+
+    private readonly Observations _seen = new();
+    private readonly Prng _random;
+    private readonly World _world;
+    private readonly MembersCluster _cluster;
+    private readonly Fleet _fleet;
+    private readonly int _mostVoters;
+    private Node? _trial;
+
+    public FleetRun(RunRequest request, MembersCores cores)
+    {
+        _random = new Prng(request.Seed, RandomStream.Plan);
+        var faults = request.Changes.Apply(new FaultPlan
+        {
+            Rates = FaultRates.None.With(Fault.Doubling, 20_000).With(Fault.Overtaking, 50_000),
+            DelayMax = _random.Pick([3, 10, 30]) * Schedule.Millisecond,
+        });
+        var (swaps, after) = _random.Pick<(bool, TimeSpan?)>([(true, null), (true, null), (false, TimeSpan.FromSeconds(8)), (false, null)]);
+        var settings = new GroupSettings { SwapsUnresponsiveVoters = swaps, AutoReplaceAfter = after, MaxLearners = _random.Pick([1, 5]) };
+        (var voters, _mostVoters) = _random.Pick([(3, 3), (3, 5), (3, 5), (5, 5)]);
+        var hasZones = _random.Percent(50);
+        _world = new World(request, faults, maxNodes: 64) { Serializes = false };
+        _cluster = new MembersCluster(_world, new MembersPlan(faults, Founders: 0, LosesDisks: false, settings, 1024, Ending.None), cores);
+        _fleet = new Fleet(_cluster, voters, _mostVoters - voters, index => hasZones ? $"zone-{index / 2 % 3}" : "");
+        _cluster.AcceptorStepped += Observe;
+    }
+
+    private Membership Membership => _cluster.Membership;
+
+    private IReadOnlyList<Node> Pods => _fleet.Pods.All;
+
+    private List<Node> Voters => [.. Membership.Voters.Select(_cluster.NodeOf)];
+
+    private bool IsSettled => !Membership.IsChanging && Pods.All(_fleet.IsAdmitted) && Voters.TrueForAll(Pods.Contains)
+        && Voters.Count == (Pods.Count >= _mostVoters ? _mostVoters : _fleet.Pods.Voters)
+        && Pods.Except(Voters).All(spare => VotersInZoneOf(spare) + 1 >= Voters.Max(VotersInZoneOf));
+
+    /// <param name="seed">The seed.</param>
+    /// <param name="only">The one episode of the run; null for three random ones.</param>
+    public RunResult Run(ulong seed, FleetEpisode? only = null) =>
+        RunResult.Of(seed, _world, _cluster.Plan.Describe(), () => Play(only), () => _cluster.Log.Configurations);
+
+    private void Play(FleetEpisode? only)
+    {
+        for (var count = _random.Between(Math.Max(4, _fleet.Pods.Voters), 8); count > 0; count--)
+            _fleet.Pods.Add();
+        for (var i = 0; i < 2; i++)
+            _cluster.AddClient(node => new LockUser(_cluster, node, _seen)).Start();
+        Recover();
+
+        // Nodes with the first names, and two of each zone, are added in any case.
+        if (Membership.Members.Length > _mostVoters + _cluster.Plan.Group.MaxLearners + 2)
+            _world.Violate(Learners, $"{Membership}");
+        Action[] episodes = [Stop, CrashInALoop, HangDisks, PauseRepeatedly, Drill, Overlap, Overlap, Stop, Stop];
+        for (var left = only is null ? 3 : 1; left > 0; left--)
+        {
+            (only is { } chosen ? episodes[(int)chosen] : _random.Pick(episodes))();
+            Recover();
+        }
+    }
+
+    private void Observe(Node node, Acceptor acceptor)
+    {
+        if (!Membership.IsKnown && acceptor.Membership.IsKnown)
+            _cluster.Log.Found(new Reconfigure(acceptor.Membership, IsStopSign: true));
+        if (node == _trial && acceptor.Membership.Members.Length > 1)
+            _world.Violate(Drills, $"{acceptor.Membership}");
+    }
+
+    /// <summary>Any pods but two stop, at the same moment or one after another. Two are a majority of three voters.</summary>
+    private void Stop()
+    {
+        var (stopping, spread) = (Some(Pods, _random.Between(1, Pods.Count - 2)), _random.Pick([1, Second, 5 * Second]));
+        _fleet.Exited += RequireQuorum;
+        foreach (var pod in stopping)
+            _world.Schedule.After(_random.Between(1, spread), () => _fleet.Stop(pod));
+        Demand("stops end", 20 * Second, () => !stopping.Exists(pod => pod.IsUp));
+        _world.Pass(2 * Second);
+        RequireQuorum();
+        _fleet.Exited -= RequireQuorum;
+
+        void RequireQuorum()
+        {
+            foreach (var voters in new[] { Membership.Voters, Membership.Former }.Where(voters => !voters.IsEmpty))
+            {
+                if (2 * voters.Count(voter => _cluster.NodeOf(voter).IsUp) <= voters.Length)
+                    _world.Violate(Quorum, $"only {string.Join(", ", Pods.Where(pod => pod.IsUp).Select(p => p.Name))} run: {Membership}");
+            }
+        }
+    }
+
+    private void CrashInALoop()
+    {
+        var pod = Voters[0];
+        pod.Crash();
+        if (!_cluster.Plan.Group.SwapsUnresponsiveVoters || Pods.Count == _fleet.Pods.Voters)
+        {
+            _world.Pass(14 * Second);
+            return;
+        }
+
+        Demand(Replaced, 20 * Second, () => !Membership.IsVoter(pod.Id));
+        pod.Start();
+        _world.Pass(5 * Second);
+        pod.Crash();
+        if (Membership.IsVoter(pod.Id))
+            _world.Violate(Probation, $"{Membership}");
+    }
+
+    private void HangDisks() => KeepSessions(() =>
+    {
+        Some(Voters, _random.Between(Voters.Count / 2 + 1, Voters.Count)).ForEach(Fleet.HangDisk);
+        _world.Pass(15 * Second);
+    });
+
+    private void PauseRepeatedly() => KeepSessions(() =>
+    {
+        var end = _world.Schedule.Now + 30 * Second;
+        foreach (var pod in Pods)
+        {
+            for (var at = _world.Schedule.Now + 1; at < end - 2 * Second; at += 3 * Second / 10)
+            {
+                _world.Schedule.At(at, () => pod.Pause());
+                _world.Schedule.At(at += _random.Between(6 * Second / 10, 18 * Second / 10), pod.Resume);
+            }
+        }
+
+        _world.PassUntil(end);
+    });
+
+    /// <summary>A voter returns with an empty volume while its group has no quorum, so that the trial could add it first.</summary>
+    private void Drill()
+    {
+        if (_trial is null)
+        {
+            var trial = _cluster.AddNode(NodeName.Incarnation("trial", 1));
+            _cluster.Templates[trial] = _cluster.Templates[Pods[0]];
+            _cluster.Nodes.Remove(trial);
+            new Disaster(_cluster, _seen).Drill(trial);
+            _trial = trial;
+        }
+
+        var voters = Some(Voters, Voters.Count / 2 + 1);
+        voters[1..].ForEach(pod => pod.Pause());
+        _fleet.Pods.Wipe(voters[0]).Start();
+        _world.Pass(6 * Second);
+    }
+
+    /// <summary>Anything may be lost here, except safety and the recovery.</summary>
+    private void Overlap()
+    {
+        foreach (var pod in Some(Pods, _random.Between(2, Pods.Count)).Where(pod => pod.IsUp))
+        {
+            _random.Pick<Action<Node>>([_fleet.Stop, _fleet.Stop, p => p.Crash(), p => p.Pause(), Fleet.HangDisk, CutLinks])(pod);
+            _world.Pass(_random.Between(0, _random.Pick([Second, 8 * Second])));
+        }
+
+        _world.Pass(_random.Between(0, 22 * Second));
+
+        void CutLinks(Node pod) => Some(Pods, _random.Pick([1, Pods.Count])).ForEach(other => _fleet.Cut(pod, other));
+    }
+
+    private void KeepSessions(Action fault)
+    {
+        var before = _fleet.Losses;
+        fault();
+        _fleet.Heal();
+        _world.Pass(4 * Second);
+        if (_fleet.Losses > before)
+            _world.Violate(Sessions, $"{_fleet.Losses - before} locks were lost");
+    }
+
+    /// <summary>Settled means that nothing has changed for a probation, so that no change of voters is still due.</summary>
+    private void Recover()
+    {
+        _fleet.Heal();
+        var (token, revision, since) = (_seen.Token, -1L, _world.Schedule.Now);
+        for (var end = since + 90 * Second; _world.Schedule.Now - since < Template.Probation.TotalMicroseconds + 3 * Second;)
+        {
+            foreach (var pod in Pods.Where(pod => !pod.IsUp))
+            {
+                pod.Start();
+                since = _world.Schedule.Now;
+            }
+
+            _world.Pass(Second / 2);
+            if (Membership.Revision != revision || !Pods.All(_fleet.IsAdmitted))
+                (revision, since) = (Membership.Revision, _world.Schedule.Now);
+            if (since > end)
+                _world.Violate(Settles, $"the members keep changing, or one gets no lock: {Membership}");
+        }
+
+        if (!IsSettled || _seen.Token == token)
+            _world.Violate(Settles, $"{Pods.Count} pods, at most {_mostVoters} voters: {Membership}");
+    }
+
+    private int VotersInZoneOf(Node pod) => Voters.Count(voter => _cluster.Templates[voter].Zone == _cluster.Templates[pod].Zone);
+
+    private List<Node> Some(IEnumerable<Node> pods, long count) => [.. pods.OrderBy(_ => _random.Next()).Take((int)count)];
+
+    private void Demand(string what, long within, Func<bool> condition)
+    {
+        _world.Liveness.Demand(what, within, condition, missing: () => $"{Membership}");
+        _world.RunUntilLive();
+    }
+}
