@@ -1,9 +1,10 @@
 namespace Akka.Consensus.Chaos;
 
-/// <summary>The members of a run. The voters come first, then the learners, and then the members without a node.</summary>
+/// <summary>The members of a run. The first voters come first, then the other nodes, and then the members without a node.</summary>
 internal sealed record Layout(int Learners = 0, int Clients = 0)
 {
     public const int Voters = 3;
+    public const int MaxVoters = 5;
     public const int Port = 4053;
     public const string SystemName = "chaos";
 
@@ -19,12 +20,20 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     /// <summary>Akka's <c>handoff-timeout</c>, in seconds. A shard whose hand-off a fault interrupts is unavailable for so long.</summary>
     public int HandOffTimeout { get; init; } = 60;
 
+    /// <summary>Whether the members are in three zones, and the first three share one.</summary>
+    public bool HasZones { get; init; }
+
+    /// <summary>The <c>stable-after</c> of Akka's resolver, in seconds.</summary>
+    public int StableAfter { get; init; } = 20;
+
     public int Count => Voters + Learners + Clients;
+
+    public static string ZoneOf(int member) => member < Voters ? "a" : int.IsOddInteger(member) ? "b" : "c";
 
     public static string HostOf(int member) => $"10.42.0.{10 + member}";
 
     public static string AddressOf(int member) => $"akka.tcp://{SystemName}@{HostOf(member)}:{Port}";
 
     public override string ToString() => IsPlain ? $"plain Akka, {Count} members"
-        : $"voters {Voters}, learners {Learners}, other members {Clients}, {(HasOurTransport ? "our" : "Akka's")} transport";
+        : $"nodes {Voters + Learners}, other members {Clients}, {(HasOurTransport ? "our" : "Akka's")} transport";
 }

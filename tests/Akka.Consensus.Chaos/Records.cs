@@ -10,6 +10,7 @@ namespace Akka.Consensus.Chaos;
 [JsonDerivedType(typeof(Stopped), "stopped")]
 [JsonDerivedType(typeof(Reached), "reached")]
 [JsonDerivedType(typeof(BulkReceived), "bulk")]
+[JsonDerivedType(typeof(SessionLost), "lost")]
 [JsonDerivedType(typeof(View), "view")]
 internal abstract record Record
 {
@@ -36,11 +37,15 @@ internal sealed record Reached(string Actor, double SentAt) : Record;
 
 internal sealed record BulkReceived : Record;
 
+/// <summary>The process has lost the lock that it acquired at its start.</summary>
+internal sealed record SessionLost : Record;
+
 /// <summary>A member's own view.</summary>
 /// <param name="Up">The members that are up and reachable.</param>
 /// <param name="Members">The number of all members.</param>
 /// <param name="Watched">The instances that it watches, and for which it has received no <c>Terminated</c>.</param>
 /// <param name="Unanswered">The number of one-time requests that are still being repeated.</param>
 /// <param name="Problems">What the health checks report, unless they are healthy.</param>
-/// <param name="ToleratedFailures">How many more voters may fail; null with plain Akka.</param>
-internal sealed record View(string[] Up, int Members, Guid[] Watched, int Unanswered, string[] Problems, int? ToleratedFailures) : Record;
+/// <param name="Voters">Whether each voter is healthy, by member; empty with plain Akka, and without a response.</param>
+internal sealed record View(string[] Up, int Members, Guid[] Watched, int Unanswered, string[] Problems,
+    Dictionary<int, bool> Voters) : Record;

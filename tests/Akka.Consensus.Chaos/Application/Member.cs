@@ -37,8 +37,17 @@ internal sealed class Member(Layout layout, int index)
         var system = (ExtendedActorSystem)host.Services.GetRequiredService<ActorSystem>();
         var prober = system.ActorOf(Props.Create<Prober>(layout, Routes(system), host.Services.GetRequiredService<HealthCheckService>()));
         new Thread(() => ExecuteCommands(system, prober)) { IsBackground = true }.Start();
+        if (!layout.IsPlain)
+            _ = RecordLostSessionAsync(system);
         await host.WaitForShutdownAsync();
     }
+
+    private static Task RecordLostSessionAsync(ActorSystem system) =>
+        ReplicatedLocks.Get(system).Get($"process/{Guid.NewGuid()}").RunWhileHeldAsync(async (_, lost) =>
+        {
+            await Task.Delay(Timeout.Infinite, lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            new SessionLost().Write();
+        });
 
     private static void ExecuteCommands(ExtendedActorSystem system, IActorRef prober)
     {
@@ -72,18 +81,21 @@ internal sealed class Member(Layout layout, int index)
             .AddHocon("akka { log-dead-letters = off, cluster.sharding.distributed-data.durable.keys = [] }", HoconAddMode.Prepend)
             .AddHocon($"akka.cluster.sharding.handoff-timeout = {layout.HandOffTimeout}s", HoconAddMode.Prepend)
             .AddHocon($"akka.cluster.sharded-daemon-process.sharding.handoff-timeout = {layout.HandOffTimeout}s", HoconAddMode.Prepend)
+            .AddHocon($"akka.cluster.split-brain-resolver.stable-after = {layout.StableAfter}s", HoconAddMode.Prepend)
             .WithRemoting(Layout.HostOf(index), Layout.Port);
         if (layout.IsPlain)
-            return akka.WithClustering(new ClusterOptions { SeedNodes = [.. voters.Select(Layout.AddressOf)] });
+            return akka.WithClustering(new ClusterOptions { SeedNodes = [.. Enumerable.Range(0, layout.Count).Select(Layout.AddressOf)] });
 
-        var options = new ConsensusOptions { Peers = [.. voters.Select(i => $"{Layout.HostOf(i)}:{Layout.Port}")], AllowPlaintext = true };
+        var nodes = Enumerable.Range(0, Layout.Voters + layout.Learners);
+        var options = new ConsensusOptions { Peers = [.. nodes.Select(i => $"{Layout.HostOf(i)}:{Layout.Port}")], AllowPlaintext = true };
         if (index < Layout.Voters + layout.Learners)
         {
             options.Name = options.DataDirectory = $"node-{index}";
             options.BootstrapNodes = [.. voters.Select(i => $"node-{i}")];
+            (options.MaxVoters, options.Zone) = (Layout.MaxVoters, layout.HasZones ? Layout.ZoneOf(index) : null);
         }
 
-        akka.WithClustering().WithConsensus(options).WithConsensusClustering().WithConsensusHealthChecks();
+        akka.WithClustering().WithConsensus(options).WithConsensusClustering().WithConsensusReadinessCheck();
         return layout.HasOurTransport ? akka.WithConsensusThreads() : akka;
     }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Actor;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -26,7 +27,7 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
                 foreach (var actor in ActorNames.Probed(layout).Concat(_unanswered.Take(MaxOneTimeRequests)))
                     route(actor).Tell(new Request(actor, Record.Now));
                 if (!_isChecking)
-                    health.CheckHealthAsync().PipeTo(Self);
+                    CheckAsync(Context.System).PipeTo(Self);
                 _isChecking = true;
                 break;
             case RequestOnce once:
@@ -41,20 +42,34 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
             case Terminated terminated:
                 _watched.Remove(terminated.ActorRef);
                 break;
-            case HealthReport report:
+            case (HealthReport report, Dictionary<int, bool> voters):
                 _isChecking = false;
-                Describe(report).Write();
+                Describe(report, voters).Write();
                 break;
         }
     }
 
-    private View Describe(HealthReport report)
+    private async Task<(HealthReport, Dictionary<int, bool>)> CheckAsync(ActorSystem system)
+    {
+        var report = await health.CheckHealthAsync();
+        try
+        {
+            var voters = layout.IsPlain ? [] : (await ReplicatedLocks.Get(system).GetStatusAsync(Interval)).Members;
+            return (report, voters.ToDictionary(voter => int.Parse(voter.Id.Split('-', '~')[1], CultureInfo.InvariantCulture),
+                voter => voter.Health == MemberHealth.Healthy));
+        }
+        catch (Exception unanswered) when (unanswered is ConsensusUnavailableException or ObjectDisposedException)
+        {
+            return (report, []);
+        }
+    }
+
+    private View Describe(HealthReport report, Dictionary<int, bool> voters)
     {
         var state = Cluster.Cluster.Get(Context.System).State;
         var up = state.Members.Except(state.Unreachable).Where(m => m.Status == Cluster.MemberStatus.Up).Select(m => $"{m.UniqueAddress}");
         var problems = report.Entries.Where(e => e.Value.Status != HealthStatus.Healthy).Select(e => $"{e.Key}: {e.Value.Description}");
-        var tolerated = report.Entries.Values.Select(e => e.Data.GetValueOrDefault("toleratedFailures") as int?).Max();
-        return new View([.. up], state.Members.Count, [.. _watched.Values], _unanswered.Count, [.. problems], tolerated);
+        return new View([.. up], state.Members.Count, [.. _watched.Values], _unanswered.Count, [.. problems], voters);
     }
 
     /// <summary>Repeats a request to each of these actors until it responds.</summary>

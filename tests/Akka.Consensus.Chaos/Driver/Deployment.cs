@@ -31,6 +31,13 @@ internal sealed class Deployment : IAsyncDisposable
     /// <summary>The member with the singletons and the shard coordinators.</summary>
     public int Oldest => Instance.In(Processes).Last(instance => instance.Actor == ActorNames.Singleton).Process.Index;
 
+    /// <summary>The members that vote, according to the newest report. With plain Akka, the first ones.</summary>
+    public List<int> Voters =>
+    [
+        .. Processes.SelectMany(process => process.Recorded<View>()).Where(view => view.Voters.Count > 0).MaxBy(view => view.At)?
+            .Voters.Keys ?? Members.Take(Layout.MaxVoters),
+    ];
+
     /// <summary>The latest process of a member.</summary>
     public MemberProcess this[int member] => _started.Last(process => process.Index == member);
 

@@ -85,7 +85,7 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
             yield return $"has no Terminated for {stopped} stopped actors that it watches.";
         if (view.Problems.Length > 0)
             yield return $"is not healthy. {string.Join(' ', view.Problems)}";
-        else if (!layout.IsPlain && view.ToleratedFailures != Layout.Voters / 2)
+        else if (!layout.IsPlain && (view.Voters.Count < Layout.Voters || view.Voters.ContainsValue(false)))
             yield return "reports that a voter does not vote.";
     }
 

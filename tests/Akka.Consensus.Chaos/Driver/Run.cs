@@ -27,6 +27,9 @@ internal sealed class Run : IAsyncDisposable
 
     public Faults Faults { get; }
 
+    /// <summary>How long a killed member stays away, so that its restart does not shorten the failover.</summary>
+    public double FailoverTime => Deployment.Layout.IsPlain ? 55 : 20;
+
     public bool HasPassed => _violations.Count == 0;
 
     /// <summary>Figures that only one scenario has.</summary>

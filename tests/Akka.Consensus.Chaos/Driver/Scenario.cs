@@ -8,6 +8,9 @@ namespace Akka.Consensus.Chaos.Driver;
 /// <param name="InjectAsync">Takes the run and its oldest member, and completes when the fault has ended.</param>
 internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task> InjectAsync)
 {
+    /// <summary>Whether no member may lose a lock, unless the fault stops it, or pauses it for long.</summary>
+    public bool KeepsSessions { get; init; }
+
     /// <summary>Prints the figures side by side.</summary>
     /// <returns>Whether there was no violation.</returns>
     public async Task<bool> CompareAsync(bool withPlain)
@@ -19,6 +22,12 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
             Console.WriteLine($"| {figure,-32} | {plain.GetValueOrDefault(figure),10} | {value,14} |");
         return hasPassed;
     }
+
+    private static bool HasItsVoters(Deployment deployment) =>
+        deployment.Voters.Count == Layout.MaxVoters || Layout.Voters + deployment.Layout.Learners < Layout.MaxVoters;
+
+    private static IEnumerable<MemberProcess> UndisturbedOf(Run run) => run.Deployment.Processes.Where(process =>
+        (process.ExitedAt is null || process.IsLost) && !run.Faults.Pauses.Any(p => p.Member == process.Index && p.To - p.From > 5));
 
     /// <summary>The longest wait of a surviving member for an actor. If none survived, all members count as one caller.</summary>
     private static double LongestOutage(Deployment deployment, double since)
@@ -48,6 +57,8 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
 
         // The first rebalance of the shards is no part of the fault.
         await Faults.Seconds(10);
+        for (var end = Record.Now + 60; !HasItsVoters(run.Deployment) && Record.Now < end;)
+            await Faults.Seconds(1);
         var since = Record.Now;
         await InjectAsync(run, run.Deployment.Oldest);
         await run.RecoverAsync();
@@ -57,6 +68,8 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
         run.Figures["longest outage, s"] = $"{LongestOutage(run.Deployment, since):0.0}";
         run.Figures["actors restarted"] = $"{before.Count(instance => instance.End is not null)} of {before.Count}";
         run.Figures["processes lost"] = $"{run.Deployment.Processes.Count(process => process.IsLost)}";
+        foreach (var process in UndisturbedOf(run).Where(p => KeepsSessions && p.Recorded<SessionLost>().Any(lost => lost.At > since)))
+            run.Report($"Member {process.Index} has lost its session.");
         return (run.Figures, run.HasPassed);
     }
 }

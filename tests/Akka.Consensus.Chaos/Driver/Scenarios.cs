@@ -10,7 +10,8 @@ internal static class Scenarios
 
     public static IReadOnlyList<Scenario> All { get; } =
     [
-        new("kill", Three, (run, oldest) => run.Faults.StopAsync(oldest, Signal.Kill, 30)),
+        new("kill", Three, (run, oldest) => run.Faults.StopAsync(oldest, Signal.Kill, run.FailoverTime)),
+        new("kill-tuned", Three with { StableAfter = 7 }, (run, oldest) => run.Faults.StopAsync(oldest, Signal.Kill, 30)),
         new("cut-off", Three, (run, oldest) => run.Faults.IsolateAsync([oldest], 30)),
         new("outage-drop", Three, (run, _) => run.Faults.IsolateAsync([.. run.Deployment.Members], 30)),
         new("outage-threads", WithThreads, (run, _) => run.Faults.IsolateAsync([.. run.Deployment.Members], 30)),
@@ -25,6 +26,7 @@ internal static class Scenarios
         new("interrupted-hand-off", Three with { Clients = 2 }, (run, _) => InterruptHandOffAsync(run)),
         new("roll", Three, (run, _) => RollAsync(run)),
         new("stop-all", Three with { Backlog = 0 }, (run, _) => StopAllAsync(run)),
+        .. QuorumScenarios.All,
     ];
 
     private static int Voter(int number) => number % Layout.Voters;

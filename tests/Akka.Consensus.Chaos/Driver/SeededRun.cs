@@ -7,13 +7,14 @@ internal static class SeededRun
     private const double Shortest = 3;
     private const double Longest = 30;
 
-    /// <param name="seed">An odd one selects our transport.</param>
+    /// <param name="seed">An odd one selects our transport, and a multiple of three has five voters.</param>
     /// <param name="seconds">No further round begins after this time.</param>
     /// <returns>Whether there was no violation.</returns>
     public static async Task<bool> RunAsync(int seed, int seconds)
     {
         // With the default timeout, Akka itself can exceed the time for a recovery: see the scenario interrupted-hand-off.
-        var layout = new Layout(Learners: 1, Clients: 1) { HasOurTransport = int.IsOddInteger(seed), HandOffTimeout = 15 };
+        var members = seed % 3 == 0 ? new Layout(Learners: 3) : new Layout(Learners: 1, Clients: 1);
+        var layout = members with { HasOurTransport = int.IsOddInteger(seed), HandOffTimeout = 15 };
         var random = new Random(seed);
         Deployment.Say($"seed {seed}: {layout}");
         await using var run = new Run(layout);
@@ -46,7 +47,7 @@ internal static class SeededRun
             () => faults.CutLinkAsync(member, other, seconds + LatestStart, isOneWay: isVariant),
             () => faults.IsolateAsync([member], seconds, resets: isVariant),
             () => faults.IsolateAsync([.. run.Deployment.Members], seconds, resets: isVariant),
-            () => faults.HangDiskAsync(member % Layout.Voters, seconds),
+            () => Task.WhenAll(run.Deployment.Members.Where(m => isVariant || m == member).Select(m => faults.HangDiskAsync(m, seconds))),
             () => faults.FailWritesAsync(member % Layout.Voters, seconds),
         ];
         await Faults.Seconds(LatestStart * random.NextDouble());
