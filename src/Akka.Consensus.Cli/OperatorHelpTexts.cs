@@ -33,8 +33,8 @@ internal static class OperatorHelpTexts
         """;
 
     public const string Drain = """
-        The node hands over its leadership, and sends new sessions to the leader, until it restarts. It still votes. Drain and restart one
-        node at a time.
+        The node hands over its leadership, and sends new sessions to the leader, until it restarts. A node with a name also hands
+        its vote to a learner, if there is one. Drain and restart one node at a time.
 
         Examples:
           akka-consensus node drain node-1 && systemctl restart akka-consensus

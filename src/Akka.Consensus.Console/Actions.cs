@@ -104,7 +104,7 @@ internal static class Actions
         return new Plan("Drain",
         [
             $"{node} {(node == status.Leader ? "hands over its leadership, and " : "")}avoids leading until it restarts.",
-            "It still votes, and no lock is lost.",
+            "It still votes, unless a learner takes its vote. No lock is lost.",
             $"You can then stop it. {HealthReading.ToleranceSentence(status.ToleratedFailures)}",
         ], async _ =>
         {

@@ -5,7 +5,8 @@ namespace Akka.Consensus.Hosting;
 
 /// <summary>
 /// Like <see cref="QuorumHealthCheck"/> until that has passed once, so that a rollout waits for each node. From then on it is at worst
-/// degraded: a problem of the group affects all replicas, and they can still serve the requests that need no lock.
+/// degraded: a problem of the group affects all replicas, and they can still serve the requests that need no lock. Only a node
+/// that has stopped permanently, after its removal for example, is unhealthy again.
 /// </summary>
 internal sealed class ReadinessHealthCheck : IAkkaHealthCheck
 {
@@ -20,7 +21,7 @@ internal sealed class ReadinessHealthCheck : IAkkaHealthCheck
         var result = await _quorum.CheckHealthAsync(context, cancellationToken).ConfigureAwait(false);
         if (result.Status != HealthStatus.Unhealthy)
             _wasReady = true;
-        else if (_wasReady)
+        else if (_wasReady && !Consensus.Get(context.ActorSystem).Failed.IsCompleted)
             return HealthCheckResult.Degraded(result.Description, data: result.Data);
         return result;
     }

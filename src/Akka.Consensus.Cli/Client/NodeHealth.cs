@@ -60,6 +60,10 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         }
     }
 
+    public static async Task<bool> ReachesQuorumAsync(NodeGateway gateway, CancellationToken stop) =>
+        await gateway.TryAskAsync<LockQueryAnswer>(
+            (client, id) => new LockQuery(client, id, Probe, After: "", IsLinearizable: true), Step, stop) is not null;
+
     /// <summary>Checks once; null if the node does not answer.</summary>
     public static async Task<NodeHealth?> LookAsync(NodeGateway gateway, NodeAddress contact, CancellationToken stop)
     {
@@ -83,9 +87,7 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
             return Ill(HealthReading.Fault(health));
 
         // What a node has heard may be slightly old. A read through it that a quorum confirms is up to date.
-        var read = await gateway.TryAskAsync<LockQueryAnswer>(
-            (client, id) => new LockQuery(client, id, Probe, After: "", IsLinearizable: true), Step, stop);
-        if (read is null)
+        if (!await ReachesQuorumAsync(gateway, stop))
             return Ill(
                 $"The node can reach a majority, led by {leader}, but no quorum confirmed a read. If this persists, see the nodes' logs.");
 

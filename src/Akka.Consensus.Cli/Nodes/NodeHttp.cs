@@ -69,9 +69,11 @@ internal sealed class NodeHttp : IAsyncDisposable
         }
 
         var (consensus, own) = (Consensus.Get(node), node.Provider.DefaultAddress);
+        var gateway = new NodeGateway(node, own);
         if (!consensus.Peers.Identity.Membership.IsKnown && consensus.View.Waits is { } reason)
         {
-            await AnswerAsync(context, isGood: false, $"This node is in no group yet. {reason}");
+            var serves = consensus.Peers.StandByFor is not null && await NodeHealth.ReachesQuorumAsync(gateway, context.RequestAborted);
+            await AnswerAsync(context, serves, serves ? reason : $"This node is in no group yet. {reason}");
             return;
         }
 
@@ -81,7 +83,7 @@ internal sealed class NodeHttp : IAsyncDisposable
             return;
         }
 
-        var health = await NodeHealth.LookAsync(new NodeGateway(node, own), own, context.RequestAborted);
+        var health = await NodeHealth.LookAsync(gateway, own, context.RequestAborted);
         await AnswerAsync(context, health is { IsHealthy: true } or { IsDegraded: true }, health?.Says ??
             "The node's voter does not respond. See its log.");
     }

@@ -241,6 +241,10 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
             return new DrainAnswer(number, MayStop: false);
         if (!VoterPolicy.KeepsQuorum(voters.Length, others) && voters.Contains(self))
         {
+            // A learner may still take this node's vote.
+            Vote.Begin(now);
+            if (Vote.StateAt(now) is Advice.Wait or Advice.Released)
+                return new DrainAnswer(number, MayStop: false);
             election.IsDrained = _mayStop;
             if (!_mayStop && !_isShuttingDown)
                 Vote.Cancel();

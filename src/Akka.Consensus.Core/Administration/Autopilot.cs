@@ -129,12 +129,15 @@ internal class Autopilot(Roster roster, GroupSettings settings)
     /// <summary>Whether a node should be a member. Each learner costs the voters a copy of all their traffic.</summary>
     protected virtual bool IsNeeded(TimeSpan now, NodeId node, List<NodeId> added, Membership present, MemberMonitor monitor)
     {
-        if (present.Members.Any(member => NodeName.Of(member.Id) == NodeName.Of(node)))
+        if (roster.Find(now, node) is { CanStandBy: false } || present.Members.Any(m => NodeName.Of(m.Id) == NodeName.Of(node)))
             return true;
 
+        // A stopping voter cannot wait until the members that have just left count as stopped.
+        var isUrgent = present.Voters.Any(voter => roster.StopOf(now, voter) is not null) && monitor.HasLedFor(now, Times.Gather);
+        var staying = present.Members.Where(m => isUrgent ? roster.Find(now, m.Id) is not null : !monitor.IsStopped(now, m))
+            .Select(m => m.Id).Where(id => roster.StopOf(now, id) is null).Concat(added).ToList();
+
         // The last place is kept for a member that returns with an empty data directory.
-        var staying = present.Members.Where(m => !monitor.IsStopped(now, m) && roster.StopOf(now, m.Id) is null)
-            .Select(m => m.Id).Concat(added).ToList();
         if (staying.Count >= Membership.MaxMembers - 1)
             return false;
         var voters = roster.Voters + roster.ExtraVoters;

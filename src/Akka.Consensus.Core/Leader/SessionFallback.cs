@@ -13,6 +13,7 @@ namespace Akka.Consensus.Core.Leader;
 /// keep-alive has arrived, that it has accepted no later ballot, then every later leader counts from after that keep-alive. Only two kinds
 /// of entries could end the session sooner, and this ballot's log has all that can still be chosen. One is a recorded silence or expiry,
 /// for which the <see cref="SessionMonitor"/> acknowledges nothing. The other is a stop-sign, after which this class does nothing.
+/// Unlike Paxos itself, this needs any two quorums of phase 2 to intersect, as majorities do.
 /// </remarks>
 internal class SessionFallback(GroupSettings settings)
 {

@@ -101,8 +101,11 @@ internal sealed record Hello(int Voters, bool IsMember, NodeId? Founder, bool Is
     /// <summary>The sender's group, if it is a member; 0 from format 3.</summary>
     public long Group { get; init; }
 
-    /// <summary>The epoch of that group.</summary>
-    public int Epoch { get; init; }
+    /// <summary>See <see cref="Membership.RestoredAt"/>.</summary>
+    public long RestoredAt { get; init; }
+
+    /// <summary>From a node without a group: whether it understands <see cref="Advice.StandBy"/>. Version 0.4 does not.</summary>
+    public bool CanStandBy { get; init; }
 
     /// <summary>How many more voters than <see cref="Voters"/> the sender wants if there are enough nodes.</summary>
     public int ExtraVoters { get; init; }
@@ -119,7 +122,7 @@ internal sealed record Hello(int Voters, bool IsMember, NodeId? Founder, bool Is
     /// <summary>From a node without a group: whether it may yet find members of another group.</summary>
     public bool IsSearching { get; init; }
 
-    /// <summary>From a node without a group: of the groups that it reaches, the one with the lowest epoch; 0 for none.</summary>
+    /// <summary>From a node without a group: of the groups that it reaches, the one that began first; 0 for none.</summary>
     public long OldestGroup { get; init; }
 
     /// <summary>In a reply: what the receiver should do.</summary>

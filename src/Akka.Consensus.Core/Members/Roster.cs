@@ -143,10 +143,10 @@ internal sealed class Roster(NodeId self, Bootstrap bootstrap, TimeSpan timeout)
 
     private Hello Greet(TimeSpan now, VotingStatus status)
     {
-        var (group, epoch) = (status.Membership.Group, status.Membership.Epoch);
+        var (group, restoredAt) = (status.Membership.Group, status.Membership.RestoredAt);
         var hello = status.NewJournal is { } journal
             ? _newcomer.Describe(now, bootstrap.Greet(journal), bootstrap.Search)
-            : new Hello(Voters, IsMember: true, Founder: null, IsReply: false) { Group = group, Epoch = epoch };
+            : new Hello(Voters, IsMember: true, Founder: null, IsReply: false) { Group = group, RestoredAt = restoredAt };
         return hello with
         {
             ExtraVoters = ExtraVoters,

@@ -31,6 +31,7 @@ internal sealed class Group : UntypedActor
         {
             HeapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
             HasFormerJournal = Journal.JournalExtension.Get(Context.System).Store.HasFormerJournal,
+            HasStoodBy = Journal.StandByMark.Exists(settings.DataDirectory),
         };
         Supervise(Role.Acceptor, NewAcceptor);
         Supervise(Role.Learner, NewLearner);

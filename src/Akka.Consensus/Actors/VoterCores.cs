@@ -29,6 +29,9 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
     /// <inheritdoc cref="Journal.IJournalStore.HasFormerJournal"/>
     public bool HasFormerJournal { get; init; }
 
+    /// <summary>See <see cref="Journal.StandByMark"/>.</summary>
+    public bool HasStoodBy { get; init; }
+
     /// <inheritdoc cref="GroupSettings.HeapBytes"/>
     public long HeapBytes { get; init; } = long.MaxValue;
 
@@ -49,6 +52,8 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
             IsAllowed = !settings.Join && !HasFormerJournal,
             Names = settings.BootstrapNodes,
         };
+        if (HasStoodBy)
+            bootstrap.MeetMember();
         var roster = new Roster(self, bootstrap, _limits.ElectionTimeout)
         {
             ExtraVoters = voters > 0 ? settings.MaxVoters - voters : 0,

@@ -48,7 +48,8 @@ public interface IConsensusMembers
     Task TransferLeadershipAsync(string node, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Prepares a member to be stopped: it hands over its leadership, and sends new sessions to the leader. It still votes. Completes when
+    /// Prepares a member to be stopped: it hands over its leadership, and sends new sessions to the leader. A node with a name also
+    /// hands its vote to a learner, if there is one. Completes when
     /// it may be stopped. It counts as drained until it restarts, but leads again if the group has no leader for an election timeout.
     /// </summary>
     /// <exception cref="OperationRefusedException">

@@ -20,6 +20,7 @@ internal enum FleetFlaw
     EveryNodeLearns,
     DrillAdopts,
     KeepAlivesWaitForTheDisk,
+    KeepAlivesNeedNoQuorum,
     OwnPausesCount,
 }
 
@@ -29,15 +30,18 @@ internal sealed class WrongFleet(FleetFlaw flaw) : MembersCores
     public override Autopilot NewAutopilot(Roster roster, GroupSettings settings) =>
         new WrongAutopilot(roster, settings, flaw) { Policy = new WrongPolicy(roster.Voters, roster.Voters + roster.ExtraVoters, flaw) };
 
-    public override SessionFallback NewFallback(GroupSettings settings) =>
-        flaw == FleetFlaw.KeepAlivesWaitForTheDisk ? new NoFallback(settings) : base.NewFallback(settings);
+    public override SessionFallback NewFallback(GroupSettings settings) => new WrongFallback(settings, flaw);
 
     public override RunningClock NewClock(GroupSettings settings) =>
         flaw == FleetFlaw.OwnPausesCount ? new RunningClock(TimeSpan.MaxValue) : base.NewClock(settings);
 
-    private sealed class NoFallback(GroupSettings settings) : SessionFallback(settings)
+    private sealed class WrongFallback(GroupSettings settings, FleetFlaw flaw) : SessionFallback(settings)
     {
-        public override bool TryAdd(TimeSpan now, KeepAlive message) => false;
+        public override bool TryAdd(TimeSpan now, KeepAlive message) =>
+            flaw != FleetFlaw.KeepAlivesWaitForTheDisk && base.TryAdd(now, message);
+
+        protected override bool IsConfirmed(QuorumRounds rounds, long round) =>
+            flaw == FleetFlaw.KeepAlivesNeedNoQuorum || base.IsConfirmed(rounds, round);
     }
 
     private sealed class WrongPolicy(int fewest, int most, FleetFlaw flaw) : VoterPolicy(fewest, most)

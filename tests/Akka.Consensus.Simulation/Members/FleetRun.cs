@@ -1,3 +1,5 @@
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Simulation.Kit;
@@ -11,6 +13,7 @@ internal enum FleetEpisode
     HangingDisks,
     ShortPauses,
     Drill,
+    CutOffLeader,
     Overlap,
 }
 
@@ -22,6 +25,8 @@ internal sealed class FleetRun
 {
     public const string Quorum = "graceful stops keep the quorum";
     public const string Sessions = "sessions outlive a stalled log";
+    public const string GivesUp = "a client without a quorum gives up";
+    public const string Leaving = "a stopping node gets no vote";
     public const string Probation = "a crash loop gets no vote";
     public const string Drills = "a drill adopts no node";
     public const string Learners = "few learners";
@@ -47,7 +52,8 @@ internal sealed class FleetRun
             DelayMax = _random.Pick([3, 10, 30]) * Schedule.Millisecond,
         });
         var (swaps, after) = _random.Pick<(bool, TimeSpan?)>([(true, null), (true, null), (false, TimeSpan.FromSeconds(8)), (false, null)]);
-        var settings = new GroupSettings { SwapsUnresponsiveVoters = swaps, AutoReplaceAfter = after, MaxLearners = _random.Pick([1, 5]) };
+        var learners = _random.Pick([0, 1, 5]);
+        var settings = new GroupSettings { SwapsUnresponsiveVoters = swaps, AutoReplaceAfter = after, MaxLearners = learners };
         (var voters, _mostVoters) = _random.Pick([(3, 3), (3, 5), (3, 5), (5, 5)]);
         var hasZones = _random.Percent(50);
         _world = new World(request, faults, maxNodes: 64) { Serializes = false };
@@ -82,7 +88,7 @@ internal sealed class FleetRun
         // Nodes with the first names, and two of each zone, are added in any case.
         if (Membership.Members.Length > _mostVoters + _cluster.Plan.Group.MaxLearners + 2)
             _world.Violate(Learners, $"{Membership}");
-        Action[] episodes = [Stop, CrashInALoop, HangDisks, PauseRepeatedly, Drill, Overlap, Overlap, Stop, Stop];
+        Action[] episodes = [Stop, CrashInALoop, HangDisks, PauseRepeatedly, Drill, CutOffLeader, Overlap, Overlap, Stop, Stop];
         for (var left = only is null ? 3 : 1; left > 0; left--)
         {
             (only is { } chosen ? episodes[(int)chosen] : _random.Pick(episodes))();
@@ -101,10 +107,17 @@ internal sealed class FleetRun
     /// <summary>Any pods but two stop, at the same moment or one after another. Two are a majority of three voters.</summary>
     private void Stop()
     {
-        var (stopping, spread) = (Some(Pods, _random.Between(1, Pods.Count - 2)), _random.Pick([1, Second, 5 * Second]));
+        var stopping = Some(Pods, _random.Between(1, Pods.Count - 2));
+        var spread = _random.Pick<long?>([1, Second, 5 * Second, null]);
+        var barred = spread == 1 ? stopping.Except(Voters).ToList() : [];
         _fleet.Exited += RequireQuorum;
         foreach (var pod in stopping)
-            _world.Schedule.After(_random.Between(1, spread), () => _fleet.Stop(pod));
+        {
+            _world.Schedule.After(_random.Between(1, spread ?? 1), () => _fleet.Stop(pod));
+            if (spread is null)
+                Demand("stops end", 20 * Second, () => !pod.IsUp);
+        }
+
         Demand("stops end", 20 * Second, () => !stopping.Exists(pod => pod.IsUp));
         _world.Pass(2 * Second);
         RequireQuorum();
@@ -112,6 +125,8 @@ internal sealed class FleetRun
 
         void RequireQuorum()
         {
+            if (barred.Exists(Voters.Contains))
+                _world.Violate(Leaving, $"{Membership}");
             foreach (var voters in new[] { Membership.Voters, Membership.Former }.Where(voters => !voters.IsEmpty))
             {
                 if (2 * voters.Count(voter => _cluster.NodeOf(voter).IsUp) <= voters.Length)
@@ -175,6 +190,17 @@ internal sealed class FleetRun
         voters[1..].ForEach(pod => pod.Pause());
         _fleet.Pods.Wipe(voters[0]).Start();
         _world.Pass(6 * Second);
+    }
+
+    private void CutOffLeader()
+    {
+        var leader = Voters.Find(pod => _cluster.RoleOf(pod, Role.Proposer).Core is AdministeredLeader { Leader.IsServing: true })!;
+        var before = _fleet.Losses;
+        foreach (var other in Pods)
+            _fleet.Cut(leader, other);
+        _world.Pass(21 * Second / 2);
+        if (_fleet.Losses == before && leader.IsUp)
+            _world.Violate(GivesUp, $"{leader.Name} still trusts its locks");
     }
 
     /// <summary>Anything may be lost here, except safety and the recovery.</summary>

@@ -30,6 +30,7 @@ public sealed class VotersSpec : ClusteredHosts
         var (locks, members) = (ReplicatedLocks.Get(further.System()), ConsensusMembers.Get(further.System()));
         var held = await locks.Get("held").AcquireAsync(Patience);
         Assert.Equal(2, (await members.ListAsync()).Members.Count);
+        Assert.True(Akka.Consensus.Journal.StandByMark.Exists(Consensus.Get(further.System()).Settings.DataDirectory));
         Assert.Equal("east", (await locks.GetStatusAsync(Patience)).Members.Single().Zone);
 
         await Task.WhenAll(voter.StopAsync(), learner.StopAsync());

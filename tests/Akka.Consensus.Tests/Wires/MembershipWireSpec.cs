@@ -48,6 +48,15 @@ public sealed class MembershipWireSpec
         new Hello(0, IsMember: true, Founder: null, IsReply: false),
         new Hello(3, IsMember: false, A, IsReply: false) { Journal = -1, Pledge = Membership },
         new Hello(3, IsMember: true, Founder: null, IsReply: true) { Group = -2 },
+        new Hello(3, IsMember: true, null, IsReply: true) { RestoredAt = 7, ExtraVoters = 2, Zone = "ö", Advice = Advice.Released },
+        new Hello(3, IsMember: true, null, IsReply: false) { IsStopping = true, IsOnProbation = true },
+        new Hello(3, IsMember: false, null, IsReply: false) { CanStandBy = true, IsSearching = true, OldestGroup = -2 },
+        new HeartbeatReply(Ballot, Ballot, IsContent: true)
+        {
+            Version = Versions.Fourth,
+            Health = new HealthReport(Index, IsHalted: false, []) { Zone = "ö" },
+        },
+        new StatusAnswer(1, A, Ballot, IsLeaderHeard: true, [new VoterStatus(B, true, null, true) { Zone = "ö" }]),
         new MembershipNotice(3, null) { IsRetired = true },
         new StatusAnswer(1, A, Ballot, IsLeaderHeard: true, []) { ForeignMembers = ["x at akka.tcp://a@b:1"] },
         new MemberReport(-1, Index, IsMember: true) { Version = Versions.Fourth, Release = "0.4.0.7" },

@@ -44,7 +44,7 @@ internal sealed class OtherGroupWatch(Consensus consensus, Router router, ILoggi
     {
         IMessage answer = own.Succeeds(packet.Stamp!) && _peers.Identity.Knows(packet.From.Node)
             ? new Heartbeat()
-            : new Hello(Voters: 0, IsMember: true, Founder: null, IsReply: true) { Group = own.Group ?? 0, Epoch = own.Epoch };
+            : new Hello(Voters: 0, IsMember: true, Founder: null, IsReply: true) { Group = own.Group ?? 0, RestoredAt = own.RestoredAt };
         sender.Tell(new Packet(RoleAddress.Proposer(_self), answer) { Stamp = own }.Local().For(packet.From), router.Local(Role.Proposer));
     }
 

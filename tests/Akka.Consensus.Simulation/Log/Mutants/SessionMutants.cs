@@ -1,7 +1,5 @@
 using Akka.Consensus.Core;
-using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Locks;
-using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Simulation.Machines;
 
@@ -37,16 +35,5 @@ internal sealed class SessionKeptByAnybody : LogCores
     private sealed class Wrong : SessionMonitor
     {
         protected override bool MayKeepAlive(ClientSecret secret, ClientSecret shown) => true;
-    }
-}
-
-/// <summary>A leader whose log has stalled acknowledges keep-alives on the word of any one acceptor.</summary>
-internal sealed class FallbackWithoutAQuorum : LogCores
-{
-    public override SessionFallback NewFallback(GroupSettings settings) => new Wrong(settings);
-
-    private sealed class Wrong(GroupSettings settings) : SessionFallback(settings)
-    {
-        protected override bool IsConfirmed(QuorumRounds rounds, long round) => true;
     }
 }

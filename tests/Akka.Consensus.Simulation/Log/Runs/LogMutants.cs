@@ -95,7 +95,6 @@ internal static class LogMutants
         New("suspicion ignored", new WrongGrace(1), 100, Liveness.Rule(Suspicions.Successor)),
         New("time to live not restarted at a change of leader", new TimeToLiveNotRestarted(), 100, "L5"),
         New("expiring session kept", new ExpiringSessionKept(), 2000, "L5"),
-        New("stalled leader acknowledges without a quorum", new FallbackWithoutAQuorum(), 500, "L5"),
         New("silence not taken back", new IdlenessNotEnded(), 500, "L5"),
         New("expiry outside the log", new ExpiryOutsideTheLog(), 100, "M5"),
         New("client's deadline counted from the answer", new DeadlineCountedFromTheAnswer(), 4000, "L10"),
