@@ -92,7 +92,12 @@ public sealed partial class ConsensusSettingsSpec
     [MemberData(nameof(Keys))]
     public void Every_key_should_be_read(string key)
     {
-        var another = key switch { "auto-replace-after" => "10m", "voters" => "5", _ => Another(Reference(key)) };
+        var another = key switch
+        {
+            "auto-replace-after" => "10m",
+            "voters" or "max-voters" or "max-learners" => "7",
+            _ => Another(Reference(key)),
+        };
         var (usual, changed) = (Everything(Create("")), Everything(Create($"{key} = {another}")));
 
         Assert.NotEqual(usual, changed);
@@ -122,7 +127,7 @@ public sealed partial class ConsensusSettingsSpec
     [InlineData("election-time = 2s", "akka.consensus.election-timeout?")]
     [InlineData("client.sesion-ttl = 2s", "akka.consensus.client.session-ttl?")]
     [InlineData("journal.stor = sqlite", "akka.consensus.journal.store?")]
-    [InlineData("zzz = 1", "reference.conf")]
+    [InlineData("xxx = 1", "reference.conf")]
     public void A_mistake_in_a_key_should_be_answered_with_the_key_that_was_meant(string mistake, string answer)
     {
         var refusal = Assert.Throws<ConsensusConfigurationException>(() => Create(mistake));

@@ -108,7 +108,8 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
         _hasJoined = true;
         _admission.DependOn(null);
         new ShutdownWithoutLeases(Context.System).Register();
-        _retention = Context.ActorOf(Props.Create(() => new SystemMessageRetention(cluster)).WithDispatcher("akka.actor.internal-dispatcher"));
+        _retention = Context.ActorOf(
+            Props.Create(() => new SystemMessageRetention(cluster)).WithDispatcher("akka.actor.internal-dispatcher"));
 
         // The first use of the locks may open a journal, which blocks.
         var system = Context.System;

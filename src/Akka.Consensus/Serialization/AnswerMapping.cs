@@ -247,7 +247,8 @@ internal static class AnswerMapping
 
     private static Proto.VoterStatus ToProto(VoterStatus voter)
     {
-        var proto = new Proto.VoterStatus { Node = voter.Node.Value, IsHeard = voter.IsHeard, IsMember = voter.IsMember, Zone = voter.Zone };
+        var proto =
+            new Proto.VoterStatus { Node = voter.Node.Value, IsHeard = voter.IsHeard, IsMember = voter.IsMember, Zone = voter.Zone };
         if (voter.Location is { } location)
             proto.Location = location;
         if (voter.Health is { } health)

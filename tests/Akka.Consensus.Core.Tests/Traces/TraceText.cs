@@ -66,6 +66,8 @@ internal static class TraceText
         Promise m => $"{m.Ballot} accepted={Of(m.Accepted)} log={m.Last} committed={m.Committed}",
         Accept m => $"{m.Ballot} prev={m.Previous} {Of(m.Entries)}{Adopted(m)} committed={m.Committed}",
         Accepted m => $"{m.Ballot} upTo={m.UpTo}{IfAny("snapshot", m.Snapshot)}",
+        GetAcceptedBallot m => $"{m.Ballot} round={m.Round}",
+        AcceptedBallot m => $"{m.Ballot} round={m.Round} accepted={m.Accepted}",
         Reject m => $"{m.Ballot} promised={m.Promised}",
         Commit m => $"{m.Ballot} committed={m.Committed}{IfAny("snapshots", m.Snapshotted)}",
         CatchUp m => $"{m.Ballot} upTo={m.UpTo} from {m.Source}",
