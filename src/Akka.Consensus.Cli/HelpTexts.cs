@@ -12,6 +12,7 @@ internal static class HelpTexts
         "demo transfer" => Transfer,
         "lock" => Lock,
         "cluster" or "cluster show" => Show,
+        "cluster members" or "cluster actors" or "cluster leave" or "cluster down" => OperatorHelpTexts.AkkaCluster,
         "leader" => Leader,
         "leader transfer" => OperatorHelpTexts.Transfer,
         "node drain" => OperatorHelpTexts.Drain,

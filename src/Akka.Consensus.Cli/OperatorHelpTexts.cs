@@ -32,6 +32,19 @@ internal static class OperatorHelpTexts
           75 cluster unreachable, or no quorum.
         """;
 
+    public const string AkkaCluster = """
+        These commands cover applications that call WithConsensusClustering(). leave and down require the operator secret, if the group
+        has one, and wait until the member is removed. Its process exits, and rejoins if it is restarted.
+
+        Examples:
+          akka-consensus cluster members
+          akka-consensus cluster actors --json
+          akka-consensus cluster leave shop-3
+          akka-consensus cluster down 10.0.0.7:4053
+
+        Exit codes: 0 success; 1 refused; 64 invalid usage; 75 no quorum responded.
+        """;
+
     public const string Drain = """
         The node hands over its leadership, and sends new sessions to the leader, until it restarts. A node with a name also hands
         its vote to a learner, if there is one. Drain and restart one node at a time.

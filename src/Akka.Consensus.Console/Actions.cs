@@ -21,7 +21,11 @@ internal static class Actions
 
     /// <summary>Each throws <see cref="OperationRefusedException"/> if what was shown no longer holds.</summary>
     public static IReadOnlyList<(string Route, Func<ActorSystem, IQueryCollection, Task<Plan>> Plan)> All { get; } =
-        [("take-away", TakeAwayAsync), ("end-session", EndSessionAsync), ("transfer", TransferAsync), ("drain", DrainAsync)];
+    [
+        ("take-away", TakeAwayAsync), ("end-session", EndSessionAsync), ("transfer", TransferAsync), ("drain", DrainAsync),
+        ("leave", (system, query) => RemoveAsync(system, query, isGraceful: true)),
+        ("down", (system, query) => RemoveAsync(system, query, isGraceful: false)),
+    ];
 
     public static long Number(IQueryCollection query, string key, long? absent = null) =>
         long.TryParse(query[key], NumberStyles.None, CultureInfo.InvariantCulture, out var number) && Command.IsInRange(number) ? number
@@ -111,6 +115,19 @@ internal static class Actions
             await ConsensusMembers.Get(system).DrainAsync(node).ConfigureAwait(false);
             return $"{node} is drained, and can be stopped safely.";
         });
+    }
+
+    private static async Task<Plan> RemoveAsync(ActorSystem system, IQueryCollection query, bool isGraceful)
+    {
+        var removal = new MemberRemoval(ReplicatedLocks.Get(system), Text(query, "member"), isGraceful, isForced: false);
+        var member = await removal.CheckAsync(CancellationToken.None).ConfigureAwait(false);
+        return new Plan(isGraceful ? "Leave" : "Down",
+        [
+            isGraceful
+                ? $"{member.Name} hands over its singletons and shards, and leaves the Akka cluster."
+                : $"{member.Name} is downed. Its singletons and shards start elsewhere when their leases are released or expire.",
+            "Its process exits, and rejoins if it is restarted. The group keeps its quorum.",
+        ], by => removal.RunAsync(by, CancellationToken.None));
     }
 
     private static async Task<(string Node, Locks.GroupStatus Status)> NodeAsync(ActorSystem system, IQueryCollection query)

@@ -63,6 +63,8 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
     private void MapViews(RouteGroupBuilder group, LiveViews live)
     {
         Add("/", "Overview", _ => ReadOverviewAsync(), (reading, visit) => ContentionPages.First(reading, visit.MayAct));
+        Add("cluster", "Akka cluster", _ => ReadAsync(ClusterActors.ReadAsync),
+            (reading, visit) => ClusterPage.Draw(reading.Value, visit.MayAct));
         Add("graph", "Wait-for graph", _ => Inspector.GetContentionAsync(), (reading, _) => GraphPage.Draw(reading));
         Add("prefixes", "Prefixes", _ => Inspector.GetActivityAsync(), (reading, _) => ContentionPages.Prefixes(reading));
         Add("lock", "Lock", query => Text(query, "name") is [_, ..] name

@@ -8,6 +8,8 @@ namespace Akka.Consensus.Hosting;
 /// <summary>Lets the replicated log decide the membership of an application's Akka cluster.</summary>
 public static class ConsensusClusteringExtensions
 {
+    private const string SeedsKey = "akka.cluster.seed-nodes";
+
     private static readonly (string Key, int Akkas, int Ours)[] Milliseconds =
     [
         // Each of these intervals adds to every failover.
@@ -25,7 +27,8 @@ public static class ConsensusClusteringExtensions
     /// Makes singletons and shards fail over as soon as their node's session has expired. Call it on every member, after
     /// <c>WithClustering</c>. It selects <see cref="ConsensusDowningProvider"/>, gives every singleton, shard and shard coordinator a
     /// lease, and shortens the intervals that delay a failover, unless the application has changed them. With <c>Peers</c> and no seed
-    /// nodes, the cluster forms by itself. The host stops with a non-zero exit code if its node is downed or removed.
+    /// nodes, the cluster forms by itself. Seed nodes are used only if the log knows no cluster.
+    /// The host stops with a non-zero exit code if its node is downed or removed.
     /// </summary>
     /// <remarks>A process that pauses for longer than <c>akka.consensus.client.session-ttl</c> is downed.</remarks>
     public static AkkaConfigurationBuilder WithConsensusClustering(this AkkaConfigurationBuilder builder)
@@ -50,6 +53,9 @@ public static class ConsensusClusteringExtensions
                 settings.Add(key, TimeSpan.FromMilliseconds(ours));
         }
 
+        // Seed nodes turn Cluster Bootstrap off, so moving them would turn it on.
+        if (present.GetStringList(SeedsKey, []) is { Count: > 0 } seeds && !ApplicationJoin.UsesClusterBootstrap(present))
+            settings.Add("akka.consensus.seed-nodes", seeds.ToList()).Add(SeedsKey, Array.Empty<string>());
         return settings.ToConfig();
     }
 

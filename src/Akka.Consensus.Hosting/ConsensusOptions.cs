@@ -87,13 +87,19 @@ public sealed class ConsensusOptions
     public TimeSpan? ElectionTimeout { get; set; }
 
     /// <summary>
-    /// Addresses of some cluster nodes, such as <c>akka.tcp://shop@10.0.0.1:4053</c>, for a process that is not a member.
+    /// Addresses of some voters, such as <c>akka.tcp://shop@10.0.0.1:4053</c>, for a process that is not a member of their Akka cluster.
     /// </summary>
     public IReadOnlyList<string>? ContactPoints { get; set; }
 
     /// <summary>
+    /// With <see cref="ContactPoints"/>: a name such as <c>production</c>. With <c>WithConsensusClustering</c>, the processes with the same
+    /// system name and environment form one Akka cluster, without seed nodes. Other environments have separate leases.
+    /// </summary>
+    public string? Environment { get; set; }
+
+    /// <summary>
     /// The factories of the application's own state machines, by name. A factory is called each time the voter starts, and must return a
-    /// new state machine. Register the same ones on every voter; other nodes need none.
+    /// new state machine. Register the same ones on every node with a name or an id; clients need none.
     /// </summary>
     public IDictionary<string, Func<IReplicatedStateMachine>> StateMachines { get; } =
         new Dictionary<string, Func<IReplicatedStateMachine>>(StringComparer.Ordinal);
@@ -105,6 +111,7 @@ public sealed class ConsensusOptions
         .Add("max-voters", MaxVoters)
         .Add("max-learners", MaxLearners)
         .Add("zone", Zone)
+        .Add("environment", Environment)
         .Add("peers", Peers)
         .Add("bootstrap-nodes", BootstrapNodes)
         .Add("node-id", NodeId)

@@ -10,9 +10,10 @@ public static class DevelopmentExtensions
     private const string Tcp = "akka.remote.dot-netty.tcp";
 
     /// <summary>
-    /// Makes this ActorSystem a cluster of one voter, on a free port of 127.0.0.1. Call it instead of <c>WithRemoting</c>,
-    /// <c>WithClustering</c> and <c>WithConsensus</c>. The journal is in a temporary directory that is deleted when the ActorSystem
-    /// terminates, so each run starts empty, and its fencing tokens start again.
+    /// Makes this ActorSystem a cluster of one voter, on a free port of 127.0.0.1. Call it instead of <c>WithConsensus</c>,
+    /// and after <c>WithClustering</c> if the application has cluster roles. The journal is in a temporary directory that is deleted when
+    /// the ActorSystem terminates. Locks outlast a breakpoint of up to an hour. Each start closes the sessions of earlier runs, and its
+    /// fencing tokens are higher than theirs.
     /// </summary>
     public static AkkaConfigurationBuilder WithConsensusForDevelopment(this AkkaConfigurationBuilder builder) =>
         builder.WithConsensusForDevelopment(_ => { });
@@ -34,7 +35,9 @@ public static class DevelopmentExtensions
             .AddHocon($$"""
                 {{Tcp}} { hostname = "{{Loopback}}", public-hostname = "{{Loopback}}", port = 0, public-port = 0 }
                 akka.cluster { seed-nodes = [], min-nr-of-members = 1 }
+                akka.consensus { seed-nodes = [], development = on }
                 """, HoconAddMode.Prepend)
+            .AddHocon("akka.consensus.client.session-ttl = 1h", HoconAddMode.Append)
             .StartActors((system, _) =>
             {
                 RequireLoopback(system);
@@ -47,7 +50,17 @@ public static class DevelopmentExtensions
             {
                 var cluster = Cluster.Cluster.Get(system);
                 cluster.Join(cluster.SelfAddress);
-            });
+            })
+            .AddStartup((system, _) => WarnOfMissingRoles(system));
+    }
+
+    private static void WarnOfMissingRoles(ActorSystem system)
+    {
+        foreach (var role in Clustering.LeaseCheck.Of(system).NeededRoles.Except(Cluster.Cluster.Get(system).SelfRoles))
+        {
+            system.ConsensusLog().Warning("A singleton or a shard region needs the cluster role '{0}', which this node lacks, so its "
+                + "requests will time out. Set the roles with WithClustering, before WithConsensusForDevelopment.", role);
+        }
     }
 
     private static void RequireLoopback(ActorSystem system)

@@ -8,7 +8,7 @@ namespace Akka.Consensus.Hosting;
 /// <summary>
 /// The check <c>akka.consensus.session</c>. Healthy while the process's session is held, or if there is none, because then no lock is held.
 /// Degraded while the session is suspended, because the cluster has not responded for half its time to live, and while the lease
-/// of a singleton or a shard stays refused. Sends no request.
+/// of a singleton or a shard stays refused, or the application has two Akka clusters. Sends no request.
 /// </summary>
 public sealed class SessionHealthCheck : IAkkaHealthCheck
 {
@@ -20,6 +20,8 @@ public sealed class SessionHealthCheck : IAkkaHealthCheck
     {
         ArgumentNullException.ThrowIfNull(context);
         var session = Of(ReplicatedLocks.Get(context.ActorSystem).Session);
+        if (Locks.Session.Admission.Of(context.ActorSystem).SecondCluster is { } split)
+            return Task.FromResult(HealthCheckResult.Degraded($"{session.Description} {split}", data: session.Data));
         return Task.FromResult(RefusedLeases.Of(context.ActorSystem).Problems.ToList() is [var first, ..] refused
             ? HealthCheckResult.Degraded($"{session.Description} Refused leases: {refused.Count}. {first}", data: session.Data)
             : session);

@@ -45,6 +45,9 @@ public sealed class ConsensusSettings
         Zone = config.GetString("zone", "").Length > 0 ? Required(config, "zone") : "";
         PeerNames = Read("peers", () => HostAndPort.ListOf(config, "peers"));
         BootstrapNodes = Read("bootstrap-nodes", () => config.GetItems("bootstrap-nodes").Distinct().ToImmutableArray());
+        SeedNodes = [.. config.GetStringList("seed-nodes", []).Select(SeedOf)];
+        Environment = config.GetString("environment", "");
+        IsForDevelopment = config.GetSwitch("development", Section);
         Role = Required(config, "role");
         DataDirectory = config.GetString("data-dir", "") is { Length: > 0 } folder
             ? DataDirectoryPath.Expand(folder)
@@ -139,6 +142,15 @@ public sealed class ConsensusSettings
     /// <summary>Host names at which other members may run.</summary>
     internal ImmutableArray<HostAndPort> PeerNames { get; }
 
+    /// <summary>The seed nodes that Akka gets only if the log knows no cluster.</summary>
+    internal ImmutableArray<Actor.Address> SeedNodes { get; }
+
+    /// <summary>Separates Akka clusters that have the same system name and share the voters; empty for none.</summary>
+    internal string Environment { get; }
+
+    /// <summary>Whether this process is the only voter, and the only client.</summary>
+    internal bool IsForDevelopment { get; }
+
     /// <summary>Whether a new journal of this node belongs to no group.</summary>
     internal bool StartsOutside => Join || Name.Length > 0;
 
@@ -192,7 +204,7 @@ public sealed class ConsensusSettings
     /// <summary>The number of events after which a transaction participant takes a snapshot.</summary>
     public int ParticipantSnapshotInterval { get; }
 
-    /// <summary>Nodes through which a process outside the cluster connects to it; empty in a member.</summary>
+    /// <summary>Nodes through which a process outside the voters' cluster connects to it; empty in a member of that cluster.</summary>
     public ImmutableArray<string> ContactPoints { get; }
 
     /// <summary>The default timeout of a request.</summary>
@@ -294,6 +306,8 @@ public sealed class ConsensusSettings
                 + $"most {NodeId.MaxLength} characters of valid UTF-16.");
         if (Name.Length > 0)
             CheckNamed();
+        if (Environment.Length > 0)
+            CheckEnvironment();
         if (BootstrapNodes.FirstOrDefault(name => name.Any(c => c == NodeName.Separator || char.IsWhiteSpace(c))) is { } notAName)
         {
             throw new ConsensusConfigurationException($"akka.consensus.bootstrap-nodes contains '{notAName}', which is not the name of a "
@@ -327,6 +341,18 @@ public sealed class ConsensusSettings
             }
         }
     }
+
+    private void CheckEnvironment()
+    {
+        if (Environment.Length > 64 || !Environment.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
+            throw new ConsensusConfigurationException($"{Section}environment must have at most 64 letters, digits, '-' and '_'.");
+        if (ContactPoints.IsEmpty && !IsForDevelopment)
+            throw new ConsensusConfigurationException($"{Section}environment requires client.contact-points. Set those, or remove it.");
+    }
+
+    private static Actor.Address SeedOf(string text) => Actor.Address.TryParse(text, out var seed) && seed.HasGlobalScope
+        ? seed
+        : throw new ConsensusConfigurationException($"The seed node '{text}' is not an address such as akka.tcp://shop@10.0.0.1:4053.");
 
     private void CheckNamed()
     {

@@ -11,6 +11,18 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     /// <summary>Whether the application runs without Akka.Consensus, with Akka's defaults.</summary>
     public bool IsPlain { get; init; }
 
+    /// <summary>Whether it calls only <c>WithConsensus</c>, and so keeps Akka's resolver and has no leases.</summary>
+    public bool HasOnlyNodes { get; init; }
+
+    /// <summary>Whether it has seed nodes in place of peers. Plain Akka always has them.</summary>
+    public bool HasSeeds { get; init; }
+
+    /// <summary>Whether its entities persist each request, in one SQLite database.</summary>
+    public bool IsPersistent { get; init; }
+
+    /// <summary>Whether the voters are processes of the CLI. The application then uses TLS, and gets a new port at each start.</summary>
+    public bool HasStandaloneVoters { get; init; }
+
     /// <summary>Whether the application calls <c>WithConsensusThreads</c>.</summary>
     public bool HasOurTransport { get; init; }
 
@@ -28,6 +40,11 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
 
     public int Count => Voters + Learners + Clients;
 
+    public bool HasLeases => !IsPlain && !HasOnlyNodes;
+
+    /// <summary>The members that run the application.</summary>
+    public IReadOnlyList<int> Replicas => [.. Enumerable.Range(0, Count).Skip(HasStandaloneVoters ? Voters : 0)];
+
     public static string ZoneOf(int member) => member < Voters ? "a" : int.IsOddInteger(member) ? "b" : "c";
 
     public static string HostOf(int member) => $"10.42.0.{10 + member}";
@@ -35,5 +52,6 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     public static string AddressOf(int member) => $"akka.tcp://{SystemName}@{HostOf(member)}:{Port}";
 
     public override string ToString() => IsPlain ? $"plain Akka, {Count} members"
+        : HasStandaloneVoters ? $"standalone voters, TLS, {Clients} members"
         : $"nodes {Voters + Learners}, other members {Clients}, {(HasOurTransport ? "our" : "Akka's")} transport";
 }

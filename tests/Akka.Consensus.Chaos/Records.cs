@@ -8,6 +8,7 @@ namespace Akka.Consensus.Chaos;
 [JsonDerivedType(typeof(Started), "started")]
 [JsonDerivedType(typeof(Began), "began")]
 [JsonDerivedType(typeof(Stopped), "stopped")]
+[JsonDerivedType(typeof(Probed), "probed")]
 [JsonDerivedType(typeof(Reached), "reached")]
 [JsonDerivedType(typeof(BulkReceived), "bulk")]
 [JsonDerivedType(typeof(SessionLost), "lost")]
@@ -24,13 +25,16 @@ internal abstract record Record
     public void Write() => Console.WriteLine(JsonSerializer.Serialize(this));
 }
 
-/// <summary>An instance of a singleton or an entity has started. The token is zero with plain Akka.</summary>
+/// <summary>An instance of a singleton or an entity has started. The token is zero without a lease.</summary>
 internal sealed record Started(string Actor, Guid Instance, long Token) : Record;
 
 /// <summary>An instance has begun to process a message.</summary>
 internal sealed record Began(Guid Instance) : Record;
 
 internal sealed record Stopped(Guid Instance) : Record;
+
+/// <summary>This member has sent a request to each actor. The requests carry the time of this record.</summary>
+internal sealed record Probed : Record;
 
 /// <summary>An actor has responded to a request of this member.</summary>
 internal sealed record Reached(string Actor, double SentAt) : Record;
@@ -48,4 +52,8 @@ internal sealed record SessionLost : Record;
 /// <param name="Problems">What the health checks report, unless they are healthy.</param>
 /// <param name="Voters">Whether each voter is healthy, by member; empty with plain Akka, and without a response.</param>
 internal sealed record View(string[] Up, int Members, Guid[] Watched, int Unanswered, string[] Problems,
-    Dictionary<int, bool> Voters) : Record;
+    Dictionary<int, bool> Voters) : Record
+{
+    /// <summary>Whether a readiness probe would pass: the member is up, and no check is unhealthy.</summary>
+    public bool IsReady { get; init; }
+}

@@ -16,7 +16,7 @@ internal static class ContentionCommands
     public static Command CreateTop() => Create("top", "Show contention by prefix, and recent deadlocks, lost locks and leader changes.",
         (inspector, stop) => inspector.GetActivityAsync(stop), LockLines.Of);
 
-    private static Command Create<T>(string name, string description, Func<ConsensusInspector, CancellationToken, Task<Reading<T>>> read,
+    public static Command Create<T>(string name, string description, Func<ConsensusInspector, CancellationToken, Task<Reading<T>>> read,
         Func<T, IEnumerable<string>> lines, Predicate<T>? isGood = null)
     {
         var json = ClusterQuery.JsonOption();

@@ -16,14 +16,15 @@ internal static class NewGroupCommands
     {
         var (file, epoch, json) = (BackupCommand.FileArgument(), EpochOption(), ClusterQuery.JsonOption());
         var command = new Command("restore", "Create a new group from a backup, in an empty data directory.") { file, epoch, json };
-        var node = new NodeOptions(command);
+        var (node, application) = (new NodeOptions(command), new AppSettings(command));
         command.SetAction(parsed =>
         {
             var backup = BackupCommand.Read(parsed.GetRequiredValue(file));
             var next = EpochAfter(backup.Membership, parsed.GetValue(epoch));
-            return backup.Membership.UsedIds.Any(id => id.Value == node.IdIn(parsed))
+            var own = node.IdIn(parsed) ?? application.Read(parsed)?.GetString("akka.consensus.node-id");
+            return backup.Membership.UsedIds.Any(id => id.Value == own)
                 ? throw new CliException($"The old group has used the ids {string.Join(", ", backup.Membership.UsedIds)}. Give a new --id.")
-                : RestoreAsync(backup, node.Load(parsed, NodeStart.Restore), next, parsed.GetValue(json));
+                : RestoreAsync(backup, node.LoadStopped(parsed, NodeStart.Restore, application), next, parsed.GetValue(json));
         });
         return command;
     }
@@ -33,8 +34,9 @@ internal static class NewGroupCommands
         var (epoch, json) = (EpochOption(), ClusterQuery.JsonOption());
         var command = new Command("recover",
             "Create a new group from a surviving node, after the permanent loss of a majority.") { epoch, json };
-        var node = new NodeOptions(command);
-        command.SetAction(parsed => RecoverAsync(node.Load(parsed, NodeStart.AsConfigured), parsed.GetValue(epoch), parsed.GetValue(json)));
+        var (node, application) = (new NodeOptions(command), new AppSettings(command));
+        command.SetAction(parsed =>
+            RecoverAsync(node.LoadStopped(parsed, NodeStart.AsConfigured, application), parsed.GetValue(epoch), parsed.GetValue(json)));
         return command;
     }
 
@@ -99,6 +101,8 @@ internal static class NewGroupCommands
         var name = settings.Config.GetString("akka.consensus.name", "");
         var start = $"akka-consensus node {(name.Length > 0 ? $"--name {name}" : $"--id {settings.Id} --join")} --data {settings.Folder}"
             + string.Concat(files.Select(f => $" --config {f}"));
+        if (settings.IsEmbedded)
+            start = $"the application, with {(name.Length > 0 ? $"Name = {name}" : $"NodeId = {settings.Id} and Join = true")}";
         if (json)
         {
             Terminal.Out.Line(Json.Text(new NewGroupJson(settings.Id, epoch, settings.Folder, start)));

@@ -61,6 +61,12 @@ internal sealed class NodeOptions
     public NodeSettings Load(ParseResult parsed, NodeStart start) => NodeSettings.Load(IdIn(parsed), parsed.GetValue(_config) ?? [],
         parsed.GetValue(_data), _tls.Given(parsed), start, Flags(parsed));
 
+    /// <summary>The settings of a stopped node. Those of an application need no address, because only its journal is opened.</summary>
+    public NodeSettings LoadStopped(ParseResult parsed, NodeStart start, AppSettings application) => application.Read(parsed) is { } options
+        ? NodeSettings.OfApplication(IdIn(parsed), parsed.GetValue(_data),
+            HoconFiles.Stack([Flags(parsed), options, .. (parsed.GetValue(_config) ?? []).Select(HoconFiles.Read).Reverse()]))
+        : Load(parsed, start);
+
     private static Option<string> Text(string name, string value, string description) =>
         new(name) { Description = description, HelpName = value };
 

@@ -21,6 +21,9 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
     private const string SeedsKey = "akka.cluster.seed-nodes";
     private const string Tcp = "akka.remote.dot-netty.tcp";
 
+    /// <summary>Whether an application runs this node.</summary>
+    public bool IsEmbedded { get; private init; }
+
     /// <param name="id">The node's id; null if the node has a name, or if a file has the id.</param>
     /// <param name="files">The configuration files. A later one wins.</param>
     /// <param name="data">The node's folder; null for that of the files, or the default.</param>
@@ -47,6 +50,20 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
         var config = Blame(layers, chosen => Combine(id, folder, HoconFiles.Stack([flags ?? Config.Empty, .. chosen]), options, start));
         config = Consensus.Identify(config);
         return new NodeSettings(config.GetString("akka.consensus.node-id"), folder, files, config);
+    }
+
+    public static NodeSettings OfApplication(string? id, string? data, Config given)
+    {
+        var folder = Path.GetFullPath(DataDirectoryPath.Expand(data ?? given.GetString(DataKey)
+            ?? throw new CliException("The settings have no DataDirectory. Give the node's directory with --data.", ExitCodes.Usage)));
+        id ??= given.GetString("akka.consensus.node-id", "");
+        if ((id.Length == 0) == (given.GetString(NameKey, "").Length == 0))
+            throw new CliException("The node needs either a Name or a NodeId. Give --name or --id.", ExitCodes.Usage);
+        var own = $"{DataKey} = {HoconFiles.Quoted(folder)}, akka.consensus.node-id = {HoconFiles.Quoted(id)}";
+        var config = HoconFiles.Stack(ConfigurationFactory.ParseString(own), given, Persistence.Sql.SqlPersistence.DefaultConfiguration);
+        ConsensusSettings.Create(config.WithFallback(Consensus.DefaultConfig()));
+        config = Consensus.Identify(config);
+        return new NodeSettings(config.GetString("akka.consensus.node-id"), folder, [], config) { IsEmbedded = true };
     }
 
     /// <summary>The library's errors name a key. Its file is the one without which that error goes away.</summary>

@@ -2,7 +2,8 @@ namespace Akka.Consensus.Core.Downing;
 
 /// <summary>
 /// The reserved locks through which the members of an Akka cluster agree on their membership. Members of different versions share them, so
-/// the names and values are part of the protocol. A member's id is <c>system@host:port#uid</c>.
+/// the names and values are part of the protocol. A member's id is <c>system@host:port#uid</c>, where the system's name
+/// may be followed by a dot and an environment.
 /// </summary>
 internal static class ClusterLocks
 {
@@ -11,6 +12,14 @@ internal static class ClusterLocks
     public const string LinkPrefix = Prefix + "link/";
     public const string QuarantinePrefix = Prefix + "quarantine/";
     public const string DownedPrefix = Prefix + "downed/";
+    public const string DownRequestPrefix = Prefix + "request-down/";
+    public const string LeaveRequestPrefix = Prefix + "request-leave/";
+
+    /// <summary>Held while an operator removes a member, so that two operators cannot each count on the other's voter.</summary>
+    public const string Operator = Prefix + "operator";
+
+    /// <summary>Of the locks that describe the members for operators. They sort last, and no decision depends on them.</summary>
+    public const string ViewPrefix = Prefix + "view/";
 
     // Version 0.4 writes "up", and reads only the length of this word.
     private const string Up = "Up";

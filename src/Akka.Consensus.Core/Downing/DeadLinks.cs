@@ -17,6 +17,7 @@ internal readonly record struct Link(string One, string Other)
 /// <remarks>
 /// Akka removes a downed member, and moves its actors, only when no dead link is left among the others. So this plans the downings that
 /// resolve all links, and chooses nobody unless that plan is complete. A plan downs only the worse end of a link, and keeps the quorum.
+/// Only two clusters are resolved even at the cost of the quorum: they never merge, and the downed voter returns when it is restarted.
 /// </remarks>
 /// <param name="wait">See <see cref="DowningSettings.LinkWait"/>.</param>
 internal class DeadLinks(TimeSpan wait)
@@ -55,11 +56,14 @@ internal class DeadLinks(TimeSpan wait)
             return;
 
         var members = cluster.Select(member => member.Id).ToHashSet();
-        foreach (var (id, resolved) in Plan(now, registry, MayChoose))
+        foreach (var (id, resolved) in Plan(now, registry, MayChoose, SeparatesClusters))
         {
             foreach (var link in resolved.Intersect(Due))
                 Choice ??= (id, link.PeerOf(id));
         }
+
+        bool SeparatesClusters(Link link) => members.Contains(link.One) != members.Contains(link.Other)
+            && registry.Reports.Contains((link.One, link.Other)) && registry.Reports.Contains((link.Other, link.One));
 
         // A quarantine never ends, and two clusters never merge. Waiting is useless there, so the better end goes if the other is needed.
         bool MayChoose(string id, Link link)
@@ -137,11 +141,12 @@ internal class DeadLinks(TimeSpan wait)
     }
 
     /// <returns>The members to down, each with the links for which it was chosen. Empty if they would not repair the cluster.</returns>
-    private List<(string Id, List<Link> Links)> Plan(TimeSpan now, Registry registry, Func<string, Link, bool> mayChoose)
+    private List<(string Id, List<Link> Links)> Plan(TimeSpan now, Registry registry, Func<string, Link, bool> mayChoose,
+        Func<Link, bool> separatesClusters)
     {
         var plan = new List<(string Id, List<Link> Links)>();
         var left = _deadSince.Keys.ToList();
-        while (WorstFirst(registry, left).FirstOrDefault(IsCandidate) is { } id)
+        while ((Worst(IsCandidate) ?? Worst(member => LinksAgainst(member).Any(separatesClusters))) is { } id)
         {
             plan.Add((id, [.. LinksAgainst(id)]));
             var resolved = left.RemoveAll(link => link.Has(id));
@@ -149,6 +154,8 @@ internal class DeadLinks(TimeSpan wait)
         }
 
         return Helps(left.Count) ? plan : [];
+
+        string? Worst(Func<string, bool> among) => WorstFirst(registry, left).FirstOrDefault(among);
 
         IEnumerable<Link> LinksAgainst(string id) => left.Where(link => link.Has(id) && mayChoose(id, link));
 

@@ -24,6 +24,7 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     private readonly SortedDictionary<string, (string Reason, TimeSpan Until)> _decisions = new(StringComparer.Ordinal);
     private readonly HashSet<string> _quarantinedBy = [];
     private readonly HashSet<Link> _unresolved = [];
+    private readonly HashSet<string> _askedToLeave = [];
     private Dictionary<string, Peer> _peers = [];
     private Registry? _registry;
     private TimeSpan _steppedAt;
@@ -67,7 +68,15 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     /// <summary>Whether this member holds its lock, and has read since then that it is not downed. Only then may it take leases.</summary>
     public bool IsAdmitted { get; private set; }
 
+    /// <summary>A member of a second cluster with the same name; null if none is known. It reports that it cannot reach this one.</summary>
+    public string? Stranger => _registry?.Reports.Find(report => report.To == self.Id && IsStranger(report.From)).From;
+
     private Registry? Current => _grantsInRegistry == _grants ? _registry : null;
+
+    /// <summary>Whether this member describes the cluster for operators: of the reachable ones that can, it has registered first.</summary>
+    public bool IsPublisher(IReadOnlyList<ClusterMember> others) => IsAdmitted && _registry is { } registry
+        && others.Where(m => m is { IsUnreachable: false, IsGoing: false }).Append(self)
+            .Where(m => registry.Members.GetValueOrDefault(m.Id).RetainsMessages).MinBy(m => registry.Members[m.Id].Token.Value) == self;
 
     /// <summary>A lock of <see cref="TakeLock"/> was granted.</summary>
     public void Granted(long operation)
@@ -128,6 +137,7 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
             links.Reset();
         }
 
+        FollowOperator(now, effects);
         ReportRetention(now, mayJudge, effects);
         KeepDecisions(now, effects);
         _locks.DropOthers(effects);
@@ -144,6 +154,7 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
 
     /// <summary>Why this member must stop; null if it need not. A quarantined member may be unable to read the decision.</summary>
     protected virtual string? ReasonToStop(bool mayJudge) => _registry?.Downed.GetValueOrDefault(self.Id)
+        ?? _registry?.DownRequests.GetValueOrDefault(self.Id)
         ?? (!mayJudge && _quarantinedBy.Order(StringComparer.Ordinal).FirstOrDefault() is { } other
             ? $"It was out of contact with the quorum, and {ClusterLocks.AddressOf(other)} has quarantined it."
             : null);
@@ -166,12 +177,28 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     /// <summary>The members that this one cannot reach. It never hears from one that holds its lock but is in another cluster.</summary>
     protected virtual IEnumerable<string> OutOfReach(IReadOnlyList<ClusterMember> others, IEnumerable<string> registered) =>
         others.Where(m => !m.IsGoing && (m.IsSuspectedHere || _peers[m.Id].IsQuarantined)).Select(m => m.Id)
-            .Concat(registered.Where(id => id != self.Id && !_peers.ContainsKey(id)));
+            .Concat(registered.Where(IsStranger));
+
+    private bool IsStranger(string id) => id != self.Id && !_peers.ContainsKey(id);
+
+    /// <summary>An operator's request ends with the command. So it is turned into a decision, which a paused member reads later.</summary>
+    private void FollowOperator(TimeSpan now, Effects effects)
+    {
+        if (!IsAdmitted || _registry is not { } registry)
+            return;
+        foreach (var (id, reason) in registry.DownRequests.Where(request => _peers.ContainsKey(request.Key)))
+            Decide(now, id, reason);
+        _askedToLeave.IntersectWith(registry.LeaveRequests.Keys);
+        foreach (var (id, reason) in registry.LeaveRequests.Where(request => !IsStranger(request.Key) && _askedToLeave.Add(request.Key)))
+            effects.Tell(new LeaveMember(id, reason));
+    }
 
     private void Remember(TimeSpan now, IReadOnlyList<ClusterMember> others)
     {
         _peers = others.ToDictionary(m => m.Id, m => _peers.GetValueOrDefault(m.Id) ?? new Peer(now));
         _quarantinedBy.IntersectWith(others.Where(m => !m.IsGoing).Select(m => m.Id));
+        if (settings.MayShareName)
+            _registry?.Members.Keys.Where(IsStranger).ToList().ForEach(id => _registry.Members.Remove(id));
         foreach (var member in others)
         {
             var peer = _peers[member.Id];
@@ -262,8 +289,9 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
             return;
 
         // A decision lasts as long as the session of its maker, so the chosen member leaves it to the others if it can.
+        var fault = IsStranger(chosen) == IsStranger(peer) ? "cannot exchange messages with" : "is not in the same Akka cluster as";
         if ((chosen != self.Id || registry.Members.Count == 1) && Arbitrate(now, effects))
-            Decide(now, chosen, $"It cannot exchange messages with {ClusterLocks.AddressOf(peer)}.");
+            Decide(now, chosen, $"It {fault} {ClusterLocks.AddressOf(peer)}.");
     }
 
     private void Decide(TimeSpan now, string id, string reason)

@@ -32,6 +32,9 @@ internal sealed record DowningSettings(TimeSpan SessionTimeToLive, TimeSpan Stab
     /// </summary>
     public TimeSpan LinkWait => StableAfter > 2 * SessionTimeToLive ? StableAfter : 2 * SessionTimeToLive;
 
+    /// <summary>Whether unrelated clusters with the same name may use the group. Their members are then ignored, and not downed.</summary>
+    public bool MayShareName { get; init; }
+
     /// <summary>How long a decision stays visible, for operators and for a downed member that was cut off or paused.</summary>
     public TimeSpan Retention { get; init; } = TimeSpan.FromMinutes(10);
 
@@ -50,6 +53,9 @@ internal sealed record ReadRegistry : IOutcome;
 
 /// <summary>Down a member, which may be this one.</summary>
 internal sealed record DownMember(string Id, string Reason) : IOutcome;
+
+/// <summary>Let a member leave the cluster gracefully. It may be this one.</summary>
+internal sealed record LeaveMember(string Id, string Reason) : IOutcome;
 
 /// <summary>Whether a member keeps Akka's system messages across a failed connection. Until this says otherwise, it does.</summary>
 internal sealed record RetentionChanged(string Id, bool Retains) : IOutcome;

@@ -29,6 +29,10 @@ internal sealed class Registry
                 Reports.Add((reporter.Split('/')[0], value));
             else if (IdIn(ClusterLocks.QuarantinePrefix) is { } by)
                 Quarantines.Add((by.Split('/')[0], value));
+            else if (IdIn(ClusterLocks.DownRequestPrefix) is { } unwanted)
+                DownRequests[unwanted] = value;
+            else if (IdIn(ClusterLocks.LeaveRequestPrefix) is { } leaving)
+                LeaveRequests[leaving] = value;
 
             string? IdIn(string prefix) =>
                 held.Name.StartsWith($"{prefix}{system}@", StringComparison.Ordinal) ? held.Name[prefix.Length..] : null;
@@ -40,6 +44,12 @@ internal sealed class Registry
 
     /// <summary>The reasons of the recent decisions, by the id of the downed member.</summary>
     public SortedDictionary<string, string> Downed { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The members that an operator wants downed, each with the reason.</summary>
+    public SortedDictionary<string, string> DownRequests { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The members that an operator wants to leave, each with the reason.</summary>
+    public SortedDictionary<string, string> LeaveRequests { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Which members cannot reach which.</summary>
     public List<(string From, string To)> Reports { get; } = [];

@@ -48,6 +48,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     /// <summary>Keeps sessions alive while the log makes no progress.</summary>
     public SessionFallback Fallback { private get; init; } = new(settings);
 
+    /// <summary>If set, a sole voter begins its first ballot with a <see cref="BeginEpoch"/> that has this floor.</summary>
+    public long? ResetFloor { private get; set; }
+
     /// <summary>Whether the group has registered this node's journal.</summary>
     public bool IsAdmitted => _isAdmitted;
 
@@ -340,6 +343,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             _changes.Observe(now, proposer.Ballot);
             foreach (var watch in watches)
                 watch.Elected(now);
+            if (ResetFloor is { } floor && quorum.Members.Length == 1)
+                requests.Propose(new BeginEpoch(Membership.Epoch) { Floor = floor });
+            ResetFloor = null;
             election.Announce(now, effects);
             _waiting.Redirect(self, effects);
         }

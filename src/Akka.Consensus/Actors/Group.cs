@@ -31,6 +31,9 @@ internal sealed class Group : UntypedActor
         {
             HeapBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
             HasFormerJournal = Journal.JournalExtension.Get(Context.System).Store.HasFormerJournal,
+            ResetFloor = settings.IsForDevelopment
+                ? Core.Members.BeginEpoch.FloorAt(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch)
+                : null,
             HasStoodBy = Journal.StandByMark.Exists(settings.DataDirectory),
         };
         Supervise(Role.Acceptor, NewAcceptor);

@@ -38,7 +38,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
         consensus.Peers.Add(consensus.Settings.NodeId, _cluster.SelfAddress);
         _router = new Router(consensus.Settings.NodeId, consensus.Peers, JournalExtension.Get(Context.System).Store.Hold);
         _file = new PeerFile(consensus.Settings.DataDirectory, _log);
-        consensus.Peers.Discovery.Seeds = [.. _cluster.Settings.SeedNodes, .. _file.Addresses.Values];
+        consensus.Peers.Discovery.Seeds = [.. _cluster.Settings.SeedNodes, .. consensus.Settings.SeedNodes, .. _file.Addresses.Values];
         consensus.Peers.Discovery.Remembered = _file.Addresses;
         StartGroup();
         _inlets = Context.Watch(Context.ActorOf(Inlet.OfGroup(consensus, _router), consensus.Settings.Group));

@@ -35,6 +35,9 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
     /// <inheritdoc cref="GroupSettings.HeapBytes"/>
     public long HeapBytes { get; init; } = long.MaxValue;
 
+    /// <summary>See <see cref="LeaderRole.ResetFloor"/>. Only the first proposer gets it.</summary>
+    public long? ResetFloor { private get; set; }
+
     public Acceptor NewAcceptor() => new(self, quorum, _limits, random.NextInt64()) { Migration = Format1Entry.Migrate };
 
     public AdministeredLeader NewProposer()
@@ -46,6 +49,7 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
             new ProposalDeduplicator(proposer),
             [new SessionMonitor(), new DelayMonitor(), installer, machines],
             new HandOver(_limits), new ReadIndexQueue(_limits));
+        (role.ResetFloor, ResetFloor) = (ResetFloor, null);
         var voters = settings.Name.Length > 0 ? settings.Voters : 0;
         var bootstrap = new Bootstrap(self, voters, _limits.ElectionTimeout)
         {

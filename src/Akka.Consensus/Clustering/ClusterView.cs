@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Consensus.Core.Downing;
+using Akka.Consensus.Names;
 
 namespace Akka.Consensus.Clustering;
 
@@ -9,6 +10,7 @@ namespace Akka.Consensus.Clustering;
 /// </summary>
 internal sealed class ClusterView(Cluster.Cluster cluster)
 {
+    private readonly string _name = ClusterName.Of(cluster.System);
     private readonly Dictionary<string, Member> _members = [];
     private readonly HashSet<string> _unreachable = [];
 
@@ -17,9 +19,11 @@ internal sealed class ClusterView(Cluster.Cluster cluster)
 
     public IEnumerable<Member> Members => _members.Values;
 
-    public static string IdOf(UniqueAddress member) => $"{member.Address.HostPort()}#{member.Uid}";
+    public string IdOf(UniqueAddress member) => $"{_name}@{member.Address.Host}:{member.Address.Port}#{member.Uid}";
 
-    public static ClusterMember Describe(Member member, ConsensusSettings settings) =>
+    public bool IsReachable(Member member) => !_unreachable.Contains(IdOf(member.UniqueAddress));
+
+    public ClusterMember Describe(Member member, ConsensusSettings settings) =>
         new(IdOf(member.UniqueAddress), settings.VoterWith(member.Roles));
 
     public Member? Find(string id) => _members.GetValueOrDefault(id);

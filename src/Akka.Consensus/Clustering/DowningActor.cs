@@ -6,6 +6,7 @@ using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Names;
 using Akka.Event;
 
 namespace Akka.Consensus.Clustering;
@@ -20,13 +21,15 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
     private readonly ClusterView _view = new(cluster);
     private readonly Effects _effects = new();
     private readonly Dictionary<long, CancellationTokenSource> _requests = [];
-    private readonly string _id = ClusterView.IdOf(cluster.SelfUniqueAddress);
+    private readonly ViewPublisher _publisher = new(cluster.SelfUniqueAddress.Uid);
     private bool _hasJoined;
     private IActorRef _retention = ActorRefs.Nobody;
     private Started? _started;
     private LockHandle? _memberLock;
 
     public ITimerScheduler Timers { get; set; } = null!;
+
+    private string Id => _view.IdOf(cluster.SelfUniqueAddress);
 
     protected override void PreStart()
     {
@@ -35,7 +38,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
         Context.System.EventStream.Subscribe(Self, typeof(Remote.ThisActorSystemQuarantinedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(Remote.QuarantinedEvent));
         var system = (ExtendedActorSystem)Context.System;
-        _ = Task.Run(() => ClusterFormation.RunInApplicationAsync(system, cluster)); // ends when the node has joined or has stopped
+        _ = Task.Run(new ApplicationJoin(system, cluster).RunAsync);
     }
 
     protected override void PreRestart(Exception reason, object message)
@@ -48,6 +51,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
     protected override void PostStop()
     {
         _admission.DependOn(null);
+        _publisher.Withdraw();
         cluster.Unsubscribe(Self);
         Context.System.EventStream.Unsubscribe(Self);
         if (!cluster.Settings.RunCoordinatedShutdownWhenDown)
@@ -73,7 +77,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
                 cluster.Down(cluster.SelfAddress);
                 break;
             case Granted granted when _requests.ContainsKey(granted.Operation):
-                _memberLock = granted.Handle.Name == ClusterLocks.Member(_id) ? granted.Handle : _memberLock;
+                _memberLock = granted.Handle.Name == ClusterLocks.Member(Id) ? granted.Handle : _memberLock;
                 _started!.Rule.Granted(granted.Operation);
                 break;
             case Ended ended when _requests.Remove(ended.Operation, out var request):
@@ -87,7 +91,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
                 _started?.Rule.QuarantinedBy(by);
                 break;
             case Remote.QuarantinedEvent quarantine:
-                _started?.Rule.Quarantined(ClusterView.IdOf(new UniqueAddress(quarantine.Address, quarantine.Uid)));
+                _started?.Rule.Quarantined(_view.IdOf(new UniqueAddress(quarantine.Address, quarantine.Uid)));
                 break;
         }
 
@@ -125,23 +129,42 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
             cluster.SendCurrentClusterState(Self);
     }
 
-    private static Started Start(ActorSystem system, Member self)
+    private Started Start(ActorSystem system, Member self)
     {
         LeaseCheck.Require(system.Settings.Config);
         var settings = Consensus.Get(system).Settings;
         var client = system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client;
         var times = new DowningSettings(settings.Client.SessionTimeToLive,
-            system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after"));
-        return new Started(new DowningRule(ClusterView.Describe(self, settings), times), client, settings);
+            system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after"))
+        {
+            MayShareName = !settings.ContactPoints.IsEmpty && settings.Environment.Length == 0,
+        };
+        _ = Migration.RefuseSingleRollAsync(system);
+        return new Started(new DowningRule(_view.Describe(self, settings), times), client, settings);
     }
 
     private void Step(Started running)
     {
-        running.Rule.Step(Clock.Now, _view.Others(running.Settings), _memberLock?.State == LockState.Held, _effects);
+        var others = _view.Others(running.Settings);
+        running.Rule.Step(Clock.Now, others, _memberLock?.State == LockState.Held, _effects);
         _admission.DependOn(running.Rule.IsAdmitted ? _memberLock : null);
         foreach (var effect in _effects.Items)
             Execute(effect.Outcome, running.Client);
         _effects.Clear();
+        ReportSecondCluster(running.Rule.Stranger);
+        if (running.Rule.IsPublisher(others))
+            _publisher.Publish(running.Client, PublishedMember.In(_view, running.Settings));
+        else
+            _publisher.Withdraw();
+    }
+
+    private void ReportSecondCluster(string? stranger)
+    {
+        var problem = stranger is null ? null : $"There are two Akka clusters: {ClusterLocks.AddressOf(stranger)} is not in this node's. "
+            + "Some singletons and shards are unreachable until the members of one have been downed, and have restarted.";
+        if (problem is not null && _admission.SecondCluster is null)
+            _log.Warning("{0}", problem);
+        _admission.SecondCluster = problem;
     }
 
     private void Execute(IOutcome? outcome, SessionClient client)
@@ -155,12 +178,12 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
                 _requests[drop.Operation].Cancel();
                 break;
             case ReadRegistry:
-                RegistryReader.TryReadAsync(client, Context.System.Name)
+                RegistryReader.TryReadAsync(client, ClusterName.Of(Context.System))
                     .PipeTo(Self, success: r => new Read(r), failure: _ => new Read(null));
                 break;
-            case DownMember down when down.Id == _id:
+            case DownMember down when down.Id == Id:
                 _admission.DownReason = down.Reason;
-                _log.Warning("Downing this node, {0}. {1}", ClusterLocks.AddressOf(_id), down.Reason);
+                _log.Warning("Downing this node, {0}. {1}", ClusterLocks.AddressOf(Id), down.Reason);
                 cluster.Down(cluster.SelfAddress);
                 break;
             case DownMember down when _view.Find(down.Id) is { } member:
@@ -168,10 +191,15 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
                 if (member.Status != Cluster.MemberStatus.Down)
                     cluster.Down(member.Address);
                 break;
+            case LeaveMember leave when _view.Find(leave.Id) is { } member:
+                _admission.DownReason ??= leave.Id == Id ? leave.Reason : null;
+                _log.Info("{0} leaves the cluster. {1}", ClusterLocks.AddressOf(leave.Id), leave.Reason);
+                cluster.Leave(member.Address);
+                break;
             case RetentionChanged changed:
                 _retention.Tell(new SystemMessageRetention.Peer(changed.Id, changed.Retains));
                 break;
-            case LinkUnresolved { Link: var link }:
+            case LinkUnresolved { Link: var link } when _admission.SecondCluster is null:
                 _log.Warning("{0} and {1} cannot exchange messages, and the quorum needs a member that would have to be downed. No member "
                     + "can join or leave meanwhile. Repair the network or the unresponsive process, or start the missing voters.",
                     ClusterLocks.AddressOf(link.One), ClusterLocks.AddressOf(link.Other));
@@ -188,17 +216,8 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
     /// <summary>Acquires a lock, and holds it until it is dropped or lost.</summary>
     private static async Task HoldAsync(SessionClient client, TakeLock take, IActorRef self, CancellationToken dropped)
     {
-        var options = new LockOptions { Value = take.Value, IsStandby = true };
-        var acquire = client.AcquireAsync(new Acquire(take.Name, take.Waits), options, timeout: null, queued: null, dropped);
-        await ((Task)acquire).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (acquire.IsCompletedSuccessfully && (await acquire.ConfigureAwait(false)).Handle is { } handle)
-        {
-            self.Tell(new Granted(take.Operation, handle));
-            using var end = CancellationTokenSource.CreateLinkedTokenSource(dropped, handle.Lost);
-            await Task.Delay(Timeout.Infinite, end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            _ = handle.ReleaseAsync(CancellationToken.None);
-        }
-
+        await ReservedLock.HoldAsync(client, new Acquire(take.Name, take.Waits), take.Value,
+            handle => self.Tell(new Granted(take.Operation, handle)), dropped).ConfigureAwait(false);
         self.Tell(new Ended(take.Operation));
     }
 

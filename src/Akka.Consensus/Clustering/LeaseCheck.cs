@@ -22,6 +22,17 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
     /// <summary>The shard regions of this process, without the proxies.</summary>
     public IEnumerable<ActorRefWithCell> Regions => TopActors().Where(actor => AkkaSharding.OfRegion(actor.Underlying.Props) is not null);
 
+    /// <summary>The paths at which the singletons and shard coordinators of this process would run.</summary>
+    public IEnumerable<ActorPath> Singletons =>
+        from manager in TopActors()
+        from settings in manager.Underlying.Props.Arguments.OfType<ClusterSingletonManagerSettings>()
+        select manager.Path / settings.SingletonName;
+
+    /// <summary>The roles on which this process expects singletons and shards.</summary>
+    public IEnumerable<string> NeededRoles => TopActors().Select(actor => actor.Underlying.Props)
+        .Select(props => AkkaSharding.RoleOf(props) ?? props.Arguments.OfType<ClusterSingletonProxySettings>().FirstOrDefault()?.Role ?? "")
+        .Where(role => role.Length > 0);
+
     public static LeaseCheck Of(ActorSystem system) => system.WithExtension<LeaseCheck, Provider>();
 
     /// <summary>The sections whose <c>use-lease</c> applies to singletons, shards, their coordinators, and daemon processes.</summary>

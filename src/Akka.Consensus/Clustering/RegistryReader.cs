@@ -15,7 +15,7 @@ internal static class RegistryReader
         try
         {
             var locks = new List<HeldLock>();
-            for (var after = ClusterLocks.Prefix; ClusterLocks.IsReserved(after);)
+            for (var after = ClusterLocks.Prefix; ClusterLocks.IsReserved(after) && IsBeforeViews(after);)
             {
                 var page = await client.AskAsync<LockQueryAnswer>(id => new LockQuery(default, id, Name: null, after, IsLinearizable: true),
                     Patience, CancellationToken.None).ConfigureAwait(false);
@@ -32,4 +32,6 @@ internal static class RegistryReader
             return null;
         }
     }
+
+    private static bool IsBeforeViews(string name) => string.CompareOrdinal(name, ClusterLocks.ViewPrefix) < 0;
 }

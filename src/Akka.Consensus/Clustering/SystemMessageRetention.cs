@@ -54,7 +54,7 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
             case ClusterEvent.IMemberEvent happened:
                 _view.Observe(happened);
                 if (happened is ClusterEvent.MemberRemoved)
-                    _discarding.Remove(ClusterView.IdOf(happened.Member.UniqueAddress));
+                    _discarding.Remove(_view.IdOf(happened.Member.UniqueAddress));
                 break;
             case Peer { Retains: true } peer:
                 _discarding.Remove(peer.Id);
@@ -75,7 +75,7 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
     }
 
     private bool IsCovered(Member member) =>
-        member.Status is not (MemberStatus.Exiting or MemberStatus.Down) && !_discarding.Contains(ClusterView.IdOf(member.UniqueAddress));
+        member.Status is not (MemberStatus.Exiting or MemberStatus.Down) && !_discarding.Contains(_view.IdOf(member.UniqueAddress));
 
     private void Cover(ActorCell supervisor, Address peer, Func<IDecider, Exception, Directive> asClosed)
     {

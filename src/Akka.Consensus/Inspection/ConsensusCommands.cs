@@ -4,8 +4,8 @@ using Akka.Consensus.Transactions;
 namespace Akka.Consensus.Inspection;
 
 /// <summary>
-/// Runs the read-only commands of <c>akka-consensus</c> inside an application, such as in a palette of Petabridge.Cmd, and returns the
-/// lines that the CLI prints. Thread-safe.
+/// Runs commands of <c>akka-consensus</c> inside an application, such as in a palette of Petabridge.Cmd, and returns the
+/// lines that the CLI prints. They are read-only, unless <see cref="Operator"/> is set. Thread-safe.
 /// </summary>
 /// <param name="locks">The locks of an ActorSystem, or of the TestKit.</param>
 public sealed class ConsensusCommands(IReplicatedLocks locks)
@@ -28,10 +28,16 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
         ["sessions"] = "List the open client sessions.",
         ["log"] = "Show the most recent lock events.",
         ["history"] = "Show the most recent events of the named lock.",
-        ["cluster"] = "List the voters, with their addresses, health and roles.",
+        ["cluster"] = "List the voters, or with 'members' or 'actors' the members, singletons and shards of the Akka cluster.",
         ["state-machines"] = "List the replicated state machines and their condition on each node.",
         ["transactions"] = "List the active transactions, with their state and what they are waiting for.",
     }.AsReadOnly();
+
+    /// <summary>
+    /// Enables <c>cluster down MEMBER</c> and <c>cluster leave MEMBER</c>, which are logged under this name. They use the process's
+    /// operator secret, so set it only if all callers are operators.
+    /// </summary>
+    public string? Operator { get; init; }
 
     /// <summary>Runs a command.</summary>
     /// <param name="name">One of <see cref="Names"/>.</param>
@@ -40,7 +46,9 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
     /// <returns>Its lines, without control characters.</returns>
     /// <exception cref="ArgumentException">There is no such command, or its arguments are wrong.</exception>
     /// <exception cref="ConsensusUnavailableException">No answer arrived in time.</exception>
-    /// <exception cref="OperationRefusedException">A voter runs a version that does not support the command.</exception>
+    /// <exception cref="OperationRefusedException">A voter runs a version that does not support the command, or the member
+    /// cannot be removed.</exception>
+    /// <exception cref="UnauthorizedAccessException">The command needs <see cref="Operator"/>, or the operator secret.</exception>
     public async Task<IReadOnlyList<string>> RunAsync(string name, IReadOnlyList<string>? arguments = null,
         CancellationToken cancellationToken = default)
     {
@@ -56,16 +64,27 @@ public sealed class ConsensusCommands(IReplicatedLocks locks)
             ("log", []) => await EventsAsync(name: null, stop).ConfigureAwait(false),
             ("history", [var one]) => await EventsAsync(one, stop).ConfigureAwait(false),
             ("cluster", [] or ["show"]) => GroupLines.OfMembers(await locks.GetStatusAsync(cancellationToken: stop).ConfigureAwait(false)),
+            ("cluster", ["members"]) =>
+                Marked(await _inspector.ReadAsync(AkkaCluster.ReadAsync, stop).ConfigureAwait(false), ClusterLines.OfMembers),
+            ("cluster", ["actors"]) =>
+                Marked(await _inspector.ReadAsync(ClusterActors.ReadAsync, stop).ConfigureAwait(false), ClusterLines.Of),
+            ("cluster", ["down" or "leave", _] or ["down" or "leave", _, "--force"]) =>
+                [await RemoveAsync(arguments!, stop).ConfigureAwait(false)],
             ("state-machines", []) => GroupLines.OfStateMachines(await locks.GetStatusAsync(cancellationToken: stop).ConfigureAwait(false)),
             ("transactions", []) => await TransactionsAsync(stop).ConfigureAwait(false),
             _ => throw new ArgumentException($"The command '{name}' is unknown, or has the wrong arguments. The commands are status, "
-                + "blockers, top, locks [NAME], sessions, log, history NAME, cluster, state-machines and transactions.", nameof(name)),
+                + "blockers, top, locks [NAME], sessions, log, history NAME, cluster [members | actors | down MEMBER | leave MEMBER], "
+                + "state-machines and transactions.", nameof(name)),
         };
         return [.. lines.Select(Printable.Text)];
     }
 
     internal static IEnumerable<string> Marked<T>(Reading<T> reading, Func<T, IEnumerable<string>> lines) =>
         Diagnosis.Caveat(reading) is { } caveat ? lines(reading.Value).Append(caveat) : lines(reading.Value);
+
+    private Task<string> RemoveAsync(IReadOnlyList<string> arguments, CancellationToken stop) => Operator is { } by
+        ? new MemberRemoval(locks, arguments[1], isGraceful: arguments[0] == "leave", isForced: arguments.Count > 2).RunAsync(by, stop)
+        : throw new UnauthorizedAccessException("These commands are read-only. Set ConsensusCommands.Operator to allow changes.");
 
     private async Task<IEnumerable<string>> TransactionsAsync(CancellationToken stop)
     {

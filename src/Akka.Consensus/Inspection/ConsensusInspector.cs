@@ -42,8 +42,12 @@ public sealed class ConsensusInspector
         // Only an answer to a query shows that there is a quorum.
         var downed = await source.SearchAsync(ClusterLocks.DownedPrefix, after: "").ConfigureAwait(false);
         var contention = await FindContentionAsync(source).ConfigureAwait(false);
-        return Diagnosis.Of(source.Status, hasQuorum: source.Only is null, contention) with
+        var splits = AkkaCluster.ProblemsOf(await AkkaCluster.ReadAsync(source).ConfigureAwait(false)).ToList();
+        var summary = Diagnosis.Of(source.Status, hasQuorum: source.Only is null, contention);
+        return summary with
         {
+            IsHealthy = summary.IsHealthy && splits.Count == 0,
+            Problems = [.. summary.Problems, .. splits],
             Downed =
             [
                 .. downed.Items.OrderByDescending(l => l.Token.Value)
@@ -144,6 +148,19 @@ public sealed class ConsensusInspector
                 !page.IsComplete && Matches(page.UpTo) ? page.UpTo : null);
 
             bool Matches(string name) => name.StartsWith(prefix, StringComparison.Ordinal);
+        }
+
+        public async Task<List<LockStatus>> SearchAllAsync(string prefix)
+        {
+            var all = new List<LockStatus>();
+            for (var after = prefix; after is not null;)
+            {
+                var page = await SearchAsync(prefix, after).ConfigureAwait(false);
+                all.AddRange(page.Items);
+                after = page.Next;
+            }
+
+            return all;
         }
 
         public async Task<Page<SessionStatus>> ListSessionsAsync(long after)

@@ -32,6 +32,9 @@ internal static class AkkaSharding
     public static ShardingSettings? OfRegion(Props props) =>
         props.Type == RegionType && props.Arguments.OfType<Func<string, Props>>().Any() ? SettingsIn(props) : null;
 
+    /// <summary>The role of a shard region or its proxy; null for other actors.</summary>
+    public static string? RoleOf(Props props) => props.Type == RegionType ? SettingsIn(props)?.Role : null;
+
     /// <summary>The singleton manager of a region's coordinator.</summary>
     public static ActorPath CoordinatorOf(ActorPath region) => region.Parent / $"{region.Name}Coordinator";
 

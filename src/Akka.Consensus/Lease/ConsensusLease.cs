@@ -96,11 +96,13 @@ public sealed class ConsensusLease : Coordination.Lease
     private static TimeSpan TimeToLiveIn(ActorSystem system) =>
         system.Settings.Config.WithFallback(Consensus.DefaultConfig()).GetDuration("akka.consensus.client.session-ttl");
 
-    /// <summary>Raises the default <c>heartbeat-timeout</c> to a longer <c>session-ttl</c>.</summary>
+    /// <summary>Raises the default <c>heartbeat-timeout</c> to a longer <c>session-ttl</c>; in development, any.</summary>
     private static LeaseSettings FollowSession(LeaseSettings settings, ActorSystem system)
     {
         var (timeouts, timeToLive) = (settings.TimeoutSettings, TimeToLiveIn(system));
-        return timeouts.HeartbeatTimeout < timeToLive && timeouts.HeartbeatTimeout == Consensus.DefaultConfig().GetTimeSpan(TimeoutKey)
+        var mayRise = timeouts.HeartbeatTimeout == Consensus.DefaultConfig().GetTimeSpan(TimeoutKey)
+            || system.Settings.Config.GetBoolean("akka.consensus.development");
+        return timeouts.HeartbeatTimeout < timeToLive && mayRise
             ? settings.WithTimeoutSettings(timeouts.WithHeartbeatTimeout(timeToLive))
             : settings;
     }

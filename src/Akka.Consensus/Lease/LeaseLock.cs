@@ -19,8 +19,8 @@ internal sealed class LeaseLock(ActorSystem system, string lease, string? unique
 
     // Release 0.4 takes only the first lock, exclusively. Holding it in shared mode excludes that release, but no other role.
     private readonly Acquire _request = uniqueName is null
-        ? new(LeaseName.ToLock(lease), Waits: false)
-        : new(LeaseName.ToLock(lease), Waits: false) { Mode = LockMode.Shared, Others = [new(LeaseName.ToLock(uniqueName))] };
+        ? new(LockOf(system, lease), Waits: false)
+        : new(LockOf(system, lease), Waits: false) { Mode = LockMode.Shared, Others = [new(LockOf(system, uniqueName))] };
 
     private AcquireFailure? _lastFailure;
 
@@ -58,6 +58,8 @@ internal sealed class LeaseLock(ActorSystem system, string lease, string? unique
             throw new LeaseException($"'{Name}' cannot be requested: {failure.Message}", failure);
         }
     }
+
+    private static string LockOf(ActorSystem system, string lease) => LeaseName.ToLock(ClusterName.OfLease(system, lease));
 
     /// <summary>Gets the client on another thread: the first use starts it, and on a voter this opens the journal, which blocks.</summary>
     private Task<SessionClient> ClientAsync(CancellationToken timeout) =>

@@ -27,7 +27,8 @@ internal static class TransportCheck
         // A fallback that was added after the start may name a transport that does not run.
         if (TlsSettings.Create(config) is not null && !address.Protocol.EndsWith("ssl.tcp", StringComparison.Ordinal))
             throw Ignored(config, Enabled(config)[0]);
-        if (TlsSettings.Create(config) is not null && config.GetStringList("akka.cluster.seed-nodes", []) is [var first, ..] seeds
+        string[] seeds = [.. config.GetStringList("akka.cluster.seed-nodes", []), .. config.GetStringList("akka.consensus.seed-nodes", [])];
+        if (TlsSettings.Create(config) is not null && seeds is [var first, ..]
             && seeds.All(seed => seed.StartsWith("akka.tcp:", StringComparison.Ordinal)))
         {
             throw new ConsensusConfigurationException(

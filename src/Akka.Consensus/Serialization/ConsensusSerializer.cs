@@ -12,7 +12,7 @@ namespace Akka.Consensus.Serialization;
 /// a version. So a node can read what an older version wrote, and types can be moved or renamed.
 /// </summary>
 [System.ComponentModel.EditorBrowsable(System.ComponentModel.EditorBrowsableState.Never)]
-public sealed class ConsensusSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+public sealed class ConsensusSerializer : SerializerWithStringManifest
 {
     internal const int Id = 2711;
     internal const string PacketManifest = "M1";
@@ -31,10 +31,19 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
     [ThreadStatic]
     private static int _nesting;
 
-    private readonly GroupKey? _key = GroupKey.TextOf(system.Settings.Config) is { Length: > 0 } text ? new GroupKey(text) : null;
-
-    private readonly bool _isUntrusted = system.Settings.Config.GetBoolean("akka.remote.untrusted-mode", false);
+    private readonly GroupKey? _key;
+    private readonly bool _isUntrusted;
     private ulong _address;
+
+    /// <summary>Called by Akka.</summary>
+    public ConsensusSerializer(ExtendedActorSystem system)
+        : base(system)
+    {
+        _key = GroupKey.TextOf(system.Settings.Config) is { Length: > 0 } text ? new GroupKey(text) : null;
+        _isUntrusted = system.Settings.Config.GetBoolean("akka.remote.untrusted-mode", false);
+        if (system.Settings.HasCluster)
+            WarmUp();
+    }
 
     /// <inheritdoc/>
     public override int Identifier => Id;
@@ -84,6 +93,19 @@ public sealed class ConsensusSerializer(ExtendedActorSystem system) : Serializer
         _ => throw new SerializationException(
             $"The manifest '{manifest}' is unknown. It was written by a newer version of Akka.Consensus."),
     };
+
+    /// <summary>
+    /// The first packet compiles the codec, which takes seconds under a CPU limit. On a connection, it would delay Akka's messages, and a
+    /// first seed node would form a second cluster. Akka creates its serializers before it starts remoting.
+    /// </summary>
+    private void WarmUp()
+    {
+        var node = RoleAddress.Proposer(new NodeId("warm-up"));
+        var packet = new Packet(node, new Core.Election.Heartbeat()).For(node);
+        _ = MessageCodec.ReadPacket(MessageCodec.Write(packet));
+        if (_key?.Open(_key.Seal(MessageCodec.WriteWithReceiver(packet))) is { } opened)
+            _ = MessageCodec.ReadWithReceiver(opened);
+    }
 
     // Each payload is parsed on its own, so protobuf's limit of depth does not apply. A stack overflow would end the process.
     private object FromPayload(Proto.Payload payload)

@@ -19,7 +19,7 @@ internal static class ActorNames
     public static IEnumerable<string> Probed(Layout layout) =>
     [
         .. Idle, BusySingleton, "entity:busy", .. Enumerable.Range(0, Daemons).Select(i => $"daemon:{i}"),
-        .. Enumerable.Range(0, layout.Count).Select(i => $"routee:{i}"),
+        .. layout.Replicas.Select(i => $"routee:{i}"),
     ];
 
     public static bool IsBusy(string name) => name.EndsWith(":busy", StringComparison.Ordinal);

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Hosting;
+using Akka.Persistence;
 
 namespace Akka.Consensus.Chaos.Application;
 
@@ -15,7 +16,7 @@ internal sealed class Recording : ReceiveActor
 
     public Recording(string name, Layout layout)
     {
-        new Started(name, _instance, layout.IsPlain ? 0 : Context.GetFencingToken().Value).Write();
+        new Started(name, _instance, layout.HasLeases ? Context.GetFencingToken().Value : 0).Write();
         Receive<Request>(request =>
         {
             new Began(_instance).Write();
@@ -30,6 +31,27 @@ internal sealed class Recording : ReceiveActor
         for (var i = 0; ActorNames.IsBusy(name) && i < layout.Backlog; i++)
             Self.Tell(TimeSpan.FromMilliseconds(50));
     }
+
+    protected override void PostStop() => new Stopped(_instance).Write();
+}
+
+/// <summary>Like <see cref="Recording"/>, but responds only when the request is in the journal.</summary>
+internal sealed class PersistentRecording : ReceivePersistentActor
+{
+    private readonly Guid _instance = Guid.NewGuid();
+
+    public PersistentRecording(string name, Layout layout)
+    {
+        PersistenceId = name;
+        new Started(name, _instance, layout.HasLeases ? Context.GetFencingToken().Value : 0).Write();
+        Command<Request>(request =>
+        {
+            new Began(_instance).Write();
+            Persist(request, _ => Sender.Tell(new Response(name, request.SentAt, _instance)));
+        });
+    }
+
+    public override string PersistenceId { get; }
 
     protected override void PostStop() => new Stopped(_instance).Write();
 }

@@ -21,6 +21,12 @@ internal sealed class Member(Layout layout, int index)
     public const string Command = "member";
 
     private const string RouteePath = "/user/routee";
+    private const string Journal = """
+        akka.persistence.journal {
+          plugin = "akka.persistence.journal.sql"
+          sql { provider-name = "SQLite.MS", connection-string = "Data Source=events.db", auto-initialize = on }
+        }
+        """;
 
     public async Task RunAsync()
     {
@@ -29,7 +35,7 @@ internal sealed class Member(Layout layout, int index)
             .AddFilter("Microsoft.Extensions.Diagnostics", LogLevel.None);
         builder.Services.AddHealthChecks();
         builder.Services.AddAkka(Layout.SystemName, akka => AddActors(AddCluster(akka)));
-        if (!layout.IsPlain)
+        if (layout.HasLeases)
             builder.Services.AddReplicatedLocks().AddLockedWorker<RecordingWorker>(RecordingWorker.Name);
         using var host = builder.Build();
         await host.StartAsync();
@@ -37,7 +43,7 @@ internal sealed class Member(Layout layout, int index)
         var system = (ExtendedActorSystem)host.Services.GetRequiredService<ActorSystem>();
         var prober = system.ActorOf(Props.Create<Prober>(layout, Routes(system), host.Services.GetRequiredService<HealthCheckService>()));
         new Thread(() => ExecuteCommands(system, prober)) { IsBackground = true }.Start();
-        if (!layout.IsPlain)
+        if (layout.HasLeases)
             _ = RecordLostSessionAsync(system);
         await host.WaitForShutdownAsync();
     }
@@ -76,17 +82,38 @@ internal sealed class Member(Layout layout, int index)
 
     private AkkaConfigurationBuilder AddCluster(AkkaConfigurationBuilder akka)
     {
-        var voters = Enumerable.Range(0, Layout.Voters).ToList();
         akka.ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
             .AddHocon("akka { log-dead-letters = off, cluster.sharding.distributed-data.durable.keys = [] }", HoconAddMode.Prepend)
             .AddHocon($"akka.cluster.sharding.handoff-timeout = {layout.HandOffTimeout}s", HoconAddMode.Prepend)
             .AddHocon($"akka.cluster.sharded-daemon-process.sharding.handoff-timeout = {layout.HandOffTimeout}s", HoconAddMode.Prepend)
             .AddHocon($"akka.cluster.split-brain-resolver.stable-after = {layout.StableAfter}s", HoconAddMode.Prepend)
-            .WithRemoting(Layout.HostOf(index), Layout.Port);
+            .WithRemoting(Layout.HostOf(index), layout.HasStandaloneVoters ? 0 : Layout.Port);
+        if (layout.IsPersistent)
+            akka.AddHocon(Journal, HoconAddMode.Prepend).AddHocon(Persistence.Sql.SqlPersistence.DefaultConfiguration, HoconAddMode.Append);
+        var seeds = layout.Replicas.Where(_ => layout.IsPlain || layout.HasSeeds).Select(Layout.AddressOf);
+        akka.WithClustering(new ClusterOptions { SeedNodes = [.. seeds] });
         if (layout.IsPlain)
-            return akka.WithClustering(new ClusterOptions { SeedNodes = [.. Enumerable.Range(0, layout.Count).Select(Layout.AddressOf)] });
+            return akka;
+        akka.WithConsensus(Options()).WithConsensusReadinessCheck();
+        if (layout.HasLeases)
+            akka.WithConsensusClustering();
+        return layout.HasOurTransport ? akka.WithConsensusThreads() : akka;
+    }
 
-        var nodes = Enumerable.Range(0, Layout.Voters + layout.Learners);
+    private ConsensusOptions Options()
+    {
+        var voters = Enumerable.Range(0, Layout.Voters).ToList();
+        if (layout.HasStandaloneVoters)
+        {
+            return new ConsensusOptions
+            {
+                ContactPoints = [.. voters.Select(i => $"akka.ssl.tcp://consensus@{Layout.HostOf(i)}:{Layout.Port}")],
+                Environment = "test",
+                Tls = new ConsensusTlsOptions { Certificate = StandaloneVoters.Certificate, Authority = StandaloneVoters.Authority },
+            };
+        }
+
+        var nodes = Enumerable.Range(0, layout.HasSeeds ? 0 : Layout.Voters + layout.Learners);
         var options = new ConsensusOptions { Peers = [.. nodes.Select(i => $"{Layout.HostOf(i)}:{Layout.Port}")], AllowPlaintext = true };
         if (index < Layout.Voters + layout.Learners)
         {
@@ -95,8 +122,7 @@ internal sealed class Member(Layout layout, int index)
             (options.MaxVoters, options.Zone) = (Layout.MaxVoters, layout.HasZones ? Layout.ZoneOf(index) : null);
         }
 
-        akka.WithClustering().WithConsensus(options).WithConsensusClustering().WithConsensusReadinessCheck();
-        return layout.HasOurTransport ? akka.WithConsensusThreads() : akka;
+        return options;
     }
 
     private void AddActors(AkkaConfigurationBuilder akka) => akka
@@ -111,7 +137,9 @@ internal sealed class Member(Layout layout, int index)
         })
         .WithShardedDaemonProcess<DaemonKey>("daemon", ActorNames.Daemons, (_, _, _) => i => PropsOf($"daemon:{i}"));
 
-    private Props PropsOf(string name) => Props.Create<Recording>(name, layout);
+    private Props PropsOf(string name) => layout.IsPersistent && name.StartsWith("entity", StringComparison.Ordinal)
+        ? Props.Create<PersistentRecording>(name, layout)
+        : Props.Create<Recording>(name, layout);
 
     private Func<string, IActorRef> Routes(ActorSystem system)
     {

@@ -24,8 +24,10 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
         switch (message)
         {
             case Tick:
+                var probed = new Probed();
+                probed.Write();
                 foreach (var actor in ActorNames.Probed(layout).Concat(_unanswered.Take(MaxOneTimeRequests)))
-                    route(actor).Tell(new Request(actor, Record.Now));
+                    route(actor).Tell(new Request(actor, probed.At));
                 if (!_isChecking)
                     CheckAsync(Context.System).PipeTo(Self);
                 _isChecking = true;
@@ -69,7 +71,11 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
         var state = Cluster.Cluster.Get(Context.System).State;
         var up = state.Members.Except(state.Unreachable).Where(m => m.Status == Cluster.MemberStatus.Up).Select(m => $"{m.UniqueAddress}");
         var problems = report.Entries.Where(e => e.Value.Status != HealthStatus.Healthy).Select(e => $"{e.Key}: {e.Value.Description}");
-        return new View([.. up], state.Members.Count, [.. _watched.Values], _unanswered.Count, [.. problems], voters);
+        return new View([.. up], state.Members.Count, [.. _watched.Values], _unanswered.Count, [.. problems], voters)
+        {
+            IsReady = Cluster.Cluster.Get(Context.System).SelfMember.Status == Cluster.MemberStatus.Up
+                && report.Status != HealthStatus.Unhealthy,
+        };
     }
 
     /// <summary>Repeats a request to each of these actors until it responds.</summary>

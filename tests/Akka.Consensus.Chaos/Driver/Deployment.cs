@@ -14,12 +14,15 @@ internal sealed class Deployment : IAsyncDisposable
     public Deployment(Layout layout, string folder)
     {
         (Layout, Network, _holds) = (layout, new Network(layout.Count), new int[layout.Count]);
+        if (layout.HasStandaloneVoters)
+            StandaloneVoters.Prepare(folder);
         foreach (var member in Members)
             _started.Enqueue(new MemberProcess(layout, member, Network, folder));
         _supervisor = SuperviseAsync(folder);
     }
 
-    public Layout Layout { get; }
+    /// <summary>A new one applies to the processes that start afterwards.</summary>
+    public Layout Layout { get; set; }
 
     public Network Network { get; }
 

@@ -49,6 +49,23 @@ internal sealed class Faults(Deployment deployment)
             await SuspendAsync(deployment[member], 0.6 + 1.2 * random.NextDouble());
     }
 
+    /// <summary>Ends a process, and completes when its successor has been started.</summary>
+    public async Task<MemberProcess> RestartAsync(int member, Signal signal)
+    {
+        var former = deployment[member];
+        await StopAsync(member, signal, 0);
+        while (deployment[member] == former)
+            await Seconds(0.02);
+        return deployment[member];
+    }
+
+    /// <summary>Lets a process run for a fifth of the time, until a task completes.</summary>
+    public async Task ThrottleAsync(MemberProcess process, Task until)
+    {
+        for (Begin("A fifth of the CPU time", process.Index); !until.IsCompleted; await Seconds(0.02))
+            await SuspendAsync(process, 0.08);
+    }
+
     public Task StarveAsync(int member, double seconds)
     {
         Begin($"Exhausted thread pool for {seconds:0} s", member);

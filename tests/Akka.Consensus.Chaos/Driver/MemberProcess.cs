@@ -29,7 +29,9 @@ internal sealed class MemberProcess : IDisposable
         string[] arguments =
         [
             "netns", "exec", network.NamespaceOf(index), "sh", "-c", "trap '' XFSZ; exec \"$@\" 2>&1", "sh",
-            Executable, Member.Command, $"{index}", JsonSerializer.Serialize(layout),
+            .. layout.Replicas.Contains(index)
+                ? [Executable, Member.Command, $"{index}", JsonSerializer.Serialize(layout)]
+                : StandaloneVoters.CommandOf(index),
         ];
         _process = Process.Start(new ProcessStartInfo("ip", arguments)
         {
@@ -53,6 +55,8 @@ internal sealed class MemberProcess : IDisposable
 
     /// <summary>Whether it has exited, although the driver has neither killed nor terminated it.</summary>
     public bool IsLost => Exit.IsCompleted && !_wasStopped;
+
+    public bool IsReady => !Exit.IsCompleted && Recorded<View>().LastOrDefault() is { IsReady: true };
 
     public IEnumerable<T> Recorded<T>() => _records.OfType<T>();
 

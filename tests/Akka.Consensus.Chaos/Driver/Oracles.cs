@@ -26,7 +26,7 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
                     continue;
                 if (late > 0)
                     yield return $"{former.Actor} on member {former.Process.Index} began {late} messages after its successor had started.";
-                if (next.Start.Token < former.Start.Token)
+                if (next.Start.Token > 0 && next.Start.Token < former.Start.Token)
                     yield return $"{next.Actor} started with the token {next.Start.Token}, after {former.Start.Token}.";
             }
         }
@@ -50,15 +50,15 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
     public List<string> Unrecovered(double since, string newShard)
     {
         var running = Instance.In(deployment.Processes).FindAll(instance => instance.End is null);
-        var missing = deployment.Members
+        var missing = deployment.Layout.Replicas
             .SelectMany(member => Unrecovered(deployment[member], since, newShard, running), (member, what) => $"Member {member} {what}")
             .ToList();
 
         // The memory of entities is not durable here, so it is certain only while a process of the first start runs.
-        var isRemembered = deployment.Processes.Take(deployment.Layout.Count).Any(process => process.ExitedAt is null);
+        var isRemembered = deployment.Layout.Replicas.Any(member => deployment.Processes.ElementAt(member).ExitedAt is null);
         if (isRemembered && !running.Exists(instance => instance.Actor == ActorNames.Remembered))
             missing.Add("The remembered entity runs nowhere.");
-        if (!deployment.Layout.IsPlain && !running.Exists(instance => instance.Actor == RecordingWorker.Name))
+        if (deployment.Layout.HasLeases && !running.Exists(instance => instance.Actor == RecordingWorker.Name))
             missing.Add("The worker runs nowhere.");
         return missing;
     }
@@ -77,10 +77,10 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
             yield return $"does not reach {string.Join(", ", unreached)}.";
         if (view.Unanswered > 0)
             yield return $"waits for {view.Unanswered} new shards.";
-        if (view.Up.Length != layout.Count || view.Members != layout.Count)
+        if (view.Up.Length != layout.Replicas.Count || view.Members != layout.Replicas.Count)
             yield return $"sees {view.Up.Length} of {view.Members} members as up and reachable.";
-        else if (deployment[0].Recorded<View>().LastOrDefault() is { } first && !first.Up.SequenceEqual(view.Up))
-            yield return "disagrees with member 0 about the members.";
+        else if (deployment[layout.Replicas[0]].Recorded<View>().LastOrDefault() is { } first && !first.Up.SequenceEqual(view.Up))
+            yield return "disagrees with the first member about the members.";
         if (view.Watched.Except(running.Select(instance => instance.Start.Instance)).Count() is > 0 and var stopped)
             yield return $"has no Terminated for {stopped} stopped actors that it watches.";
         if (view.Problems.Length > 0)

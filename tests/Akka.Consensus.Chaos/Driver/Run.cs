@@ -30,6 +30,9 @@ internal sealed class Run : IAsyncDisposable
     /// <summary>How long a killed member stays away, so that its restart does not shorten the failover.</summary>
     public double FailoverTime => Deployment.Layout.IsPlain ? 55 : 20;
 
+    /// <summary>A run with plain Akka for comparison is measured, but not judged.</summary>
+    public bool IsControl { get; init; }
+
     public bool HasPassed => _violations.Count == 0;
 
     /// <summary>Figures that only one scenario has.</summary>
@@ -37,7 +40,7 @@ internal sealed class Run : IAsyncDisposable
 
     public Task StartAsync()
     {
-        Deployment[0].Command($"request {ActorNames.Remembered}");
+        Deployment[Deployment.Layout.Replicas[0]].Command($"request {ActorNames.Remembered}");
         return RecoverAsync(Patience);
     }
 
@@ -49,7 +52,7 @@ internal sealed class Run : IAsyncDisposable
         var isLate = false;
         do
         {
-            foreach (var process in Deployment.Members.Select(member => Deployment[member]).Where(asked.Add))
+            foreach (var process in Deployment.Layout.Replicas.Select(member => Deployment[member]).Where(asked.Add))
                 process.Command($"request {newShard}");
             await Faults.Seconds(0.5);
             missing = _oracles.Unrecovered(since, newShard);
@@ -67,10 +70,21 @@ internal sealed class Run : IAsyncDisposable
         Faults.Touched.Clear();
     }
 
-    /// <summary>Plain Akka is measured, but not judged.</summary>
+    /// <summary>Waits for a condition. It is a violation if that takes too long.</summary>
+    public async Task UntilAsync(Func<bool> condition, string violation)
+    {
+        for (var end = Record.Now + Patience; !condition(); await Faults.Seconds(0.2))
+        {
+            if (Record.Now < end)
+                continue;
+            Report(violation);
+            return;
+        }
+    }
+
     public void Report(params IEnumerable<string> violations)
     {
-        foreach (var violation in violations.Where(v => !Deployment.Layout.IsPlain && _violations.Add(v)))
+        foreach (var violation in violations.Where(v => !IsControl && _violations.Add(v)))
             Console.WriteLine($"VIOLATION {violation}");
     }
 

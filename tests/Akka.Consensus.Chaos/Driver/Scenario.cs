@@ -15,7 +15,7 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
     /// <returns>Whether there was no violation.</returns>
     public async Task<bool> CompareAsync(bool withPlain)
     {
-        var plain = withPlain ? (await MeasureAsync(Layout with { IsPlain = true })).Figures : [];
+        var plain = withPlain && !Layout.IsPlain ? (await MeasureAsync(Layout with { IsPlain = true })).Figures : [];
         var (ours, hasPassed) = await MeasureAsync(Layout);
         Console.WriteLine($"| {Name,-32} | plain Akka | Akka.Consensus |");
         foreach (var (figure, value) in ours)
@@ -50,7 +50,7 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
     private async Task<(Dictionary<string, string> Figures, bool HasPassed)> MeasureAsync(Layout layout)
     {
         Deployment.Say($"{Name}: {layout}");
-        await using var run = new Run(layout);
+        await using var run = new Run(layout) { IsControl = layout != Layout };
         await run.StartAsync();
         if (!run.HasPassed)
             return ([], false);

@@ -27,6 +27,7 @@ internal static class Scenarios
         new("roll", Three, (run, _) => RollAsync(run)),
         new("stop-all", Three with { Backlog = 0 }, (run, _) => StopAllAsync(run)),
         .. QuorumScenarios.All,
+        .. MigrationScenarios.All,
     ];
 
     private static int Voter(int number) => number % Layout.Voters;

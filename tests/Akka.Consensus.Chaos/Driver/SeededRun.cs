@@ -7,13 +7,15 @@ internal static class SeededRun
     private const double Shortest = 3;
     private const double Longest = 30;
 
-    /// <param name="seed">An odd one selects our transport, and a multiple of three has five voters.</param>
+    /// <param name="seed">An odd one selects our transport, a multiple of three five voters, and one of five standalone voters.</param>
     /// <param name="seconds">No further round begins after this time.</param>
     /// <returns>Whether there was no violation.</returns>
     public static async Task<bool> RunAsync(int seed, int seconds)
     {
         // With the default timeout, Akka itself can exceed the time for a recovery: see the scenario interrupted-hand-off.
-        var members = seed % 3 == 0 ? new Layout(Learners: 3) : new Layout(Learners: 1, Clients: 1);
+        var members = seed % 5 == 0 ? new Layout(Clients: 3) { HasStandaloneVoters = true }
+            : seed % 3 == 0 ? new Layout(Learners: 3)
+            : new Layout(Learners: 1, Clients: 1);
         var layout = members with { HasOurTransport = int.IsOddInteger(seed), HandOffTimeout = 15 };
         var random = new Random(seed);
         Deployment.Say($"seed {seed}: {layout}");

@@ -4,14 +4,16 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Downing;
 
-/// <summary>What the simulator lacks: members that still use Akka's resolver, and so hold no member lock.</summary>
+/// <summary>What the simulator lacks: members with Akka's resolver, unrelated clusters, and operators.</summary>
 public sealed class DowningRuleSpec
 {
     private static readonly NodeId Voter = new("voter");
     private static readonly ClusterMember Other = new("app@other:1#2", Voter) { IsUnreachable = true };
 
-    private readonly DowningRule _rule = new(new ClusterMember("app@self:1#1", Node: null),
-        new DowningSettings(SessionTimeToLive: TimeSpan.FromSeconds(10), StableAfter: TimeSpan.FromSeconds(20)));
+    private static readonly ClusterMember Self = new("app@self:1#1", Node: null);
+    private static readonly DowningSettings Settings = new(SessionTimeToLive: TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(20));
+
+    private DowningRule _rule = new(Self, Settings);
 
     [Fact]
     public void A_member_with_another_provider_should_be_downed_only_after_the_time_of_that_provider() =>
@@ -32,6 +34,30 @@ public sealed class DowningRuleSpec
         var outcomes = Run(Other with { IsUnreachable = false }, MemberHealth.Healthy, [own]).Select(step => step.Outcome);
 
         Assert.Equal(discards, outcomes.Contains(new RetentionChanged(Other.Id, Retains: false)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_member_of_another_cluster_should_be_downed_unless_that_cluster_may_be_unrelated(bool mayShareName)
+    {
+        _rule = new DowningRule(Self, Settings with { MayShareName = mayShareName });
+        var stranger = new HeldLock(ClusterLocks.Member("app@far:1#3"), default, default, "", Waiting: 0) { Value = "Up" };
+        List<HeldLock> held = [stranger];
+
+        Assert.DoesNotContain(Run(Other with { IsUnreachable = false }, MemberHealth.Healthy, held), step => step.Outcome is DownMember);
+
+        Assert.Equal(!mayShareName, held.Exists(taken => taken.Name == ClusterLocks.Downed("app@far:1#3")));
+    }
+
+    [Fact]
+    public void An_operators_request_should_become_a_decision_that_outlasts_it()
+    {
+        List<HeldLock> held = [new(ClusterLocks.DownRequestPrefix + Other.Id, default, default, "", Waiting: 0) { Value = "why" }];
+
+        Assert.Contains(new DownMember(Other.Id, "why"), Run(Other, MemberHealth.Healthy, held).Select(step => step.Outcome));
+
+        Assert.Contains(held, taken => taken.Name == ClusterLocks.Downed(Other.Id));
     }
 
     private int? SecondOfDowning(MemberHealth health) =>

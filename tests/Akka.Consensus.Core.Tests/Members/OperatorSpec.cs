@@ -34,7 +34,11 @@ public sealed class OperatorSpec
         Assert.Equal(new DrainAnswer(1, MayStop: false), Drain());
         Assert.True(SaysThatItIsDrained());
 
-        _node.Tick(10, () => _node.Hear(Leader));
+        _node.Tick(10, () =>
+        {
+            _node.Hear(Leader);
+            Assert.Equal(new DrainAnswer(1, MayStop: false), Drain());
+        });
 
         Assert.Equal(new DrainAnswer(1, MayStop: true), Drain());
     }

@@ -73,6 +73,22 @@ public sealed class FilesSpec : IDisposable
         Assert.Contains("SqlWriteJournal", config.GetString("akka.persistence.journal.sql.class"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_embedded_voter_should_be_restored_from_its_appsettings()
+    {
+        var (file, data) = (Path.Combine(_folder, "appsettings.json"), Path.Combine(_folder, "data"));
+        var backup = Path.Combine(Repository.Root, "tests/Akka.Consensus.Tests/testdata/released/format-4.backup");
+        var json = $$"""{ "Shop": { "Name": "shop-0", "Peers": "shop:4053", "DataDirectory": "{{data}}", /* a comment */ } }""";
+        await File.WriteAllTextAsync(file, json, System.Text.Encoding.UTF8);
+
+        var refused = await Tool.RunAsync(["restore", backup, "--appsettings", file]);
+        var restored = await Tool.RunAsync(["restore", backup, "--appsettings", file, "--section", "Shop"]);
+
+        Assert.Contains("'Consensus' is missing", refused.Error, StringComparison.Ordinal);
+        Assert.Matches("^shop-0~.* is the only voter of a new group", restored.Output + restored.Error);
+        Assert.True(File.Exists(Path.Combine(data, "restored")));
+    }
+
     [Fact(DisplayName = "A demo should get a new, owner-only folder")]
     public void The_folder_of_a_demo_should_be_a_new_one()
     {

@@ -67,7 +67,7 @@ public sealed class BrowserSpec(ITestOutputHelper output)
         var (page, name) = (await shop.SignInAsync("operator"), Uri.EscapeDataString(Markup));
         string[] views =
             ["/?", $"/lock?name={name}", $"/locks?prefix={name}", "/graph?", "/prefixes?", "/sessions?", "/elections?", "/transactions?",
-                "/state-machines?"];
+                "/state-machines?", "/cluster?"];
 
         foreach (var view in views)
             Assert.True((await (await page.APIRequest.GetAsync(shop.UrlOf($"{view}&format=json")))
@@ -95,6 +95,29 @@ public sealed class BrowserSpec(ITestOutputHelper output)
         Assert.Equal([Markup], await page.Locator("[aria-label='Root blockers'] a.name").AllTextContentsAsync());
         await shop.Replicas[0].KillAsync();
         await page.GetByText("This view is out of date").WaitForAsync();
+        Assert.Empty(shop.Faults);
+    }
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public async Task An_operator_should_see_the_Akka_cluster_and_remove_only_a_member_that_the_quorum_can_spare()
+    {
+        await using var shop = new ShopInBrowser(output);
+        await shop.StartAsync();
+        var page = await shop.SignInAsync("operator");
+        await page.GotoAsync(shop.UrlOf("/cluster"));
+        var buttons = page.GetByRole(AriaRole.Link, new() { Name = "Leave" });
+        await page.GetByText("up", new() { Exact = true }).Nth(2).WaitForAsync();
+        await page.GetByLabel("Singletons").GetByText("Coordinator").WaitForAsync();
+        Assert.Equal(1, await page.GetByText("oldest").CountAsync());
+
+        await buttons.Last.ClickAsync();
+        await ConfirmAsync(page, ShopInBrowser.Secret, "has left the cluster");
+
+        await page.GotoAsync(shop.UrlOf("/cluster"));
+        await buttons.Nth(2).WaitForAsync(new() { State = WaitForSelectorState.Detached });
+        await buttons.Last.ClickAsync();
+        await page.GetByText("only 1 of 3 voters").WaitForAsync();
         Assert.Empty(shop.Faults);
     }
 

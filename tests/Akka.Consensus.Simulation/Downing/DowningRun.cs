@@ -71,7 +71,7 @@ internal sealed class DowningRun
             _random.Pick<Action>(
             [
                 CutLinks, CutLinks, CutLinks, CongestLink, Quarantine, LoseMembers, Restart, Hiccup, LoseQuorum, FormSecondCluster,
-                LoseSessionAtDeadLink, ImpairNeededVoter, ImpairNeededVoter, Overlap, Overlap, Overlap,
+                LoseSessionAtDeadLink, ImpairNeededVoter, ImpairNeededVoter, SplitBareQuorum, Overlap, Overlap, Overlap,
             ])();
             Recover();
         }
@@ -231,6 +231,22 @@ internal sealed class DowningRun
         _world.Pass(_random.Between(TimeToLive, 3 * TimeToLive));
         _cluster.Heal();
         Demand(Whole, 20 * TimeToLive, () => AkkaCluster.IsSettled([.. Hosts.Where(h => h.IsRunning)]));
+    }
+
+    /// <summary>A voter forms a cluster of its own, and the quorum needs every voter that runs.</summary>
+    private void SplitBareQuorum()
+    {
+        var former = Budget.Of(Hosts).Suspects;
+        var stopped = Some(_cluster.Voters, _cluster.Majority);
+        Crash(stopped[0]);
+        foreach (var other in Hosts.Except([stopped[0]]))
+            Cut(stopped[0], other, isOneWay: false);
+        StartStopped();
+        stopped[0].Member.Form();
+        stopped[1..].ForEach(Crash);
+        _cluster.Checker.Allow(new Budget([.. former, .. Budget.Of(stopped[..1]).Suspects], int.MaxValue));
+        _cluster.Heal();
+        Demand(Whole, 20 * TimeToLive, () => !stopped[0].IsRunning || Hosts.Count(host => host.IsRunning) == 1);
     }
 
     private void Recover()

@@ -86,7 +86,7 @@ internal sealed class FleetRun
         Recover();
 
         // Nodes with the first names, and two of each zone, are added in any case.
-        if (Membership.Members.Length > _mostVoters + _cluster.Plan.Group.MaxLearners + 2)
+        if (Membership.Members.Length > Math.Max(_mostVoters + _cluster.Plan.Group.MaxLearners + 2, 2 * 3))
             _world.Violate(Learners, $"{Membership}");
         Action[] episodes = [Stop, CrashInALoop, HangDisks, PauseRepeatedly, Drill, CutOffLeader, Overlap, Overlap, Stop, Stop];
         for (var left = only is null ? 3 : 1; left > 0; left--)

@@ -18,7 +18,7 @@ public abstract class ClusteredHosts : IAsyncLifetime
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-");
     private readonly List<IHost> _hosts = [];
-    private readonly int _port = FreePorts.Take(3);
+    private readonly int _port = FreePorts.Take(5);
 
     protected static ShardOptions InDistributedData => new() { StateStoreMode = StateStoreMode.DData };
 
@@ -31,6 +31,8 @@ public abstract class ClusteredHosts : IAsyncLifetime
 
     /// <summary>The warnings of all hosts.</summary>
     protected ConcurrentQueue<string> Warnings { get; } = [];
+
+    protected string FirstAddress => $"akka.tcp://shop@127.0.0.1:{_port}";
 
     protected int NextPort => _port + _hosts.Count;
 

@@ -10,7 +10,7 @@ namespace Akka.Consensus.Actors.Peering;
 internal sealed class Discovery(ExtendedActorSystem system, Peers peers, ConsensusSettings settings)
 {
     /// <summary>The addresses of the seed nodes, and those that this node remembers.</summary>
-    public ImmutableArray<NodeAddress> Seeds { get; set; } = [];
+    public ImmutableArray<NodeAddress> Seeds { get; set; } = settings.SeedNodes;
 
     /// <summary>Where the members ran before this node started.</summary>
     public IReadOnlyDictionary<NodeId, NodeAddress> Remembered { get; set; } = ImmutableDictionary<NodeId, NodeAddress>.Empty;
@@ -19,7 +19,7 @@ internal sealed class Discovery(ExtendedActorSystem system, Peers peers, Consens
     public FoundPeers Found { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = new([], Search.NotBegun);
 
     /// <summary>The addresses at which other members may run.</summary>
-    public IEnumerable<NodeAddress> Candidates => Seeds.Concat(Found.Addresses).Concat(peers.Places).Distinct()
+    public IEnumerable<NodeAddress> Candidates => Seeds.Concat(Found.Addresses).Except(peers.MembersWithoutNode).Union(peers.Places)
         .Where(address => address != system.Provider.DefaultAddress && address.Protocol == system.Provider.DefaultAddress.Protocol);
 
     /// <summary>The addresses of nodes that have this group's settings and are not its members. They may be members of another.</summary>

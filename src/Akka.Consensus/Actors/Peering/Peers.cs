@@ -75,6 +75,10 @@ internal sealed class Peers
     /// <summary>The addresses of the cluster's members, as this node currently sees them.</summary>
     public IEnumerable<NodeAddress> Members => State.Members.Select(m => m.Address);
 
+    /// <summary>The reachable members that run no node. They may lack this library, and would log each of its messages.</summary>
+    public IEnumerable<NodeAddress> MembersWithoutNode =>
+        State.Members.Where(m => !m.HasRole(_settings.Role)).Except(State.Unreachable).Select(m => m.Address);
+
     /// <summary>The known addresses of voters.</summary>
     public IEnumerable<NodeAddress> Places => Book.Addresses;
 

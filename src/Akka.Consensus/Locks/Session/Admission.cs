@@ -16,6 +16,9 @@ internal sealed class Admission : IExtension
     /// <summary>Why this member was downed; null if it was not, or if the reason is unknown.</summary>
     public string? DownReason { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Describes a second Akka cluster that competes for the leases; null if none is known.</summary>
+    public string? SecondCluster { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether no other member is up, so that nothing can be handed over.</summary>
     public bool IsLastMember { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

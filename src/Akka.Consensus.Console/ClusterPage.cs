@@ -1,0 +1,32 @@
+using Akka.Consensus.Inspection;
+using static Akka.Consensus.WebConsole.Html;
+using static Akka.Consensus.WebConsole.Parts;
+
+namespace Akka.Consensus.WebConsole;
+
+/// <summary>The members of the Akka clusters, and where their singletons and shards run.</summary>
+internal static class ClusterPage
+{
+    public static Html Draw(ClusterActors actors, bool mayAct) => $"""
+        {Join(AkkaCluster.ProblemsOf(actors.Clusters), problem => Notice("bad", problem))}
+        {(actors.Clusters.Count == 0 ? Of($"""<p class="empty">{AkkaCluster.NoneKnown}</p>""") : None)}
+        {Join(actors.Clusters, cluster => Members(cluster, mayAct))}
+        <h2>Singletons</h2>
+        {Table("Singletons", "Cluster|Singleton|Node", actors.Singletons, s => [s.Cluster, Prose(s.Path), Who(s.Node)],
+            "No singleton holds a lease.")}
+        <h2>Shards</h2>
+        {Table("Shards", "Cluster|Region|Node|Count#|Shards", actors.Regions,
+            r => [r.Cluster, Prose(r.Region), Who(r.Node), r.Shards.Count, Prose(ClusterLines.FirstShards(r))], "No shard holds a lease.")}
+        """;
+
+    private static Html Members(AkkaCluster cluster, bool mayAct) => $"""
+        <h2>Members of {cluster.Name}</h2>
+        {Table($"Members of {cluster.Name}", WithActions("Node|Address|Status|Version|Roles", mayAct), cluster.Members, m =>
+        [
+            Of($"{Who(m.Name)} {(m.IsOldest ? Badge("plain", "oldest") : None)}"), Who(m.Address),
+            m.IsReachable ? Badge(m.Status == "up" ? "good" : "warn", m.Status) : Badge("bad", $"{m.Status}, unreachable"),
+            m.Version, Prose(string.Join(", ", m.Roles.DefaultIfEmpty(Words.None))),
+            Of($"{Button("Leave", Url("leave", ("member", m.Id)))} {Button("Down", Url("down", ("member", m.Id)))}"),
+        ], "It has no members.")}
+        """;
+}

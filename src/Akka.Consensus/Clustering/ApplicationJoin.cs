@@ -1,0 +1,146 @@
+using System.Diagnostics;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Names;
+
+namespace Akka.Consensus.Clustering;
+
+/// <summary>How an application with our downing provider comes to its Akka cluster. Used once.</summary>
+internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluster cluster)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan LongStart = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LongJoin = TimeSpan.FromMinutes(1);
+
+    // Enough to meet running nodes, and for members to register again after an outage of the quorum.
+    private static readonly TimeSpan ShortSearch = TimeSpan.FromSeconds(3);
+
+    // Without a quorum no singleton can run, so a node of an existing group loses little by waiting for one.
+    private static readonly TimeSpan LongSearch = TimeSpan.FromSeconds(15);
+
+    /// <summary>Returns when this node has joined or has stopped. Never throws.</summary>
+    public async Task RunAsync()
+    {
+        try
+        {
+            await (OtherWayOfJoining(system.Settings.Config) is { } way ? WatchAsync(way) : JoinAsync()).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            if (!Watchdog.IsShuttingDown(system))
+                system.ConsensusLog().Error("This node cannot join an Akka cluster. {0}", failure.Message);
+        }
+    }
+
+    /// <summary>How the application joins its cluster; null if it leaves that to the log.</summary>
+    private static string? OtherWayOfJoining(Config config)
+    {
+        if (config.GetStringList("akka.cluster.seed-nodes", []).Count > 0)
+            return "its seed nodes";
+        if (config.GetStringList("akka.consensus.seed-nodes", []).Count > 0)
+            return null;
+        if (UsesClusterBootstrap(config))
+            return "Cluster Bootstrap";
+        var usesLog = !HostAndPort.ListOf(config, "akka.consensus.peers").IsEmpty
+            || config.GetString("akka.consensus.environment", "") != "";
+        return usesLog ? null : "the application's own call of Cluster.Join";
+    }
+
+    /// <summary>Akka.Management alone adds the section too. Cluster Bootstrap may be started later, but not without discovery.</summary>
+    internal static bool UsesClusterBootstrap(Config config)
+    {
+        const string Bootstrap = "akka.management.cluster.bootstrap";
+        var method = config.GetString($"{Bootstrap}.contact-point-discovery.discovery-method", "akka.discovery");
+        var hasDiscovery = method != "akka.discovery" || config.GetString("akka.discovery.method", "<method>") != "<method>";
+        var startsByItself = config.GetStringList("akka.extensions", []).Any(e => e.Contains("ClusterBootstrap", StringComparison.Ordinal));
+        return startsByItself || (config.HasPath(Bootstrap) && hasDiscovery);
+    }
+
+    private async Task WatchAsync(string way)
+    {
+        system.ConsensusLog().Info("This node joins the Akka cluster through {0}.", way);
+        await Task.Delay(LongJoin).ConfigureAwait(false);
+        if (cluster is { IsTerminated: false, SelfMember.Status: Cluster.MemberStatus.Removed })
+        {
+            system.ConsensusLog().Warning("This node has not joined an Akka cluster through {0}. To let the log form the cluster, "
+                + "set akka.consensus.peers, or akka.consensus.environment with contact points, and configure neither seed nodes nor "
+                + "Cluster Bootstrap.", way);
+        }
+    }
+
+    private async Task JoinAsync()
+    {
+        // The cluster starts before the ActorSystem is complete, and the application may prepare something before consensus starts.
+        for (var waited = TimeSpan.Zero; waited < LongStart && !system.HasExtension<Consensus>(); waited += Pause)
+            await Task.Delay(Pause).ConfigureAwait(false);
+        var (consensus, joiner, log) = (Consensus.Get(system), new ClusterJoiner(system), system.ConsensusLog());
+        var settings = consensus.Settings;
+        if (!consensus.IsVoter && !settings.PeerNames.IsEmpty)
+            PeerSearch.Start(system, settings.PeerNames, consensus.Peers, isNeeded: () => joiner.IsOutside);
+        if (!settings.SeedNodes.IsEmpty)
+        {
+            log.Info("This node joins the Akka cluster that the log knows, or else that of its seed nodes.");
+            await JoinBeforeSeedsAsync(consensus, joiner).ConfigureAwait(false);
+        }
+        else if (settings.Environment.Length > 0)
+        {
+            log.Info("This node joins or forms the Akka cluster '{0}' through the log.", ClusterName.Of(system));
+            await JoinEnvironmentAsync(joiner).ConfigureAwait(false);
+        }
+        else
+        {
+            log.Info("This node joins or forms the Akka cluster through akka.consensus.peers and the log.");
+            await new ClusterFormation(system, line => log.Info("{0}", line)).RunAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A seed node may have formed a second cluster, and the first one forms another if the responses are slow.</summary>
+    private async Task JoinBeforeSeedsAsync(Consensus consensus, ClusterJoiner joiner)
+    {
+        var (settings, peers, searching) = (consensus.Settings, consensus.Peers, Stopwatch.StartNew());
+        while (joiner.IsOutside)
+        {
+            var hasLog = (consensus.IsVoter && !Migration.KnowsNoGroup(consensus)) || settings.Environment.Length > 0;
+            var patience = hasLog ? LongSearch : consensus.IsVoter || !settings.PeerNames.IsEmpty ? ShortSearch : TimeSpan.Zero;
+            var registered = hasLog ? await joiner.FindRegisteredAsync().ConfigureAwait(false) : null;
+            var nodes = peers.Places.Union(peers.Discovery.Found.Addresses).Where(node => node != cluster.SelfAddress);
+            if (registered?.Exists(member => member != cluster.SelfAddress) == true)
+            {
+                joiner.Join(registered);
+                searching.Restart();
+            }
+            else if (registered is null && searching.Elapsed < patience)
+            {
+                joiner.Join(nodes);
+            }
+            else
+            {
+                joiner.UseSeeds(settings.SeedNodes.Union(nodes));
+            }
+
+            await Task.Delay(Pause).ConfigureAwait(false);
+        }
+    }
+
+    private async Task JoinEnvironmentAsync(ClusterJoiner joiner)
+    {
+        var withQuorum = new Stopwatch();
+        while (joiner.IsOutside)
+        {
+            var registered = await joiner.FindRegisteredAsync().ConfigureAwait(false);
+            if (registered is null)
+                withQuorum.Reset();
+            else
+                withQuorum.Start();
+            joiner.Join(registered ?? []);
+            if (registered is [] && withQuorum.Elapsed >= ShortSearch
+                && await joiner.FormUnlessRegisteredAsync(Announce, mayRun: null, CancellationToken.None).ConfigureAwait(false))
+                return;
+            await Task.Delay(Pause).ConfigureAwait(false);
+        }
+
+        void Announce() => system.ConsensusLog().Info("The log knows no member, so this node forms the Akka cluster.");
+    }
+}

@@ -1,0 +1,80 @@
+using System.Diagnostics;
+using Akka.Actor;
+using Akka.Consensus.Core.Downing;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Locks;
+using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Names;
+
+namespace Akka.Consensus.Clustering;
+
+/// <summary>The steps by which a process joins or forms an Akka cluster. Not thread-safe.</summary>
+internal sealed class ClusterJoiner(ActorSystem system)
+{
+    // Akka asks its seed nodes again only after five seconds, which is long while a cluster is forming.
+    private static readonly TimeSpan JoinInterval = TimeSpan.FromSeconds(2);
+
+    private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(system);
+    private readonly Stopwatch _sinceJoin = new();
+    private HashSet<Address> _asked = [];
+    private bool _usesSeeds;
+
+    /// <summary>Whether this node has not joined a cluster yet, and still runs.</summary>
+    public bool IsOutside => _cluster is { IsTerminated: false, SelfMember.Status: Cluster.MemberStatus.Removed };
+
+    private SessionClient Client => system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client;
+
+    /// <summary>The addresses of the members that hold their locks; null if no quorum responds.</summary>
+    public async Task<List<Address>?> FindRegisteredAsync(Predicate<Registration>? mayRun = null)
+    {
+        var own = _cluster.SelfAddress;
+        var registry = await RegistryReader.TryReadAsync(Client, ClusterName.Of(system)).ConfigureAwait(false);
+        return registry?.Members.Where(member => mayRun?.Invoke(member.Value) != false).Select(member => member.Key)
+            .Except(registry.Downed.Keys).Select(id => ClusterLocks.AddressOf(id).Split('@')[^1])
+            .Select(place => Address.Parse($"{own.Protocol}://{own.System}@{place}")).ToList();
+    }
+
+    /// <summary>
+    /// A member that does not vote may have outlived all voters, and another node may have formed a cluster a moment ago. The first
+    /// holds its member lock. The second holds the formation lock until it has its member lock.
+    /// </summary>
+    /// <returns>Whether this node has formed the cluster.</returns>
+    public async Task<bool> FormUnlessRegisteredAsync(Action announce, Predicate<Registration>? mayRun, CancellationToken stop)
+    {
+        var request = new Acquire(ClusterLocks.Formation(ClusterName.Of(system)), Waits: false);
+        var acquired = await Client.AcquireAsync(request, LockOptions.Default, timeout: null, queued: null, stop).ConfigureAwait(false);
+        if (acquired.Handle is not { } formation)
+            return false;
+        await using var held = formation.ConfigureAwait(false);
+        if (await FindRegisteredAsync(mayRun).ConfigureAwait(false) is not { } members)
+            return false;
+        Join(members);
+        if (members.Count > 0 || formation.State != LockState.Held || !IsOutside)
+            return false;
+        announce();
+        _cluster.Join(_cluster.SelfAddress);
+        await Admission.Of(system).WaitForMemberLockAsync(formation.Lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return true;
+    }
+
+    /// <summary>Asks to join through these addresses, unless Akka is already asking them. That never forms a cluster.</summary>
+    public void Join(IEnumerable<Address> addresses)
+    {
+        var seeds = _cluster.Settings.SeedNodes;
+        var others = addresses.Where(address => address != _cluster.SelfAddress).ToList();
+        var isAsking = others.Exists(seeds.Contains) || (others.TrueForAll(_asked.Contains) && _sinceJoin.Elapsed < JoinInterval);
+        if (isAsking || others.Count == 0 || !IsOutside)
+            return;
+        (_asked, _usesSeeds) = ([.. others], false);
+        _sinceJoin.Restart();
+        _cluster.JoinSeedNodes(seeds.AddRange(others));
+    }
+
+    /// <summary>Leaves the rest to Akka. If this node is the first seed and no other responds, it forms a cluster.</summary>
+    public void UseSeeds(IEnumerable<Address> seeds)
+    {
+        if (!_usesSeeds && IsOutside)
+            _cluster.JoinSeedNodes(seeds);
+        _usesSeeds = true;
+    }
+}
