@@ -56,7 +56,8 @@ internal class DeadLinks(TimeSpan wait)
             return;
 
         var members = cluster.Select(member => member.Id).ToHashSet();
-        foreach (var (id, resolved) in Plan(now, registry, MayChoose, SeparatesClusters))
+        var keepingQuorum = Plan(now, registry, MayChoose, outweighsQuorum: _ => false);
+        foreach (var (id, resolved) in keepingQuorum.Count > 0 ? keepingQuorum : Plan(now, registry, MayChoose, SeparatesClusters))
         {
             foreach (var link in resolved.Intersect(Due))
                 Choice ??= (id, link.PeerOf(id));
@@ -142,11 +143,11 @@ internal class DeadLinks(TimeSpan wait)
 
     /// <returns>The members to down, each with the links for which it was chosen. Empty if they would not repair the cluster.</returns>
     private List<(string Id, List<Link> Links)> Plan(TimeSpan now, Registry registry, Func<string, Link, bool> mayChoose,
-        Func<Link, bool> separatesClusters)
+        Func<Link, bool> outweighsQuorum)
     {
         var plan = new List<(string Id, List<Link> Links)>();
         var left = _deadSince.Keys.ToList();
-        while ((Worst(IsCandidate) ?? Worst(member => LinksAgainst(member).Any(separatesClusters))) is { } id)
+        while (WorstFirst(registry, left).FirstOrDefault(IsCandidate) is { } id)
         {
             plan.Add((id, [.. LinksAgainst(id)]));
             var resolved = left.RemoveAll(link => link.Has(id));
@@ -155,11 +156,10 @@ internal class DeadLinks(TimeSpan wait)
 
         return Helps(left.Count) ? plan : [];
 
-        string? Worst(Func<string, bool> among) => WorstFirst(registry, left).FirstOrDefault(among);
-
         IEnumerable<Link> LinksAgainst(string id) => left.Where(link => link.Has(id) && mayChoose(id, link));
 
-        bool IsCandidate(string id) => LinksAgainst(id).Any() && CanSpare(now, registry, id, plan.Select(step => step.Id));
+        bool IsCandidate(string id) => LinksAgainst(id).Any(outweighsQuorum)
+            || (LinksAgainst(id).Any() && CanSpare(now, registry, id, plan.Select(step => step.Id)));
     }
 
     /// <summary>A member that does not even report its dead link is worse than one that does. The last resort is the youngest.</summary>

@@ -60,8 +60,9 @@ internal sealed class Registry
     public IReadOnlyList<VoterStatus> Voters { get; }
 
     /// <summary>Whether a voter may be running at a member's address. It may until a leader has found it silent.</summary>
-    public bool MayBeVoting(ClusterMember member) => Voters.Any(v => v.Node == member.Node && v.Health != MemberHealth.Silent
-        && v.Location?.EndsWith($"/{ClusterLocks.AddressOf(member.Id)}", StringComparison.Ordinal) != false);
+    public bool MayBeVoting(ClusterMember member) => !IsReplaced(member.Id)
+        && Voters.Any(v => v.Node == member.Node && v.Health != MemberHealth.Silent
+            && v.Location?.EndsWith($"/{ClusterLocks.AddressOf(member.Id)}", StringComparison.Ordinal) != false);
 
     public bool HasReported(string id) => Reports.Exists(report => report.From == id);
 
@@ -74,4 +75,8 @@ internal sealed class Registry
         MemberHealth.Silent => HasReported(id),
         _ => false,
     };
+
+    /// <summary>Whether another process has registered at its address. Akka notices that only if it joins the same cluster.</summary>
+    private bool IsReplaced(string id) =>
+        !Members.ContainsKey(id) && Members.Keys.Any(other => ClusterLocks.AddressOf(other) == ClusterLocks.AddressOf(id));
 }
