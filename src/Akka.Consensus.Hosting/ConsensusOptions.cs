@@ -93,7 +93,8 @@ public sealed class ConsensusOptions
 
     /// <summary>
     /// With <see cref="ContactPoints"/>: a name such as <c>production</c>. With <c>WithConsensusClustering</c>, the processes with the same
-    /// system name and environment form one Akka cluster, without seed nodes. Other environments have separate leases.
+    /// system name and environment form one Akka cluster, without seed nodes. Other environments have separate leases, but share all other
+    /// locks. A running cluster must keep its seed nodes until all its members have these options.
     /// </summary>
     public string? Environment { get; set; }
 

@@ -102,7 +102,7 @@ internal static class NewGroupCommands
         var start = $"akka-consensus node {(name.Length > 0 ? $"--name {name}" : $"--id {settings.Id} --join")} --data {settings.Folder}"
             + string.Concat(files.Select(f => $" --config {f}"));
         if (settings.IsEmbedded)
-            start = $"the application, with {(name.Length > 0 ? $"Name = {name}" : $"NodeId = {settings.Id} and Join = true")}";
+            start = $"the application with {(name.Length > 0 ? $"Name = {name}" : $"NodeId = {settings.Id} and Join = true")}";
         if (json)
         {
             Terminal.Out.Line(Json.Text(new NewGroupJson(settings.Id, epoch, settings.Folder, start)));
@@ -116,7 +116,7 @@ internal static class NewGroupCommands
             $"New tokens are higher than those of any earlier restore into epoch {epoch}. If the group had reached a later epoch, repeat "
                 + "this with a "
                 + "higher --epoch",
-            $"Start the node: {start}",
+            settings.IsEmbedded ? $"Start {start}." : $"Start the node: {start}",
             name.Length > 0
                 ? "Then start the other nodes with empty data directories. They are added automatically."
                 : "Then start other nodes with --join, new ids and empty data directories, and add them: akka-consensus members add ID ID",

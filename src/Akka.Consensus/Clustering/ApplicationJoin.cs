@@ -81,7 +81,9 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
             PeerSearch.Start(system, settings.PeerNames, consensus.Peers, isNeeded: () => joiner.IsOutside);
         if (!settings.SeedNodes.IsEmpty)
         {
-            log.Info("This node joins the Akka cluster that the log knows, or else that of its seed nodes.");
+            var readsLog = consensus.IsVoter || settings.Environment.Length > 0;
+            log.Info("This node joins the Akka cluster through {0}its seed nodes.",
+                readsLog ? "the log, or else " : settings.PeerNames.IsEmpty ? "" : "its peers, or else ");
             await JoinBeforeSeedsAsync(consensus, joiner).ConfigureAwait(false);
         }
         else if (settings.Environment.Length > 0)

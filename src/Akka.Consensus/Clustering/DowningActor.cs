@@ -139,6 +139,12 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
         {
             MayShareName = !settings.ContactPoints.IsEmpty && settings.Environment.Length == 0,
         };
+        if (times.MayShareName)
+        {
+            system.ConsensusLog().Warning("This member uses contact points without akka.consensus.environment, so it cannot tell a split "
+                + "of its cluster from another deployment, and resolves neither. Set that key while all members are stopped.");
+        }
+
         _ = Migration.RefuseSingleRollAsync(system);
         return new Started(new DowningRule(_view.Describe(self, settings), times), client, settings);
     }

@@ -9,23 +9,26 @@ internal static class Migration
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
+    // With the readiness check's own read, this stays below the second after which Kubernetes fails a probe.
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(400);
+
     /// <summary>Whether the group lacks its nodes, and no lease needs it. A rollout must then go on without a quorum.</summary>
-    public static bool IsUnderWay(ActorSystem system)
+    public static async Task<bool> IsUnderWayAsync(ActorSystem system)
     {
         var consensus = Consensus.Get(system);
         if (!system.Settings.HasCluster || ConsensusDowningProvider.IsUsedBy(system) || !consensus.Settings.ContactPoints.IsEmpty)
             return false;
-        var (cluster, peers) = (Cluster.Cluster.Get(system), consensus.Peers);
-        if (cluster.SelfMember.Status != MemberStatus.Up || peers.MembersWithoutNode.All(member => member == cluster.SelfAddress))
-            return false;
-        return peers.Identity.Membership is { IsKnown: true } group
+        var peers = consensus.Peers;
+        var lacksNodes = peers.Identity.Membership is { IsKnown: true } group
             ? 2 * peers.Members.Except(peers.MembersWithoutNode).Count() <= group.Voters.Length
             : !consensus.IsVoter || KnowsNoGroup(consensus);
+        return lacksNodes && !consensus.Failed.IsCompleted && Cluster.Cluster.Get(system).SelfMember.Status == MemberStatus.Up
+            && (await FindPlainMembersAsync(system).ConfigureAwait(false)).Count > 0;
     }
 
     /// <summary>
     /// Leaves a cluster whose singletons run without leases, and in which no group can exist. This member would be given shards that it
-    /// can never start. In a new cluster no singleton runs before its lease, so there this only waits.
+    /// can never start. A seed node of plain Akka hosts no singleton, and so is no reason to leave.
     /// </summary>
     public static async Task RefuseSingleRollAsync(ActorSystem system)
     {
@@ -33,7 +36,7 @@ internal static class Migration
         while (consensus.Settings.ContactPoints.IsEmpty && !cluster.IsTerminated && !admission.IsOpen)
         {
             await Task.Delay(Interval).ConfigureAwait(false);
-            if (!LacksNodes(consensus, cluster) || await FindSingletonAsync(system, consensus).ConfigureAwait(false) is not { } running)
+            if (!LacksNodes(consensus, cluster) || await FindUnleasedAsync(system).ConfigureAwait(false) is not { } running)
                 continue;
             admission.DownReason = $"{running} runs without a lease, and too few members run a consensus node to grant any. Add "
                 + "Akka.Consensus in two rolling restarts: first only WithConsensus, and then also WithConsensusClustering.";
@@ -56,11 +59,28 @@ internal static class Migration
             : others == 0 && !(consensus.IsVoter && peers.Voters.Length == 1);
     }
 
-    private static async Task<ActorPath?> FindSingletonAsync(ActorSystem system, Consensus consensus)
+    private static async Task<ActorPath?> FindUnleasedAsync(ActorSystem system)
     {
-        var asked = consensus.Peers.MembersWithoutNode.SelectMany(_ => LeaseCheck.Of(system).Singletons,
-            (member, path) => system.ActorSelection(path.ToStringWithAddress(member)).ResolveOne(4 * Interval)).ToList();
+        var paths = (await FindPlainMembersAsync(system).ConfigureAwait(false))
+            .SelectMany(_ => LeaseCheck.Of(system).Singletons, (member, path) => new RootActorPath(member) / path.Elements);
+        return (await IdentifyAsync(system, paths).ConfigureAwait(false)).Find(answer => answer.Exists).Path;
+    }
+
+    /// <summary>The members that have responded that they do not run this library.</summary>
+    private static async Task<List<Address>> FindPlainMembersAsync(ActorSystem system)
+    {
+        var guardians = Consensus.Get(system).Peers.MembersWithoutNode.Select(member => new RootActorPath(member) / "system" / "consensus");
+        return [.. (await IdentifyAsync(system, guardians).ConfigureAwait(false)).Where(a => !a.Exists).Select(a => a.Path.Address)];
+    }
+
+    /// <returns>Only the paths for which a response has arrived in time.</returns>
+    private static async Task<List<(ActorPath Path, bool Exists)>> IdentifyAsync(ActorSystem system, IEnumerable<ActorPath> paths)
+    {
+        var asked = paths.Select(AskAsync).ToList();
         await ((Task)Task.WhenAll(asked)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return asked.Find(answer => answer.IsCompletedSuccessfully)?.Result.Path;
+        return [.. asked.Where(answer => answer.IsCompletedSuccessfully).Select(answer => answer.Result)];
+
+        async Task<(ActorPath, bool)> AskAsync(ActorPath path) => (path,
+            await system.ActorSelection(path).Ask(new Identify(0), Patience).ConfigureAwait(false) is ActorIdentity { Subject: { } });
     }
 }

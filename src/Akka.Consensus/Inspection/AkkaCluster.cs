@@ -39,6 +39,6 @@ internal sealed record AkkaCluster(string Name, IReadOnlyList<PublishedMember> M
         where namesakes.Count() > 1
         let members = namesakes.Select(cluster => string.Join(", ", cluster.Members.Where(m => m.IsReachable).Select(m => m.Name)))
         select $"There are {namesakes.Count()} Akka clusters named '{namesakes.Key}': [{string.Join("] and [", members)}]. "
-            + "They compete for the same leases. If this lasts, restart the members of one, or give each its own "
-            + "akka.consensus.environment.";
+            + "They compete for the same leases. If this lasts, restart the members of one. Only if they are separate deployments, give "
+            + "each its own akka.consensus.environment.";
 }

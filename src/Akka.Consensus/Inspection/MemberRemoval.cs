@@ -45,8 +45,7 @@ internal sealed class MemberRemoval(IReplicatedLocks locks, string target, bool 
     /// <exception cref="UnauthorizedAccessException">The operator secret is missing or wrong.</exception>
     public async Task<string> RunAsync(string by, CancellationToken stop)
     {
-        // The voters check the secret of a forced release, but not that of an acquire. Nobody holds this lock.
-        await locks.ForceReleaseAsync(ClusterLocks.MemberPrefix, new FencingToken(1), by, cancellationToken: stop).ConfigureAwait(false);
+        await RequireSecretAsync(by, stop).ConfigureAwait(false);
         await using var turn = (await AcquireAsync(ClusterLocks.Operator, by, stop).ConfigureAwait(false)).ConfigureAwait(false);
         var member = await CheckAsync(stop).ConfigureAwait(false);
         var name = (isGraceful ? ClusterLocks.LeaveRequestPrefix : ClusterLocks.DownRequestPrefix) + member.Id;
@@ -68,6 +67,20 @@ internal sealed class MemberRemoval(IReplicatedLocks locks, string target, bool 
         {
             throw new OperationRefusedException($"Without {member.Name}, only {remaining.Count} of {status.Members.Count} voters are "
                 + "available, and all singletons and shards would stop. Start the missing voters first, or use --force.");
+        }
+    }
+
+    /// <summary>The voters check the secret of a forced release, but not that of an acquire. Nobody holds this lock.</summary>
+    private async Task RequireSecretAsync(string by, CancellationToken stop)
+    {
+        try
+        {
+            await locks.ForceReleaseAsync(ClusterLocks.MemberPrefix, new FencingToken(1), by, timeout: null, stop).ConfigureAwait(false);
+        }
+        catch (UnauthorizedAccessException refused)
+        {
+            throw new UnauthorizedAccessException("Removing a member requires the voters' operator secret. Set "
+                + $"{LockClientSettings.OperatorSecretVariable} or akka.consensus.operator-secret.", refused);
         }
     }
 

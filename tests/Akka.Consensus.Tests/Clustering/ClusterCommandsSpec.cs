@@ -58,6 +58,7 @@ public sealed class ClusterCommandsSpec : ClusteredHosts
     }
 
     [Fact]
+    [Trait("Tier", "long")]
     public async Task The_status_should_name_two_clusters_with_one_name()
     {
         var voter = await StartAsync();

@@ -4,7 +4,6 @@ using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Leader;
-using Akka.Consensus.Core.Members;
 using Akka.Consensus.Serialization;
 using Akka.Event;
 
