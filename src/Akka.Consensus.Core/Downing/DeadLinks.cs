@@ -63,14 +63,17 @@ internal class DeadLinks(TimeSpan wait)
                 Choice ??= (id, link.PeerOf(id));
         }
 
+        // It has joined through a downed member. It believes that it is in this cluster, and so reports nothing, and decides nothing.
+        bool IsOrphan(string id) => !members.Contains(id) && !registry.HasReported(id);
+
         bool SeparatesClusters(Link link) => members.Contains(link.One) != members.Contains(link.Other)
-            && registry.Reports.Contains((link.One, link.Other)) && registry.Reports.Contains((link.Other, link.One));
+            && (IsOrphan(link.One) || IsOrphan(link.Other) || registry.Reports.Count(r => Link.Between(r.From, r.To) == link) == 2);
 
         // A quarantine never ends, and two clusters never merge. Waiting is useless there, so the better end goes if the other is needed.
         bool MayChoose(string id, Link link)
         {
             var isPermanent = IsQuarantine(registry, link) || !members.Contains(link.One) || !members.Contains(link.Other);
-            return followsRule(id) && (isPermanent || IsWorseEnd(registry, id, link));
+            return followsRule(id) && !IsOrphan(link.PeerOf(id)) && (isPermanent || IsWorseEnd(registry, id, link));
         }
     }
 

@@ -18,7 +18,7 @@ internal sealed class Fleet
 
     public Fleet(MembersCluster cluster, int voters, int extraVoters, Func<int, string> zoneOf)
     {
-        _cluster = cluster;
+        (_cluster, cluster.HealsNewNodes) = (cluster, false);
         Pods = new Pods(cluster, voters, listsBootstrapNodes: true)
         {
             Created = (pod, index) =>

@@ -1,5 +1,3 @@
-using Akka.Consensus.Core;
-using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Simulation.Kit;
@@ -194,8 +192,7 @@ internal sealed class FleetRun
 
     private void CutOffLeader()
     {
-        var leader = Voters.Find(pod => _cluster.RoleOf(pod, Role.Proposer).Core is AdministeredLeader { Leader.IsServing: true })!;
-        var before = _fleet.Losses;
+        var (leader, before) = (_cluster.Leader ?? Voters[0], _fleet.Losses);
         foreach (var other in Pods)
             _fleet.Cut(leader, other);
         _world.Pass(21 * Second / 2);
