@@ -95,7 +95,7 @@ internal class CoordinatorState
     /// </summary>
     public virtual void Close(TransactionResult outcome, Effects effects)
     {
-        if (Find(outcome.Id)?.Nonce != outcome.Nonce)
+        if (_ended.Find(outcome.Id, outcome.Nonce) is null)
             Store(EventOf(outcome), effects);
     }
 

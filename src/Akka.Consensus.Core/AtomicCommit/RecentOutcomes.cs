@@ -16,7 +16,7 @@ internal interface IPastTransaction<out TKey>
 
 /// <summary>
 /// The transactions that ended last, up to a fixed number. The oldest one is dropped for a new one; its serial number stays in
-/// <see cref="ForgottenSerials"/>. Of two transactions with the same key the first one is remembered. Not thread-safe.
+/// <see cref="ForgottenSerials"/>. Several transactions may have the same key. Not thread-safe.
 /// </summary>
 /// <param name="capacity">The number of transactions.</param>
 /// <param name="forgotten">Gets the serial numbers of transactions that are dropped.</param>
@@ -25,20 +25,20 @@ internal sealed class RecentOutcomes<TKey, T>(int capacity, ForgottenSerials for
     where TKey : notnull
     where T : class, IPastTransaction<TKey>
 {
-    private readonly SortedDictionary<TKey, T> _byKey = new(comparer);
-    private readonly Queue<TKey> _order = new();
+    private readonly SortedDictionary<TKey, List<T>> _byKey = new(comparer);
+    private readonly Queue<T> _order = new();
 
     /// <summary>The number of transactions.</summary>
     public int Count => _order.Count;
 
     /// <summary>The transactions, oldest first.</summary>
-    public IEnumerable<T> Items => _order.Select(k => _byKey[k]);
+    public IEnumerable<T> Items => _order;
 
-    /// <summary>The transaction with this key; null if it is not remembered.</summary>
-    public T? Find(TKey key) => _byKey.GetValueOrDefault(key);
+    /// <summary>The oldest transaction with this key; null if none is remembered.</summary>
+    public T? Find(TKey key) => _byKey.GetValueOrDefault(key)?[0];
 
     /// <summary>The transaction with this key and nonce; null if it is not remembered.</summary>
-    public T? Find(TKey key, long nonce) => Find(key) is { } found && found.Nonce == nonce ? found : null;
+    public T? Find(TKey key, long nonce) => _byKey.GetValueOrDefault(key)?.Find(ended => ended.Nonce == nonce);
 
     /// <summary>Removes all, and keeps no serial numbers.</summary>
     public void Clear()
@@ -50,15 +50,19 @@ internal sealed class RecentOutcomes<TKey, T>(int capacity, ForgottenSerials for
     /// <summary>Adds a transaction that has ended.</summary>
     public void Add(T ended)
     {
-        if (!_byKey.TryAdd(ended.Key, ended))
-        {
-            if (_byKey[ended.Key].Nonce != ended.Nonce)
-                forgotten.Add(ended.Serial);
+        if (Find(ended.Key, ended.Nonce) is not null)
             return;
-        }
+        if (!_byKey.TryAdd(ended.Key, [ended]))
+            _byKey[ended.Key].Add(ended);
+        _order.Enqueue(ended);
+        if (_order.Count <= capacity)
+            return;
 
-        _order.Enqueue(ended.Key);
-        if (_order.Count > capacity && _byKey.Remove(_order.Dequeue(), out var oldest))
-            forgotten.Add(oldest.Serial);
+        var oldest = _order.Dequeue();
+        forgotten.Add(oldest.Serial);
+        if (_byKey[oldest.Key] is { Count: > 1 } sameKey)
+            sameKey.RemoveAt(0);
+        else
+            _byKey.Remove(oldest.Key);
     }
 }

@@ -87,9 +87,6 @@ internal enum Excuse
     /// <summary>AC3, AC6, P8: another transaction has the same id.</summary>
     TransactionIdIsReused,
 
-    /// <summary>AC6: a transaction with an id of its own is reported as forgotten, after two other transactions had the same id.</summary>
-    ForgottenAfterAnotherIdWasReused,
-
     /// <summary>P8: a message is about a transaction that the attacker invented, and follows from the attacker's own claims.</summary>
     TransactionIsInvented,
 

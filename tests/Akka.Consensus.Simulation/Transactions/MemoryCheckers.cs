@@ -14,7 +14,7 @@ internal sealed class ForgottenNotTooSoon(Bank bank) : TransactionChecker(bank)
     public override void OnOutcome(RoleHost role, IOutcome outcome)
     {
         if (outcome is TransactionAnswer { IsForgotten: true, Request: var request }
-            && !Bank.IsIdReused(request.Transaction) && !Bank.ExceedsOutcomes() && !Bank.IsAnyIdReused())
+            && !Bank.IsIdReused(request.Transaction) && !Bank.ExceedsOutcomes())
             throw Broken($"{role.Name} is told that {request.Transaction.Id} is forgotten, and {Bank.Plan.Settings.MaxOutcomes} are to be "
                 + "remembered");
     }

@@ -9,9 +9,6 @@ internal static class TransactionExcuses
     public static bool IsIdReused(this Bank bank, Transaction transaction) => bank.World.IsExcused(Excuse.TransactionIdIsReused,
         bank.Facts.All.Exists(f => f.Transaction.Id == transaction.Id && f.Transaction.Nonce != transaction.Nonce));
 
-    public static bool IsAnyIdReused(this Bank bank) => bank.World.IsExcused(Excuse.ForgottenAfterAnotherIdWasReused,
-        bank.Facts.All.DistinctBy(f => f.Transaction.Id).Count() < bank.Facts.All.Count);
-
     public static bool ExceedsOutcomes(this Bank bank) =>
         bank.World.IsExcused(Excuse.OutcomesExceedTheLimit, bank.Facts.All.Count > bank.Plan.Settings.MaxOutcomes);
 
