@@ -15,3 +15,6 @@ internal sealed record PrepareBranch(Transaction Transaction, Operation Operatio
 /// <param name="Decision">What was decided.</param>
 /// <param name="IsReadOnly">Whether the application had nothing to commit: then it only releases what it has read.</param>
 internal sealed record FinishBranch(Transaction Transaction, Operation Operation, Decision Decision, bool IsReadOnly = false) : IOutcome;
+
+/// <summary>A transaction was committed, but the journal has lost this participant's vote, and with it the operation.</summary>
+internal sealed record VoteLost(TransactionId Id) : IOutcome;

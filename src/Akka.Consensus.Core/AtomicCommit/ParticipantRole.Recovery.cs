@@ -1,8 +1,15 @@
 namespace Akka.Consensus.Core.AtomicCommit;
 
-// What a participant restores from its journal after a restart.
+// What a participant restores from its journal after a restart, and what it does about a vote that it has not found there.
 internal partial class ParticipantRole
 {
+    /// <summary>Whether the journal is not durable, or was replaced. Then a missing vote does not prove that there was none.</summary>
+    public bool MayHaveLostVotes { get; set; }
+
+    /// <summary>Whether the participant has no record of a transaction, and cannot have dropped one for its age.</summary>
+    public bool IsNew(Transaction transaction) => BranchOf(transaction) is null && !MayHaveForgotten(transaction)
+        && _ended.Find(transaction.Id, transaction.Nonce) is null && _left.Find(transaction.Id, transaction.Nonce) is null;
+
     /// <inheritdoc/>
     public void Recover(IEvent stored)
     {
@@ -51,6 +58,23 @@ internal partial class ParticipantRole
             if (branch.State == BranchState.Finishing)
                 effects.Tell(new FinishBranch(branch.Transaction, branch.Operation, branch.Decision!.Value, branch.IsReadOnly));
         }
+    }
+
+    /// <summary>
+    /// A commit proves that this participant has voted. If another instance has cast that vote, an acknowledgement would let the
+    /// coordinator forget a commit that is not yet applied. So a write precedes it, which then fails because the other instance has taken
+    /// its position in the journal. If the write succeeds, the journal has lost the vote.
+    /// </summary>
+    private void OnDecisionWithoutVote(Decide decide, Effects effects)
+    {
+        if (decide.Decision == Decision.Abort)
+        {
+            Refuse(decide.Transaction, NeverVoted, effects);
+            return;
+        }
+
+        Store(new ParticipantStarted(), effects);
+        effects.TellWhenDurable(new VoteLost(decide.Transaction.Id));
     }
 
     /// <summary>Restores a checkpoint, which replaces everything recovered before.</summary>

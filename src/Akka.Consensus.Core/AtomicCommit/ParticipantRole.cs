@@ -40,6 +40,12 @@ internal partial class ParticipantRole : IRole
     /// <summary>An active or remembered transaction; null if there is none.</summary>
     public Participant? Find(TransactionId id) => _branches.GetValueOrDefault(id);
 
+    /// <summary>A second name, which stays the same when the participant moves; null if it has a fixed address.</summary>
+    public string? StableName { get; init; }
+
+    /// <summary>The name by which a transaction has enlisted this participant.</summary>
+    public string NameIn(Transaction transaction) => StableName is { } stable && transaction.Participants.Contains(stable) ? stable : _name;
+
     /// <inheritdoc/>
     public Pace Pace => _branches.Count == 0 ? Pace.Idle : Pace.Busy;
 
@@ -140,9 +146,9 @@ internal partial class ParticipantRole : IRole
     /// <summary>Creates the branch for a transaction's protocol.</summary>
     protected virtual Participant NewBranch(Transaction transaction, Operation operation) => transaction.Protocol switch
     {
-        CommitProtocol.TwoPhase => new TwoPhase.Participant(_name, transaction, operation, _settings),
-        CommitProtocol.ThreePhase => new ThreePhase.Participant(_name, transaction, operation, _settings),
-        _ => new PaxosCommit.Participant(_name, transaction, operation, _settings),
+        CommitProtocol.TwoPhase => new TwoPhase.Participant(NameIn(transaction), transaction, operation, _settings),
+        CommitProtocol.ThreePhase => new ThreePhase.Participant(NameIn(transaction), transaction, operation, _settings),
+        _ => new PaxosCommit.Participant(NameIn(transaction), transaction, operation, _settings),
     };
 
     /// <summary>
@@ -223,9 +229,8 @@ internal partial class ParticipantRole : IRole
         {
             // This participant was not asked to prepare, voted no, or has forgotten the transaction.
             branch = NewBranch(transaction, Operation.None);
-            if (decide.Decision == Decision.Abort && _ended.Find(transaction.Id, transaction.Nonce) is null
-                && !MayHaveForgotten(transaction))
-                Refuse(transaction, NeverVoted, effects);
+            if (IsNew(transaction))
+                OnDecisionWithoutVote(decide, effects);
             branch.State = BranchState.Done;
         }
 
@@ -294,9 +299,10 @@ internal partial class ParticipantRole : IRole
         {
             effects.SendWhenDurable(from, new Unknown(transaction));
         }
-        else if (branch is null && IsVoting(transaction.Id))
+        else if (MayHaveLostVotes || (branch is null && IsVoting(transaction.Id)))
         {
-            effects.Send(from, new Waiting(transaction.Id)); // another transaction has the id, and nothing of it is stored
+            // A refusal could contradict a lost vote. Or another transaction has the id, and nothing of it is stored.
+            effects.Send(from, new Waiting(transaction.Id));
         }
         else
         {

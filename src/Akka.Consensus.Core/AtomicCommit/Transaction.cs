@@ -53,7 +53,7 @@ public enum Decision
 /// </param>
 /// <param name="Protocol">The commit protocol.</param>
 /// <param name="Coordinator">The node that coordinates the transaction.</param>
-/// <param name="Participants">The names of the participants: their actor paths.</param>
+/// <param name="Participants">The names of the participants: actor paths, or the names of entities and singletons.</param>
 /// <param name="Acceptors">For Paxos Commit, the nodes that store the votes: 2F + 1 to tolerate F failures. Otherwise empty.</param>
 /// <param name="Serial">The serial number that the coordinator assigned: see <see cref="AtomicCommit.SerialNumber"/>.</param>
 internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol Protocol, NodeId Coordinator,

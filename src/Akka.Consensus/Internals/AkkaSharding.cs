@@ -2,11 +2,12 @@ using Akka.Actor;
 
 namespace Akka.Consensus.Internals;
 
-/// <summary>The settings of a shard region that matter to leases.</summary>
+/// <summary>The settings of a shard region that matter to leases and transactions.</summary>
 /// <param name="Role">The role of its members; null or empty for all.</param>
 /// <param name="HasLease">Whether its shards acquire leases.</param>
 /// <param name="Journal">The coordinator's journal plugin: empty for the default one, and null if it uses Distributed Data.</param>
-internal sealed record ShardingSettings(string? Role, bool HasLease, string? Journal);
+/// <param name="RemembersEntities">Whether a shard restarts its entities without a message.</param>
+internal sealed record ShardingSettings(string? Role, bool HasLease, string? Journal, bool RemembersEntities);
 
 /// <summary>All that this library knows about Akka.Cluster.Sharding, which it does not reference.</summary>
 internal static class AkkaSharding
@@ -16,14 +17,17 @@ internal static class AkkaSharding
     private const string Lease = "LeaseSettings";
     private const string Mode = "StateStoreMode";
     private const string Journal = "JournalPluginId";
+    private const string Remember = "RememberEntities";
 
     private static readonly Type? SettingsType = TypeOf("ClusterShardingSettings");
     private static readonly Type? ShardType = TypeOf("Shard");
     private static readonly Type? RegionType = TypeOf("ShardRegion");
+    private static readonly Type? EnvelopeType = TypeOf("ShardingEnvelope");
+    private static readonly Type? ExtractorType = TypeOf("IMessageExtractor");
 
     /// <summary>False if the application has a version of the package whose shards and regions are not recognized.</summary>
     public static bool IsKnown { get; } = TypeOf("ClusterSharding") is null || (HostsEntities(ShardType) && HostsEntities(RegionType)
-        && Array.TrueForAll([Role, Lease, Mode, Journal], name => SettingsType!.GetField(name) is not null));
+        && Array.TrueForAll([Role, Lease, Mode, Journal, Remember], name => SettingsType!.GetField(name) is not null));
 
     /// <summary>Null unless the actor is a shard.</summary>
     public static ShardingSettings? OfShard(Props props) => props.Type == ShardType ? SettingsIn(props) : null;
@@ -38,6 +42,36 @@ internal static class AkkaSharding
     /// <summary>The singleton manager of a region's coordinator.</summary>
     public static ActorPath CoordinatorOf(ActorPath region) => region.Parent / $"{region.Name}Coordinator";
 
+    /// <summary>The entity type of a shard, a region or a proxy; null for other actors.</summary>
+    public static string? TypeNameOf(Props props) =>
+        props.Type == RegionType || props.Type == ShardType ? props.Arguments?.FirstOrDefault() as string : null;
+
+    /// <summary>This process's region or proxy for an entity type; null if it has neither.</summary>
+    public static ActorRefWithCell? FindRegion(ExtendedActorSystem system, string typeName)
+    {
+        var guardian = system.Settings.Config.GetString("akka.cluster.sharding.guardian-name", "sharding");
+        return new[] { typeName, $"{typeName}Proxy" }.Select(name => system.SystemGuardian.GetChild([guardian, Uri.EscapeDataString(name)]))
+            .OfType<ActorRefWithCell>().FirstOrDefault(region => TypeNameOf(region.Underlying.Props) == typeName);
+    }
+
+    /// <summary>Addresses a message to an entity. Null if the region's extractor cannot handle it, which would restart the shard.</summary>
+    public static object? TryWrap(Props region, string entityId, object message)
+    {
+        if (region.Arguments?.FirstOrDefault(ExtractorType!.IsInstanceOfType) is not { } extractor)
+            return null;
+        var envelope = Activator.CreateInstance(EnvelopeType!, entityId, message);
+        try
+        {
+            var shard = ExtractorType.GetMethod("ShardId", [typeof(string), typeof(object)])!.Invoke(extractor, [entityId, envelope]);
+            var delivered = ExtractorType.GetMethod("EntityMessage")!.Invoke(extractor, [message]);
+            return shard is string { Length: > 0 } && ReferenceEquals(delivered, message) ? envelope : null;
+        }
+        catch (System.Reflection.TargetInvocationException)
+        {
+            return null;
+        }
+    }
+
     private static Type? TypeOf(string name) => Type.GetType($"{Package}.{name}, {Package}");
 
     private static bool HostsEntities(Type? actor) => actor is not null && actor.GetConstructors().Any(constructor =>
@@ -47,7 +81,8 @@ internal static class AkkaSharding
     {
         if (!IsKnown || SettingsType is null || Array.Find(props.Arguments, SettingsType.IsInstanceOfType) is not { } settings)
             return null;
-        return new ShardingSettings(Read(Role), Read(Lease) is not null, Read(Mode) == "Persistence" ? Read(Journal) ?? "" : null);
+        return new ShardingSettings(Read(Role), Read(Lease) is not null, Read(Mode) == "Persistence" ? Read(Journal) ?? "" : null,
+            Read(Remember) == bool.TrueString);
 
         string? Read(string field) => settings.GetType().GetField(field)!.GetValue(settings)?.ToString();
     }

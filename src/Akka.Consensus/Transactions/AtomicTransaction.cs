@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Support;
@@ -21,19 +22,40 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
     public void Enlist(IActorRef participant, object operation)
     {
         ArgumentNullException.ThrowIfNull(participant);
+        if (participant is ActorRefWithCell local && Internals.AkkaSharding.TypeNameOf(local.Underlying.Props) is { } type)
+            throw new ArgumentException($"The shard region '{type}' is not a participant. Use EnlistEntity.", nameof(participant));
+        Add(MovableParticipants.SingletonOf(participant) ?? ParticipantWiring.NameOf(system, participant), operation, nameof(participant));
+    }
+
+    public void EnlistEntity(IActorRef region, string entityId, object operation)
+    {
+        ArgumentNullException.ThrowIfNull(region);
+        ArgumentException.ThrowIfNullOrEmpty(entityId);
+        Add(MovableParticipants.EntityOf(region, entityId), operation, nameof(entityId));
+    }
+
+    public void EnlistSingleton(string name, object operation)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        Add(MovableParticipants.FindSingleton(system, name) ?? throw new ArgumentException(
+            $"This process has no singleton manager /user/{name}, and not exactly one proxy for it. Check the name, or pass a proxy to "
+            + "Enlist.", nameof(name)), operation, nameof(name));
+    }
+
+    private void Add(string name, object operation, string parameter)
+    {
         ArgumentNullException.ThrowIfNull(operation);
         RequireOpen();
-        var name = ParticipantWiring.NameOf(system, participant);
         if (_parts.Exists(p => p.Participant == name))
             throw new InvalidOperationException($"{name} is enlisted already. Combine its work into one operation.");
         if (_parts.Count == Transaction.MaxParticipants)
             throw new InvalidOperationException($"A transaction may have at most {Transaction.MaxParticipants} participants.");
         if (!PlainText.IsValid(name, Transaction.MaxNameLength))
             throw new ArgumentException($"The path of a participant must have at most {Transaction.MaxNameLength} characters: {name}.",
-                nameof(participant));
+                parameter);
         if (LargestWith(name).Size > Transaction.MaxBytes)
             throw new ArgumentException($"The paths of the participants take more than {Transaction.MaxBytes} bytes together. "
-                + "They are stored in every message.", nameof(participant));
+                + "They are stored in every message.", parameter);
         var written = Operations.Write(system, operation);
         if (written.Content.Length > Operation.MaxBytes)
         {

@@ -57,12 +57,30 @@ public interface IAtomicTransaction
     /// <summary>Adds a participant with its operation.</summary>
     /// <param name="participant">
     /// A <see cref="ParticipantActor"/>, or the actor started from <see cref="ParticipantActor.Supervised"/>, on any node of the cluster.
+    /// It must return at the same address after a restart. A local singleton proxy stands for its singleton.
     /// </param>
     /// <param name="operation">The operation for this participant: up to 64 KiB when serialized.</param>
     /// <exception cref="InvalidOperationException">The commit has begun, the participant is already enlisted, or the maximum number of
     /// participants is reached.</exception>
     /// <exception cref="ArgumentException">The operation is too large, or others cannot reach the participant.</exception>
     void Enlist(IActorRef participant, object operation);
+
+    /// <summary>Adds a sharded entity, which may move, passivate or crash at any time. All its nodes must share one journal.</summary>
+    /// <param name="region">This process's shard region, or its proxy. Its entities are <see cref="ParticipantActor"/>s.</param>
+    /// <param name="entityId">The entity's id.</param>
+    /// <param name="operation">The operation for this entity: up to 64 KiB when serialized.</param>
+    /// <exception cref="InvalidOperationException">As for <see cref="Enlist"/>.</exception>
+    /// <exception cref="ArgumentException">The operation is too large, or the region cannot route a <c>ShardingEnvelope</c>.</exception>
+    void EnlistEntity(IActorRef region, string entityId, object operation) =>
+        throw new NotSupportedException($"{GetType()} does not implement {nameof(EnlistEntity)}.");
+
+    /// <summary>Adds a cluster singleton, which may move or crash at any time. All its nodes must share one journal.</summary>
+    /// <param name="name">The name given to <c>WithSingleton</c>, which is the path of its manager below <c>/user</c>.</param>
+    /// <param name="operation">The operation for this singleton: up to 64 KiB when serialized.</param>
+    /// <exception cref="InvalidOperationException">As for <see cref="Enlist"/>.</exception>
+    /// <exception cref="ArgumentException">The operation is too large, or this process has no such manager or proxy.</exception>
+    void EnlistSingleton(string name, object operation) =>
+        throw new NotSupportedException($"{GetType()} does not implement {nameof(EnlistSingleton)}.");
 
     /// <summary>Asks every participant to prepare. If all can, all commit; otherwise none does.</summary>
     /// <param name="timeout">How long to wait for all votes before the transaction is aborted; infinite for no limit. Zero is not allowed.

@@ -9,7 +9,7 @@ public abstract partial class ParticipantActor
     /// <summary>
     /// Carries out the effects of the role; by index, because an immediate answer of the application adds further effects.
     /// </summary>
-    private void Execute()
+    private protected void Execute()
     {
         if (_isExecuting)
             return;
@@ -67,10 +67,10 @@ public abstract partial class ParticipantActor
                 Store(effect.Event!);
                 break;
             case EffectKind.Send:
-                _wiring.Send(effect.To, effect.Message!);
+                Send(effect.To, effect.Message!);
                 break;
             case EffectKind.SendWhenDurable:
-                _writes.Run(() => _wiring.Send(effect.To, effect.Message!));
+                _writes.Run(() => Send(effect.To, effect.Message!));
                 break;
             case EffectKind.Tell:
                 Tell(effect.Outcome!);
@@ -90,7 +90,12 @@ public abstract partial class ParticipantActor
             Do(prepare);
         else if (outcome is FinishBranch finish)
             Complete(finish);
+        else if (outcome is VoteLost lost)
+            OnVoteLost(lost.Id);
     }
+
+    private void Send(RoleAddress to, IMessage message) =>
+        _wiring.Send(message is ITransactionMessage about ? Role.NameIn(about.Transaction) : _wiring.Name, to, message);
 
     private void Complete(FinishBranch finish)
     {

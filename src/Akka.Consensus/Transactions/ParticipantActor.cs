@@ -16,8 +16,8 @@ namespace Akka.Consensus.Transactions;
 /// </summary>
 /// <remarks>
 /// <para>
-/// Others find the participant by its path, also after a restart: start it under the same name, at the same address. If the transactions
-/// change the actor's own state, use <see cref="TransactionalActor{TState}"/>.
+/// A sharded entity or a singleton may move: see <see cref="IAtomicTransaction.EnlistEntity"/>. Any other participant must restart under
+/// the same name, at the same address. If transactions change the actor's state, use <see cref="TransactionalActor{TState}"/>.
 /// </para>
 /// <para>
 /// When a persistent actor fails to write or read its journal, Akka stops it, whatever its parent's supervision strategy. Its transactions
@@ -39,6 +39,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     private readonly WriteOrder<Action> _writes = new(static action => action());
     private readonly bool _isOneJournal;
     private bool _isExecuting;
+    private long _recoveredEvents;
 
     /// <summary>Creates a participant.</summary>
     /// <param name="isOneJournal">Whether the data that transactions change is in this actor's own journal.</param>
@@ -47,10 +48,12 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
         _isOneJournal = isOneJournal;
         _wiring = new ParticipantWiring(Context);
         _refusals = new RefusalLog(_log);
-        Role = new ParticipantRole(_wiring.Name, _wiring.Settings.Commit, isOneJournal);
+        Role = new ParticipantRole(_wiring.Name, _wiring.Settings.Commit, isOneJournal) { StableName = _wiring.StableName };
         var store = Context.System.Settings.Config.GetString("akka.persistence.snapshot-store.plugin");
         int? interval = store is DefaultSnapshotStore or "" ? null : _wiring.Settings.ParticipantSnapshotInterval;
-        _snapshots = new ParticipantSnapshots(interval, DeleteMessages, DeleteSnapshots);
+
+        // Only the events of its successor keep a former instance from writing, so they must stay.
+        _snapshots = new ParticipantSnapshots(interval, Role.StableName is null ? DeleteMessages : _ => { }, DeleteSnapshots);
         if (interval is null)
             SnapshotPluginId = "akka.persistence.no-snapshot-store"; // the default store fails if it cannot create its folder
     }
@@ -153,8 +156,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
                 _refusals.Log(packet, Sender);
                 break;
             case Packet packet:
-                if (!Ignores(packet.Message))
-                    Role.Receive(Clock.Now, packet.From, packet.Message, _effects);
+                Take(packet);
                 break;
             case Tick:
                 Role.Tick(Clock.Now, _effects);
@@ -199,6 +201,10 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
                     ?? throw new InvalidOperationException(
                         $"The snapshot of {PersistenceId} is a {offer.Snapshot.GetType()}, which this actor did not write."));
                 _snapshots.Recovered(offer.Metadata);
+                _recoveredEvents = offer.Metadata.SequenceNr;
+                break;
+            case RecoveryCompleted when !CheckJournal(hasGaps: _recoveredEvents < LastSequenceNr):
+                Context.Stop(Self);
                 break;
             case RecoveryCompleted:
                 _snapshots.Start();
@@ -216,6 +222,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
                 break;
             case IEvent stored:
                 Replay(stored);
+                _recoveredEvents++;
                 _snapshots.Replayed(LastSequenceNr);
                 break;
         }
@@ -251,6 +258,13 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
         WarnOfEnd();
     }
 
+    /// <summary>Passes an authorized message to the role.</summary>
+    private protected virtual void Take(Packet packet)
+    {
+        if (!Ignores(packet.Message) && !IsTooEarly(packet.Message))
+            Role.Receive(Clock.Now, packet.From, packet.Message, _effects);
+    }
+
     /// <summary>Whether to drop a message, because the participant may have lost what it needs for a true answer.</summary>
     private protected virtual bool Ignores(IMessage message) => false;
 
@@ -281,6 +295,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     /// </summary>
     private protected void Do(PrepareBranch prepare)
     {
+        CheckEnlistment(prepare.Transaction);
         try
         {
             Prepare(prepare.Transaction.Id, Read(prepare.Operation));
@@ -303,6 +318,14 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
 
     private protected Operation Write(object operation) => _wiring.Write(operation);
 
+    /// <summary>
+    /// A new transaction may wake an entity that has missed an abort, and whose keys are still held. Its coordinator repeats the request,
+    /// and by then the entity has learned of the abort.
+    /// </summary>
+    private bool IsTooEarly(IMessage message) => message is Prepare prepare && Role.StableName is not null
+        && Role.IsNew(prepare.Transaction)
+        && Role.Branches.Any(b => b.HasRecovered && b.IsInDoubt && Clock.Now - b.Since < 4 * _wiring.Settings.Commit.RetryInterval);
+
     private void Begin()
     {
         Recovered(Role.Branches.Where(b => b.IsInDoubt || b.State == BranchState.Finishing).Select(b => b.Transaction.Id).ToHashSet());
@@ -312,7 +335,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
 
     private void WarnOfEnd()
     {
-        if (!ParticipantSupervision.IsSupervised(Self))
+        if (!ParticipantSupervision.IsSupervised(Self) && !Actors.Peering.MovableParticipants.StartsOnDemand(Self))
         {
             _log.Error("{0} is stopping, and its transactions are blocked until it is started again as {1}. "
                 + "Start it with {2}.{3} to have it restarted automatically.",

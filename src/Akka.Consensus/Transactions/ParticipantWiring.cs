@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Authorization;
@@ -21,11 +22,15 @@ internal sealed class ParticipantWiring
         _consensus = Consensus.Get(_system);
         Active = ActiveTransactions.Get(_system);
         Name = NameOf(_system, context.Self);
+        StableName = MovableParticipants.NameOf(context.Self);
         _self = ParticipantSupervision.IsSupervised(context.Self) ? context.Parent : context.Self;
     }
 
     /// <summary>The name by which others address the participant.</summary>
     public string Name { get; }
+
+    /// <inheritdoc cref="ParticipantRole.StableName"/>
+    public string? StableName { get; }
 
     /// <summary>The settings below <c>akka.consensus</c>.</summary>
     public ConsensusSettings Settings => _consensus.Settings;
@@ -41,15 +46,18 @@ internal sealed class ParticipantWiring
     /// Whether a message really comes from its stated sender. A decision counts only from a voter, or from a participant of the same
     /// transaction.
     /// </summary>
-    public bool Authorizes(Packet packet, IActorRef sender) => packet.Message is not ClientMessage
-        && SenderCheck.Passes(packet.From, _consensus.Peers.Senders.OriginOf(packet, sender, new RoleAddress(Role.Participant, Name)),
-            packet.Message);
+    public bool Authorizes(Packet packet, IActorRef sender)
+    {
+        var self = new RoleAddress(Role.Participant, StableName is { } stable && packet.To?.Name == stable ? stable : Name);
+        return packet.Message is not ClientMessage
+            && SenderCheck.Passes(packet.From, _consensus.Peers.Senders.OriginOf(packet, sender, self), packet.Message);
+    }
 
     /// <summary>Sends a message from the participant. If it cannot be sent it is lost, and a retry follows.</summary>
-    public void Send(RoleAddress to, IMessage message)
+    public void Send(string name, RoleAddress to, IMessage message)
     {
         var hasRelay = !_consensus.Transactions.IsNobody();
-        var packet = new Packet(new RoleAddress(Role.Participant, Name), message) { HasRelay = hasRelay }.Local().For(to);
+        var packet = new Packet(new RoleAddress(Role.Participant, name), message) { HasRelay = hasRelay }.Local().For(to);
         if (to.Role == Role.Participant)
             _consensus.Peers.Participants.Send(to.Name, packet, _self);
         else

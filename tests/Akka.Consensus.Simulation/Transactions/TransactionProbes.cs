@@ -43,6 +43,7 @@ internal enum TransactionProbe
     ParticipantWasLost,
     OtherVoterAnswered,
     InventedTransactionWasRejected,
+    FormerInstanceResumed,
 }
 
 /// <summary>Watches a run for the branches that <see cref="TransactionProbe"/> names.</summary>
@@ -71,6 +72,7 @@ internal sealed class TransactionProbes(World world) : Observer
         [TransactionProbe.NotAllVotedInTime] = [CommitProtocol.TwoPhase, CommitProtocol.ThreePhase],
         [TransactionProbe.CoordinatorRecoveredACommit] = [CommitProtocol.TwoPhase, CommitProtocol.ThreePhase],
         [TransactionProbe.ParticipantWasLost] = [CommitProtocol.TwoPhase, CommitProtocol.PaxosCommit],
+        [TransactionProbe.FormerInstanceResumed] = [CommitProtocol.TwoPhase, CommitProtocol.PaxosCommit],
         [TransactionProbe.PeerHadNotVoted] = [CommitProtocol.TwoPhase, CommitProtocol.ThreePhase],
     };
 

@@ -33,6 +33,9 @@ internal sealed class TransactionsRun
             _bank.Group.Observers.Add(new Loss(_bank.Participant(lost), _plan.LossAt!.Value, _transfers.Random));
     }
 
+    /// <summary>Whether participants move, in a run with faults. Three-phase commit does not tolerate their pauses.</summary>
+    public bool HasMoves { get; init; }
+
     private World World => _bank.World;
 
     /// <summary>Runs it.</summary>
@@ -45,6 +48,13 @@ internal sealed class TransactionsRun
         faults.Start();
         faults.Begin();
         _transfers.Begin();
+        if (HasMoves && _plan is { IsFaultFree: false, Protocol: not CommitProtocol.ThreePhase })
+        {
+            var moves = new ParticipantMoves(_bank, _transfers.Random);
+            _bank.Group.Observers.Add(moves);
+            moves.Begin();
+        }
+
         World.PassUntil(_plan.Faults.FaultyTime);
         _transfers.Demand([.. faults.Heal().Where(n => !n.HasForgotten)]);
         World.RunUntilLive();

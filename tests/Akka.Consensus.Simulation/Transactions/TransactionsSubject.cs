@@ -41,6 +41,9 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
         New("a forgotten no", CommitProtocol.TwoPhase, new ForgottenNo(), 10, "P8"),
         New("a forgotten vote of read-only", CommitProtocol.TwoPhase, new ForgottenReadOnly(), 10, "P8"),
         New("a forgotten decision", CommitProtocol.TwoPhase, new ForgottenDecision(), 10, "P8"),
+        new("a former instance acknowledges a commit", request =>
+            new TransactionsRun(request, CommitProtocol.TwoPhase, new AcknowledgesWithoutAWrite()) { HasMoves = true }.Run(request.Seed),
+            200, "P8"),
         New("aborts without asking", CommitProtocol.ThreePhase, new AbortsWithoutAsking(), 200, "AC1"),
         New("takes part after a crash", CommitProtocol.ThreePhase, new TakesPartAfterACrash(), 1500, "AC1"),
         New("a missing acceptor counted as prepared", CommitProtocol.PaxosCommit, new MissingAcceptorCounted(), 10, "P8"),
@@ -101,7 +104,8 @@ internal sealed class TransactionsSubject(CommitProtocol? protocol = null) : Sub
     ];
 
     /// <inheritdoc/>
-    public override RunResult Run(RunRequest request) => new TransactionsRun(request, protocol, TransactionCores.Correct).Run(request.Seed);
+    public override RunResult Run(RunRequest request) =>
+        new TransactionsRun(request, protocol, TransactionCores.Correct) { HasMoves = request.Seed % 2 == 0 }.Run(request.Seed);
 
     private static Mutant New(string name, CommitProtocol protocol, TransactionCores cores, int seeds, string oracle,
         Predicate<TransactionsPlan>? suits = null) =>

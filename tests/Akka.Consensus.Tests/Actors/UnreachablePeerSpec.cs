@@ -36,7 +36,7 @@ public sealed class UnreachablePeerSpec
     {
         using var system = ActorSystem.Create("shop", "akka { loglevel = OFF, stdout-loglevel = OFF }");
         var gates = new Gates(TimeSpan.FromHours(1), new PeerProblems(_log, TimeSpan.Zero, isSeeking: () => true));
-        var routes = new ParticipantRoutes((ExtendedActorSystem)system, gates);
+        var routes = new ParticipantRoutes((ExtendedActorSystem)system, gates, () => []);
 
         // Without Akka.Remote, each message for another process is a dead letter.
         using var letters = Inbox.Create(system);

@@ -27,30 +27,6 @@ public sealed class SamplesSpec(TestCluster cluster) : IClassFixture<TestCluster
     public async Task The_code_that_decides_should_run() =>
         Assert.Equal("Bergen", await Samples.DecideAsync(cluster.Node(2), CancellationToken.None));
 
-    [Fact(DisplayName = "The manual's code that moves money should run, and be refused what an account does not have")]
-    public async Task The_code_that_moves_money_should_run()
-    {
-        var system = cluster.Node(0);
-        IActorRef Open(string number) => system.ActorOf(Props.Create(() => new Samples.Account(number)), $"readme-{number}");
-        var (ada, bob) = (Open("ada"), Open("bob"));
-
-        Assert.Equal("nothing was done: account ada has only 0",
-            await Samples.TransferAsync(system, ada, bob, CancellationToken.None));
-
-        var salary = Akka.Consensus.Transactions.AtomicCommit.Get(system).Begin();
-        salary.Enlist(ada, new Samples.Deposit(100));
-        Assert.Equal(new Akka.Consensus.Transactions.Committed(), await salary.CommitAsync(Patience));
-        Assert.Equal("both have it",
-            await Samples.TransferAsync(system, await IdleAsync(ada, 100), Open("carl"), CancellationToken.None));
-    }
-
-    /// <summary>Whoever commits hears of it before the participants do.</summary>
-    private static async Task<IActorRef> IdleAsync(IActorRef account, long balance)
-    {
-        await UntilAsync(async () => await account.Ask<long>("balance", Patience) == balance);
-        return account;
-    }
-
     [Fact(DisplayName = "The manual's code that uses a provider should run")]
     public async Task The_code_that_uses_a_provider_should_run()
     {

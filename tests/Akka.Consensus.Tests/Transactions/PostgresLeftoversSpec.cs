@@ -15,7 +15,7 @@ public sealed class PostgresLeftoversSpec(PostgresServer server, TransactionNode
         // Only a superuser may roll back what another user has prepared.
         await using var bank = new SqlBank(server, node, "Username=clerk");
         bank.Execute("CREATE ROLE clerk LOGIN; GRANT ALL ON SCHEMA public TO clerk; GRANT ALL ON accounts TO clerk");
-        Prepare(bank, bank.Prepared.NameOf(new("twice")));
+        Prepare(bank, await bank.RunOnceAsync("twice"));
         var participant = bank.Start();
 
         var outcome = await node.Begin(new() { Id = "twice" }, (participant, new Move("ada", 1))).CommitAsync(TimeSpan.FromSeconds(3));

@@ -15,7 +15,7 @@ public sealed partial class PostgresParticipantSpec
     {
         var bank = Bank();
         var participant = bank.Start();
-        await UntilAsync(() => node.CountEvents(bank.Name) == 1);
+        await UntilAsync(() => node.CountEvents(bank.Name) == 2);
         node.Execute($"CREATE TRIGGER broken BEFORE INSERT ON journal WHEN new.persistence_id = '{bank.Name}' BEGIN SELECT RAISE(ABORT, "
             + "'the disk is full'); END");
         var outcome = await node.Begin(new(), (participant, new Move("ada", 1))).CommitAsync(TimeSpan.FromSeconds(1));
@@ -37,7 +37,7 @@ public sealed partial class PostgresParticipantSpec
         var participant = bank.Start();
         var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
         var committing = node.CommitAsync((participant, new Move("ada", 1)), (gate, new Move("", 0)));
-        await UntilAsync(() => node.CountEvents(bank.Name) == 2);
+        await UntilAsync(() => node.CountEvents(bank.Name) == 3);
         await node.CrashAsync(participant);
 
         gate.Tell(other);
@@ -48,13 +48,40 @@ public sealed partial class PostgresParticipantSpec
         await AssertAsync(bank, expected);
     }
 
+    [Theory]
+    [InlineData(CommitProtocol.TwoPhase)]
+    [InlineData(CommitProtocol.PaxosCommit)]
+    public async Task A_participant_that_has_lost_its_vote_should_stay_prepared_until_the_decision(CommitProtocol protocol)
+    {
+        var bank = Bank();
+        var participant = bank.Start();
+        var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
+        var committing = node.Begin(new() { Protocol = protocol }, (participant, new Move("ada", 1)), (gate, new Move("", 0)))
+            .CommitAsync(Patience);
+        await UntilAsync(() => Akka.Consensus.Actors.ActiveTransactions.Get(node.System).List()
+            .Any(t => t.State == "in doubt" && $"{t}".Contains($"/{bank.Name}", StringComparison.Ordinal)));
+        await node.CrashAsync(participant);
+        node.Execute($"DELETE FROM journal WHERE persistence_id = '{bank.Name}'");
+
+        // The second start finds a journal that is not empty.
+        await bank.RunOnceAsync();
+        bank.Start();
+        await UntilAsync(() => ParticipantProblems.Of(node.System).Degrading.Any() || bank.CountPrepared == 0);
+        Assert.Equal(1, bank.CountPrepared);
+        gate.Tell(Vote.Yes);
+
+        Assert.Equal(new Committed(), await committing);
+        await AssertAsync(bank, 101);
+        await UntilAsync(() => !ParticipantProblems.Of(node.System).Degrading.Any());
+    }
+
     [Fact(DisplayName = "After a process restart, a participant should find its prepared transaction and finish it")]
     public async Task A_new_process_should_finish_what_was_prepared()
     {
         var bank = Bank();
         var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
         var committing = node.CommitAsync((bank.Start(), new Move("ada", 1)), (gate, new Move("", 0)));
-        await UntilAsync(() => node.CountEvents(bank.Name) == 2);
+        await UntilAsync(() => node.CountEvents(bank.Name) == 3);
 
         await node.RestartAsync();
         bank.Start();
@@ -69,7 +96,7 @@ public sealed partial class PostgresParticipantSpec
     public async Task What_an_earlier_life_left_should_not_be_taken_for_its_own()
     {
         var bank = Bank();
-        bank.Execute($"BEGIN; INSERT INTO accounts VALUES ('bob', 1); PREPARE TRANSACTION '{bank.Prepared.NameOf(new("late"))}'");
+        bank.Execute($"BEGIN; INSERT INTO accounts VALUES ('bob', 1); PREPARE TRANSACTION '{await bank.RunOnceAsync("late")}'");
 
         var outcome = await node.Begin(new() { Id = "late" }, (bank.Start(), new Move("ada", 1))).CommitAsync(Patience);
 
@@ -86,6 +113,7 @@ public sealed partial class PostgresParticipantSpec
         var commit = (AtomicCommit)AtomicCommit.Get(node.System);
         var transaction = await commit.PlaceAsync(new("late-vote"), [path], new TransactionOptions(), default);
         var operation = Operations.Write((ExtendedActorSystem)node.System, new Move("ada", 1));
+        await bank.RunOnceAsync();
         var former = bank.Prepared;
         await former.BeginIncarnationAsync(default);
         var preparation = await former.PrepareAsync(former.NameOf(transaction.Id),
@@ -99,7 +127,7 @@ public sealed partial class PostgresParticipantSpec
 
         // Simulates the former incarnation's write arriving now, at the position that it was assigned.
         Assert.Throws<SqliteException>(() =>
-            node.Execute($"UPDATE journal SET persistence_id = '{bank.Name}' WHERE persistence_id = 'late'"));
+            node.Execute($"UPDATE journal SET persistence_id = '{bank.Name}', sequence_number = 3 WHERE persistence_id = 'late'"));
         Assert.Equal(new Committed(), await commit.RunAsync(transaction, [operation], Patience, default));
         await AssertAsync(bank, 101);
     }
@@ -111,7 +139,7 @@ public sealed partial class PostgresParticipantSpec
         var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
         var participant = bank.Start();
         var committing = node.CommitAsync((participant, new Move("ada", 1)), (gate, new Move("", 0)));
-        await UntilAsync(() => node.CountEvents(bank.Name) == 2);
+        await UntilAsync(() => node.CountEvents(bank.Name) == 3);
         await node.CrashAsync(participant);
         var name = (string)bank.Execute("SELECT gid FROM pg_prepared_xacts WHERE database = current_database()")!;
         bank.Execute($"ROLLBACK PREPARED '{name}'");

@@ -80,7 +80,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         var bank = Bank();
         var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
         var committing = node.CommitAsync((bank.Start(), new Move("ada", 1)), (gate, new Move("", 0)));
-        await UntilAsync(() => node.CountEvents(bank.Name) == 2);
+        await UntilAsync(() => node.CountEvents(bank.Name) == 3);
 
         server.Stop();
         try
@@ -128,7 +128,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
         var participant = bank.Start();
         var first = node.CommitAsync((participant, new Move("ada", 1)), (gate, new Move("", 0)));
-        await UntilAsync(() => node.CountEvents(bank.Name) == 2);
+        await UntilAsync(() => node.CountEvents(bank.Name) == 3);
         await node.CrashAsync(participant);
         Task<TransactionOutcome> second;
         server.Stop();
@@ -138,7 +138,7 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
             gate.Tell(Vote.Yes);
             Assert.Equal(new Committed(), await first);
             second = node.CommitAsync((participant, new Move("bob", 1)));
-            await UntilAsync(() => node.CountEvents(bank.Name) == 4); // its second incarnation has learned the first outcome
+            await UntilAsync(() => node.CountEvents(bank.Name) == 5); // its second incarnation has learned the first outcome
         }
         finally
         {

@@ -40,6 +40,16 @@ internal sealed class SqlBank : IAsyncDisposable
     public IActorRef Start(Func<DbTransaction, object, CancellationToken, Task<string?>>? execute = null) =>
         _participant = _node.System.ActorOf(PostgresParticipant.Props(Name, Source, execute ?? MoveAsync), Name);
 
+    /// <summary>Runs and stops a first incarnation, so that the journal is older than what a test then prepares.</summary>
+    /// <returns>The name under which that incarnation would have prepared a transaction.</returns>
+    public async Task<string> RunOnceAsync(string transaction = "any")
+    {
+        var participant = Start();
+        await UntilAsync(() => _node.CountEvents(Name) == 2);
+        await _node.CrashAsync(participant);
+        return Prepared.NameOf(new(transaction)).Replace(":0:", ":1:", StringComparison.Ordinal);
+    }
+
     /// <summary>The SQL that an application runs for an operation.</summary>
     public static async Task<string?> MoveAsync(DbTransaction transaction, object operation, CancellationToken cancellation)
     {

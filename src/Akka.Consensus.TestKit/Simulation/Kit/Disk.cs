@@ -98,6 +98,15 @@ internal sealed class Disk(RoleHost role)
             _pending.Enqueue(new Pending(null, to, message));
     }
 
+    /// <summary>A write of another instance of the role. It fails if its position is taken.</summary>
+    public bool TryInsert(int position, IEvent change)
+    {
+        if (position != _rows.All.Count)
+            return false;
+        Store(change);
+        return true;
+    }
+
     /// <summary>Prevents failed writes from being stored later, as if another row had taken their position.</summary>
     public void Fence() => _fences++;
 

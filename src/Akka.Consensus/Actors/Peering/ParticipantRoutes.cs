@@ -14,40 +14,70 @@ namespace Akka.Consensus.Actors.Peering;
 /// A process of an earlier release drops what it should relay. So a message also goes directly to the participant, unless its process has
 /// just said that it has a relay. The protocols tolerate duplicates.
 /// </remarks>
-internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates)
+internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates, Func<IEnumerable<NodeAddress>> members)
 {
     private const int MaxRelays = 1024;
 
     // A process may be replaced by an earlier release at the same address.
     private static readonly TimeSpan TrustedFor = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentDictionary<NodeAddress, TimeSpan> _relays = new();
+    private static readonly TimeSpan HostTrustedFor = TimeSpan.FromSeconds(1);
 
-    /// <summary>Records that a process has a relay.</summary>
-    public void AddRelay(NodeAddress process)
+    private readonly ConcurrentDictionary<NodeAddress, TimeSpan> _relays = new();
+    private readonly ConcurrentDictionary<string, (NodeAddress Process, TimeSpan Until)> _hosts = new();
+
+    /// <summary>Records that a participant's process has a relay.</summary>
+    public void AddRelay(NodeAddress process, string participant)
     {
+        if (MovableParticipants.IsName(participant))
+        {
+            if (_hosts.Count >= MaxRelays)
+                _hosts.Clear();
+            _hosts[MovableParticipants.RouteOf(participant)] = (process, Clock.Now + HostTrustedFor);
+        }
+
         if (!_relays.ContainsKey(process) && _relays.Count >= MaxRelays)
             _relays.Clear();
         _relays[process] = Clock.Now + TrustedFor;
     }
 
-    /// <summary>Sends to a participant. The message is lost if the name is not an actor path, or its address is gated.</summary>
+    /// <summary>Sends to a participant. The message is lost if the name is invalid, or its address is gated.</summary>
     public void Send(string participant, Packet packet, IActorRef sender)
     {
+        if (MovableParticipants.IsName(participant))
+        {
+            SendToMovable(participant, packet, sender);
+            return;
+        }
+
         if (!ActorPath.TryParse(participant, out var path) || !gates.TryPass(path.Address))
             return;
         if (!IsLocal(path))
-            Resolve(path.Root / "system" / TransactionsActor.Name).Tell(packet with { RelayTo = participant }, sender);
+            RelayAt(path.Address).Tell(packet with { RelayTo = participant }, sender);
         if (_relays.GetValueOrDefault(path.Address) <= Clock.Now || IsLocal(path))
             Resolve(path).Tell(packet, sender);
     }
 
-    /// <summary>Passes a message on to a participant in this process, and to no other process.</summary>
+    /// <summary>Passes a message on to a participant or its shard region in this process, and to no other relay.</summary>
     public void Relay(Packet packet, IActorRef sender)
     {
-        if (ActorPath.TryParse(packet.RelayTo, out var path) && IsLocal(path))
+        if (packet.RelayTo is { } name && MovableParticipants.IsName(name))
+            _ = MovableParticipants.TryDeliver(system, name, packet with { RelayTo = null }, sender);
+        else if (ActorPath.TryParse(packet.RelayTo, out var path) && IsLocal(path))
             Resolve(path).Tell(packet with { RelayTo = null }, sender);
     }
+
+    /// <summary>A voter may have no region for an entity. It uses a member that has just responded, or else all members.</summary>
+    private void SendToMovable(string participant, Packet packet, IActorRef sender)
+    {
+        if (!system.Settings.HasCluster || MovableParticipants.TryDeliver(system, participant, packet, sender))
+            return;
+        var isKnown = _hosts.TryGetValue(MovableParticipants.RouteOf(participant), out var host) && Clock.Now < host.Until;
+        foreach (var member in (isKnown ? [host.Process] : members()).Where(gates.TryPass))
+            RelayAt(member).Tell(packet with { RelayTo = participant }, sender);
+    }
+
+    private IActorRef RelayAt(NodeAddress process) => Resolve(new RootActorPath(process) / "system" / TransactionsActor.Name);
 
     private bool IsLocal(ActorPath path) => path.Address.HasLocalScope || path.Address == system.Provider.DefaultAddress;
 

@@ -30,7 +30,7 @@ internal sealed class Peers
         Senders = new Senders(this, settings);
         Problems = new PeerProblems(system.ConsensusLog("peers"), 10 * settings.Limits.ElectionTimeout, () => Discovery.IsSeeking);
         Routes = new Routes(system, settings.Group, Problems);
-        Participants = new ParticipantRoutes(system, Routes.Gates);
+        Participants = new ParticipantRoutes(system, Routes.Gates, () => Members);
     }
 
     /// <summary>The name of the group.</summary>

@@ -29,7 +29,7 @@ internal sealed class Senders(Peers peers, ConsensusSettings settings)
             return Origin.Elsewhere;
         var isThere = from.Role switch
         {
-            Role.Participant => packet.IsSealed || (IsAt(from.Name, sender) && IsMembers(place)),
+            Role.Participant => packet.IsSealed || ((MovableParticipants.IsName(from.Name) || IsAt(from.Name, sender)) && IsMembers(place)),
             Role.Client => packet.Message is CoordinatorRequest && (packet.IsSealed || IsMembers(place)),
 
             // A voter forwards it with the client as its sender, so it does not tell where the voter is.
@@ -40,7 +40,7 @@ internal sealed class Senders(Peers peers, ConsensusSettings settings)
         if (isThere)
             peers.Routes.Gates.Open(place);
         if (isThere && packet.HasRelay)
-            peers.Participants.AddRelay(place);
+            peers.Participants.AddRelay(place, from.Name);
         return (isThere, from.Role) switch
         {
             (false, _) => Origin.Elsewhere,

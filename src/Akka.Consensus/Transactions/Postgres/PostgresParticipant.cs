@@ -24,8 +24,9 @@ namespace Akka.Consensus.Transactions.Postgres;
 /// of the database. Create the table yourself (<c>participant TEXT PRIMARY KEY, life BIGINT NOT NULL</c>) if the connections' user may not
 /// create tables. The participant does not vote until it has reached the database for the first time. Do not manually end an
 /// <c>akka-consensus:...</c> transaction in <c>pg_prepared_xacts</c> while its participant may come back: a commit that finds nothing to
-/// commit counts as already done. The same happens if the journal is lost, or the database is restored to an earlier state. At its start,
-/// the participant logs an error for each prepared transaction that is missing.
+/// commit counts as already done. The same happens if the database is restored to an earlier state. At its start, the participant logs an
+/// error for each prepared transaction that is missing. If the journal is lost, its transactions stay prepared until their decisions
+/// arrive, and are reported.
 /// </para>
 /// <para>
 /// Each connection must keep its session between statements. Connect directly to the server, or through a pooler that pools sessions
@@ -37,7 +38,7 @@ namespace Akka.Consensus.Transactions.Postgres;
 /// </remarks>
 [SuppressMessage("Design", "CA1001",
     Justification = "Nothing has a timer, or is waited for by its handle; and what is under way may outlive the actor.")]
-public sealed class PostgresParticipant : ParticipantActor
+public sealed partial class PostgresParticipant : ParticipantActor
 {
     // An operation that is being prepared may wait for rows that only the end of another transaction releases. So there are separate
     // connections to end transactions.
@@ -119,7 +120,7 @@ public sealed class PostgresParticipant : ParticipantActor
             await _prepared.BeginIncarnationAsync(_stopping.Token).ConfigureAwait(false);
             return (ErrorText: await PreparedTransactions.FindMisconfigurationAsync(_database, _stopping.Token).ConfigureAwait(false),
                 Found: await _prepared.ListAsync(_stopping.Token).ConfigureAwait(false));
-        }), begun =>
+        }), begun => ConfirmJournal(() =>
         {
             if (begun.ErrorText is { } complaint)
                 _log.Error("{0} cannot take part in any transaction: {1}.", PersistenceId, complaint);
@@ -136,7 +137,8 @@ public sealed class PostgresParticipant : ParticipantActor
 
             Sweep(begun.Found);
             BeginIfClean();
-        });
+            TakeDeferred();
+        }));
     }
 
     /// <inheritdoc/>
@@ -191,6 +193,7 @@ public sealed class PostgresParticipant : ParticipantActor
         foreach (var abort in _preparing.Values)
             _ = abort.CancelAsync();
         _ = _stopping.CancelAsync();
+        SetOrphans([]);
         base.PostStop();
     }
 
@@ -262,6 +265,10 @@ public sealed class PostgresParticipant : ParticipantActor
             CastVote(id, Vote.No, Shorten(preparation.Refusal!));
         else if (!preparation.MayBeLeft)
             Finished(id);
+
+        // A former instance that was paused during its start has taken the database, but not the journal. A restart takes it back.
+        if (preparation.Refusal == PreparedTransactions.Superseded && Role.StableName is not null)
+            WhenDurable(() => throw new WorkFailedException(new InvalidOperationException(preparation.Refusal)));
     }
 
     /// <summary>Rolls back a prepared transaction that got no yes vote.</summary>
@@ -307,7 +314,8 @@ public sealed class PostgresParticipant : ParticipantActor
     /// <summary>Rolls back transactions that an earlier incarnation prepared without a vote: the journal does not know them.</summary>
     private void Sweep(IReadOnlyList<string> found)
     {
-        var known = _names.Values.Concat(_preparing.Keys.Select(_prepared.NameOf)).Concat(_undoing).ToHashSet();
+        SetOrphans([.. found.Where(name => _prepared.IncarnationOf(name) < _firstIncarnation)]);
+        var known = _names.Values.Concat(_preparing.Keys.Select(_prepared.NameOf)).Concat(_undoing).Concat(_orphans).ToHashSet();
         foreach (var name in found.Where(n => !known.Contains(n) && !_prepared.IsOfLaterIncarnation(n)))
         {
             _log.Warning("{0} is rolling back '{1}', which a previous instance prepared but did not vote for.", PersistenceId, name);

@@ -28,6 +28,8 @@ internal readonly record struct Preparation(string? Refusal, bool MayBeLeft);
 /// </remarks>
 internal sealed class PreparedTransactions(DbDataSource database, string participant)
 {
+    public const string Superseded = "another life of this participant has begun";
+
     private const string LivesTable = "CREATE TABLE IF NOT EXISTS akka_consensus_participant (participant TEXT NOT NULL PRIMARY KEY, life "
         + "BIGINT NOT NULL)";
     private const string UndefinedObject = "42704";
@@ -72,6 +74,12 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
 
     /// <summary>Whether a name from <see cref="ListAsync"/> belongs to an incarnation that has replaced this one.</summary>
     public bool IsOfLaterIncarnation(string name) => Parse(name).Incarnation > Volatile.Read(ref _incarnation);
+
+    /// <summary>This incarnation's number. The first is 1.</summary>
+    public long Incarnation => Volatile.Read(ref _incarnation);
+
+    /// <summary>The incarnation that has prepared a transaction.</summary>
+    public long IncarnationOf(string name) => Parse(name).Incarnation;
 
     /// <summary>Begins a new incarnation of the participant. From now on, no earlier incarnation can prepare anything.</summary>
     /// <exception cref="DbException">The database cannot be reached, or the table of incarnations cannot be created.</exception>
@@ -176,7 +184,7 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
         // Before the transaction begins: the operation may set the isolation level, which must precede any query in the transaction.
         var roleIfLatest = $"SELECT quote_ident(current_user) WHERE ({ReadIncarnation}) = {Volatile.Read(ref _incarnation)}";
         if (await ScalarAsync(connection, roleIfLatest, cancellation).ConfigureAwait(false) is not string role)
-            return new Preparation("another life of this participant has begun", MayBeLeft: false);
+            return new Preparation(Superseded, MayBeLeft: false);
         var transaction = await connection.BeginTransactionAsync(cancellation).ConfigureAwait(false);
         await using (transaction.ConfigureAwait(false))
         {

@@ -7,12 +7,12 @@ namespace Manual;
 
 internal static partial class Samples
 {
-    public static async Task<string> TransferAsync(ActorSystem system, IActorRef ada, IActorRef bob, CancellationToken cancellationToken)
+    public static async Task<string> TransferAsync(ActorSystem system, IActorRef accounts, CancellationToken cancellationToken)
     {
         // sample begin
         IAtomicTransaction transfer = AtomicCommit.Get(system).Begin(new() { Protocol = CommitProtocol.PaxosCommit });
-        transfer.Enlist(ada, new Deposit(-40));
-        transfer.Enlist(bob, new Deposit(40));
+        transfer.EnlistEntity(accounts, "ada", new Deposit(-40));
+        transfer.EnlistEntity(accounts, "bob", new Deposit(40));
 
         TransactionOutcome outcome = await transfer.CommitAsync(TimeSpan.FromSeconds(5), cancellationToken);
         string said = outcome switch

@@ -1,0 +1,96 @@
+using Akka.Actor;
+using Akka.Cluster.Tools.Singleton;
+using Akka.Consensus.Internals;
+using Akka.Consensus.Serialization;
+using Akka.Pattern;
+
+namespace Akka.Consensus.Actors.Peering;
+
+/// <summary>
+/// Names and finds the participants that are sharded entities or singletons. The names are stored in transactions:
+/// <c>entity:TYPE/ID</c> with an escaped type, and <c>singleton:ROLE/PATH</c> with an escaped role and the manager's path.
+/// </summary>
+internal static class MovableParticipants
+{
+    private const string Entity = "entity:";
+    private const string Singleton = "singleton:";
+
+    public static bool IsName(string name) => name.Contains('/', StringComparison.Ordinal)
+        && (IsEntity(name) || name.StartsWith(Singleton, StringComparison.Ordinal));
+
+    /// <summary>The part of a name that all entities of one type share. A member that reaches one of them reaches all.</summary>
+    public static string RouteOf(string name) => IsEntity(name) ? name.Split('/', 2)[0] : name;
+
+    /// <summary>The name of a local entity or singleton, also below a back-off supervisor; null for other actors.</summary>
+    public static string? NameOf(IActorRef actor)
+    {
+        if (Outermost(actor) is not { Parent: ActorRefWithCell parent } outer)
+            return null;
+        return AkkaSharding.OfShard(parent.Underlying.Props) is null
+            ? SingletonOf(parent)
+            : NameOf(AkkaSharding.TypeNameOf(parent.Underlying.Props)!, Uri.UnescapeDataString(outer.Path.Name));
+    }
+
+    /// <summary>Whether a local actor is an entity that only a message starts again.</summary>
+    public static bool StartsOnDemand(IActorRef actor) =>
+        Outermost(actor)?.Parent is ActorRefWithCell shard && AkkaSharding.OfShard(shard.Underlying.Props) is { RemembersEntities: false };
+
+    /// <exception cref="ArgumentException">Messages of transactions cannot reach the entity through this actor.</exception>
+    public static string EntityOf(IActorRef region, string entityId)
+    {
+        if (region is not ActorRefWithCell { Underlying.Props: var props } || AkkaSharding.TypeNameOf(props) is not { } type)
+            throw new ArgumentException($"{region.Path} is not a running shard region or region proxy of this process.", nameof(region));
+        return AkkaSharding.TryWrap(props, entityId, Unreadable.Packet) is not null ? NameOf(type, entityId) : throw new ArgumentException(
+            $"The message extractor of '{type}' cannot route a ShardingEnvelope to '{entityId}'. Let EntityMessage return unknown messages "
+            + "unchanged, and let ShardId depend only on the entity id.", nameof(region));
+    }
+
+    /// <summary>The name of the singleton of a local manager or proxy; null for other actors.</summary>
+    public static string? SingletonOf(IActorRef actor) => (actor as ActorRefWithCell)?.Underlying.Props.Arguments switch
+    {
+        [string manager, ClusterSingletonProxySettings proxy] => SingletonOf(proxy.Role, manager),
+        [Props, _, ClusterSingletonManagerSettings settings] => SingletonOf(settings.Role, actor.Path.ToStringWithoutAddress()),
+        _ => null,
+    };
+
+    /// <summary>The name of the singleton whose manager is <c>/user/NAME</c>; null without a local manager or top-level proxy.</summary>
+    public static string? FindSingleton(ExtendedActorSystem system, string name)
+    {
+        if (SingletonOf(system.Guardian.GetChild(name.Split('/'))) is { } own)
+            return own;
+        var found = ((ActorRefWithCell)system.Guardian).Children.Select(SingletonOf).Distinct();
+        return found.Where(singleton => singleton?.Split('/', 2)[1] == $"user/{name}").ToList() is [var only] ? only : null;
+    }
+
+    /// <summary>Passes a message to this process's region, or to the singleton if it runs here.</summary>
+    public static bool TryDeliver(ExtendedActorSystem system, string name, Packet packet, IActorRef sender)
+    {
+        var parts = name.Split('/', 2);
+        if (IsEntity(name))
+        {
+            if (AkkaSharding.FindRegion(system, Uri.UnescapeDataString(parts[0][Entity.Length..])) is not { } region
+                || parts[1].Length == 0 || AkkaSharding.TryWrap(region.Underlying.Props, parts[1], packet) is not { } envelope)
+                return false;
+            region.Tell(envelope, sender);
+            return true;
+        }
+
+        var manager = system.Provider.RootGuardian.GetChild(parts[1].Split('/')) as ActorRefWithCell;
+        if (manager?.Underlying.Props.Arguments is not [.., ClusterSingletonManagerSettings settings] || SingletonOf(manager) != name)
+            return false;
+        var singleton = manager.GetSingleChild(settings.SingletonName);
+        singleton.Tell(packet, sender);
+        return !singleton.IsNobody();
+    }
+
+    private static bool IsEntity(string name) => name.StartsWith(Entity, StringComparison.Ordinal);
+
+    private static string NameOf(string type, string id) => $"{Entity}{Uri.EscapeDataString(type)}/{id}";
+
+    private static string SingletonOf(string? role, string manager) => $"{Singleton}{Uri.EscapeDataString(role ?? "")}/{manager.Trim('/')}";
+
+    private static ActorRefWithCell? Outermost(IActorRef actor) => actor is ActorRefWithCell { Parent: ActorRefWithCell parent }
+        && typeof(BackoffSupervisorBase).IsAssignableFrom(parent.Underlying.Props.Type)
+        ? Outermost(parent)
+        : actor as ActorRefWithCell;
+}

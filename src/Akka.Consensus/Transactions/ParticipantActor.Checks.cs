@@ -1,0 +1,58 @@
+using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Core.AtomicCommit;
+
+namespace Akka.Consensus.Transactions;
+
+// Finds the setups in which a participant would lose a vote, or miss a decision.
+public abstract partial class ParticipantActor
+{
+    private protected ParticipantProblems Problems { get; } = ParticipantProblems.Of(Context.System);
+
+    private protected virtual void OnVoteLost(TransactionId id) => _log.Error(
+        "Transaction {0} was committed, but the journal of {1} has lost its vote. Check that the operation was applied, and that "
+        + "the journal is durable and the same on all nodes.", id, PersistenceId);
+
+    /// <returns>Whether the recovered state may be used.</returns>
+    private bool CheckJournal(bool hasGaps)
+    {
+        var config = Context.System.Settings.Config;
+        var plugin = string.IsNullOrEmpty(JournalPluginId) ? config.GetString("akka.persistence.journal.plugin") : JournalPluginId;
+        var type = config.GetString($"{plugin}.class", "");
+        if (type.Contains("MemoryJournal", StringComparison.Ordinal))
+        {
+            Role.MayHaveLostVotes = true;
+            Problems.Report($"Participants of transactions store their votes in the in-memory journal {plugin}. After a restart, a "
+                + "committed transaction can be applied only in part. Set akka.persistence.journal.plugin to a durable journal.",
+                degrades: true);
+        }
+
+        // Akka.Persistence.Sql has one writer id per process, so the filter takes a participant that returns for an outdated writer.
+        var filter = $"{plugin}.replay-filter.mode";
+        var mode = config.GetString(filter, config.GetString("akka.persistence.journal-plugin-fallback.replay-filter.mode"));
+        if (Role.StableName is null || mode is "off" or "warn" || !type.StartsWith("Akka.Persistence.Sql.", StringComparison.Ordinal))
+            return true;
+        Problems.Report("An entity or singleton that takes part in transactions cannot recover after it has returned to an earlier "
+            + $"node, because Akka's replay filter rejects its events. Set {filter} = off.", degrades: true);
+        if (hasGaps)
+            _log.Error("{0} is stopping, because some of its events were not replayed. Set {1} = off.", PersistenceId, filter);
+        return !hasGaps;
+    }
+
+    private void CheckEnlistment(Transaction transaction)
+    {
+        if (Role.StableName is not { } name)
+            return;
+        if (Role.NameIn(transaction) != name)
+        {
+            Problems.Report($"A transaction has enlisted {MovableParticipants.RouteOf(name)} by an actor path. If the actor moves after "
+                + "its vote, the decision never reaches it. Use EnlistEntity or EnlistSingleton.", degrades: false);
+        }
+
+        // Nobody repeats an abort.
+        if (!_isOneJournal && MovableParticipants.StartsOnDemand(Self))
+        {
+            Problems.Report($"After a crash, a participant of {MovableParticipants.RouteOf(name)} can hold the resources of an aborted "
+                + "transaction until its next message. Turn on remember-entities for its region.", degrades: false);
+        }
+    }
+}
