@@ -20,6 +20,9 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     /// <summary>Whether its entities persist each request, in one SQLite database.</summary>
     public bool IsPersistent { get; init; }
 
+    /// <summary>Whether it also transfers money between sharded accounts. That needs embedded voters.</summary>
+    public bool HasBank { get; init; }
+
     /// <summary>Whether the voters are processes of the CLI. The application then uses TLS, and gets a new port at each start.</summary>
     public bool HasStandaloneVoters { get; init; }
 
@@ -53,5 +56,6 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
 
     public override string ToString() => IsPlain ? $"plain Akka, {Count} members"
         : HasStandaloneVoters ? $"standalone voters, TLS, {Clients} members"
-        : $"nodes {Voters + Learners}, other members {Clients}, {(HasOurTransport ? "our" : "Akka's")} transport";
+        : $"nodes {Voters + Learners}, other members {Clients}, {(HasOurTransport ? "our" : "Akka's")} transport"
+            + (HasBank ? ", a bank" : "");
 }

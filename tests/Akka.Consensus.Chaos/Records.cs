@@ -13,6 +13,8 @@ namespace Akka.Consensus.Chaos;
 [JsonDerivedType(typeof(BulkReceived), "bulk")]
 [JsonDerivedType(typeof(SessionLost), "lost")]
 [JsonDerivedType(typeof(View), "view")]
+[JsonDerivedType(typeof(Transferred), "transferred")]
+[JsonDerivedType(typeof(Audited), "audited")]
 internal abstract record Record
 {
     public const string LineStart = "{\"$type\"";
@@ -40,6 +42,12 @@ internal sealed record Probed : Record;
 internal sealed record Reached(string Actor, double SentAt) : Record;
 
 internal sealed record BulkReceived : Record;
+
+/// <summary>A caller has learned the outcome of a transfer.</summary>
+internal sealed record Transferred(Guid Id, string Outcome, double BegunAt) : Record;
+
+/// <summary>All transfers of this member have ended, and it has read the accounts.</summary>
+internal sealed record Audited(Application.Statement[] Accounts) : Record;
 
 /// <summary>The process has lost the lock that it acquired at its start.</summary>
 internal sealed record SessionLost : Record;

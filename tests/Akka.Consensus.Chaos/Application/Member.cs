@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Routing;
 using Akka.Cluster.Sharding;
+using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Hosting;
 using Akka.Hosting;
 using Akka.Remote;
@@ -42,7 +43,9 @@ internal sealed class Member(Layout layout, int index)
 
         var system = (ExtendedActorSystem)host.Services.GetRequiredService<ActorSystem>();
         var prober = system.ActorOf(Props.Create<Prober>(layout, Routes(system), host.Services.GetRequiredService<HealthCheckService>()));
-        new Thread(() => ExecuteCommands(system, prober)) { IsBackground = true }.Start();
+        var bank = layout.HasBank ? new Bank(system) : null;
+        bank?.Open();
+        new Thread(() => ExecuteCommands(system, prober, bank)) { IsBackground = true }.Start();
         if (layout.HasLeases)
             _ = RecordLostSessionAsync(system);
         await host.WaitForShutdownAsync();
@@ -55,7 +58,7 @@ internal sealed class Member(Layout layout, int index)
             new SessionLost().Write();
         });
 
-    private static void ExecuteCommands(ExtendedActorSystem system, IActorRef prober)
+    private static void ExecuteCommands(ExtendedActorSystem system, IActorRef prober, Bank? bank)
     {
         while (Console.ReadLine() is { } line)
         {
@@ -68,6 +71,13 @@ internal sealed class Member(Layout layout, int index)
                     var end = double.Parse(until, CultureInfo.InvariantCulture);
                     for (var i = 0; i < 500; i++)
                         ThreadPool.QueueUserWorkItem(_ => Thread.Sleep(TimeSpan.FromSeconds(Math.Max(0, end - Record.Now))));
+                    break;
+                case ["audit"]:
+                    _ = bank!.AuditAsync();
+                    break;
+                case ["load", var protocol, .. var words]:
+                    var numbers = Array.ConvertAll(words, word => double.Parse(word, CultureInfo.InvariantCulture));
+                    _ = bank!.LoadAsync(Enum.Parse<CommitProtocol>(protocol), (int)numbers[0], (int)numbers[1], numbers[2]);
                     break;
                 case ["bulk", var address]:
                     system.ActorSelection(address + RouteePath).Tell(new byte[50_000]);
@@ -97,6 +107,8 @@ internal sealed class Member(Layout layout, int index)
         akka.WithConsensus(Options()).WithConsensusReadinessCheck();
         if (layout.HasLeases)
             akka.WithConsensusClustering();
+        if (layout.HasBank)
+            Bank.AddTo(akka);
         return layout.HasOurTransport ? akka.WithConsensusThreads() : akka;
     }
 

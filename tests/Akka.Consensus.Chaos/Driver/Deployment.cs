@@ -10,10 +10,12 @@ internal sealed class Deployment : IAsyncDisposable
     private readonly PeriodicTimer _timer = new(TimeSpan.FromMilliseconds(250));
     private readonly Task _supervisor;
     private readonly int[] _holds;
+    private readonly Database? _database;
 
     public Deployment(Layout layout, string folder)
     {
         (Layout, Network, _holds) = (layout, new Network(layout.Count), new int[layout.Count]);
+        _database = layout.HasBank ? new Database(folder) : null;
         if (layout.HasStandaloneVoters)
             StandaloneVoters.Prepare(folder);
         foreach (var member in Members)
@@ -62,6 +64,7 @@ internal sealed class Deployment : IAsyncDisposable
             process.Dispose();
         }
 
+        _database?.Dispose();
         Network.Dispose();
     }
 

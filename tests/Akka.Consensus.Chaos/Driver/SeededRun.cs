@@ -7,7 +7,8 @@ internal static class SeededRun
     private const double Shortest = 3;
     private const double Longest = 30;
 
-    /// <param name="seed">An odd one selects our transport, a multiple of three five voters, and one of five standalone voters.</param>
+    /// <param name="seed">An odd one selects our transport, a multiple of three five voters, and one of five standalone voters. The other
+    /// multiples of two or seven have a bank.</param>
     /// <param name="seconds">No further round begins after this time.</param>
     /// <returns>Whether there was no violation.</returns>
     public static async Task<bool> RunAsync(int seed, int seconds)
@@ -15,7 +16,7 @@ internal static class SeededRun
         // With the default timeout, Akka itself can exceed the time for a recovery: see the scenario interrupted-hand-off.
         var members = seed % 5 == 0 ? new Layout(Clients: 3) { HasStandaloneVoters = true }
             : seed % 3 == 0 ? new Layout(Learners: 3)
-            : new Layout(Learners: 1, Clients: 1);
+            : new Layout(Learners: 1, Clients: 1) { HasBank = seed % 2 == 0 || seed % 7 == 0 };
         var layout = members with { HasOurTransport = int.IsOddInteger(seed), HandOffTimeout = 15 };
         var random = new Random(seed);
         Deployment.Say($"seed {seed}: {layout}");
@@ -28,6 +29,8 @@ internal static class SeededRun
             await run.RecoverAsync();
         }
 
+        if (layout.HasBank)
+            await BankAudit.CheckAsync(run);
         Deployment.Say($"seed {seed} {(run.HasPassed ? "passed" : "failed")}");
         return run.HasPassed;
     }
