@@ -20,7 +20,7 @@ public sealed class SimulatedProcess
     private readonly Nemesis _nemesis;
 
     internal SimulatedProcess(SimulationRun run, AppProcess process, Nemesis nemesis) =>
-        (_run, _process, _nemesis) = (run, process, nemesis);
+        (_run, _process, _nemesis, process.Facade) = (run, process, nemesis, this);
 
     /// <summary>Its name.</summary>
     public string Name => _process.Name;
@@ -46,7 +46,7 @@ public sealed class SimulatedProcess
     /// <summary>Cancelled by <see cref="StopAsync"/>.</summary>
     public CancellationToken Stopping => Life.Stopping.Token;
 
-    private Life Life => _process.Life;
+    internal Life Life => _process.Life;
 
     // Long enough for a session to end, also after a change of leader.
     private long Patience => 10 * VirtualTime.Microseconds(_run.Settings.Consensus.Client.SessionTimeToLive + TimeSpan.FromSeconds(1));
@@ -59,6 +59,7 @@ public sealed class SimulatedProcess
     public void Run(Func<SimulatedProcess, Task> program)
     {
         ArgumentNullException.ThrowIfNull(program);
+        _run.Code.Add(program);
         _process.Programs.Add(() => program(this));
         Life.Start(_process.Programs[^1]);
     }
@@ -67,6 +68,7 @@ public sealed class SimulatedProcess
     public void RunService(Func<SimulatedProcess, BackgroundService> create)
     {
         ArgumentNullException.ThrowIfNull(create);
+        _run.Code.Add(create);
         Run(process => Execute(create(process), process.Stopping));
     }
 
@@ -77,6 +79,7 @@ public sealed class SimulatedProcess
     public void RunHost(Action<IServiceCollection> register)
     {
         ArgumentNullException.ThrowIfNull(register);
+        _run.Code.Add(register);
         Run(process => new SimulatedHost(_run, process).RunAsync(register));
     }
 

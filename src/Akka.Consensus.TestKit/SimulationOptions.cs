@@ -21,6 +21,9 @@ public sealed record SimulationOptions
 
     /// <summary>What a failure has printed, or a seed. Only that run is made.</summary>
     public string? Replay { get; init; }
+
+    /// <summary>Whether the code under test may compare times of the real clock, for example to log slow calls.</summary>
+    public bool AllowRealClock { get; init; }
 }
 
 /// <summary>Kinds of faults. Each lasts for up to twice a session's time to live.</summary>

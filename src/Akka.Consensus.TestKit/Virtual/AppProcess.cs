@@ -27,6 +27,9 @@ internal sealed class AppProcess : Process
     /// <summary>What it has since its last start.</summary>
     public Life Life { get; private set; }
 
+    /// <summary>Null for the process of the test itself.</summary>
+    public SimulatedProcess? Facade { get; set; }
+
     /// <summary>What it runs at each start.</summary>
     public List<Func<Task>> Programs { get; } = [];
 

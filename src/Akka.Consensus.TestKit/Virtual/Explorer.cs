@@ -10,6 +10,7 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
 
     private readonly SimulatedSettings _settings = SimulatedSettings.Of(options);
     private readonly SimulationThread _thread = new();
+    private readonly CodeUnderTest _code = new();
 
     /// <summary>Runs the test once, with exact clocks.</summary>
     public void RunOnce() => _thread.Run(() =>
@@ -18,6 +19,7 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
         if (run.Failure is not null)
             throw Report(run, "");
         RequireGoals(run.Goals, "in this run");
+        RequireVirtualTime();
     });
 
     public void Explore() => _thread.Run(() =>
@@ -27,6 +29,7 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
         {
             if (Play(Script.Parse(replay)) is { Failure: not null } again)
                 throw Report(again, $" in the replay of {replay}");
+            RequireVirtualTime();
             return;
         }
 
@@ -53,6 +56,7 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
         }
 
         RequireGoals(goals, $"in {options.Seeds} seeds");
+        RequireVirtualTime();
     });
 
     private static void RequireGoals(Dictionary<string, bool> goals, string where)
@@ -78,7 +82,8 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
 
     private Verdict PlayOnly(Script script, bool drifts)
     {
-        var run = new SimulationRun(_settings, _thread, script, drifts);
+        _code.Add(test);
+        var run = new SimulationRun(_settings, _thread, script, drifts) { Code = _code };
         var nemesis = new Nemesis(run, options.Faults);
         run.Play(() => test(new ConsensusSimulation(run, nemesis)));
         return new Verdict(run, nemesis.Injected);
@@ -87,11 +92,23 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
     private void RequireReplayable(Verdict first)
     {
         var second = Play(first.Script);
-        if ((second.Timeline.Print, second.Failure?.Kind, second.Timeline.Now)
-            != (first.Timeline.Print, first.Failure?.Kind, first.Timeline.Now))
+        if (first.Timeline.FindDifference(second.Timeline) is not { } difference)
+            return;
+        var advice = _code.FindStreamOperator() is { } stage
+            ? $"Akka.Streams' {stage} reads the real clock, which cannot be replaced. Pace the stream with Source.Tick, or test it on "
+                + nameof(ConsensusTestCluster)
+            : "Create all state within the test, and take time and random numbers from the simulation, not from DateTime, Guid or "
+                + "Random.Shared";
+        throw new NotReplayableException($"two runs of seed {first.Script} differ.\n{difference}\n{advice}");
+    }
+
+    /// <summary>A test that passes proves nothing about code that waits for the real clock.</summary>
+    private void RequireVirtualTime()
+    {
+        if (!options.AllowRealClock && _code.FindComparison() is { } comparison)
         {
-            throw new NotReplayableException($"two runs of seed {first.Script} differ. Create all state within the test, and take time and "
-                + "random numbers from the simulation, not from DateTime, Guid or Random.Shared");
+            throw new NotReplayableException($"{comparison}, which hardly moves during a simulation. Use the process's Time. If the "
+                + $"comparison does not matter, set {nameof(SimulationOptions)}.{nameof(SimulationOptions.AllowRealClock)}");
         }
     }
 

@@ -47,6 +47,9 @@ internal sealed class Life : ClientRuntime
 
     public Lazy<ActorSystem> Actors { get; }
 
+    /// <summary>The container of its host, from which actors get their dependencies; null without a host.</summary>
+    public IServiceProvider? Services { get; set; }
+
     public AppProcess Process { get; }
 
     /// <summary>Whether it has crashed. None of its code runs any more, not even a finally block.</summary>

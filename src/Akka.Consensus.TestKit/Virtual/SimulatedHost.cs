@@ -18,6 +18,7 @@ internal sealed class SimulatedHost(SimulationRun run, SimulatedProcess process)
         builder.Services.AddSimulatedConsensus(process).AddSingleton(_ => process.System).AddSingleton<IHostLifetime>(this)
             .PostConfigure<HostOptions>(options => options.StartupTimeout = options.ShutdownTimeout = Timeout.InfiniteTimeSpan);
         var host = builder.Build();
+        process.Life.Services = host.Services;
         var services = host.Services.GetServices<IHostedService>().OfType<BackgroundService>().ToList();
         await host.RunAsync(process.Stopping);
         await Task.WhenAll(services.Select(service => service.ExecuteTask).OfType<Task>().Where(task => task.IsFaulted));

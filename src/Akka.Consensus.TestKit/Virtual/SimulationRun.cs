@@ -53,6 +53,8 @@ internal sealed class SimulationRun
         (Work, Swallowed) = (new QueuedWork(this), new SwallowedExceptions(this));
     }
 
+    public required CodeUnderTest Code { get; init; }
+
     public QueuedWork Work { get; }
 
     public PeriodicTimers PeriodicTimers { get; } = new();

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Akka.Consensus.Core.Support;
 using Akka.Consensus.Simulation;
 using Akka.Event;
 
@@ -16,16 +15,13 @@ internal sealed class Timeline(Schedule? schedule)
     private const int MostShown = 50;
 
     private readonly List<(long At, string Who, string What, bool IsNotable)> _lines = [];
-    private Fingerprint _print = Fingerprint.Empty;
+    private readonly List<(long At, string Who, string What)> _compared = [];
 
     /// <summary>The time of the next line.</summary>
     public long Now { get => schedule?.Now ?? field; private set; }
 
     /// <summary>Whether there was no fault and no warning.</summary>
     public bool IsUneventful => !_lines.Exists(line => line.IsNotable);
-
-    /// <summary>Equal in equal runs.</summary>
-    public Fingerprint Print => _print;
 
     public static string Seconds(long microseconds) =>
         string.Create(CultureInfo.InvariantCulture, $"{microseconds / (double)Schedule.Second:0.0##} s");
@@ -36,8 +32,23 @@ internal sealed class Timeline(Schedule? schedule)
     public void Add(string who, string what, bool isNotable = false)
     {
         _lines.Add((Now, who, what, isNotable));
-        _print.Add(Now);
-        _print.Add(what);
+        _compared.Add((Now, who, what));
+    }
+
+    /// <summary>The first line in which another run differs, from both runs; null if they are equal.</summary>
+    public string? FindDifference(Timeline second)
+    {
+        var end = (At: Now, Who: "test", What: "ends");
+        foreach (var (one, other) in _compared.Append(end).Zip(second._compared.Append(end with { At = second.Now })))
+        {
+            if (one.At != other.At || one.What != other.What)
+                return $"  first:  {Text(one)}\n  second: {Text(other)}";
+        }
+
+        return null;
+
+        static string Text((long At, string Who, string What) line) =>
+            string.Create(CultureInfo.InvariantCulture, $"{line.At / (double)Schedule.Second:0.000000} s  {line.Who}  {line.What}");
     }
 
     /// <summary>Adds a line whose text may differ between equal runs, because the application has put a generated id into it.</summary>

@@ -2,7 +2,9 @@ using Akka.Actor;
 using Akka.Actor.Dsl;
 using Akka.Consensus.Fencing;
 using Akka.Consensus.TestKit;
+using Akka.DependencyInjection;
 using Akka.Pattern;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Akka.Consensus.MultiNode.Tests.Simulated;
 
@@ -24,6 +26,14 @@ internal static class ActorForms
         ["Ask the broker"] = new("Failed", async (p, note) =>
             note((await p.Locks.Broker.Ask(new LockBroker.Acquire("x"), Second)).GetType().Name)),
         ["PipeTo and stashing"] = Started("7 early", (p, note) => Props.Create(() => new Loader(p, note))),
+        ["resolver.Props"] = Started("x", (p, note) => DependencyResolver.For(p.System).Props<Injected>(note)),
+        ["resolver.Props in a host"] = new("x", async (p, note) =>
+        {
+            var resolver = DependencyResolver.For(p.System);
+            p.RunHost(services => services.AddSingleton(note));
+            await Task.Delay(Second, p.Time);
+            p.System.ActorOf(resolver.Props<Injected>());
+        }),
         ["timers"] = Started("tick tick tick idle", (_, note) => Props.Create(() => new Ticker(note))),
         ["ReceiveAsync"] = Act("0 0 1 1", (p, note, act) =>
         {
@@ -86,6 +96,11 @@ internal static class ActorForms
     private sealed class Echo : ReceiveActor
     {
         public Echo() => Receive<string>(text => Sender.Tell(text));
+    }
+
+    private sealed class Injected : ReceiveActor
+    {
+        public Injected(IReplicatedLocks locks, Action<object> note) => note(locks.Get("x").Name);
     }
 
     private sealed class Loader(SimulatedProcess process, Action<object> note) : UntypedActor, IWithStash

@@ -2,7 +2,9 @@ using System.Text.Json;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using Akka.DependencyInjection;
 using Akka.Event;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Akka.Consensus.TestKit.Virtual;
 
@@ -32,7 +34,8 @@ internal static class SimulatedActors
     /// <summary>Call this in the life's execution context, from which the scheduler takes it.</summary>
     public static ActorSystem Start(SimulationRun run, Life life)
     {
-        var system = ActorSystem.Create("simulation", run.Settings.Actors.Value);
+        var setup = BootstrapSetup.Create().WithConfig(run.Settings.Actors.Value).And(DependencyResolverSetup.Create(new Services(life)));
+        var system = ActorSystem.Create("simulation", setup);
         var logger = new Logger(run, life.Process.Name);
         system.EventStream.Subscribe(logger, typeof(Warning));
         system.EventStream.Subscribe(logger, typeof(Error));
@@ -59,6 +62,20 @@ internal static class SimulatedActors
         where T : IExtension
     {
         public override T CreateExtension(ExtendedActorSystem system) => extension;
+    }
+
+    /// <summary>The ActorSystem may be older than the host. Without a host, the services are the process's clients.</summary>
+    private sealed class Services(Life life) : IKeyedServiceProvider
+    {
+        private IKeyedServiceProvider Current => (IKeyedServiceProvider)(life.Services ??= new ServiceCollection().AddLogging()
+            .AddSimulatedConsensus(life.Process.Facade!).AddSingleton(life.Actors.Value).BuildServiceProvider());
+
+        public object? GetService(Type serviceType) => Current.GetService(serviceType);
+
+        public object? GetKeyedService(Type serviceType, object? serviceKey) => Current.GetKeyedService(serviceType, serviceKey);
+
+        public object GetRequiredKeyedService(Type serviceType, object? serviceKey) =>
+            Current.GetRequiredKeyedService(serviceType, serviceKey);
     }
 
     private sealed class Logger(SimulationRun run, string who) : MinimalLogger
