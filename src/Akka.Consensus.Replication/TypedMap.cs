@@ -9,7 +9,7 @@ namespace Akka.Consensus.Replication;
 /// <typeparam name="T">The type of the values.</typeparam>
 /// <param name="map">The map.</param>
 /// <param name="serializer">The serializer of the values; null for JSON.</param>
-public sealed class TypedMap<T>(IReplicatedMap map, IStateMachineSerializer? serializer = null)
+public sealed partial class TypedMap<T>(IReplicatedMap map, IStateMachineSerializer? serializer = null)
 {
     private readonly IStateMachineSerializer _serializer = serializer ?? StateMachineJson.Instance;
 

@@ -27,6 +27,8 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
 
     public override CausalToken Seen => _machines.Seen;
 
+    public ClientRuntime Runtime => _machines.Session.Runtime;
+
     /// <summary>For the commands and queries that a voter of the first version would misread.</summary>
     private IReplicatedStateMachines Complete => ((IReplicatedStateMachines)_machines).WithVersion(MapStateMachine.CompleteVersion);
 
@@ -141,7 +143,7 @@ internal sealed class PaxosMap(ReplicatedStateMachines machines, MapSettings set
         var watcher = new Watcher(
             (version, level, token) =>
                 QueryAsync(waiting, new MapQuery { Kind = kind, Key = key, AfterVersion = version }, level, null, token),
-            _machines.Session.Epoch, consistency, consensus.ObserveInterval, _machines.Session.Runtime);
+            _machines.Session.Epoch, consistency, consensus.ObserveInterval, Runtime);
         return watcher.RunAsync(after, cancellationToken);
     }
 

@@ -29,6 +29,22 @@ public sealed class MapWatchSpec
     });
 
     [Fact]
+    public void A_mirror_should_never_set_a_key_back() => ConsensusSimulation.Run(Options, async sim =>
+    {
+        var (map, seen) = (new TypedMap<string>(sim.Process("writer").Map("m")), new List<int>());
+        for (var i = 0; i < 20; i++)
+            await map.PutAsync($"billing/{i}", new string('x', 16_000));
+        sim.Process("watcher").Run(process =>
+            Samples.FollowAsync(process.Map("m"), all => seen.Add(all.GetValueOrDefault("billing/z", "").Length), process.Stopping));
+
+        for (var i = 1; i <= 50; i++)
+            await map.PutAsync("billing/z", new string('x', i));
+
+        await sim.UntilAsync("the last value arrives", () => seen is [.., 50]);
+        Assert.Equal(seen.Order(), seen);
+    });
+
+    [Fact]
     public void The_loop_of_the_manual_should_survive_an_outage_during_its_list() => ConsensusSimulation.Run(Options, async sim =>
     {
         // Each value fills a page, so the list takes many requests.
@@ -38,7 +54,7 @@ public sealed class MapWatchSpec
             await map.PutAsync($"billing/{i}", new string('x', 16_000));
         var (watcher, routed) = (sim.Process("watcher"), 0);
         await watcher.Map("m").ListAsync(count: 1);
-        watcher.Run(process => Samples.FollowAsync(process.Map("m"), all => routed = all.Count, process.Time, process.Stopping));
+        watcher.Run(process => Samples.FollowAsync(process.Map("m"), all => routed = all.Count, process.Stopping));
         for (var i = 0; i < Keys / 4; i++)
             await watcher.Map("m").ListAsync(count: 1);
 

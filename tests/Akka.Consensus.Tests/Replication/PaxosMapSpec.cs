@@ -68,8 +68,7 @@ public sealed class PaxosMapSpec(AllMaps cluster)
         var found = System.Threading.Channels.Channel.CreateUnbounded<int>();
         using var stop = new CancellationTokenSource(Patience);
         using var stopService = new CancellationTokenSource(Patience);
-        var following = Samples.FollowAsync(cluster[1, "paxos"], addresses => found.Writer.TryWrite(addresses.Count), TimeProvider.System,
-            stop.Token);
+        var following = Samples.FollowAsync(cluster[1, "paxos"], addresses => found.Writer.TryWrite(addresses.Count), stop.Token);
         Assert.Equal(0, await found.Reader.ReadAsync(stop.Token));
 
         var registering = Samples.RegisterAsync(ReplicatedMaps.Get(service).Get("paxos"), stopService.Token);
