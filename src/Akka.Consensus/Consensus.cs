@@ -22,7 +22,8 @@ public sealed class Consensus : IExtension
     {
         system.Settings.InjectTopLevelFallback(DefaultConfig());
         Settings = ConsensusSettings.Create(system.Settings.Config);
-        foreach (var warning in MisplacedSettings.Warnings(system.Settings.Config))
+        var unexpanded = DataDirectoryPath.Warnings(system.Settings.Config, "data-dir");
+        foreach (var warning in MisplacedSettings.Warnings(system.Settings.Config).Concat(unexpanded))
             system.ConsensusLog().Warning("{0}", warning);
         TransportCheck.Require(system);
         ListenerFailures.LogTo(system);

@@ -1,10 +1,11 @@
+using System.Text.RegularExpressions;
 using Akka.Consensus.Journal.LogFile;
 using Akka.Consensus.Journal.Sqlite;
 
 namespace Akka.Consensus.Journal;
 
 /// <summary>Reads a leading <c>~</c> in <c>akka.consensus.data-dir</c> as the home folder.</summary>
-internal static class DataDirectoryPath
+internal static partial class DataDirectoryPath
 {
     // With a journal in PostgreSQL, the folder has only the mark.
     private static readonly string[] JournalFiles = [JournalLog.FileName, JournalFile.FileName, HighWaterMark.FileName];
@@ -12,6 +13,14 @@ internal static class DataDirectoryPath
     /// <exception cref="ConsensusConfigurationException">The path needs a home folder, and the user has none.</exception>
     public static string Expand(string path) => Expand(path, workingDirectory: ".",
         Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify));
+
+    /// <summary>A warning if a folder's path contains a variable. Expanding it would lose the data that is stored there already.</summary>
+    public static IEnumerable<string> Warnings(Configuration.Config system, params string[] keys) =>
+        from key in keys
+        let path = system.GetString($"akka.consensus.{key}", "") ?? ""
+        where Variable().IsMatch(path)
+        select $"akka.consensus.{key} contains {Variable().Match(path)}, which was not expanded. The files are in "
+            + $"{Path.GetFullPath(path)}, which may be outside the intended volume. Stop the process, move them, and set the full path.";
 
     internal static string Expand(string path, string workingDirectory, string home)
     {
@@ -25,4 +34,7 @@ internal static class DataDirectoryPath
             ? Path.Join(home, path.AsSpan(1))
             : throw new ConsensusConfigurationException($"akka.consensus.data-dir is '{path}', but this user has no home directory.");
     }
+
+    [GeneratedRegex(@"\$\{[^}]+\}|\$\(\w+\)|\$[A-Za-z_]\w*|%[A-Za-z_][\w()]*%|\{\{.+\}\}")]
+    private static partial Regex Variable();
 }
