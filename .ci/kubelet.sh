@@ -38,7 +38,7 @@ start_container() {
       secret:*) value=$(cat "$work/$pod/keys/${value#secret:}") ;;
     esac
     environment+=("$name=$value")
-  done < <(jq -r '.containers[0].env[] | .name + " " + (.value // (.valueFrom
+  done < <(jq -r '.containers[0].env[] | select(.valueFrom.secretKeyRef.optional | not) | .name + " " + (.value // (.valueFrom
     | if .fieldRef then "field:" + .fieldRef.fieldPath else "secret:" + .secretKeyRef.key end))' "$spec")
   mapfile -t arguments < <(jq -r --arg pod "$pod" '.containers[0].args[] | gsub("[$][(]POD_NAME[)]"; $pod)' "$spec")
   mkdir -p "$work/$pod/data"

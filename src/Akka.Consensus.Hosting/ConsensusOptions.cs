@@ -55,6 +55,9 @@ public sealed class ConsensusOptions
     /// <summary>A secret text that only the cluster members know, the same on all of them. It distinguishes them from clients.</summary>
     public string? GroupKey { get; set; }
 
+    /// <summary>A second key, which only decrypts. It lets the members change their <see cref="GroupKey"/> one by one.</summary>
+    public string? AcceptedGroupKey { get; set; }
+
     /// <summary>The secret that operators need to revoke locks, change the members and take backups. The same on all voters.</summary>
     public string? OperatorSecret { get; set; }
 
@@ -120,6 +123,7 @@ public sealed class ConsensusOptions
         .Add("join", Join)
         .Add("data-dir", DataDirectory)
         .Add("group-key", GroupKey)
+        .Add("accepted-group-key", AcceptedGroupKey)
         .Add("operator-secret", OperatorSecret)
         .Add("tls.certificate", Tls?.Certificate)
         .Add("tls.key", Tls?.Key)

@@ -9,6 +9,7 @@ internal static class Secrets
 {
     public const string OperatorKey = "operator-secret";
     public const string GroupKeyKey = "group-key";
+    public const string AcceptedKey = "accepted-group-key";
 
     private const int MinLength = 16;
 
@@ -47,9 +48,11 @@ internal static class Secrets
 
     private static IEnumerable<string> Weak(Config system)
     {
-        foreach (var (key, _) in All)
+        var accepted = GroupKey.AcceptedTextOf(system);
+        if (accepted.Length > 0 && GroupKey.TextOf(system).Length == 0)
+            yield return $"akka.consensus.{AcceptedKey} has no effect without a {GroupKeyKey}.";
+        foreach (var (key, text) in All.Select(secret => (secret.Key, TextOf(system, secret.Key))).Append((AcceptedKey, accepted)))
         {
-            var text = TextOf(system, key);
             if (text is ['$', '{' or '(', .., '}' or ')'] or ['{', '{', .., '}', '}'])
                 yield return $"akka.consensus.{key} is a placeholder that was not replaced, so it can be guessed. Set the secret itself.";
             else if (text.Length is > 0 and < MinLength)

@@ -24,7 +24,7 @@ internal sealed class ReplicationSerializer(ExtendedActorSystem system) : Serial
     private const string Request = "A1";
     private const string Reply = "R1";
 
-    private readonly GroupKey? _key = GroupKey.TextOf(system.Settings.Config) is { Length: > 0 } text ? new GroupKey(text) : null;
+    private readonly GroupKey? _key = GroupKey.Of(system.Settings.Config);
 
     /// <inheritdoc/>
     public override int Identifier => 2712;

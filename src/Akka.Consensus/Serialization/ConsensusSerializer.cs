@@ -39,7 +39,7 @@ public sealed class ConsensusSerializer : SerializerWithStringManifest
     public ConsensusSerializer(ExtendedActorSystem system)
         : base(system)
     {
-        _key = GroupKey.TextOf(system.Settings.Config) is { Length: > 0 } text ? new GroupKey(text) : null;
+        _key = GroupKey.Of(system.Settings.Config);
         _isUntrusted = system.Settings.Config.GetBoolean("akka.remote.untrusted-mode", false);
         if (system.Settings.HasCluster)
             WarmUp();

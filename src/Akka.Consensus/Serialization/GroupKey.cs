@@ -23,6 +23,7 @@ internal sealed class GroupKey
     /// <summary>The environment variable that can contain the key instead of the configuration, so that it need not be in a file.</summary>
     public const string Variable = "AKKA_CONSENSUS_GROUP_KEY";
 
+    private const string AcceptedVariable = "AKKA_CONSENSUS_ACCEPTED_GROUP_KEY";
     private const int SaltSize = 16;
     private const int CountSize = sizeof(long);
     private const int TagSize = 16;
@@ -40,9 +41,12 @@ internal sealed class GroupKey
     private long _count;
 
     /// <param name="text">The shared text, from which the key is derived.</param>
-    public GroupKey(string text)
+    /// <param name="accepted">The text of a second key, which only decrypts; empty for none.</param>
+    public GroupKey(string text, string accepted = "")
     {
-        _keys = [.. Core.AcceptedSecret.FormsOf(text).Distinct().Select(form => SHA256.HashData(Encoding.UTF8.GetBytes(form)))];
+        string[] texts = string.IsNullOrWhiteSpace(accepted) ? [text] : [text, accepted];
+        _keys = [.. texts.SelectMany(each => Core.AcceptedSecret.FormsOf(each)).Distinct()
+            .Select(form => SHA256.HashData(Encoding.UTF8.GetBytes(form)))];
         _own = CipherOf(_keys[0], _salt);
     }
 
@@ -50,9 +54,13 @@ internal sealed class GroupKey
     /// The text that the members share, from the configuration or else from the environment variable; empty if there is none.
     /// </summary>
     /// <param name="system">The configuration of a whole ActorSystem.</param>
-    public static string TextOf(Config system) => system.GetString("akka.consensus.group-key", "") is { Length: > 0 } configured
-        ? configured
-        : Environment.GetEnvironmentVariable(Variable) ?? "";
+    public static string TextOf(Config system) => TextOf(system, "group-key", Variable);
+
+    /// <summary>The keys of an ActorSystem; null if it has no group key.</summary>
+    public static GroupKey? Of(Config system) =>
+        TextOf(system) is { Length: > 0 } text ? new GroupKey(text, AcceptedTextOf(system)) : null;
+
+    public static string AcceptedTextOf(Config system) => TextOf(system, Secrets.AcceptedKey, AcceptedVariable);
 
     /// <summary>Encrypts a message. Decrypting it proves that the sender has the key.</summary>
     public byte[] Seal(ReadOnlySpan<byte> message)
@@ -91,6 +99,9 @@ internal sealed class GroupKey
 
         return null;
     }
+
+    private static string TextOf(Config system, string key, string variable) =>
+        system.GetString($"akka.consensus.{key}", "") is { Length: > 0 } text ? text : Environment.GetEnvironmentVariable(variable) ?? "";
 
     private static bool TryDecrypt(AesGcm cipher, ReadOnlySpan<byte> payload, Span<byte> message)
     {

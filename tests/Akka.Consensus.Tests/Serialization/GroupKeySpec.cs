@@ -35,6 +35,19 @@ public sealed class GroupKeySpec : IDisposable
         Assert.False(Pass(payload, _none, _one).IsSealed);
     }
 
+    [Fact]
+    public void Members_in_adjacent_steps_of_a_key_change_should_read_each_other()
+    {
+        GroupKey[] steps = [Keys("old", ""), Keys("old", "new"), Keys("new", "old"), Keys("new", "")];
+
+        Assert.All([0, 1, 2], i => Assert.Equal([1], steps[i].Open(steps[i + 1].Seal([1]))));
+        Assert.All([0, 1, 2], i => Assert.Equal([1], steps[i + 1].Open(steps[i].Seal([1]))));
+        Assert.All([steps[0], new GroupKey("")], refused => Assert.Null(steps[^1].Open(refused.Seal([1]))));
+
+        static GroupKey Keys(string own, string accepted) =>
+            GroupKey.Of($"akka.consensus {{ group-key = {own}, accepted-group-key = \"{accepted}\" }}")!;
+    }
+
     [Fact(DisplayName = "A sealed message should not reveal its content to an unintended recipient")]
     public void What_is_sealed_should_tell_nothing()
     {

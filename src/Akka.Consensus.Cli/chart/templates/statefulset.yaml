@@ -86,6 +86,8 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: AKKA_CONSENSUS_GROUP_KEY
               valueFrom: { secretKeyRef: { name: {{ include "akka-consensus.keysSecret" . }}, key: group-key } }
+            - name: AKKA_CONSENSUS_ACCEPTED_GROUP_KEY
+              valueFrom: { secretKeyRef: { name: {{ include "akka-consensus.keysSecret" . }}, key: accepted-group-key, optional: true } }
             - name: AKKA_CONSENSUS_OPERATOR_SECRET
               valueFrom: { secretKeyRef: { name: {{ include "akka-consensus.keysSecret" . }}, key: operator-secret } }
             - { name: AKKA_CONSENSUS_CERTIFICATE, value: /run/akka-consensus/tls/tls.crt }
