@@ -60,7 +60,15 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
         }
     }
 
-    public static async Task<bool> ReachesQuorumAsync(NodeGateway gateway, CancellationToken stop) =>
+    /// <summary>For a node that is only a client. Unlike its gateway, its client finds the leader, and retries.</summary>
+    public static async Task<bool> ReachesQuorumAsync(ActorSystem node, CancellationToken stop)
+    {
+        Task read = ReplicatedLocks.Get(node).ListAsync(Probe, timeout: 2 * Step, cancellationToken: stop);
+        await read.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return read.IsCompletedSuccessfully;
+    }
+
+    private static async Task<bool> ReachesQuorumAsync(NodeGateway gateway, CancellationToken stop) =>
         await gateway.TryAskAsync<LockQueryAnswer>(
             (client, id) => new LockQuery(client, id, Probe, After: "", IsLinearizable: true), Step, stop) is not null;
 

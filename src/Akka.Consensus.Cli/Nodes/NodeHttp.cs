@@ -72,7 +72,7 @@ internal sealed class NodeHttp : IAsyncDisposable
         var gateway = new NodeGateway(node, own);
         if (!consensus.Peers.Identity.Membership.IsKnown && consensus.View.Waits is { } reason)
         {
-            var serves = consensus.Peers.StandByFor is not null && await NodeHealth.ReachesQuorumAsync(gateway, context.RequestAborted);
+            var serves = consensus.Peers.StandByFor is not null && await NodeHealth.ReachesQuorumAsync(node, context.RequestAborted);
             await AnswerAsync(context, serves, serves ? reason : $"This node is in no group yet. {reason}");
             return;
         }
