@@ -26,6 +26,31 @@ internal static class CommandTree
         return root;
     }
 
+    /// <summary>Parses a command line. An option before a subcommand is passed on to it; the parser would give it to the parent.</summary>
+    public static ParseResult Parse(string[] args)
+    {
+        var (root, configuration) = (Build(args), new ParserConfiguration { ResponseFileTokenReplacer = null });
+        var parsed = root.Parse(args, configuration);
+        var inherited = new List<string>();
+        for (var parent = parsed.CommandResult.Parent; parent is CommandResult { Parent: not null } outer; parent = parent.Parent)
+        {
+            foreach (var given in outer.Children.OfType<OptionResult>().Where(option => !option.Implicit && !option.Option.Recursive))
+            {
+                var name = given.Option.Name;
+                var own = parsed.CommandResult.Command.Options.FirstOrDefault(option => option.Name == name);
+                if (own is null || parsed.GetResult(own) is { Implicit: false })
+                    Failures.Warn($"The option {name} before '{parsed.CommandResult.Command.Name}' has no effect.");
+                else
+                    inherited.AddRange(given.Tokens.SelectMany(token => new[] { name, token.Value }).DefaultIfEmpty(name));
+            }
+        }
+
+        if (inherited.Count == 0)
+            return parsed;
+        var end = args.TakeWhile(argument => argument != "--").Count();
+        return root.Parse([.. args[..end], .. inherited, .. args[end..]], configuration);
+    }
+
     public static string PathOf(CommandResult command) => command.Parent is CommandResult parent
         ? $"{PathOf(parent)} {command.Command.Name}"
         : Name;

@@ -14,7 +14,7 @@ internal static class Program
     {
         if (OperatingSystem.IsWindows())
             NodeLog.Redirect();
-        var parsed = CommandTree.Build(args).Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        var parsed = CommandTree.Parse(args);
         if (parsed.Action is ParseErrorAction)
         {
             // An unknown token explains more than the missing argument that it causes.

@@ -31,7 +31,8 @@ internal static class CompareCommand
         command.SetAction(parsed =>
         {
             var time = TimeSpan.FromSeconds(parsed.GetValue(seconds));
-            var plan = new ComparePlan(parsed.GetRequiredValue(strategies), parsed.GetValue(copies), time, parsed.GetValue(losesDisk));
+            var chosen = parsed.GetValue(strategies) ?? Strategy.OfSlide;
+            var plan = new ComparePlan(chosen, parsed.GetValue(copies), time, parsed.GetValue(losesDisk));
             return RunAsync(plan with { Delay = parsed.GetValue(delay).Length }, parsed.GetValue(report), parsed.GetValue(json));
         });
         return command;
@@ -42,7 +43,6 @@ internal static class CompareCommand
         Description = $"Which, comma-separated: {string.Join(", ", Strategy.All.Select(s => s.Word))} [default: the five of Barrett's "
             + "table]",
         HelpName = "NAMES",
-        DefaultValueFactory = _ => Strategy.OfSlide,
         CustomParser = result =>
         {
             var names = result.Tokens[0].Value.Split(',', StringSplitOptions.TrimEntries);
