@@ -1,7 +1,6 @@
 # Three nodes with mutual TLS, and a service that does its work under a lock. See "Docker Compose" in docs/operations/deploy.md.
 
 x-common: &common
-  image: akka-consensus
   build:
     context: .
     dockerfile: src/Akka.Consensus.Cli/Dockerfile
@@ -40,6 +39,8 @@ x-node: &node
 services:
   node-1:
     <<: *node
+    # Parallel builds of one tag can fail, so the other services keep their default tags. All share the layers.
+    image: akka-consensus
     hostname: node-1
     environment:
       <<: *voter
