@@ -24,7 +24,8 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         ArgumentNullException.ThrowIfNull(participant);
         if (participant is ActorRefWithCell local && Internals.AkkaSharding.TypeNameOf(local.Underlying.Props) is { } type)
             throw new ArgumentException($"The shard region '{type}' is not a participant. Use EnlistEntity.", nameof(participant));
-        Add(MovableParticipants.SingletonOf(participant) ?? ParticipantWiring.NameOf(system, participant), operation, nameof(participant));
+        var name = MovableParticipants.SingletonOf(system, participant) ?? ParticipantWiring.NameOf(system, participant);
+        Add(name, operation, nameof(participant));
     }
 
     public void EnlistEntity(IActorRef region, string entityId, object operation)

@@ -49,11 +49,13 @@ public sealed partial class PostgresParticipantSpec
     }
 
     [Theory]
-    [InlineData(CommitProtocol.TwoPhase)]
-    [InlineData(CommitProtocol.PaxosCommit)]
-    public async Task A_participant_that_has_lost_its_vote_should_stay_prepared_until_the_decision(CommitProtocol protocol)
+    [InlineData(CommitProtocol.TwoPhase, 0)]
+    [InlineData(CommitProtocol.PaxosCommit, 0)]
+    [InlineData(CommitProtocol.TwoPhase, 2)]
+    public async Task A_participant_that_has_lost_its_vote_should_stay_prepared_until_the_decision(CommitProtocol protocol, int keptEvents)
     {
         var bank = Bank();
+        await bank.RunOnceAsync();
         var participant = bank.Start();
         var gate = node.System.ActorOf(Akka.Actor.Props.Create(() => new Gate(bank.Name)), $"gate-{bank.Name}");
         var committing = node.Begin(new() { Protocol = protocol }, (participant, new Move("ada", 1)), (gate, new Move("", 0)))
@@ -61,7 +63,7 @@ public sealed partial class PostgresParticipantSpec
         await UntilAsync(() => Akka.Consensus.Actors.ActiveTransactions.Get(node.System).List()
             .Any(t => t.State == "in doubt" && $"{t}".Contains($"/{bank.Name}", StringComparison.Ordinal)));
         await node.CrashAsync(participant);
-        node.Execute($"DELETE FROM journal WHERE persistence_id = '{bank.Name}'");
+        node.Execute($"DELETE FROM journal WHERE persistence_id = '{bank.Name}' AND sequence_number > {keptEvents}");
 
         // The second start finds a journal that is not empty.
         await bank.RunOnceAsync();
@@ -113,12 +115,8 @@ public sealed partial class PostgresParticipantSpec
         var commit = (AtomicCommit)AtomicCommit.Get(node.System);
         var transaction = await commit.PlaceAsync(new("late-vote"), [path], new TransactionOptions(), default);
         var operation = Operations.Write((ExtendedActorSystem)node.System, new Move("ada", 1));
-        await bank.RunOnceAsync();
-        var former = bank.Prepared;
-        await former.BeginIncarnationAsync(default);
-        var preparation = await former.PrepareAsync(former.NameOf(transaction.Id),
-            t => SqlBank.MoveAsync(t, new Move("ada", 1), default), default);
-        Assert.Null(preparation.Refusal);
+        var name = await bank.RunOnceAsync("late-vote");
+        bank.Execute($"BEGIN; UPDATE accounts SET balance = balance + 1; PREPARE TRANSACTION '{name}'");
         var late = node.System.ActorOf(Akka.Actor.Props.Create(() => new JournalWriterActor("late")));
         await late.Ask<string>(new Prepared(transaction, operation), Patience);
 

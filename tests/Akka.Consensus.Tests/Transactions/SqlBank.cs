@@ -44,8 +44,8 @@ internal sealed class SqlBank : IAsyncDisposable
     /// <returns>The name under which that incarnation would have prepared a transaction.</returns>
     public async Task<string> RunOnceAsync(string transaction = "any")
     {
-        var participant = Start();
-        await UntilAsync(() => _node.CountEvents(Name) == 2);
+        var (before, participant) = (_node.CountEvents(Name), Start());
+        await UntilAsync(() => _node.CountEvents(Name) == before + 2);
         await _node.CrashAsync(participant);
         return Prepared.NameOf(new(transaction)).Replace(":0:", ":1:", StringComparison.Ordinal);
     }

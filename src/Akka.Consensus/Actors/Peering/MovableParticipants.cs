@@ -53,6 +53,12 @@ internal static class MovableParticipants
         _ => null,
     };
 
+    /// <summary>Like <see cref="SingletonOf(IActorRef)"/>. A proxy needs no role if every member has the manager's.</summary>
+    public static string? SingletonOf(ExtendedActorSystem system, IActorRef actor) =>
+        (actor as ActorRefWithCell)?.Underlying.Props.Arguments is [string path, ClusterSingletonProxySettings { Role: null or "" }]
+            ? SingletonOf(system.Provider.RootGuardian.GetChild(path.Trim('/').Split('/'))) ?? SingletonOf(actor)
+            : SingletonOf(actor);
+
     /// <summary>The name of the singleton whose manager is <c>/user/NAME</c>; null without a local manager or top-level proxy.</summary>
     public static string? FindSingleton(ExtendedActorSystem system, string name)
     {

@@ -1,40 +1,50 @@
-using System.Globalization;
+using System.Text.Json;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus.Transactions.Postgres;
 
-// An orphan is a prepared transaction that is older than the journal. It may have had a yes vote, so only its decision may end it.
+// An orphan is a prepared transaction of an incarnation that the journal does not know, because it was lost or belongs to another node.
+// It may have had a yes vote. Only a commit ends it: an abort could be that of a later transaction with the same id.
 public sealed partial class PostgresParticipant
 {
-    private const long Unknown = -1;
+    private const string Incomplete = "incomplete";
     private const int MaxDeferred = 1024;
 
     private readonly HashSet<string> _endingOrphans = [];
     private List<Packet>? _deferred = [];
     private string[] _orphans = [];
+    private bool _isIncomplete;
 
-    // The first incarnation whose votes are in this journal; 0 for a journal of a release that did not record it.
-    private long _firstIncarnation = Unknown;
+    // The incarnations whose votes are in this journal: the latest, and those that have left something prepared. Null for a journal of a
+    // release that did not record them.
+    private long[]? _incarnations = [];
 
-    private Operation StoredIncarnation => new(0, "", Value.Of(_firstIncarnation.ToString(CultureInfo.InvariantCulture)));
+    private Operation? StoredIncarnations =>
+        _incarnations is null ? null : new(0, _isIncomplete ? Incomplete : "", Value.Of(JsonSerializer.Serialize(_incarnations)));
 
     private protected override void Take(Packet packet)
     {
-        if (_deferred is not null && _firstIncarnation is Unknown or > 1)
+        if (packet.Message is not ITransactionMessage { Transaction: var transaction } || !Role.IsNew(transaction))
+        {
+            base.Take(packet);
+        }
+        else if (_deferred is not null)
         {
             // Only the database knows the orphans.
             if (_deferred.Count < MaxDeferred)
                 _deferred.Add(packet);
         }
-        else if (packet.Message is not ITransactionMessage about || _prepared.FindLatest(_orphans, about.Transaction.Id) is not { } orphan)
+        else if (_prepared.FindLatest(_orphans, transaction.Id) is not { } orphan)
         {
-            base.Take(packet);
+            if (packet.Message is Decide || _prepared.FindLatest(_endingOrphans, transaction.Id) is null)
+                base.Take(packet);
         }
-        else if (about is Decide decide && packet.From.Role == Core.Role.Coordinator && _endingOrphans.Add(orphan))
+        else if (packet is { Message: Decide { Decision: Decision.Commit }, From.Role: Core.Role.Coordinator }
+            && _endingOrphans.Add(orphan))
         {
-            End(orphan, decide.Decision, () =>
+            End(orphan, Decision.Commit, () =>
             {
                 SetOrphans([.. _orphans.Except([orphan])]);
                 base.Take(packet);
@@ -51,32 +61,34 @@ public sealed partial class PostgresParticipant
     private protected override void Replay(IEvent stored)
     {
         if (stored is Changed changed)
-            _firstIncarnation = IncarnationIn(changed.Operation);
-        else if (_firstIncarnation == Unknown && stored is not ParticipantStarted)
-            _firstIncarnation = 0;
+            RestoreIncarnations(changed.Operation);
+        else if (_incarnations is [] && stored is not ParticipantStarted)
+            _incarnations = null;
         base.Replay(stored);
     }
 
-    private protected override ParticipantCheckpoint CreateCheckpoint() => base.CreateCheckpoint() with { State = StoredIncarnation };
+    private protected override ParticipantCheckpoint CreateCheckpoint() => base.CreateCheckpoint() with { State = StoredIncarnations };
 
     private protected override void Restore(ParticipantCheckpoint kept)
     {
-        _firstIncarnation = kept.State is { } stored ? IncarnationIn(stored) : 0;
+        RestoreIncarnations(kept.State);
         base.Restore(kept);
     }
 
-    private static long IncarnationIn(Operation stored) => long.Parse(stored.Content.Bytes.Span, CultureInfo.InvariantCulture);
+    private void RestoreIncarnations(Operation? stored) => (_incarnations, _isIncomplete) =
+        stored is { } known ? (JsonSerializer.Deserialize<long[]>(known.Content.Bytes.Span), known.Manifest == Incomplete) : (null, false);
 
     /// <summary>
-    /// Records since when the journal is complete. The write also proves that no successor has started since the recovery. This instance
-    /// would not know its votes, and would roll back its transactions.
+    /// Records this incarnation before it prepares anything. The write also proves that no successor has started since the recovery. This
+    /// instance would not know its votes.
     /// </summary>
-    private void ConfirmJournal(Action then)
+    private void ConfirmJournal(IEnumerable<string> found, Action then)
     {
-        if (_firstIncarnation == Unknown || _firstIncarnation > _prepared.Incarnation)
-            _firstIncarnation = _prepared.Incarnation;
-        Role.MayHaveLostVotes |= _firstIncarnation > 1;
-        Store(new Changed(StoredIncarnation));
+        var left = found.Select(_prepared.IncarnationOf).Distinct().Where(each => _incarnations?.Contains(each) ?? true);
+        _isIncomplete |= _incarnations is not null && _incarnations.LastOrDefault() != _prepared.Incarnation - 1;
+        _incarnations = [.. left, _prepared.Incarnation];
+        Role.MayHaveLostVotes |= _isIncomplete;
+        Store(new Changed(StoredIncarnations!));
         WhenDurable(then);
     }
 
@@ -94,7 +106,7 @@ public sealed partial class PostgresParticipant
         foreach (var orphan in _orphans = orphans)
             Problems.Report(Describe(orphan), degrades: true);
 
-        string Describe(string orphan) => $"{PersistenceId} has lost its journal, and leaves '{orphan}' prepared until the decision "
+        string Describe(string orphan) => $"{PersistenceId} has lost its journal, and leaves '{orphan}' prepared until a commit "
             + "arrives. If this persists, look up the outcome at the other participants, and run COMMIT PREPARED or ROLLBACK PREPARED.";
     }
 }

@@ -25,7 +25,7 @@ namespace Akka.Consensus.Transactions.Postgres;
 /// create tables. The participant does not vote until it has reached the database for the first time. Do not manually end an
 /// <c>akka-consensus:...</c> transaction in <c>pg_prepared_xacts</c> while its participant may come back: a commit that finds nothing to
 /// commit counts as already done. The same happens if the database is restored to an earlier state. At its start, the participant logs an
-/// error for each prepared transaction that is missing. If the journal is lost, its transactions stay prepared until their decisions
+/// error for each prepared transaction that is missing. If the journal is lost, its transactions stay prepared until their commits
 /// arrive, and are reported.
 /// </para>
 /// <para>
@@ -120,7 +120,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
             await _prepared.BeginIncarnationAsync(_stopping.Token).ConfigureAwait(false);
             return (ErrorText: await PreparedTransactions.FindMisconfigurationAsync(_database, _stopping.Token).ConfigureAwait(false),
                 Found: await _prepared.ListAsync(_stopping.Token).ConfigureAwait(false));
-        }), begun => ConfirmJournal(() =>
+        }), begun => ConfirmJournal(begun.Found, () =>
         {
             if (begun.ErrorText is { } complaint)
                 _log.Error("{0} cannot take part in any transaction: {1}.", PersistenceId, complaint);
@@ -314,9 +314,10 @@ public sealed partial class PostgresParticipant : ParticipantActor
     /// <summary>Rolls back transactions that an earlier incarnation prepared without a vote: the journal does not know them.</summary>
     private void Sweep(IReadOnlyList<string> found)
     {
-        SetOrphans([.. found.Where(name => _prepared.IncarnationOf(name) < _firstIncarnation)]);
-        var known = _names.Values.Concat(_preparing.Keys.Select(_prepared.NameOf)).Concat(_undoing).Concat(_orphans).ToHashSet();
-        foreach (var name in found.Where(n => !known.Contains(n) && !_prepared.IsOfLaterIncarnation(n)))
+        var known = _names.Values.Concat(_preparing.Keys.Select(_prepared.NameOf)).Concat(_undoing);
+        var unknown = found.Except(known).Where(name => !_prepared.IsOfLaterIncarnation(name)).ToList();
+        SetOrphans([.. unknown.Where(name => !_incarnations!.Contains(_prepared.IncarnationOf(name)))]);
+        foreach (var name in unknown.Except(_orphans))
         {
             _log.Warning("{0} is rolling back '{1}', which a previous instance prepared but did not vote for.", PersistenceId, name);
             Undo(name, BeginIfClean);
