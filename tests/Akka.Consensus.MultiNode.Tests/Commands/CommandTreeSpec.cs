@@ -12,6 +12,7 @@ public sealed class CommandTreeSpec
         var lines = (from parent in Below(CommandTree.Build(), [])
                      where ContactOf(parent.Command) is not null
                      from child in parent.Command.Subcommands
+                     where child.Name != "verify" // reads only a file
                      select (string[])[.. parent.Path, "--contact", "a:1", "--contact=b:2", child.Name, "--", "1"]).ToList();
 
         Assert.Contains(lines, line => line[0] == "leader");

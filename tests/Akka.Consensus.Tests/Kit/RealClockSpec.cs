@@ -27,6 +27,32 @@ public sealed class RealClockSpec
         Refuses("Expiring.OnReceive .* DateTimeOffset.Now", process => Task.FromResult(process.System.ActorOf(Props.Create<Expiring>())));
 
     [Fact]
+    public void Arithmetic_with_a_nullable_time_should_be_refused() => Refuses("DateTime.UtcNow", process =>
+    {
+        DateTime? last = process.Name == "a" ? DateTime.UnixEpoch : null;
+        return Task.FromResult(DateTime.UtcNow - last > Second);
+    });
+
+    [Fact]
+    public void A_refused_test_should_not_affect_the_next_one()
+    {
+        Refuses("Environment.TickCount64", _ => Task.FromResult(Math.Abs(Environment.TickCount64) > 5));
+
+        Assert.Null(Record.Exception(() => Run(_ => Task.FromResult(Stopwatch.GetTimestamp() != 0))));
+    }
+
+    [Fact]
+    public void A_fallback_in_another_branch_should_pass() => Assert.Null(Record.Exception(() => Run(process =>
+    {
+        DateTimeOffset now;
+        if (process.Time is { } time)
+            now = time.GetUtcNow();
+        else
+            now = DateTimeOffset.UtcNow;
+        return Task.FromResult(now > DateTimeOffset.UnixEpoch);
+    })));
+
+    [Fact]
     public void A_comparison_can_be_allowed() =>
         Assert.Null(Record.Exception(() => Run(TryUntilDeadlineAsync, new() { AllowRealClock = true })));
 

@@ -10,6 +10,9 @@ namespace Akka.Consensus.TestKit.Virtual;
 /// </summary>
 internal sealed class ClockFlow(Func<MethodReference, MethodDefinition?> resolve)
 {
+    // An empty Nullable, which the compiler uses in arithmetic with one.
+    private const string NoValue = "";
+
     private static readonly HashSet<string> Clocks =
     [
         "DateTime.UtcNow", "DateTime.Now", "DateTimeOffset.UtcNow", "DateTimeOffset.Now", "Environment.TickCount",
@@ -24,7 +27,13 @@ internal sealed class ClockFlow(Func<MethodReference, MethodDefinition?> resolve
 
     private static bool IsOrdering(Instruction step) => step.Operand is MethodReference called
         ? called.Name is "op_LessThan" or "op_LessThanOrEqual" or "op_GreaterThan" or "op_GreaterThanOrEqual"
-        : step.OpCode.Name.Split('.')[0] is "blt" or "ble" or "bgt" or "bge" or "clt" or "cgt";
+        : step.OpCode.Name.Split('.')[0] is "blt" or "ble" or "bgt" or "bge" or "clt" or "cgt" && !IsTestForZero(step);
+
+    // The compiler writes "!= 0" as an unsigned comparison.
+    private static bool IsTestForZero(Instruction step) =>
+        step.OpCode == OpCodes.Cgt_Un && (step.Previous.OpCode == OpCodes.Conv_I8 ? step.Previous : step).Previous.Operand is 0;
+
+    private static string? Merge(string? one, string? other) => one is NoValue ? other : other is null ? null : one;
 
     // An async method keeps its variables in the fields of a generated type.
     private static object? VariableOf(Instruction step) =>
@@ -46,18 +55,18 @@ internal sealed class ClockFlow(Func<MethodReference, MethodDefinition?> resolve
         if (!_results.TryAdd(method, default))
             return _results[method];
         List<string?>? stack = [];
-        var (variables, jumps) = (new Dictionary<object, string?>(), new Dictionary<Instruction, List<string?>>());
+        var (variables, jumps) = (new Dictionary<object, Stored>(), new Dictionary<Instruction, List<string?>>());
         var (compared, returned) = ((string?)null, new List<string?>());
         method.Body.SimplifyMacros();
         foreach (var step in method.Body.Instructions)
         {
             var arriving = jumps.GetValueOrDefault(step);
-            stack = [.. (stack ?? arriving ?? []).Zip(arriving ?? stack ?? [], (one, other) => other is null ? null : one)];
+            stack = [.. (stack ?? arriving ?? []).Zip(arriving ?? stack ?? [], Merge)];
             var (pops, pushes) = EffectOf(step);
-            var input = stack.TakeLast(pops).FirstOrDefault(value => value is not null);
+            var input = stack.TakeLast(pops).FirstOrDefault(value => value is not (null or NoValue));
             var output = OutputOf(step, input);
             if (VariableOf(step) is { } variable)
-                output = variables[variable] = pushes == 0 ? input : variables.GetValueOrDefault(variable);
+                output = Access(step, variable, pushes == 0, input, variables);
             stack = [.. stack.SkipLast(pops), .. Enumerable.Repeat(output, pushes)];
 
             compared ??= IsOrdering(step) ? input : null;
@@ -72,6 +81,17 @@ internal sealed class ClockFlow(Func<MethodReference, MethodDefinition?> resolve
         return _results[method] = new Result(compared, returned.Contains(null) ? null : returned.FirstOrDefault());
     }
 
+    private static string? Access(Instruction step, object variable, bool stores, string? input, Dictionary<object, Stored> variables)
+    {
+        var last = variables.GetValueOrDefault(variable);
+        if (step.Next is { OpCode.Code: Code.Initobj, Operand: TypeReference { Name: "Nullable`1" } })
+            (stores, input) = (true, NoValue);
+
+        // Stores without a read between them are in alternative branches.
+        variables[variable] = stores ? new(last.IsUnread ? Merge(last.Value, input) : input, true) : last with { IsUnread = false };
+        return last.Value;
+    }
+
     private string? OutputOf(Instruction step, string? input)
     {
         if (step is not { Operand: MethodReference called, OpCode.FlowControl: FlowControl.Call })
@@ -79,10 +99,12 @@ internal sealed class ClockFlow(Func<MethodReference, MethodDefinition?> resolve
         if (resolve(called) is { } own)
             return own is { HasBody: true, IsVirtual: false, ReturnType.IsValueType: true } ? Follow(own).Returned : null;
         var name = $"{called.DeclaringType.Name}.{called.Name.Replace("get_", "", StringComparison.Ordinal)}";
-        var isArithmetic = called.DeclaringType.Name is "DateTime" or "DateTimeOffset" or "TimeSpan" or "Nullable`1"
+        var isArithmetic = called.DeclaringType.Name is "DateTime" or "DateTimeOffset" or "TimeSpan" or "Nullable`1" or "Math"
             && called.ReturnType.MetadataType != MetadataType.String;
         return Clocks.Contains(name) ? name : isArithmetic ? input : null;
     }
+
+    private readonly record struct Stored(string? Value, bool IsUnread);
 
     private readonly record struct Result(string? Compared, string? Returned);
 }

@@ -24,7 +24,10 @@ internal sealed class CodeUnderTest
     {
         if (!_entries.Add(entry.Method))
             return;
-        foreach (var captured in (entry.Target?.GetType().GetFields() ?? []).Select(f => f.GetValue(entry.Target)).OfType<Delegate>())
+
+        // The static fields cache the lambdas of the class's other tests.
+        var fields = entry.Target?.GetType().GetFields(BindingFlags.Instance | BindingFlags.Public) ?? [];
+        foreach (var captured in fields.Select(field => field.GetValue(entry.Target)).OfType<Delegate>())
             Add(captured);
     }
 
