@@ -59,7 +59,11 @@ internal static class CommandTree
 
     private static (string Title, Command[] Commands)[] Groups() =>
     [
-        ("Run", [NodeCommand.Create(), UpCommand.Create(), DemoCommand.Create(), BankNodeCommand.Create(), CompareNodeCommand.Create()]),
+        ("Run",
+        [
+            NodeCommand.Create(), UpCommand.Create(), WitnessCommand.Create(), DemoCommand.Create(), BankNodeCommand.Create(),
+            CompareNodeCommand.Create(),
+        ]),
         ("Use", [LockCommand.Create(), DecideCommand.Create(), MapCommands.Create()]),
         ("Inspect",
         [

@@ -8,6 +8,7 @@ internal static class HelpTexts
     {
         "node" => Node,
         "up" => Up,
+        "witness" => WitnessCommand.Help,
         "demo" => Demo,
         "demo transfer" => Transfer,
         "lock" => Lock,

@@ -53,9 +53,8 @@ public static class ConsensusClusteringExtensions
                 settings.Add(key, TimeSpan.FromMilliseconds(ours));
         }
 
-        // Seed nodes turn Cluster Bootstrap off, so moving them would turn it on.
-        if (present.GetStringList(SeedsKey, []) is { Count: > 0 } seeds && !ApplicationJoin.UsesClusterBootstrap(present))
-            settings.Add("akka.consensus.seed-nodes", seeds.ToList()).Add(SeedsKey, Array.Empty<string>());
+        if (present.GetStringList(SeedsKey, []) is { Count: > 0 } seeds)
+            settings.Add("akka.consensus.seed-nodes", seeds.ToList());
         return settings.ToConfig();
     }
 

@@ -94,6 +94,7 @@ public static class ConsensusHostingExtensions
     private static void Start(ActorSystem system)
     {
         var settings = Consensus.Get(system).Settings;
+        _ = Locks.Witness.SessionRecorder.Of(system);
         StopOrder.Check(system);
         if (settings.NodeId.Value.Length == 0)
             return;

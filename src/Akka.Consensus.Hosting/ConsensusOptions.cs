@@ -52,6 +52,12 @@ public sealed class ConsensusOptions
     /// <summary>The directory of this voter's journal, on a local disk. Voters must not share it. <c>~</c> is the home directory.</summary>
     public string? DataDirectory { get; set; }
 
+    /// <summary>
+    /// A local folder on Linux, through which a restarted process or <c>akka-consensus witness</c> frees this process's locks as soon as it
+    /// has exited. Its database statements and child processes may still be running then, so fence their writes.
+    /// </summary>
+    public string? WitnessDirectory { get; set; }
+
     /// <summary>A secret text that only the cluster members know, the same on all of them. It distinguishes them from clients.</summary>
     public string? GroupKey { get; set; }
 
@@ -122,6 +128,7 @@ public sealed class ConsensusOptions
         .Add("members", Members)
         .Add("join", Join)
         .Add("data-dir", DataDirectory)
+        .Add("witness-dir", WitnessDirectory)
         .Add("group-key", GroupKey)
         .Add("accepted-group-key", AcceptedGroupKey)
         .Add("operator-secret", OperatorSecret)

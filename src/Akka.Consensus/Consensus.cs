@@ -22,7 +22,7 @@ public sealed class Consensus : IExtension
     {
         system.Settings.InjectTopLevelFallback(DefaultConfig());
         Settings = ConsensusSettings.Create(system.Settings.Config);
-        var unexpanded = DataDirectoryPath.Warnings(system.Settings.Config, "data-dir");
+        var unexpanded = DataDirectoryPath.Warnings(system.Settings.Config, "data-dir", "witness-dir");
         foreach (var warning in MisplacedSettings.Warnings(system.Settings.Config).Concat(unexpanded))
             system.ConsensusLog().Warning("{0}", warning);
         TransportCheck.Require(system);

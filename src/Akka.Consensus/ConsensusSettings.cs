@@ -52,6 +52,7 @@ public sealed class ConsensusSettings
         DataDirectory = config.GetString("data-dir", "") is { Length: > 0 } folder
             ? DataDirectoryPath.Expand(folder)
             : throw new ConsensusConfigurationException("akka.consensus.data-dir must not be empty.");
+        WitnessDirectory = DataDirectoryPath.Expand(config.GetString("witness-dir", "") ?? "");
         HasGroupKey = hasGroupKey;
         Journal = JournalSettings.Create(config);
         HeartbeatInterval = Positive(config, "heartbeat-interval");
@@ -129,6 +130,9 @@ public sealed class ConsensusSettings
 
     /// <summary>How many voters a group of nodes with a <see cref="Name"/> shall have.</summary>
     public int Voters { get; }
+
+    /// <summary>The folder whose files prove that a process has exited; empty for none.</summary>
+    internal string WitnessDirectory { get; }
 
     /// <summary>The number to which the voters grow if there are enough nodes. At least <see cref="Voters"/>.</summary>
     internal int MaxVoters { get; }

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Consensus.Direct;
+using Akka.Consensus.Locks.Direct;
 using Akka.Consensus.Threads;
 using Akka.Consensus.Tls;
 
@@ -19,6 +19,8 @@ internal sealed class DirectConnection : IConnection
     }
 
     public IReplicatedLocks Locks { get; }
+
+    public Locks.Session.SessionClient Session => _client.Session;
 
     public string? FindProblem(Address contact) => _client.FindProblem(contact);
 

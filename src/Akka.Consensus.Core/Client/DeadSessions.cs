@@ -12,7 +12,7 @@ internal sealed class DeadSessions(ClientId self, ClientSecret secret, ClientSet
     // Beyond this number the oldest are forgotten: the leader ends them when they expire.
     private const int MaxRemembered = 16;
 
-    private readonly Queue<SessionId> _sessions = new();
+    private readonly Queue<(SessionId Id, ClientSecret Secret)> _sessions = new();
     private TimeSpan _askAt;
 
     /// <summary>Whether the group was asked and has not answered.</summary>
@@ -22,14 +22,14 @@ internal sealed class DeadSessions(ClientId self, ClientSecret secret, ClientSet
     public bool IsEmpty => _sessions.Count == 0;
 
     /// <summary>Whether a session is given up and not confirmed as ended.</summary>
-    public bool Contains(SessionId session) => _sessions.Contains(session);
+    public bool Contains(SessionId session) => _sessions.Any(dead => dead.Id == session);
 
-    /// <summary>Adds a session.</summary>
-    public void Add(SessionId session)
+    /// <summary>Adds a session. That of another client needs its secret.</summary>
+    public void Add(SessionId session, ClientSecret? ofOther = null)
     {
         if (Contains(session))
             return;
-        _sessions.Enqueue(session);
+        _sessions.Enqueue((session, ofOther ?? secret));
         if (_sessions.Count > MaxRemembered)
             _sessions.Dequeue();
         _askAt = TimeSpan.Zero;
@@ -41,7 +41,7 @@ internal sealed class DeadSessions(ClientId self, ClientSecret secret, ClientSet
     {
         for (var left = _sessions.Count; left > 0; left--)
         {
-            if (_sessions.Dequeue() is var one && one != session)
+            if (_sessions.Dequeue() is var one && one.Id != session)
                 _sessions.Enqueue(one);
         }
 
@@ -61,6 +61,6 @@ internal sealed class DeadSessions(ClientId self, ClientSecret secret, ClientSet
             return [];
         _askAt = now + settings.RetryInterval;
         IsAwaited = true;
-        return [.. _sessions.Select(s => new CloseSession(self, s) { Secret = secret, IsLost = true })];
+        return [.. _sessions.Select(s => new CloseSession(self, s.Id) { Secret = s.Secret, IsLost = true })];
     }
 }

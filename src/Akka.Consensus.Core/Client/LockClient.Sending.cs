@@ -17,6 +17,9 @@ internal partial class LockClient
             _target = AnyNode;
     }
 
+    /// <summary>Closes another client's session as lost. Safe only if that client can no longer act under its locks.</summary>
+    public void CloseOther(SessionId session, ClientSecret itsSecret) => _dead.Add(session, itsSecret);
+
     /// <summary>
     /// If any node would do, prefers the one that has just answered: while nodes are down, a wrong guess may make the session expire.
     /// </summary>

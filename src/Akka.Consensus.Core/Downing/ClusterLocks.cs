@@ -21,6 +21,9 @@ internal static class ClusterLocks
     /// <summary>Of the locks that describe the members for operators. They sort last, and no decision depends on them.</summary>
     public const string ViewPrefix = Prefix + "view/";
 
+    /// <summary>The value of <see cref="Downed"/> from a witness that has proof. It needs no failure detector.</summary>
+    public const string Exited = "Its process has exited.";
+
     // Version 0.4 writes "up", and reads only the length of this word.
     private const string Up = "Up";
 

@@ -59,6 +59,8 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
 
         public bool IsDowned { get; set; }
 
+        public TimeSpan WitnessExpectedUntil { get; set; } = TimeSpan.MinValue;
+
         /// <summary>Whether this process refuses all its connections.</summary>
         public bool IsQuarantined { get; set; }
 
@@ -100,6 +102,13 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
 
     /// <summary>A member refuses all connections from this process. Akka does that to a member that was downed and removed.</summary>
     public void QuarantinedBy(string id) => _quarantinedBy.Add(id);
+
+    /// <summary>The connection to a member was closed. That proves nothing, but its witness or its successor may report soon.</summary>
+    public void Disconnected(TimeSpan now, string id) =>
+        _peers.GetValueOrDefault(id)?.WitnessExpectedUntil = now + settings.SessionTimeToLive / 2;
+
+    /// <summary>Whether <see cref="Step"/> is due in each <see cref="DowningSettings.WitnessInterval"/>.</summary>
+    public bool ExpectsWitness(TimeSpan now) => _peers.Values.Any(peer => now < peer.WitnessExpectedUntil && !peer.IsDowned);
 
     /// <summary>This process refuses all connections from a member, permanently.</summary>
     public void Quarantined(string id) => _peers.GetValueOrDefault(id)?.IsQuarantined = true;
@@ -321,7 +330,8 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
             if (_registry?.Downed.GetValueOrDefault(member.Id) is not { } reason || peer.IsDowned)
                 continue;
             peer.DecidedAt ??= now;
-            var hasStopped = !_registry.Members.ContainsKey(member.Id) || SuccessorOf(member, others) is not null;
+            var hasStopped = !_registry.Members.ContainsKey(member.Id) || SuccessorOf(member, others) is not null
+                || reason == ClusterLocks.Exited;
             peer.IsDowned = hasStopped || member.IsGoing || now - peer.DecidedAt >= settings.SessionTimeToLive;
             if (peer.IsDowned)
                 effects.Tell(new DownMember(member.Id, reason));
@@ -332,7 +342,10 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     {
         var expectsChange = others.Any(m => m.IsUnreachable || IsAboutToRegister(_peers[m.Id]));
         var isCalm = IsAdmitted && _registry is { Reports.Count: 0 } && !expectsChange;
-        var isDue = _readAt == TimeSpan.MinValue || now - _readAt >= (isCalm ? settings.SessionTimeToLive : settings.ReadInterval);
+        var interval = isCalm ? settings.SessionTimeToLive : settings.ReadInterval;
+        if (ExpectsWitness(now) && DowningSettings.WitnessInterval * (1 + others.Count / 10) is var hurried && hurried < interval)
+            interval = hurried;
+        var isDue = _readAt == TimeSpan.MinValue || now - _readAt >= interval;
         if (_isReading || !isDue)
             return;
         (_isReading, _readAt, _grantsAtRequest) = (true, now, _grants);

@@ -40,6 +40,9 @@ internal sealed record DowningSettings(TimeSpan SessionTimeToLive, TimeSpan Stab
 
     /// <summary>The time between two reads of the registry while a decision may be due.</summary>
     public TimeSpan ReadInterval { get; init; } = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The time between two reads while a witness may be about to report. It grows in clusters of more than ten members.</summary>
+    public static TimeSpan WitnessInterval { get; } = TimeSpan.FromMilliseconds(100);
 }
 
 /// <summary>Acquire a lock. Report its grant, and report when the acquire fails or the lock is lost.</summary>

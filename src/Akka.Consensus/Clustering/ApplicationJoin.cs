@@ -8,7 +8,7 @@ using Akka.Consensus.Names;
 namespace Akka.Consensus.Clustering;
 
 /// <summary>How an application with our downing provider comes to its Akka cluster. Used once.</summary>
-internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluster cluster)
+internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluster cluster, bool areSeedsDeferred)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LongStart = TimeSpan.FromSeconds(5);
@@ -35,9 +35,9 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
     }
 
     /// <summary>How the application joins its cluster; null if it leaves that to the log.</summary>
-    private static string? OtherWayOfJoining(Config config)
+    private string? OtherWayOfJoining(Config config)
     {
-        if (config.GetStringList("akka.cluster.seed-nodes", []).Count > 0)
+        if (config.GetStringList("akka.cluster.seed-nodes", []).Count > 0 && !areSeedsDeferred)
             return "its seed nodes";
         if (config.GetStringList("akka.consensus.seed-nodes", []).Count > 0)
             return null;
@@ -49,7 +49,7 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
     }
 
     /// <summary>Akka.Management alone adds the section too. Cluster Bootstrap may be started later, but not without discovery.</summary>
-    internal static bool UsesClusterBootstrap(Config config)
+    private static bool UsesClusterBootstrap(Config config)
     {
         const string Bootstrap = "akka.management.cluster.bootstrap";
         var method = config.GetString($"{Bootstrap}.contact-point-discovery.discovery-method", "akka.discovery");
@@ -61,6 +61,12 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
     private async Task WatchAsync(string way)
     {
         system.ConsensusLog().Info("This node joins the Akka cluster through {0}.", way);
+        if (system.Settings.Config.GetStringList("akka.consensus.seed-nodes", []).Count > 0)
+        {
+            system.ConsensusLog().Warning("Akka asks its seed nodes before the log is read, so the first one may form a second cluster. "
+                + "Leave akka.cluster.seed-nodes empty, and list them only in akka.consensus.seed-nodes.");
+        }
+
         await Task.Delay(LongJoin).ConfigureAwait(false);
         if (cluster is { IsTerminated: false, SelfMember.Status: Cluster.MemberStatus.Removed })
         {
@@ -75,8 +81,9 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
         // The cluster starts before the ActorSystem is complete, and the application may prepare something before consensus starts.
         for (var waited = TimeSpan.Zero; waited < LongStart && !system.HasExtension<Consensus>(); waited += Pause)
             await Task.Delay(Pause).ConfigureAwait(false);
-        var (consensus, joiner, log) = (Consensus.Get(system), new ClusterJoiner(system), system.ConsensusLog());
+        var (consensus, joiner, log) = (Consensus.Get(system), new ClusterJoiner(system, askedByAkka: []), system.ConsensusLog());
         var settings = consensus.Settings;
+        _ = Locks.Witness.SessionRecorder.Of(system);
         if (!consensus.IsVoter && !settings.PeerNames.IsEmpty)
             PeerSearch.Start(system, settings.PeerNames, consensus.Peers, isNeeded: () => joiner.IsOutside);
         if (!settings.SeedNodes.IsEmpty)
@@ -138,7 +145,7 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
                 withQuorum.Start();
             joiner.Join(registered ?? []);
             if (registered is [] && withQuorum.Elapsed >= ShortSearch
-                && await joiner.FormUnlessRegisteredAsync(Announce, mayRun: null, CancellationToken.None).ConfigureAwait(false))
+                && await joiner.FormUnlessRegisteredAsync(Announce, findMayRun: null, CancellationToken.None).ConfigureAwait(false))
                 return;
             await Task.Delay(Pause).ConfigureAwait(false);
         }

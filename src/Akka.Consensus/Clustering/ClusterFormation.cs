@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Consensus.Core;
@@ -11,7 +10,8 @@ namespace Akka.Consensus.Clustering;
 /// Decides which node forms the Akka cluster. Akka leaves this to the first seed node. Without that node, a majority could elect a leader,
 /// but clients could not connect. And if that node reaches no other for a moment, it forms a second cluster beside the first. Here the
 /// leader of the log forms the cluster. This needs a majority, and happens only if no member of a cluster is known, because two clusters
-/// never merge. Used once.
+/// never merge. With our downing provider a lock excludes a second founder, so the first name may form it. That member becomes the
+/// oldest, and a StatefulSet restarts it last. Used once.
 /// </summary>
 /// <param name="system">The ActorSystem that is to join.</param>
 /// <param name="announce">Takes a line when this node forms the cluster.</param>
@@ -19,14 +19,15 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
 {
     // A voter that has been silent for this long is down, not only busy.
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(system);
     private readonly HashSet<string> _outside = [];
     private readonly Stopwatch _sure = Stopwatch.StartNew();
-    private readonly ClusterJoiner _joiner = new(system);
-    private int _queries;
+    private readonly Stopwatch _mayFormFor = new();
+    private readonly ClusterJoiner _joiner = new(system, Cluster.Cluster.Get(system).Settings.SeedNodes);
+    private readonly bool _hasLock = ConsensusDowningProvider.IsUsedBy(system);
 
     private ReplicatedLocks Locks => system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>();
 
@@ -38,8 +39,7 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         {
             if (!consensus.IsVoter)
                 _joiner.Join(consensus.Peers.Discovery.Found.Addresses);
-            else if (await TryGetStatusAsync(consensus.Peers.Voters, stop).ConfigureAwait(false) is { Members.Count: > 0 } status
-                && await JoinOrFormAsync(consensus.Settings.NodeId.Value, status, stop).ConfigureAwait(false))
+            else if (await JoinOrFormAsync(consensus.Settings.NodeId.Value, stop).ConfigureAwait(false))
                 return;
             await Task.Delay(Pause, stop).ConfigureAwait(false);
         }
@@ -56,13 +56,22 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
         status.Members.All(m => outside.Contains(m.Id))
         || (sure > Silence && outside.Count * 2 > status.Members.Count && status.Members.All(m => !m.Reachable || outside.Contains(m.Id)));
 
-    /// <summary>Each query goes to another voter, which reports the members as it sees them itself.</summary>
-    private async Task<GroupStatus?> TryGetStatusAsync(ImmutableArray<NodeId> voters, CancellationToken stop)
+    /// <summary>Each voter reports the members as it sees them itself. The first answer says which others are worth waiting for.</summary>
+    private async Task<List<GroupStatus>> AskVotersAsync(CancellationToken stop)
+    {
+        var consensus = Consensus.Get(system);
+        var self = consensus.Peers.Identity.Membership.IsKnown ? consensus.Settings.NodeId : default(NodeId?);
+        if (await TryGetStatusAsync(self, stop).ConfigureAwait(false) is not { Members.Count: > 0 } first)
+            return [];
+        var others = first.Members.Where(m => m.Reachable && m.Id != first.AnsweredBy).Select(m => TryGetStatusAsync(new(m.Id), stop));
+        return [first, .. (await Task.WhenAll(others).ConfigureAwait(false)).OfType<GroupStatus>().Where(s => s.Members.Count > 0)];
+    }
+
+    private async Task<GroupStatus?> TryGetStatusAsync(NodeId? voter, CancellationToken stop)
     {
         try
         {
-            return await Locks.GetStatusAsync(voters.IsEmpty ? null : voters[_queries++ % voters.Length], Patience, stop)
-                .ConfigureAwait(false);
+            return await Locks.GetStatusAsync(voter, Patience, stop).ConfigureAwait(false);
         }
         catch (Exception unanswered) when (unanswered is ConsensusUnavailableException or ConsensusOverloadedException)
         {
@@ -71,43 +80,64 @@ internal sealed class ClusterFormation(ActorSystem system, Action<string> announ
     }
 
     /// <returns>Whether this node has formed the cluster.</returns>
-    private async Task<bool> JoinOrFormAsync(string id, GroupStatus status, CancellationToken stop)
+    private async Task<bool> JoinOrFormAsync(string id, CancellationToken stop)
     {
-        if (status.Leader != id || status.Members.Any(m => m.IsMember))
+        if (await AskVotersAsync(stop).ConfigureAwait(false) is not [var status, ..] answers)
+            return false;
+        var members = answers.SelectMany(answer => answer.Members).Where(m => m.IsMember).ToList();
+        if (members.Count > 0 || (_hasLock ? status.Leader is null : answers.Exists(answer => answer.Leader != id)))
         {
             _outside.Clear();
             _sure.Restart();
         }
         else
         {
-            _outside.Add(status.AnsweredBy);
+            _outside.UnionWith(answers.Select(answer => answer.AnsweredBy));
         }
 
         // The seed nodes may have been replaced since this node was configured.
-        _joiner.Join(status.Members.Any(m => m.IsMember)
-            ? status.Members.Where(m => m is { IsMember: true, Reachable: true, Address: not null } && m.Id != id)
-                .Select(m => Address.Parse(m.Address))
+        _joiner.Join(members.Count > 0
+            ? members.Where(m => m is { Reachable: true, Address: not null } && m.Id != id).Select(m => Address.Parse(m.Address)).Distinct()
             : await FindRegisteredAsync(status).ConfigureAwait(false));
         if (!MayForm(status, _outside, _sure.Elapsed))
             return false;
-        if (ConsensusDowningProvider.IsUsedBy(system))
-            return await _joiner.FormUnlessRegisteredAsync(Announce, MayRun, stop).ConfigureAwait(false);
+        if (_hasLock)
+        {
+            return IsFounder(id, status)
+                && await _joiner.FormUnlessRegisteredAsync(Announce, () => FindMayRunAsync(stop), stop).ConfigureAwait(false);
+        }
+
         Announce();
         _cluster.Join(_cluster.SelfAddress);
         return true;
 
-        void Announce() => announce($"{id} is the leader and no voter is in an Akka cluster, so it forms one.");
+        void Announce() => announce($"No voter is in an Akka cluster, so {id} forms one.");
     }
 
-    /// <summary>The lock of a voter that reports no cluster is its former process's, unless a founder has to wait to be up.</summary>
-    private bool MayRun(Registration member) => _cluster.Settings.MinNrOfMembers > 1 || !_cluster.Settings.MinNrOfMembersOfRole.IsEmpty
-        || !_outside.Contains(member.Node?.Value ?? "");
+    /// <summary>The leader steps in if the first name does nothing, as with an earlier release. The name a-2 precedes a-10.</summary>
+    private bool IsFounder(string id, GroupStatus status)
+    {
+        _mayFormFor.Start();
+        return _outside.OrderBy(voter => voter.Length).ThenBy(voter => voter, StringComparer.Ordinal).First() == id
+            || (status.Leader == id && _mayFormFor.Elapsed > Silence / 2);
+    }
+
+    /// <summary>
+    /// The lock of a voter that reports no cluster is its former process's, unless a founder has to wait to be up. The voters are asked
+    /// again under the formation lock, because one of them may have formed a cluster just before.
+    /// </summary>
+    private async Task<Predicate<Registration>> FindMayRunAsync(CancellationToken stop)
+    {
+        var outside = (await AskVotersAsync(stop).ConfigureAwait(false)).FindAll(answer => !answer.Members.Any(m => m.IsMember));
+        var waitsToBeUp = _cluster.Settings.MinNrOfMembers > 1 || !_cluster.Settings.MinNrOfMembersOfRole.IsEmpty;
+        return member => waitsToBeUp || !outside.Exists(answer => answer.AnsweredBy == member.Node?.Value);
+    }
 
     /// <summary>
     /// The members of a cluster in which no voter is up. They have outlived all voters, or the founder waits for <c>min-nr-of-members</c>.
     /// </summary>
     private async Task<IEnumerable<Address>> FindRegisteredAsync(GroupStatus status) =>
-        status.Leader is not null && ConsensusDowningProvider.IsUsedBy(system)
+        status.Leader is not null && _hasLock
             ? await _joiner.FindRegisteredAsync().ConfigureAwait(false) ?? []
             : [];
 }

@@ -9,7 +9,9 @@ using Akka.Consensus.Names;
 namespace Akka.Consensus.Clustering;
 
 /// <summary>The steps by which a process joins or forms an Akka cluster. Not thread-safe.</summary>
-internal sealed class ClusterJoiner(ActorSystem system)
+/// <param name="system">The ActorSystem that is to join.</param>
+/// <param name="askedByAkka">The seed nodes that Akka is asking by itself.</param>
+internal sealed class ClusterJoiner(ActorSystem system, IReadOnlyList<Address> askedByAkka)
 {
     // Akka asks its seed nodes again only after five seconds, which is long while a cluster is forming.
     private static readonly TimeSpan JoinInterval = TimeSpan.FromSeconds(2);
@@ -39,13 +41,15 @@ internal sealed class ClusterJoiner(ActorSystem system)
     /// holds its member lock. The second holds the formation lock until it has its member lock.
     /// </summary>
     /// <returns>Whether this node has formed the cluster.</returns>
-    public async Task<bool> FormUnlessRegisteredAsync(Action announce, Predicate<Registration>? mayRun, CancellationToken stop)
+    public async Task<bool> FormUnlessRegisteredAsync(Action announce, Func<Task<Predicate<Registration>>>? findMayRun,
+        CancellationToken stop)
     {
         var request = new Acquire(ClusterLocks.Formation(ClusterName.Of(system)), Waits: false);
         var acquired = await Client.AcquireAsync(request, LockOptions.Default, timeout: null, queued: null, stop).ConfigureAwait(false);
         if (acquired.Handle is not { } formation)
             return false;
         await using var held = formation.ConfigureAwait(false);
+        var mayRun = findMayRun is null ? null : await findMayRun().ConfigureAwait(false);
         if (await FindRegisteredAsync(mayRun).ConfigureAwait(false) is not { } members)
             return false;
         Join(members);
@@ -60,14 +64,13 @@ internal sealed class ClusterJoiner(ActorSystem system)
     /// <summary>Asks to join through these addresses, unless Akka is already asking them. That never forms a cluster.</summary>
     public void Join(IEnumerable<Address> addresses)
     {
-        var seeds = _cluster.Settings.SeedNodes;
         var others = addresses.Where(address => address != _cluster.SelfAddress).ToList();
-        var isAsking = others.Exists(seeds.Contains) || (others.TrueForAll(_asked.Contains) && _sinceJoin.Elapsed < JoinInterval);
+        var isAsking = others.Exists(askedByAkka.Contains) || (others.TrueForAll(_asked.Contains) && _sinceJoin.Elapsed < JoinInterval);
         if (isAsking || others.Count == 0 || !IsOutside)
             return;
         (_asked, _usesSeeds) = ([.. others], false);
         _sinceJoin.Restart();
-        _cluster.JoinSeedNodes(seeds.AddRange(others));
+        _cluster.JoinSeedNodes([.. askedByAkka, .. others]);
     }
 
     /// <summary>Leaves the rest to Akka. If this node is the first seed and no other responds, it forms a cluster.</summary>

@@ -19,7 +19,7 @@ internal sealed class ClusterView(Cluster.Cluster cluster)
 
     public IEnumerable<Member> Members => _members.Values;
 
-    public string IdOf(UniqueAddress member) => $"{_name}@{member.Address.Host}:{member.Address.Port}#{member.Uid}";
+    public string IdOf(UniqueAddress member) => ClusterName.OfMember(_name, member);
 
     public bool IsReachable(Member member) => !_unreachable.Contains(IdOf(member.UniqueAddress));
 

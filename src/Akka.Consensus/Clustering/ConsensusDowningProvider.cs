@@ -12,20 +12,24 @@ public sealed class ConsensusDowningProvider : IDowningProvider
 {
     private const string MarginKey = "akka.cluster.down-removal-margin";
 
+    private readonly Cluster.Cluster _cluster;
+    private readonly bool _defersSeeds;
+
     /// <summary>Called by Akka.Cluster.</summary>
     public ConsensusDowningProvider(ActorSystem system, Cluster.Cluster cluster)
     {
         ArgumentNullException.ThrowIfNull(system);
         var config = system.Settings.Config;
         DownRemovalMargin = config.GetString(MarginKey, "off") is "off" or "false" or "no" ? TimeSpan.Zero : config.GetTimeSpan(MarginKey);
-        DowningActorProps = Props.Create(() => new DowningActor(cluster));
+        var seeds = config.GetStringList("akka.cluster.seed-nodes", []);
+        (_cluster, _defersSeeds) = (cluster, seeds.Count > 0 && seeds.SequenceEqual(config.GetStringList("akka.consensus.seed-nodes", [])));
     }
 
     /// <summary>Zero, unless <c>akka.cluster.down-removal-margin</c> is set. The leases prevent two instances from running.</summary>
     public TimeSpan DownRemovalMargin { get; }
 
     /// <inheritdoc/>
-    public Props DowningActorProps { get; }
+    public Props DowningActorProps => Props.Create<DowningActor>(_cluster, _defersSeeds && Internals.AkkaSeeds.TryDefer());
 
     internal static bool IsUsedBy(ActorSystem system) => Actors.DowningCheck.HasOurProvider(system);
 }

@@ -12,7 +12,7 @@ using Akka.Event;
 namespace Akka.Consensus.Clustering;
 
 /// <summary>The shell of the <see cref="DowningRule"/>. It starts the rule when this node has joined the cluster.</summary>
-internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWithTimers
+internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferred) : UntypedActor, IWithTimers
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
 
@@ -38,7 +38,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
         Context.System.EventStream.Subscribe(Self, typeof(Remote.ThisActorSystemQuarantinedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(Remote.QuarantinedEvent));
         var system = (ExtendedActorSystem)Context.System;
-        _ = Task.Run(new ApplicationJoin(system, cluster).RunAsync);
+        _ = Task.Run(new ApplicationJoin(system, cluster, areSeedsDeferred).RunAsync);
     }
 
     protected override void PreRestart(Exception reason, object message)
@@ -70,6 +70,8 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
                 break;
             case Started started:
                 _started = started;
+                if (started.Settings.WitnessDirectory.Length > 0)
+                    Context.System.EventStream.Subscribe(Self, typeof(Remote.DisassociatedEvent));
                 Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, TickInterval);
                 break;
             case Status.Failure { Cause: var failure }:
@@ -89,6 +91,9 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
                 break;
             case Remote.ThisActorSystemQuarantinedEvent quarantine when _view.IdAt(quarantine.RemoteAddress) is { } by:
                 _started?.Rule.QuarantinedBy(by);
+                break;
+            case Remote.DisassociatedEvent closed when _view.IdAt(closed.RemoteAddress) is { } id && _view.IsReachable(_view.Find(id)!):
+                _started?.Rule.Disconnected(Clock.Now, id);
                 break;
             case Remote.QuarantinedEvent quarantine:
                 _started?.Rule.Quarantined(_view.IdOf(new UniqueAddress(quarantine.Address, quarantine.Uid)));
@@ -157,6 +162,8 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
         foreach (var effect in _effects.Items)
             Execute(effect.Outcome, running.Client);
         _effects.Clear();
+        if (running.Rule.ExpectsWitness(Clock.Now))
+            Timers.StartSingleTimer(nameof(DowningSettings.WitnessInterval), Tick.Instance, DowningSettings.WitnessInterval);
         ReportSecondCluster(running.Rule.Stranger);
         if (running.Rule.IsPublisher(others))
             _publisher.Publish(running.Client, PublishedMember.In(_view, running.Settings));
@@ -196,6 +203,10 @@ internal sealed class DowningActor(Cluster.Cluster cluster) : UntypedActor, IWit
                 _log.Warning("Downing {0}. {1}", ClusterLocks.AddressOf(down.Id), down.Reason);
                 if (member.Status != Cluster.MemberStatus.Down)
                     cluster.Down(member.Address);
+
+                // Akka removes only an unreachable member. Its own Quarantine omits this event if the successor has already connected.
+                if (down.Reason == ClusterLocks.Exited && _view.IsReachable(member))
+                    Context.System.EventStream.Publish(new Remote.QuarantinedEvent(member.Address, member.UniqueAddress.Uid));
                 break;
             case LeaveMember leave when _view.Find(leave.Id) is { } member:
                 _admission.DownReason ??= leave.Id == Id ? leave.Reason : null;

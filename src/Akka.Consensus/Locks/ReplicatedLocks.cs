@@ -21,7 +21,9 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
         System = system;
         Client = SessionClient.Start(system, ClientTransports.Get(system).Transport, "consensus-client");
         _broker = new Lazy<IActorRef>(StartBroker(system));
-        SessionShutdown.BeforeLeaving(system, Client, Consensus.Get(system).Settings.LeaveTimeout);
+        var recorder = Locks.Witness.SessionRecorder.Of(system);
+        Client.Current.OnOpened = recorder.Opened;
+        SessionShutdown.BeforeLeaving(system, Client, Consensus.Get(system).Settings.LeaveTimeout, recorder.Closed);
     }
 
     /// <summary>The locks of a session. The broker starts on first use. Without an ActorSystem it is <c>Nobody</c>.</summary>

@@ -11,5 +11,9 @@ internal static class ClusterName
     /// <summary>The name under which the group knows a lease of this system.</summary>
     public static string OfLease(ActorSystem system, string lease) => EnvironmentOf(system) is [_, ..] name ? $"{name}/{lease}" : lease;
 
+    /// <summary>The id of one process in the cluster of this name.</summary>
+    public static string OfMember(string cluster, Cluster.UniqueAddress member) =>
+        $"{cluster}@{member.Address.Host}:{member.Address.Port}#{member.Uid}";
+
     private static string EnvironmentOf(ActorSystem system) => system.Settings.Config.GetString("akka.consensus.environment", "");
 }

@@ -103,6 +103,7 @@ public sealed partial class TerminalSpec(SharedCluster shared) : IClassFixture<S
         ("cluster leave", ["cluster", "leave", Hostile]),
         ("cluster down", ["cluster", "down", Hostile, "--by", Hostile]),
         ("leader", ["leader", "--contact", Hostile]),
+        ("witness", ["witness", Hostile, "--contact", Hostile]),
         ("leader transfer", ["leader", "transfer", Hostile]),
         ("node drain", ["node", "drain", Hostile]),
         ("members", ["members", "--contact", Hostile]),

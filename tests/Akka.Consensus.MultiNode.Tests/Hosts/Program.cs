@@ -22,6 +22,12 @@ public static class Program
             return 0;
         }
 
+        if (arguments is [LockHolder.Command, var name, var hocon])
+        {
+            await LockHolder.RunAsync(name, hocon);
+            return 0;
+        }
+
         if (arguments is not [HostApplication.Command, .. var settings])
         {
             await Console.Error.WriteLineAsync("run these tests with `dotnet test`");

@@ -196,7 +196,7 @@ internal sealed partial class Replicas : IAsyncDisposable
             .. Variables, Executable, $"--Urls=http://127.0.0.1:{ports.Http}", $"--Remote:Port={ports.Own}",
             "--Logging:Console:FormatterName=simple", "--Logging:Console:FormatterOptions:SingleLine=true",
             $"--Consensus:Peers={string.Join(',', _ports.Select(peer => $"127.0.0.1:{peer.Public}"))}", $"--Consensus:Voters={Count}",
-            $"--ConnectionStrings:Shop={Database}", .. own, .. Arguments,
+            $"--ConnectionStrings:Shop={Database}", $"--Consensus:WitnessDirectory={_folder}/witness-{ports.Own}", .. own, .. Arguments,
         ]));
         return _started[^1];
     }

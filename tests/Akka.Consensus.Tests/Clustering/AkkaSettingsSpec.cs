@@ -32,6 +32,18 @@ public sealed class AkkaSettingsSpec : ClusteredHosts
         await UntilUpAsync(await StartAsync(akka => akka.WithAkkaManagement("127.0.0.1", FreePorts.Take(1), "127.0.0.1")));
 
     [Fact]
+    public async Task The_seed_nodes_should_stay_in_Akkas_settings()
+    {
+        var seed = $"akka.tcp://shop@127.0.0.1:{NextPort}";
+        var host = await StartAsync(hocon: $"akka.cluster.seed-nodes = [\"{seed}\"]");
+
+        await UntilUpAsync(host);
+
+        Assert.Equal([Address.Parse(seed)], Cluster.Cluster.Get(host.System()).Settings.SeedNodes);
+        Assert.DoesNotContain(Warnings, line => line.Contains("seed", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Two_roles_should_each_run_a_singleton_and_a_shard_of_the_same_name()
     {
         IHost[] hosts = [await StartWithRoleAsync("billing"), await StartWithRoleAsync("shipping")];

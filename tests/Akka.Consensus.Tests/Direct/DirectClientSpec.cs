@@ -3,8 +3,8 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Consensus.Direct;
 using Akka.Consensus.Locks;
+using Akka.Consensus.Locks.Direct;
 using Akka.Event;
 using Xunit;
 

@@ -38,7 +38,7 @@ public sealed class StructureSpec
             ["Client"],
             ["Locks"],
             ["Elections"],
-            ["Direct", "Lease", "Transactions", "Administration", "Clustering"],
+            ["Lease", "Transactions", "Administration", "Clustering"],
             ["Inspection"]));
 
     [Fact]

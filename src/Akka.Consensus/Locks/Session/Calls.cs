@@ -85,6 +85,12 @@ internal sealed record UnfinishedCall(string Name, TaskCompletionSource<bool> Re
     public override void Fail(Exception failure) => Result.TrySetException(failure);
 }
 
+/// <inheritdoc cref="LockClient.CloseOther"/>
+internal sealed record CloseOtherCall(SessionId Session, ClientSecret Secret, TaskCompletionSource Result) : Call(Number: 0)
+{
+    public override void Fail(Exception failure) => Result.TrySetException(failure);
+}
+
 /// <summary>Closes the session.</summary>
 internal sealed record CloseCall(TaskCompletionSource Result) : Call(Number: 0)
 {

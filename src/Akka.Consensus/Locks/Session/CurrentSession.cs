@@ -18,6 +18,9 @@ internal sealed class CurrentSession
         set => Volatile.Write(ref _lease, value);
     }
 
+    /// <summary>Called for each new session, on the client's thread. It must neither block nor throw.</summary>
+    public Action<Core.Sessions.SessionId, ClientSecret>? OnOpened { get; set; }
+
     public SessionState State => Volatile.Read(ref _lease)?.State switch
     {
         LockState.Held => SessionState.Held,

@@ -27,6 +27,7 @@ internal sealed class LockClientShell : IClientShell
     private readonly PendingCalls _calls;
     private readonly LockClient _core;
     private readonly CurrentSession _current;
+    private readonly ClientSecret _secret;
     private SessionLease? _lease;
     private int _completed;
     private bool _isFlushDue;
@@ -37,8 +38,8 @@ internal sealed class LockClientShell : IClientShell
         (_host, _log, _settings, _actions, _calls, _current) = (host, host.Log, settings, actions, calls, current);
 
         // A new name after each restart: an answer to a request from before the restart must not match a later request.
-        var (id, secret) = settings.Runtime.NewName();
-        _core = new LockClient(id, secret, settings.Core, new Backoff(settings.Core, (ulong)settings.Runtime.Random.NextInt64()),
+        (var id, _secret) = settings.Runtime.NewName();
+        _core = new LockClient(id, _secret, settings.Core, new Backoff(settings.Core, (ulong)settings.Runtime.Random.NextInt64()),
             firstAttempt: settings.Runtime.Random.Next());
         (Address, _batching) = (RoleAddress.Client(id), new CommandBatching(settings.Runtime));
     }
@@ -179,6 +180,10 @@ internal sealed class LockClientShell : IClientShell
             case UnfinishedCall unfinished:
                 unfinished.Result.TrySetResult(_core.HasUnfinished(unfinished.Name));
                 break;
+            case CloseOtherCall other:
+                _core.CloseOther(other.Session, other.Secret);
+                other.Result.TrySetResult();
+                break;
             case CloseCall close:
                 // Before the cluster can grant the locks to others: its confirmation may be lost on the way here.
                 _lease?.Abandon();
@@ -246,6 +251,7 @@ internal sealed class LockClientShell : IClientShell
             _lease = new SessionLease(_core.Session!.Value, deadline, suspendedFrom, _settings.Runtime);
             _lease.Log = _closing.Count == 0 ? _actions.Losses : null;
             ClientInstruments.Opened(_lease, _settings.Group);
+            _current.OnOpened?.Invoke(_lease.Session, _secret);
         }
         else
         {

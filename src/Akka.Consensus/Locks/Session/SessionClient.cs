@@ -159,6 +159,17 @@ internal sealed class SessionClient
         return _end.WaitUnlessTerminatedAsync(result.Task);
     }
 
+    /// <inheritdoc cref="LockClient.CloseOther"/>
+    /// <exception cref="ConsensusUnavailableException">The group has not confirmed it within the limit.</exception>
+    public Task CloseOtherAsync(SessionId session, ClientSecret secret, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        var taken = new TaskCompletionSource(Runtime.Completion);
+        _post(new CloseOtherCall(session, secret, taken));
+
+        // The client holds this query back until the session has ended.
+        return Task.WhenAll(_end.WaitUnlessTerminatedAsync(taken.Task), ResolveAsync(new RequestId(session, 1), limit, cancellationToken));
+    }
+
     /// <summary>Closes the client's session and waits for the cluster's confirmation, up to the limit.</summary>
     public async Task CloseAsync(TimeSpan limit)
     {

@@ -16,15 +16,22 @@ internal static class SessionShutdown
     // The last member of several voters has a quorum only if the others are still shutting down.
     private static readonly TimeSpan WithoutOtherVoters = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Registers the task with CoordinatedShutdown.</summary>
-    public static void BeforeLeaving(ActorSystem system, SessionClient client, TimeSpan limit) => CoordinatedShutdown.Get(system)
-        .AddTask(CoordinatedShutdown.PhaseClusterExitingDone, "consensus-close-session", async () =>
+    /// <summary>
+    /// Registers the task with CoordinatedShutdown. Once the locks are given up, it reports whether the group has confirmed it.
+    /// </summary>
+    public static void BeforeLeaving(ActorSystem system, SessionClient client, TimeSpan limit, Action<bool> closed) =>
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseClusterExitingDone, "consensus-close-session", async () =>
         {
             var users = LeaseOwners.Of(system).WhenAllStoppedAsync();
             await users.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             var isAlone = Admission.Of(system).IsLastMember && Consensus.Get(system).Peers.Voters.Length > 1;
-            if (users.IsCompleted)
-                await client.CloseAsync(isAlone && limit > WithoutOtherVoters ? WithoutOtherVoters : limit).ConfigureAwait(false);
+            if (!users.IsCompleted)
+                return Done.Instance;
+            var hadSession = client.Current.Lease is not null;
+            await client.CloseAsync(isAlone && limit > WithoutOtherVoters ? WithoutOtherVoters : limit).ConfigureAwait(false);
+            var open = client.Current.Lease;
+            open?.Abandon();
+            closed(hadSession && open is null);
             return Done.Instance;
         });
 }

@@ -1,7 +1,6 @@
 using Akka.Consensus.Core.Locks;
-using Akka.Consensus.Locks.Session;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Locks.Session;
 
 /// <summary>Holds one of the <see cref="Core.Downing.ClusterLocks"/>.</summary>
 internal static class ReservedLock

@@ -9,7 +9,7 @@ using Akka.Consensus.Tls;
 using Akka.Event;
 using NodeAddress = Akka.Actor.Address;
 
-namespace Akka.Consensus.Direct;
+namespace Akka.Consensus.Locks.Direct;
 
 /// <summary>
 /// A client outside the cluster, in a process without an ActorSystem. An ActorSystem takes far longer to start than a short command

@@ -1,0 +1,38 @@
+using Akka.Consensus.Core.Downing;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Locks.Session;
+
+namespace Akka.Consensus.Locks.Witness;
+
+/// <summary>
+/// Reports to the group that a process has exited. The report names its session and its member's uid, never its address or name. So a
+/// report that is late or repeated cannot affect the successor.
+/// </summary>
+internal static class ExitReport
+{
+    /// <summary>Long enough for all voters to restart, and for every member to read the decision.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    /// <summary>Closes the session as lost, downs the member, and deletes the file.</summary>
+    /// <returns>False if the group has not confirmed it. Then dispose of the client, which would keep asking.</returns>
+    public static async Task<bool> SendAsync(SessionClient client, string path, SessionFile exited, Action<string> log,
+        CancellationToken stop)
+    {
+        using var visible = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        visible.CancelAfter(Patience);
+        var closing = client.CloseOtherAsync(exited.Session, exited.Secret, Patience, stop);
+        var downing = exited.Member.Length == 0 ? Task.CompletedTask : ReservedLock.HoldAsync(client,
+            new Acquire(ClusterLocks.Downed(exited.Member), Waits: true), ClusterLocks.Exited, granted: _ => { }, visible.Token);
+        await closing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!stop.IsCancellationRequested)
+        {
+            log(closing.IsCompletedSuccessfully
+                ? $"Closed session {exited.Session.Value}, whose process has exited."
+                : $"Session {exited.Session.Value} is left to expire, because no quorum of its group has responded.");
+            await Task.Run(() => File.Delete(path), CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await downing.ConfigureAwait(false);
+        return closing.IsCompletedSuccessfully;
+    }
+}
