@@ -23,6 +23,9 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     /// <summary>Whether it also transfers money between sharded accounts. That needs embedded voters.</summary>
     public bool HasBank { get; init; }
 
+    /// <summary>Whether each member has a witness directory.</summary>
+    public bool ProvesExits { get; init; }
+
     /// <summary>Whether the voters are processes of the CLI. The application then uses TLS, and gets a new port at each start.</summary>
     public bool HasStandaloneVoters { get; init; }
 
@@ -50,6 +53,9 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
 
     public static string ZoneOf(int member) => member < Voters ? "a" : int.IsOddInteger(member) ? "b" : "c";
 
+    /// <summary>The driver has mounted a tmpfs there.</summary>
+    public static string WitnessDirectoryOf(string folder, int member) => $"/run/{Path.GetFileName(folder)}/{member}";
+
     public static string HostOf(int member) => $"10.42.0.{10 + member}";
 
     public static string AddressOf(int member) => $"akka.tcp://{SystemName}@{HostOf(member)}:{Port}";
@@ -57,5 +63,5 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     public override string ToString() => IsPlain ? $"plain Akka, {Count} members"
         : HasStandaloneVoters ? $"standalone voters, TLS, {Clients} members"
         : $"nodes {Voters + Learners}, other members {Clients}, {(HasOurTransport ? "our" : "Akka's")} transport"
-            + (HasBank ? ", a bank" : "");
+            + (HasBank ? ", a bank" : "") + (ProvesExits ? ", witness directories" : "");
 }

@@ -15,6 +15,7 @@ namespace Akka.Consensus.Chaos;
 [JsonDerivedType(typeof(View), "view")]
 [JsonDerivedType(typeof(Transferred), "transferred")]
 [JsonDerivedType(typeof(Audited), "audited")]
+[JsonDerivedType(typeof(Locked), "locked")]
 internal abstract record Record
 {
     public const string LineStart = "{\"$type\"";
@@ -42,6 +43,9 @@ internal sealed record Probed : Record;
 internal sealed record Reached(string Actor, double SentAt) : Record;
 
 internal sealed record BulkReceived : Record;
+
+/// <summary>This member has acquired a lock. The leader is the one at the time of the request.</summary>
+internal sealed record Locked(string Name, string? Leader) : Record;
 
 /// <summary>A caller has learned the outcome of a transfer.</summary>
 internal sealed record Transferred(Guid Id, string Outcome, double BegunAt) : Record;

@@ -11,10 +11,12 @@ internal static class StandaloneVoters
 
     private const string Settings = "voter.conf";
 
+    public static string Cli =>
+        Path.Combine(AppContext.BaseDirectory, "../../../../../src/Akka.Consensus.Cli/bin/Release/net10.0/akka-consensus");
+
     public static string[] CommandOf(int voter) =>
     [
-        Path.Combine(AppContext.BaseDirectory, "../../../../../src/Akka.Consensus.Cli/bin/Release/net10.0/akka-consensus"),
-        "node", "--name", $"node-{voter}", "--data", $"node-{voter}", "--config", Settings, "--listen", PlaceOf(voter),
+        Cli, "node", "--name", $"node-{voter}", "--data", $"node-{voter}", "--config", Settings, "--listen", PlaceOf(voter),
         "--peers", string.Join(',', Enumerable.Range(0, Layout.Voters).Select(PlaceOf)),
     ];
 

@@ -58,6 +58,13 @@ internal sealed class Member(Layout layout, int index)
             new SessionLost().Write();
         });
 
+    private static async Task LockAsync(IReplicatedLocks locks, string name)
+    {
+        var leader = (await locks.GetStatusAsync()).Leader;
+        await locks.Get(name).AcquireAsync();
+        new Locked(name, leader).Write();
+    }
+
     private static void ExecuteCommands(ExtendedActorSystem system, IActorRef prober, Bank? bank)
     {
         while (Console.ReadLine() is { } line)
@@ -71,6 +78,15 @@ internal sealed class Member(Layout layout, int index)
                     var end = double.Parse(until, CultureInfo.InvariantCulture);
                     for (var i = 0; i < 500; i++)
                         ThreadPool.QueueUserWorkItem(_ => Thread.Sleep(TimeSpan.FromSeconds(Math.Max(0, end - Record.Now))));
+                    break;
+                case ["chase", .. var actors]:
+                    prober.Tell(new Prober.RequestOnce(actors, IsUrgent: true));
+                    break;
+                case ["quiet", var isQuiet]:
+                    prober.Tell(new Prober.Quiet(bool.Parse(isQuiet)));
+                    break;
+                case ["lock", var name]:
+                    _ = LockAsync(ReplicatedLocks.Get(system), name);
                     break;
                 case ["audit"]:
                     _ = bank!.AuditAsync();
@@ -104,7 +120,9 @@ internal sealed class Member(Layout layout, int index)
         akka.WithClustering(new ClusterOptions { SeedNodes = [.. seeds] });
         if (layout.IsPlain)
             return akka;
-        akka.WithConsensus(Options()).WithConsensusReadinessCheck();
+        var options = Options();
+        options.WitnessDirectory = layout.ProvesExits ? Layout.WitnessDirectoryOf(Environment.CurrentDirectory, index) : null;
+        akka.WithConsensus(options).WithConsensusReadinessCheck();
         if (layout.HasLeases)
             akka.WithConsensusClustering();
         if (layout.HasBank)

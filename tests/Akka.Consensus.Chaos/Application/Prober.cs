@@ -14,6 +14,7 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
     private readonly Dictionary<IActorRef, Guid> _watched = [];
     private readonly HashSet<string> _unanswered = [];
     private bool _isChecking;
+    private bool _isQuiet;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -23,7 +24,15 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
     {
         switch (message)
         {
-            case Tick:
+            case Quiet quiet:
+                _isQuiet = quiet.IsOn;
+                break;
+            case Chase when _unanswered.Count > 0:
+                foreach (var actor in _unanswered)
+                    route(actor).Tell(new Request(actor, Record.Now));
+                Timers.StartSingleTimer(nameof(Chase), new Chase(), _unanswered.Count > MaxOneTimeRequests ? Interval : Interval / 5);
+                break;
+            case Tick when !_isQuiet:
                 var probed = new Probed();
                 probed.Write();
                 foreach (var actor in ActorNames.Probed(layout).Concat(_unanswered.Take(MaxOneTimeRequests)))
@@ -34,6 +43,8 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
                 break;
             case RequestOnce once:
                 _unanswered.UnionWith(once.Actors);
+                if (once.IsUrgent)
+                    Self.Tell(new Chase());
                 break;
             case Response response:
                 new Reached(response.Actor, response.SentAt).Write();
@@ -79,7 +90,12 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
     }
 
     /// <summary>Repeats a request to each of these actors until it responds.</summary>
-    public sealed record RequestOnce(string[] Actors);
+    public sealed record RequestOnce(string[] Actors, bool IsUrgent = false);
+
+    /// <summary>Suspends the regular requests and reports, which would take the cores from a measurement.</summary>
+    public sealed record Quiet(bool IsOn);
+
+    private sealed record Chase;
 
     private sealed record Tick;
 }

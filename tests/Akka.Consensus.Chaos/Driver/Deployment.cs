@@ -7,7 +7,7 @@ namespace Akka.Consensus.Chaos.Driver;
 internal sealed class Deployment : IAsyncDisposable
 {
     private readonly ConcurrentQueue<MemberProcess> _started = [];
-    private readonly PeriodicTimer _timer = new(TimeSpan.FromMilliseconds(250));
+    private readonly PeriodicTimer _timer = new(TimeSpan.FromMilliseconds(50));
     private readonly Task _supervisor;
     private readonly int[] _holds;
     private readonly Database? _database;
@@ -15,6 +15,7 @@ internal sealed class Deployment : IAsyncDisposable
     public Deployment(Layout layout, string folder)
     {
         (Layout, Network, _holds) = (layout, new Network(layout.Count), new int[layout.Count]);
+        Witnesses = new Witnesses(layout, Network, folder);
         _database = layout.HasBank ? new Database(folder) : null;
         if (layout.HasStandaloneVoters)
             StandaloneVoters.Prepare(folder);
@@ -27,6 +28,8 @@ internal sealed class Deployment : IAsyncDisposable
     public Layout Layout { get; set; }
 
     public Network Network { get; }
+
+    public Witnesses Witnesses { get; }
 
     public IEnumerable<int> Members => Enumerable.Range(0, Layout.Count);
 
@@ -56,6 +59,7 @@ internal sealed class Deployment : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _timer.Dispose();
+        Witnesses.Dispose();
         await _supervisor;
         foreach (var process in _started)
         {

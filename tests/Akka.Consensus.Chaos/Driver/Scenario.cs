@@ -11,6 +11,9 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
     /// <summary>Whether no member may lose a lock, unless the fault stops it, or pauses it for long.</summary>
     public bool KeepsSessions { get; init; }
 
+    /// <summary>Whether the usual figures of an outage are left out.</summary>
+    public bool HasOwnFigures { get; init; }
+
     /// <summary>Prints the figures side by side.</summary>
     /// <returns>Whether there was no violation.</returns>
     public async Task<bool> CompareAsync(bool withPlain)
@@ -62,6 +65,8 @@ internal sealed record Scenario(string Name, Layout Layout, Func<Run, int, Task>
         var since = Record.Now;
         await InjectAsync(run, run.Deployment.Oldest);
         await run.RecoverAsync();
+        if (HasOwnFigures)
+            return (run.Figures, run.HasPassed);
 
         var before = Instance.In(run.Deployment.Processes)
             .FindAll(i => i.Actor != RecordingWorker.Name && i.Start.At < since && (i.End is null || i.End > since));

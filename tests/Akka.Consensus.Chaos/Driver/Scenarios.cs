@@ -26,7 +26,8 @@ internal static class Scenarios
         new("interrupted-hand-off", Three with { Clients = 2 }, (run, _) => InterruptHandOffAsync(run)),
         new("roll", Three, (run, _) => RollAsync(run)),
         new("stop-all", Three with { Backlog = 0 }, (run, _) => StopAllAsync(run)),
-        new("bank", Three with { Backlog = 0, HasBank = true }, (run, _) => BankAudit.MeasureAsync(run)),
+        new("bank", Three with { Backlog = 0, HasBank = true }, (run, _) => BankAudit.MeasureAsync(run)) { HasOwnFigures = true },
+        .. CrashScenarios.All,
         .. QuorumScenarios.All,
         .. MigrationScenarios.All,
     ];

@@ -8,7 +8,7 @@ internal static class SeededRun
     private const double Longest = 30;
 
     /// <param name="seed">An odd one selects our transport, a multiple of three five voters, and one of five standalone voters. The other
-    /// multiples of two or seven have a bank.</param>
+    /// multiples of two or seven have a bank. All but the multiples of four have witnesses.</param>
     /// <param name="seconds">No further round begins after this time.</param>
     /// <returns>Whether there was no violation.</returns>
     public static async Task<bool> RunAsync(int seed, int seconds)
@@ -17,15 +17,17 @@ internal static class SeededRun
         var members = seed % 5 == 0 ? new Layout(Clients: 3) { HasStandaloneVoters = true }
             : seed % 3 == 0 ? new Layout(Learners: 3)
             : new Layout(Learners: 1, Clients: 1) { HasBank = seed % 2 == 0 || seed % 7 == 0 };
-        var layout = members with { HasOurTransport = int.IsOddInteger(seed), HandOffTimeout = 15 };
-        var random = new Random(seed);
+        var layout = members with { HasOurTransport = int.IsOddInteger(seed), HandOffTimeout = 15, ProvesExits = seed % 4 != 0 };
+        var (random, witnesses) = (new Random(seed), new Random(~seed));
         Deployment.Say($"seed {seed}: {layout}");
         await using var run = new Run(layout);
         await run.StartAsync();
         for (var end = Record.Now + seconds; run.HasPassed && Record.Now < end;)
         {
             var oldest = run.Deployment.Oldest;
+            var killing = layout.ProvesExits ? KillWitnessAsync(run, witnesses) : Task.CompletedTask;
             await Task.WhenAll(Enumerable.Range(0, random.Next(2, 4)).Select(_ => InjectAsync(run, oldest, new Random(random.Next()))));
+            await killing;
             await run.RecoverAsync();
         }
 
@@ -33,6 +35,17 @@ internal static class SeededRun
             await BankAudit.CheckAsync(run);
         Deployment.Say($"seed {seed} {(run.HasPassed ? "passed" : "failed")}");
         return run.HasPassed;
+    }
+
+    /// <summary>The next round starts it again, and it may then find the file of a process that exited long before.</summary>
+    private static async Task KillWitnessAsync(Run run, Random random)
+    {
+        var replicas = run.Deployment.Layout.Replicas.ToList();
+        replicas.ForEach(run.Deployment.Witnesses.Start);
+        await Faults.Seconds(LatestStart * random.NextDouble());
+        var member = replicas[random.Next(replicas.Count)];
+        Deployment.Say($"Kill: the witness of member {member}");
+        run.Deployment.Witnesses.Kill(member);
     }
 
     private static async Task InjectAsync(Run run, int oldest, Random random)

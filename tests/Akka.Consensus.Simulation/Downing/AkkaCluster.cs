@@ -26,6 +26,8 @@ internal sealed class AkkaCluster
 
     public LogCluster Log { get; }
 
+    public Evidence Witnessed { get; init; }
+
     public World World => Log.World;
 
     public IReadOnlyList<Host> Hosts { get; }
@@ -58,6 +60,8 @@ internal sealed class AkkaCluster
 
     public void Crash(Host host)
     {
+        if (Witnessed != Evidence.None)
+            SimulatedWitness.Report(this, host.Member);
         host.Member.Client.Crash();
         host.Node?.Crash();
         Route();
@@ -65,6 +69,8 @@ internal sealed class AkkaCluster
 
     public void Pause(Host host)
     {
+        if (Witnessed == Evidence.Pause)
+            SimulatedWitness.Report(this, host.Member);
         host.Member.Client.Pause();
         host.Node?.Pause();
         Route();

@@ -9,6 +9,7 @@ internal enum DowningProbe
     QuarantinedMemberDownedItself,
     LinkWasLeftUnresolved,
     SecondClusterWasFormed,
+    ExitWasWitnessed,
 }
 
 internal static class DowningProbes
@@ -20,5 +21,6 @@ internal static class DowningProbes
         ("cannot exchange", DowningProbe.EndOfADeadLinkWasDowned),
         ("restarted", DowningProbe.NodeHadRestartedElsewhere),
         ("quarantined", DowningProbe.QuarantinedMemberDownedItself),
+        ("exited", DowningProbe.ExitWasWitnessed),
     ];
 }

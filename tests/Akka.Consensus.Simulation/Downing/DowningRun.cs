@@ -24,7 +24,7 @@ internal sealed class DowningRun
     private readonly World _world;
     private readonly Prng _random;
 
-    public DowningRun(RunRequest request, Func<ClusterMember, DowningSettings, DowningRule> newRule)
+    public DowningRun(RunRequest request, Func<ClusterMember, DowningSettings, DowningRule> newRule, Evidence witnessed)
     {
         _random = new Prng(request.Seed, RandomStream.Plan);
         var faults = request.Changes.Apply(new FaultPlan
@@ -45,7 +45,10 @@ internal sealed class DowningRun
         };
         _world = new World(request, faults, maxNodes: 8) { Serializes = false };
         _cluster = new AkkaCluster(new LogCluster(_world, plan, LogCores.Correct, _world.AddNodes(plan.Nodes)), (int)_random.Below(4),
-            newRule);
+            newRule)
+        {
+            Witnessed = witnessed,
+        };
     }
 
     private long TimeToLive => _cluster.TimeToLive;

@@ -41,10 +41,11 @@ internal sealed class DowningSubject : Subject
         New("downs a member in vain", wait => new DownsInVain(wait), DowningChecker.Innocent),
         New("downs the end that has quarantined", wait => new IgnoresQuarantines(wait), DowningChecker.Innocent),
         New("is less patient than Akka", wait => new DeadLinks(wait / 2), DowningChecker.Innocent),
+        new("a witness reports a paused process", request => Run(request, Evidence.Pause), Seeds: 500, DowningChecker.Innocent),
     ];
 
     /// <inheritdoc/>
-    public override RunResult Run(RunRequest request) => Run(request, (self, times) => new DowningRule(self, times));
+    public override RunResult Run(RunRequest request) => Run(request, request.Seed % 2 == 0 ? Evidence.Exit : Evidence.None);
 
     private static Mutant New(string name, Func<ClusterMember, DowningSettings, DowningRule> rule, string oracle) =>
         new(name, request => Run(request, rule), Seeds: 500, oracle);
@@ -53,5 +54,8 @@ internal sealed class DowningSubject : Subject
         New(name, (self, times) => new DowningRule(self, times, links(times.LinkWait)), oracle);
 
     private static RunResult Run(RunRequest request, Func<ClusterMember, DowningSettings, DowningRule> rule) =>
-        new DowningRun(request, rule).Run(request.Seed);
+        new DowningRun(request, rule, Evidence.None).Run(request.Seed);
+
+    private static RunResult Run(RunRequest request, Evidence witnessed) =>
+        new DowningRun(request, (self, times) => new DowningRule(self, times), witnessed).Run(request.Seed);
 }

@@ -54,6 +54,8 @@ internal sealed class SimulatedMember
 
     public void Quarantine(SimulatedMember other) => _rule.Quarantined(other.Id);
 
+    public void Disconnected(SimulatedMember other) => _rule.Disconnected(Client.Now, other.Id);
+
     private void TickLater() => Later(_cluster.World.Random.Between(TickInterval / 2, 3 * TickInterval / 2), () =>
     {
         if (_isDown)

@@ -251,6 +251,9 @@ internal sealed class ClientProcess : Process, IRecipient
         Flush();
     }
 
+    /// <summary>Closes another process's session, as a witness does.</summary>
+    public void CloseOther(SessionId session, ClientSecret secret) => _core.CloseOther(session, secret);
+
     /// <inheritdoc/>
     public override int Crash()
     {
