@@ -148,7 +148,9 @@ internal static class PeerComparison
     private static async Task PairsAsync(LockService service, int seconds, Action<string, double> report, CancellationToken stop)
     {
         var load = new Load(64, seconds, WarmUp: service.WarmUp);
-        report("64 clients, pairs/s", (await LoadAsync(load)).Figures.PairsPerSecond);
+
+        // The members compile their code during the first load.
+        report("64 clients, pairs/s", (await LoadAsync(load with { WarmUp = 15 })).Figures.PairsPerSecond);
         var many = await LoadAsync(load with { Clients = 256 });
         report("256 clients, pairs/s", many.Figures.PairsPerSecond);
         report("256 clients, CPU ms a pair", many.CpuMs);
