@@ -32,7 +32,7 @@ internal static class WitnessCommand
         if (!OperatingSystem.IsLinux() || folder.Length == 0 || File.Exists(folder))
             throw new CliException($"'{folder}' cannot be a witness directory. {SessionFile.NoProof}", ExitCodes.Usage);
         using var interruption = new Interruption();
-        Terminal.Out.Line($"Watching {Path.GetFullPath(folder)}{(Directory.Exists(folder) ? "" : ", which does not exist yet")}.");
+        Terminal.Out.Line($"Watching {Path.GetFullPath(folder)}{(Directory.Exists(folder) ? "" : ", which is not found yet")}.");
         while (!interruption.Token.IsCancellationRequested)
         {
             await using var connection = new DirectConnection(access, new ClientTimes());

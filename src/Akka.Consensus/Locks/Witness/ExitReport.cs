@@ -24,12 +24,14 @@ internal static class ExitReport
         var downing = exited.Member.Length == 0 ? Task.CompletedTask : ReservedLock.HoldAsync(client,
             new Acquire(ClusterLocks.Downed(exited.Member), Waits: true), ClusterLocks.Exited, granted: _ => { }, visible.Token);
         await closing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!stop.IsCancellationRequested)
+        if (closing.IsCompletedSuccessfully)
         {
-            log(closing.IsCompletedSuccessfully
-                ? $"Closed session {exited.Session.Value}, whose process has exited."
-                : $"Session {exited.Session.Value} is left to expire, because no quorum of its group has responded.");
+            log($"Closed session {exited.Session.Value}, whose process has stopped.");
             await Task.Run(() => File.Delete(path), CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        else if (!stop.IsCancellationRequested)
+        {
+            log($"Session {exited.Session.Value} is not closed: no quorum responds, or {path} is from another group.");
         }
 
         await downing.ConfigureAwait(false);

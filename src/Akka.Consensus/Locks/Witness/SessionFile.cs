@@ -27,7 +27,7 @@ internal sealed record SessionFile(string Proof, SessionId Session, ClientSecret
     /// <summary>The files that prove that their sessions may be closed. Deletes the unlocked ones that never will.</summary>
     public static IEnumerable<(string Path, SessionFile Content)> FindProven(string folder, Action<string> warn)
     {
-        foreach (var path in Directory.Exists(folder) ? Directory.GetFiles(folder, $"*{Extension}") : [])
+        foreach (var path in List(folder, warn))
         {
             if (ReadProven(path, warn) is { } content)
                 yield return (path, content);
@@ -35,6 +35,20 @@ internal sealed record SessionFile(string Proof, SessionId Session, ClientSecret
     }
 
     public string ToLine() => $"{Proof} {Session.Value:x} {Secret.High:x} {Secret.Low:x} {Member}\n";
+
+    private static string[] List(string folder, Action<string> warn)
+    {
+        try
+        {
+            return folder.Length == 0 ? [] : Directory.GetFiles(folder, $"*{Extension}");
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            if (failure is not DirectoryNotFoundException)
+                warn($"{folder} cannot be read, so sessions are left to expire. Run as the application's user. {failure.Message}");
+            return [];
+        }
+    }
 
     private static SessionFile? ReadProven(string path, Action<string> warn)
     {
