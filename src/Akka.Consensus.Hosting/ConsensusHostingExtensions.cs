@@ -93,8 +93,8 @@ public static class ConsensusHostingExtensions
     /// <summary>Throws if a node with an id lacks the roles of a voter. Otherwise it would silently run as a client.</summary>
     private static void Start(ActorSystem system)
     {
-        var settings = Consensus.Get(system).Settings;
         _ = Locks.Witness.SessionRecorder.Of(system);
+        var settings = Consensus.Get(system).Settings;
         StopOrder.Check(system);
         if (settings.NodeId.Value.Length == 0)
             return;

@@ -27,7 +27,7 @@ internal sealed class SessionRecorder(ExtendedActorSystem system, ConsensusSetti
     private (string Path, SafeFileHandle Handle, string Identity)? _locked;
     private volatile SessionFile? _latest;
 
-    /// <summary>The first call closes the predecessors' sessions, so make it early.</summary>
+    /// <summary>The first call closes the predecessors' sessions, so make it as soon as the settings are complete.</summary>
     public static SessionRecorder Of(ActorSystem system) => system.WithExtension<SessionRecorder, Provider>();
 
     public void Opened(SessionId session, ClientSecret secret)
@@ -130,7 +130,12 @@ internal sealed class SessionRecorder(ExtendedActorSystem system, ConsensusSetti
 
     private sealed class Provider : ExtensionIdProvider<SessionRecorder>
     {
-        public override SessionRecorder CreateExtension(ExtendedActorSystem system) =>
-            new SessionRecorder(system, Consensus.Get(system).Settings).Start();
+        public override SessionRecorder CreateExtension(ExtendedActorSystem system)
+        {
+            // The extension Consensus has the same settings and check, but a voter's start takes half a second.
+            var settings = ConsensusSettings.Create(system.Settings.Config);
+            TransportCheck.Require(system);
+            return new SessionRecorder(system, settings).Start();
+        }
     }
 }
