@@ -46,6 +46,9 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
 
     public int Count => Voters + Learners + Clients;
 
+    /// <summary>How many times less often the members probe. Those of a large cluster would exhaust two cores.</summary>
+    public int Slowdown => Count > 10 ? 8 : 1;
+
     public bool HasLeases => !IsPlain && !HasOnlyNodes;
 
     /// <summary>The members that run the application.</summary>

@@ -18,7 +18,7 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), new Tick(), Interval);
+    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), new Tick(), layout.Slowdown * Interval);
 
     protected override void OnReceive(object message)
     {

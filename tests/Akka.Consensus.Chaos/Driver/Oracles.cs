@@ -65,7 +65,7 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
 
     private IEnumerable<string> Unrecovered(MemberProcess process, double since, string newShard, List<Instance> running)
     {
-        var (layout, recently) = (deployment.Layout, Math.Max(since, Record.Now - Recent));
+        var (layout, recently) = (deployment.Layout, Math.Max(since, Record.Now - deployment.Layout.Slowdown * Recent));
         if (process.ExitedAt is not null || process.Recorded<View>().LastOrDefault() is not { } view || view.At < recently)
         {
             yield return "reports nothing.";
