@@ -130,6 +130,7 @@ public sealed class GuardSpec(SharedCluster shared) : IClassFixture<SharedCluste
     }
 
     [Fact(DisplayName = "A process that a command leaves running on purpose should survive, however late lock releases the lock")]
+    [Trait("Tier", "long")]
     public async Task What_a_command_has_left_should_go_on()
     {
         using var holder = _cluster.Start("lock", "left", "--ttl", Tool.ShortTtl, "--", "sh", "-c",

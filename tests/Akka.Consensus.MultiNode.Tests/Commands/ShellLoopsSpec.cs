@@ -7,7 +7,7 @@ namespace Akka.Consensus.MultiNode.Tests.Commands;
 public sealed class ShellLoopsSpec
 {
     [Fact(DisplayName = "Eight loops should lose no increment and get increasing tokens while leaders stop and all nodes are killed")]
-    [Trait("Tier", "gate")]
+    [Trait("Tier", "long")]
     public async Task Eight_loops_should_lose_nothing_while_nodes_are_killed()
     {
         await using var cluster = await RealCluster.StartNodesAsync((_, _) => Operating.LongTimeouts);

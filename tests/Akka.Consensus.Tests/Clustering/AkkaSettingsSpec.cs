@@ -59,6 +59,7 @@ public sealed class AkkaSettingsSpec : ClusteredHosts
     }
 
     [Fact]
+    [Trait("Tier", "long")]
     public async Task A_lease_that_an_earlier_release_keeps_should_be_reported_until_it_is_free()
     {
         var host = await StartAsync(hocon: "akka.consensus.client.session-ttl = 5s");

@@ -46,6 +46,7 @@ public sealed class PostgresTakeOverSpec(PostgresServer server) : IAsyncLifetime
     }
 
     [Fact(DisplayName = "A hold on an unreachable database should lapse, and be confirmed again if no other process has taken over")]
+    [Trait("Tier", "long")]
     public async Task A_process_whose_database_is_away_should_not_answer()
     {
         await using var proxy = new TcpProxy(server.Port);
