@@ -18,10 +18,6 @@ public sealed class DatabaseAwaySpec(TransactionNode node) : IClassFixture<Trans
         const int Transactions = 20;
         await using var nowhere = NpgsqlDataSource.Create("Host=127.0.0.1;Port=1;Username=nobody");
         var props = PostgresParticipant.Props("away", nowhere, (_, _, _) => throw new NotSupportedException());
-
-        // With an empty journal, the participant would only queue the messages.
-        var writer = node.System.ActorOf(Props.Create(() => new JournalWriterActor("away")));
-        await writer.Ask<string>(new Core.AtomicCommit.BranchForgotten(new("earlier")), Patience);
         var participant = node.System.ActorOf(props, "away");
 
         await AbortAsync(participant, Transactions);

@@ -32,9 +32,7 @@ public sealed partial class PostgresParticipant
         }
         else if (_deferred is not null)
         {
-            // Only the database knows the orphans.
-            if (_deferred.Count < MaxDeferred)
-                _deferred.Add(packet);
+            Defer(packet, transaction, _deferred);
         }
         else if (_prepared.FindLatest(_orphans, transaction.Id) is not { } orphan)
         {
@@ -90,6 +88,23 @@ public sealed partial class PostgresParticipant
         Role.MayHaveLostVotes |= _isIncomplete;
         Store(new Changed(StoredIncarnations!));
         WhenDurable(then);
+    }
+
+    /// <summary>Only the database knows the orphans. An abort need not wait for it, so an outage does not fill the queue.</summary>
+    private void Defer(Packet packet, Transaction transaction, List<Packet> deferred)
+    {
+        if (packet.Message is Decide { Decision: Decision.Abort })
+        {
+            deferred.FindAll(IsAborted).ForEach(base.Take);
+            deferred.RemoveAll(IsAborted);
+            base.Take(packet);
+        }
+        else if (deferred.Count < MaxDeferred)
+        {
+            deferred.Add(packet);
+        }
+
+        bool IsAborted(Packet earlier) => ((ITransactionMessage)earlier.Message).Transaction.Equals(transaction);
     }
 
     private void TakeDeferred()
