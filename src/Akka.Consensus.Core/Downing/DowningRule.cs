@@ -71,7 +71,9 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     public bool IsAdmitted { get; private set; }
 
     /// <summary>A member of a second cluster with the same name; null if none is known. It reports that it cannot reach this one.</summary>
-    public string? Stranger => _registry?.Reports.Find(report => report.To == self.Id && IsStranger(report.From)).From;
+    /// <remarks>A downed member does not count: its reports last until its session ends, which may be after its removal.</remarks>
+    public string? Stranger => _registry?.Reports
+        .Find(report => report.To == self.Id && IsStranger(report.From) && !_registry.Downed.ContainsKey(report.From)).From;
 
     private Registry? Current => _grantsInRegistry == _grants ? _registry : null;
 

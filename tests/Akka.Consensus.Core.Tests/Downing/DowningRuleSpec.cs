@@ -51,6 +51,19 @@ public sealed class DowningRuleSpec
     }
 
     [Fact]
+    public void The_downed_end_of_a_dead_link_should_not_be_reported_as_a_second_cluster()
+    {
+        var report = new HeldLock(ClusterLocks.Link(Other.Id, Self.Id), default, default, "", Waiting: 0) { Value = Self.Id };
+        var decision = new HeldLock(ClusterLocks.Downed(Other.Id), default, default, "", Waiting: 0) { Value = "why" };
+        _rule.Read(new Registry("app", [report], []));
+        Assert.Equal(Other.Id, _rule.Stranger);
+
+        _rule.Read(new Registry("app", [report, decision], []));
+
+        Assert.Null(_rule.Stranger);
+    }
+
+    [Fact]
     public void An_operators_request_should_become_a_decision_that_outlasts_it()
     {
         List<HeldLock> held = [new(ClusterLocks.DownRequestPrefix + Other.Id, default, default, "", Waiting: 0) { Value = "why" }];
