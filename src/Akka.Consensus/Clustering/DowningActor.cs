@@ -117,6 +117,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
         _hasJoined = true;
         _admission.DependOn(null);
         new ShutdownWithoutLeases(Context.System).Register();
+        new RegionStopNotifier(Context.System, cluster).Register();
         _retention = Context.ActorOf(
             Props.Create(() => new SystemMessageRetention(cluster)).WithDispatcher("akka.actor.internal-dispatcher"));
 

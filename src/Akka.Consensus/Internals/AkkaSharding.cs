@@ -24,6 +24,7 @@ internal static class AkkaSharding
     private static readonly Type? RegionType = TypeOf("ShardRegion");
     private static readonly Type? EnvelopeType = TypeOf("ShardingEnvelope");
     private static readonly Type? ExtractorType = TypeOf("IMessageExtractor");
+    private static readonly Type? RegionStoppedType = TypeOf("ShardCoordinator+RegionStopped");
 
     /// <summary>False if the application has a version of the package whose shards and regions are not recognized.</summary>
     public static bool IsKnown { get; } = TypeOf("ClusterSharding") is null || (HostsEntities(ShardType) && HostsEntities(RegionType)
@@ -41,6 +42,13 @@ internal static class AkkaSharding
 
     /// <summary>The singleton manager of a region's coordinator.</summary>
     public static ActorPath CoordinatorOf(ActorPath region) => region.Parent / $"{region.Name}Coordinator";
+
+    /// <summary>The path of a region's coordinator, if it runs on the given member.</summary>
+    public static ActorPath CoordinatorAt(Address member, ActorPath region) =>
+        new RootActorPath(member) / CoordinatorOf(region).Elements / "singleton" / "coordinator";
+
+    /// <summary>The message that a region sends to its coordinator when it has stopped; null if this version has none.</summary>
+    public static object? RegionStopped(IActorRef region) => RegionStoppedType?.GetConstructor([typeof(IActorRef)])?.Invoke([region]);
 
     /// <summary>The entity type of a shard, a region or a proxy; null for other actors.</summary>
     public static string? TypeNameOf(Props props) =>
