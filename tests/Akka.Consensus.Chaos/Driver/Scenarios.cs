@@ -18,7 +18,10 @@ internal static class Scenarios
         new("outage-reset", Three, (run, _) => run.Faults.IsolateAsync([.. run.Deployment.Members], 30, resets: true)),
         new("pause-two", WithThreads with { Clients = 2 }, (run, oldest) =>
             Task.WhenAll(run.Faults.PauseAsync(Voter(oldest + 1), 30), run.Faults.PauseAsync(Voter(oldest + 2), 30))),
-        new("dead-link", Three, (run, oldest) => run.Faults.CutLinkAsync(Voter(oldest + 1), Voter(oldest + 2), 40)),
+
+        // The downed end rejoins while the link is still dead, so the rebalance that follows may be interrupted.
+        new("dead-link", Three with { HandOffTimeout = 15 }, (run, oldest) =>
+            run.Faults.CutLinkAsync(Voter(oldest + 1), Voter(oldest + 2), 40)),
         new("busy-link", Three, (run, _) => SaturateLinkAsync(run)),
         new("quarantine", Three, QuarantineAsync),
         new("starved-voter", WithThreads with { Clients = 2 }, StarveNeededVoterAsync),
@@ -83,7 +86,7 @@ internal static class Scenarios
     {
         var hosts = Instance.In(run.Deployment.Processes).Where(i => i.End is null && ActorNames.Idle.Contains(i.Actor));
         var stopping = hosts.Select(instance => instance.Process.Index).Except([run.Deployment.Oldest]).Max();
-        var outage = run.Faults.IsolateAsync([run.Deployment.Members.Except([stopping]).Max()], 45);
+        var outage = run.Faults.IsolateAsync([run.Deployment.Members.Except([stopping]).Max()], run.FailoverTime);
         await Task.WhenAll(outage, run.Faults.StopAsync(stopping, Signal.Terminate, 0));
     }
 
