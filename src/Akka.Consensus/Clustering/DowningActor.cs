@@ -109,15 +109,18 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
         _view.Observe(happened);
         if (happened is ClusterEvent.MemberUp)
             LeaseCheck.Of(Context.System).Report();
-        if (happened is ClusterEvent.MemberRemoved && !cluster.IsTerminated)
+        if (happened is ClusterEvent.MemberRemoved removed && !cluster.IsTerminated)
+        {
             cluster.SendCurrentClusterState(Self);
+            _ = Task.Run(() => OrphanedHandOffs.End(cluster, removed.Member));
+        }
+
         _admission.IsLastMember = !_view.Members.Any(m => m.Status == Cluster.MemberStatus.Up && m.Address != cluster.SelfAddress);
         if (_hasJoined || _view.Self is not { } self)
             return;
         _hasJoined = true;
         _admission.DependOn(null);
         new ShutdownWithoutLeases(Context.System).Register();
-        new RegionStopNotifier(Context.System, cluster).Register();
         _retention = Context.ActorOf(
             Props.Create(() => new SystemMessageRetention(cluster)).WithDispatcher("akka.actor.internal-dispatcher"));
 

@@ -9,6 +9,12 @@ namespace Akka.Consensus.Internals;
 /// <param name="RemembersEntities">Whether a shard restarts its entities without a message.</param>
 internal sealed record ShardingSettings(string? Role, bool HasLease, string? Journal, bool RemembersEntities);
 
+/// <summary>A shard's hand-off that is in progress.</summary>
+/// <param name="Worker">The coordinator's child that conducts it.</param>
+/// <param name="From">The region that the shard leaves.</param>
+/// <param name="RegionTerminated">The message that tells the worker that this region has terminated.</param>
+internal sealed record ShardHandOff(IActorRef Worker, IActorRef From, object RegionTerminated);
+
 /// <summary>All that this library knows about Akka.Cluster.Sharding, which it does not reference.</summary>
 internal static class AkkaSharding
 {
@@ -24,7 +30,8 @@ internal static class AkkaSharding
     private static readonly Type? RegionType = TypeOf("ShardRegion");
     private static readonly Type? EnvelopeType = TypeOf("ShardingEnvelope");
     private static readonly Type? ExtractorType = TypeOf("IMessageExtractor");
-    private static readonly Type? RegionStoppedType = TypeOf("ShardCoordinator+RegionStopped");
+    private static readonly Type? WorkerType = TypeOf("ShardCoordinator+RebalanceWorker");
+    private static readonly Type? RegionTerminatedType = TypeOf("ShardCoordinator+RebalanceWorker+ShardRegionTerminated");
 
     /// <summary>False if the application has a version of the package whose shards and regions are not recognized.</summary>
     public static bool IsKnown { get; } = TypeOf("ClusterSharding") is null || (HostsEntities(ShardType) && HostsEntities(RegionType)
@@ -43,12 +50,19 @@ internal static class AkkaSharding
     /// <summary>The singleton manager of a region's coordinator.</summary>
     public static ActorPath CoordinatorOf(ActorPath region) => region.Parent / $"{region.Name}Coordinator";
 
-    /// <summary>The path of a region's coordinator, if it runs on the given member.</summary>
-    public static ActorPath CoordinatorAt(Address member, ActorPath region) =>
-        new RootActorPath(member) / CoordinatorOf(region).Elements / "singleton" / "coordinator";
-
-    /// <summary>The message that a region sends to its coordinator when it has stopped; null if this version has none.</summary>
-    public static object? RegionStopped(IActorRef region) => RegionStoppedType?.GetConstructor([typeof(IActorRef)])?.Invoke([region]);
+    /// <summary>Empty unless the singleton is a shard coordinator that runs in this process.</summary>
+    public static IEnumerable<ShardHandOff> HandOffsOf(ExtendedActorSystem system, ActorPath singleton)
+    {
+        if (system.Provider.RootGuardian.GetChild([.. singleton.Elements, "coordinator"]) is not ActorRefWithCell coordinator
+            || RegionTerminatedType?.GetConstructor([typeof(IActorRef)]) is not { } terminated)
+            yield break;
+        foreach (var child in coordinator.Children.OfType<ActorRefWithCell>())
+        {
+            var props = child.Underlying.Props;
+            if (props.Type == WorkerType && props.Arguments?.OfType<IActorRef>().ToList() is [var region])
+                yield return new ShardHandOff(child, region, terminated.Invoke([region]));
+        }
+    }
 
     /// <summary>The entity type of a shard, a region or a proxy; null for other actors.</summary>
     public static string? TypeNameOf(Props props) =>

@@ -13,7 +13,7 @@ public sealed class InterruptedHandOffSpec : ClusteredHosts
 {
     private const string Timeouts = """
         akka.cluster.sharding.handoff-timeout = 1h
-        akka.coordinated-shutdown.phases { cluster-sharding-shutdown-region.timeout = 2s, cluster-exiting.timeout = 1h }
+        akka.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 2s
         """;
 
     [Fact]
@@ -25,16 +25,13 @@ public sealed class InterruptedHandOffSpec : ClusteredHosts
         var leaving = await StartAsync(AddRegion, Timeouts);
         await UntilUpAsync(staying, leaving);
         Assert.True((await Find<ShardRegion>(leaving).Ask<IActorRef>("b", Patience)).Path.Address.HasLocalScope);
-        var moved = new TaskCompletionSource<Done>(TaskCreationOptions.RunContinuationsAsynchronously);
-        CoordinatedShutdown.Get(leaving.System()).AddTask(CoordinatedShutdown.PhaseClusterExiting, "test", () => moved.Task);
 
         region.Suspend();
-        _ = leaving.StopAsync();
-        await UntilAsync(() => Cluster.Cluster.Get(staying.System()).State.Members.Count(m => m.Status == Cluster.MemberStatus.Up) == 1);
+        await leaving.StopAsync();
+        await UntilAsync(() => Cluster.Cluster.Get(staying.System()).State.Members.Count == 1);
         region.Resume();
 
         Assert.True((await region.Ask<IActorRef>("b", Patience)).Path.Address.HasLocalScope);
-        moved.SetResult(Done.Instance);
     }
 
     private static void AddRegion(AkkaConfigurationBuilder akka) =>
