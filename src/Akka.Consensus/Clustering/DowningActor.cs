@@ -112,7 +112,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
         if (happened is ClusterEvent.MemberRemoved removed && !cluster.IsTerminated)
         {
             cluster.SendCurrentClusterState(Self);
-            _ = Task.Run(() => OrphanedHandOffs.End(cluster, removed.Member));
+            _ = Task.Run(() => OrphanedHandOffs.EndAsync(cluster, removed.Member));
         }
 
         _admission.IsLastMember = !_view.Members.Any(m => m.Status == Cluster.MemberStatus.Up && m.Address != cluster.SelfAddress);

@@ -17,19 +17,21 @@ internal static class OrphanedHandOffs
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Does nothing unless a shard coordinator runs in this process.</summary>
-    public static void End(Cluster.Cluster cluster, Cluster.Member removed)
+    public static async Task EndAsync(Cluster.Cluster cluster, Cluster.Member removed)
     {
         var orphans = LeaseCheck.Of(cluster.System).Singletons.SelectMany(singleton => AkkaSharding.HandOffsOf(cluster.System, singleton))
             .Where(handOff => handOff.From.Path.Address == removed.Address).ToList();
+        if (orphans.Count == 0)
+            return;
 
         // If this process is slow, the regions at that address may already be those of a successor.
-        if (cluster.State.Members.Any(member => member.Address == removed.Address && member.UniqueAddress != removed.UniqueAddress))
-            return;
-        foreach (var orphan in orphans)
-            _ = EndAsync(cluster, orphan);
+        var state = new TaskCompletionSource<Cluster.ClusterEvent.CurrentClusterState>(TaskCreationOptions.RunContinuationsAsynchronously);
+        cluster.SendCurrentClusterState(cluster.System.Provider.CreateFutureRef(state));
+        if ((await state.Task.ConfigureAwait(false)).Members.All(member => member.Address != removed.Address))
+            await Task.WhenAll(orphans.Select(orphan => NotifyAsync(cluster, orphan))).ConfigureAwait(false);
     }
 
-    private static async Task EndAsync(Cluster.Cluster cluster, ShardHandOff handOff)
+    private static async Task NotifyAsync(Cluster.Cluster cluster, ShardHandOff handOff)
     {
         var ended = handOff.Worker.WatchAsync();
         await Task.Delay(cluster.DowningProvider.DownRemovalMargin).ConfigureAwait(false);
