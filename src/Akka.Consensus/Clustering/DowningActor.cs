@@ -112,7 +112,9 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
         if (happened is ClusterEvent.MemberRemoved removed && !cluster.IsTerminated)
         {
             cluster.SendCurrentClusterState(Self);
-            _ = Task.Run(() => OrphanedHandOffs.EndAsync(cluster, removed.Member));
+            _ = Task.Run(() => OrphanedHandOffs.EndAsync(cluster, removed.Member)).ContinueWith(
+                ending => _log.Warning(ending.Exception, "The shards of {0} may wait for handoff-timeout.", removed.Member.Address),
+                CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
         }
 
         _admission.IsLastMember = !_view.Members.Any(m => m.Status == Cluster.MemberStatus.Up && m.Address != cluster.SelfAddress);
@@ -123,6 +125,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
         new ShutdownWithoutLeases(Context.System).Register();
         _retention = Context.ActorOf(
             Props.Create(() => new SystemMessageRetention(cluster)).WithDispatcher("akka.actor.internal-dispatcher"));
+        Context.ActorOf(Props.Create<DroppedHandOffs>().WithDispatcher("akka.actor.internal-dispatcher"));
 
         // The first use of the locks may open a journal, which blocks.
         var system = Context.System;

@@ -32,6 +32,9 @@ internal static class AkkaSharding
     private static readonly Type? ExtractorType = TypeOf("IMessageExtractor");
     private static readonly Type? WorkerType = TypeOf("ShardCoordinator+RebalanceWorker");
     private static readonly Type? RegionTerminatedType = TypeOf("ShardCoordinator+RebalanceWorker+ShardRegionTerminated");
+    private static readonly Type? HandOffType = TypeOf("ShardCoordinator+HandOff");
+    private static readonly Type? ShardStoppedType = TypeOf("ShardCoordinator+ShardStopped");
+    private static readonly Type? StopperType = TypeOf("ShardRegion+HandOffStopper");
 
     /// <summary>False if the application has a version of the package whose shards and regions are not recognized.</summary>
     public static bool IsKnown { get; } = TypeOf("ClusterSharding") is null || (HostsEntities(ShardType) && HostsEntities(RegionType)
@@ -64,6 +67,17 @@ internal static class AkkaSharding
         }
     }
 
+    /// <summary>The response of a shard that has stopped; null unless the message requests its hand-off.</summary>
+    public static object? ConfirmationOf(object message) =>
+        message.GetType() == HandOffType && HandOffType.GetField("Shard")?.GetValue(message) is string id ? ShardStopped(id) : null;
+
+    /// <summary>The response that a shard owes while it stops its entities for a hand-off; null at other times.</summary>
+    public static (IActorRef Worker, object Message)? PendingConfirmationOf(ActorRefWithCell shard) =>
+        (shard.GetSingleChild("HandOffStopper") as ActorRefWithCell)?.Underlying.Props is
+        { Arguments: [_, string id, IActorRef worker, ..] } props && props.Type == StopperType && ShardStopped(id) is { } message
+            ? (worker, message)
+            : null;
+
     /// <summary>The entity type of a shard, a region or a proxy; null for other actors.</summary>
     public static string? TypeNameOf(Props props) =>
         props.Type == RegionType || props.Type == ShardType ? props.Arguments?.FirstOrDefault() as string : null;
@@ -95,6 +109,8 @@ internal static class AkkaSharding
     }
 
     private static Type? TypeOf(string name) => Type.GetType($"{Package}.{name}, {Package}");
+
+    private static object? ShardStopped(string id) => ShardStoppedType?.GetConstructor([typeof(string)])?.Invoke([id]);
 
     private static bool HostsEntities(Type? actor) => actor is not null && actor.GetConstructors().Any(constructor =>
         constructor.GetParameters().Count(p => p.ParameterType == SettingsType || p.ParameterType == typeof(Func<string, Props>)) == 2);

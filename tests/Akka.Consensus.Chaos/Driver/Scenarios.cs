@@ -18,10 +18,7 @@ internal static class Scenarios
         new("outage-reset", Three, (run, _) => run.Faults.IsolateAsync([.. run.Deployment.Members], 30, resets: true)),
         new("pause-two", WithThreads with { Clients = 2 }, (run, oldest) =>
             Task.WhenAll(run.Faults.PauseAsync(Voter(oldest + 1), 30), run.Faults.PauseAsync(Voter(oldest + 2), 30))),
-
-        // The downed end rejoins while the link is still dead, so the rebalance that follows may be interrupted.
-        new("dead-link", Three with { HandOffTimeout = 15 }, (run, oldest) =>
-            run.Faults.CutLinkAsync(Voter(oldest + 1), Voter(oldest + 2), 40)),
+        new("dead-link", Three, (run, oldest) => run.Faults.CutLinkAsync(Voter(oldest + 1), Voter(oldest + 2), 40)),
         new("busy-link", Three, (run, _) => SaturateLinkAsync(run)),
         new("quarantine", Three, QuarantineAsync),
         new("starved-voter", WithThreads with { Clients = 2 }, StarveNeededVoterAsync),

@@ -3,22 +3,29 @@ using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Tests.Hosting;
 using Akka.Hosting;
+using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Clustering;
 
-/// <summary>A region stops before all other regions have acknowledged the hand-off of its shard.</summary>
+/// <summary>A shard whose hand-off is interrupted must move without waiting for Akka's timeout.</summary>
 [Trait("Tier", "gate")]
 public sealed class InterruptedHandOffSpec : ClusteredHosts
 {
     private const string Timeouts = """
         akka.cluster.sharding.handoff-timeout = 1h
+        akka.cluster.sharding.rebalance-interval = 200ms
         akka.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 2s
         """;
 
-    [Fact]
-    public async Task The_shard_should_move_without_waiting_for_the_hand_off_timeout()
+    private StateStoreMode _mode = StateStoreMode.DData;
+
+    [Theory]
+    [InlineData(StateStoreMode.DData)]
+    [InlineData(StateStoreMode.Persistence)]
+    public async Task A_shard_should_move_if_its_region_stops_before_another_has_acknowledged(StateStoreMode mode)
     {
+        _mode = mode;
         var staying = await StartAsync(AddRegion, Timeouts);
         var region = (IInternalActorRef)Find<ShardRegion>(staying);
         await region.Ask<IActorRef>("a", Patience);
@@ -34,6 +41,47 @@ public sealed class InterruptedHandOffSpec : ClusteredHosts
         Assert.True((await region.Ask<IActorRef>("b", Patience)).Path.Address.HasLocalScope);
     }
 
-    private static void AddRegion(AkkaConfigurationBuilder akka) =>
-        akka.WithShardRegion<ShardRegion>("orders", _ => Props.Create<Runner>(), ByText, InDistributedData);
+    [Fact]
+    public async Task A_shard_should_move_if_it_stops_with_the_request_in_its_mailbox()
+    {
+        var (host, entity) = await StartWithTwoShardsAsync();
+        var shard = (ActorRefWithCell)entity.Parent;
+        shard.Suspend();
+        await StartAsync(AddRegion, Timeouts);
+        await UntilAsync(() => shard.Underlying.HasMessages);
+
+        shard.Stop();
+
+        Assert.False((await Find<ShardRegion>(host).Ask<IActorRef>("a", Patience)).Path.Address.HasLocalScope);
+    }
+
+    [Fact]
+    public async Task A_shard_should_move_if_it_loses_its_lease_while_it_stops_its_entities()
+    {
+        var (host, entity) = await StartWithTwoShardsAsync();
+        var gate = new TaskCompletionSource();
+        await Runner.BlockAsync(entity, gate.Task);
+        await StartAsync(AddRegion, Timeouts);
+        await UntilAsync(() => entity.Underlying.HasMessages);
+        var locks = ReplicatedLocks.Get(host.System());
+        var lease = (await locks.ListAsync()).Single(held => held.Name.EndsWith("orders-a", StringComparison.Ordinal));
+
+        await locks.ForceReleaseAsync(lease.Name, lease.Token, "test");
+        await UntilAsync(() => ((ActorRefWithCell)entity.Parent).Children.Count() == 1);
+        gate.SetResult();
+
+        Assert.False((await Find<ShardRegion>(host).Ask<IActorRef>("a", Patience)).Path.Address.HasLocalScope);
+    }
+
+    /// <returns>The host, and the entity whose shard Akka moves to the next member.</returns>
+    private async Task<(IHost Host, ActorRefWithCell Entity)> StartWithTwoShardsAsync()
+    {
+        var host = await StartAsync(AddRegion, Timeouts);
+        var entity = await Find<ShardRegion>(host).Ask<ActorRefWithCell>("a", Patience);
+        await Find<ShardRegion>(host).Ask<IActorRef>("b", Patience);
+        return (host, entity);
+    }
+
+    private void AddRegion(AkkaConfigurationBuilder akka) =>
+        akka.WithShardRegion<ShardRegion>("orders", _ => Props.Create<Runner>(), ByText, new ShardOptions { StateStoreMode = _mode });
 }

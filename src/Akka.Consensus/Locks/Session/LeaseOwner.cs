@@ -89,6 +89,10 @@ internal sealed class LeaseOwner
             if (lost != _lastGrant || !HasNoMargin)
                 return;
 
+            // The child that would confirm a hand-off is stopped too, and Akka would block the shard for handoff-timeout.
+            if (IsShard && AkkaSharding.PendingConfirmationOf(Actor) is var (worker, confirmation))
+                _ = Task.Run(() => Actor.WatchAsync().PipeTo(worker, success: _ => confirmation));
+
             // A stop overtakes the mailbox. Akka passes it on to the children only after their parent's current message.
             var pending = new Stack<IActorRef>(IsShard ? [Actor] : Users);
             while (pending.TryPop(out var next))
