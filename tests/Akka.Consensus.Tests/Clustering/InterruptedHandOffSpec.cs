@@ -1,7 +1,9 @@
 using Akka.Actor;
+using Akka.Actor.Dsl;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Tests.Hosting;
+using Akka.Event;
 using Akka.Hosting;
 using Microsoft.Extensions.Hosting;
 using Xunit;
@@ -15,6 +17,7 @@ public sealed class InterruptedHandOffSpec : ClusteredHosts
     private const string Timeouts = """
         akka.cluster.sharding.handoff-timeout = 1h
         akka.cluster.sharding.rebalance-interval = 200ms
+        akka.cluster.sharding.coordinator-failure-backoff = 200ms
         akka.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 2s
         """;
 
@@ -69,6 +72,24 @@ public sealed class InterruptedHandOffSpec : ClusteredHosts
         await locks.ForceReleaseAsync(lease.Name, lease.Token, "test");
         await UntilAsync(() => ((ActorRefWithCell)entity.Parent).Children.Count() == 1);
         gate.SetResult();
+
+        Assert.False((await Find<ShardRegion>(host).Ask<IActorRef>("a", Patience)).Path.Address.HasLocalScope);
+    }
+
+    [Fact]
+    public async Task A_shard_should_move_if_its_coordinator_restarts_while_it_stops_its_entities()
+    {
+        var (host, entity) = await StartWithTwoShardsAsync();
+        var gate = new TaskCompletionSource();
+        await Runner.BlockAsync(entity, gate.Task);
+        await StartAsync(AddRegion, Timeouts);
+        await UntilAsync(() => entity.Underlying.HasMessages);
+        var system = host.System();
+        system.EventStream.Subscribe<UnhandledMessage>(system.ActorOf(actor => actor.Receive<UnhandledMessage>(
+            ignored => ignored.Message.GetType().Name == "HandOff", (_, _) => gate.TrySetResult())));
+
+        system.Stop(await system.ActorSelection("/system/sharding/ordersCoordinator/singleton/coordinator").ResolveOne(Patience));
+        await gate.Task.WaitAsync(Patience);
 
         Assert.False((await Find<ShardRegion>(host).Ask<IActorRef>("a", Patience)).Path.Address.HasLocalScope);
     }
