@@ -113,7 +113,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
         {
             cluster.SendCurrentClusterState(Self);
             _ = Task.Run(() => OrphanedHandOffs.EndAsync(cluster, removed.Member)).ContinueWith(
-                ending => _log.Warning(ending.Exception, "The shards of {0} may wait for handoff-timeout.", removed.Member.Address),
+                ending => _log.Error(ending.Exception!, "The shards of {0} may wait for handoff-timeout.", removed.Member.Address),
                 CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
         }
 
