@@ -34,6 +34,9 @@ internal static class AkkaSharding
     private static readonly Type? RegionTerminatedType = TypeOf("ShardCoordinator+RebalanceWorker+ShardRegionTerminated");
     private static readonly Type? HandOffType = TypeOf("ShardCoordinator+HandOff");
     private static readonly Type? ShardStoppedType = TypeOf("ShardCoordinator+ShardStopped");
+    private static readonly Type? BeginHandOffType = TypeOf("ShardCoordinator+BeginHandOff");
+    private static readonly Type? GetHomeType = TypeOf("ShardCoordinator+GetShardHome");
+    private static readonly Type? HomeType = TypeOf("ShardCoordinator+ShardHome");
     private static readonly Type? StopperType = TypeOf("ShardRegion+HandOffStopper");
 
     /// <summary>False if the application has a version of the package whose shards and regions are not recognized.</summary>
@@ -69,7 +72,7 @@ internal static class AkkaSharding
 
     /// <summary>The response of a shard that has stopped; null unless the message requests its hand-off.</summary>
     public static object? ConfirmationOf(object message) =>
-        message.GetType() == HandOffType && HandOffType.GetField("Shard")?.GetValue(message) is string id ? ShardStopped(id) : null;
+        message.GetType() == HandOffType && Field(message, "Shard") is string id ? ShardStopped(id) : null;
 
     /// <summary>The response that a shard owes while it stops its entities for a hand-off; null at other times.</summary>
     public static (IActorRef Worker, object Message)? PendingConfirmationOf(ActorRefWithCell shard) =>
@@ -77,6 +80,16 @@ internal static class AkkaSharding
         { Arguments: [_, string id, IActorRef worker, ..] } props && props.Type == StopperType && ShardStopped(id) is { } message
             ? (worker, message)
             : null;
+
+    /// <summary>The message that makes a region forget where a shard runs.</summary>
+    public static object? BeginHandOff(string shardId) => Create(BeginHandOffType, shardId);
+
+    /// <summary>The message that asks a coordinator for a shard's region. It allocates a shard that has none.</summary>
+    public static object? GetShardHome(string shardId) => Create(GetHomeType, shardId);
+
+    /// <summary>Null unless the message is the response to <see cref="GetShardHome"/>.</summary>
+    public static (string ShardId, IActorRef Region)? HomeIn(object message) =>
+        message.GetType() == HomeType && Field(message, "Shard") is string id && Field(message, "Ref") is IActorRef at ? (id, at) : null;
 
     /// <summary>The entity type of a shard, a region or a proxy; null for other actors.</summary>
     public static string? TypeNameOf(Props props) =>
@@ -110,7 +123,11 @@ internal static class AkkaSharding
 
     private static Type? TypeOf(string name) => Type.GetType($"{Package}.{name}, {Package}");
 
-    private static object? ShardStopped(string id) => ShardStoppedType?.GetConstructor([typeof(string)])?.Invoke([id]);
+    private static object? ShardStopped(string id) => Create(ShardStoppedType, id);
+
+    private static object? Create(Type? message, string shardId) => message?.GetConstructor([typeof(string)])?.Invoke([shardId]);
+
+    private static object? Field(object message, string name) => message.GetType().GetField(name)?.GetValue(message);
 
     private static bool HostsEntities(Type? actor) => actor is not null && actor.GetConstructors().Any(constructor =>
         constructor.GetParameters().Count(p => p.ParameterType == SettingsType || p.ParameterType == typeof(Func<string, Props>)) == 2);
