@@ -20,6 +20,9 @@ internal sealed record Layout(int Learners = 0, int Clients = 0)
     /// <summary>Whether its entities persist each request, in one SQLite database.</summary>
     public bool IsPersistent { get; init; }
 
+    /// <summary>Whether the coordinator of its entities uses Akka's default, the in-memory journal, which a failover loses.</summary>
+    public bool HasInMemoryCoordinator { get; init; }
+
     /// <summary>Whether it also transfers money between sharded accounts. That needs embedded voters.</summary>
     public bool HasBank { get; init; }
 

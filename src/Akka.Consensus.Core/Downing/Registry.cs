@@ -1,4 +1,5 @@
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Core.Downing;
 
@@ -6,7 +7,8 @@ namespace Akka.Consensus.Core.Downing;
 /// <param name="Node">Its consensus node; null if it has none.</param>
 /// <param name="Token">The token of the grant. A higher one was granted later.</param>
 /// <param name="RetainsMessages">See <see cref="ClusterLocks.RetainsMessages"/>.</param>
-internal readonly record struct Registration(NodeId? Node, FencingToken Token, bool RetainsMessages);
+/// <param name="Session">The session that holds the lock, and the member's leases.</param>
+internal readonly record struct Registration(NodeId? Node, FencingToken Token, bool RetainsMessages, SessionId Session);
 
 /// <summary>What the log says about the members of one Akka cluster: the held <see cref="ClusterLocks"/>, and the voters.</summary>
 internal sealed class Registry
@@ -22,7 +24,7 @@ internal sealed class Registry
             if (held.Value is not { } value)
                 continue;
             if (IdIn(ClusterLocks.MemberPrefix) is { } member)
-                Members[member] = new Registration(ClusterLocks.NodeIn(value), held.Token, ClusterLocks.RetainsMessages(value));
+                Members[member] = new Registration(ClusterLocks.NodeIn(value), held.Token, ClusterLocks.RetainsMessages(value), held.Session);
             else if (IdIn(ClusterLocks.DownedPrefix) is { } downed)
                 Downed[downed] = value;
             else if (IdIn(ClusterLocks.LinkPrefix) is { } reporter)

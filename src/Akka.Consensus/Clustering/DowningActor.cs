@@ -24,7 +24,6 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
     private readonly ViewPublisher _publisher = new(cluster.SelfUniqueAddress.Uid);
     private bool _hasJoined;
     private IActorRef _retention = ActorRefs.Nobody;
-    private List<IActorRef> _shardChecks = [];
     private Started? _started;
     private LockHandle? _memberLock;
 
@@ -185,16 +184,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
             + "Some singletons and shards are unreachable until the members of one have been downed, and have restarted.";
         if (problem is not null && _admission.SecondCluster is null)
             _log.Warning("{0}", problem);
-        if (problem is null && _admission.SecondCluster is not null)
-            RestartShardChecks();
         _admission.SecondCluster = problem;
-    }
-
-    private void RestartShardChecks()
-    {
-        _shardChecks.ForEach(Context.Stop);
-        _shardChecks = [.. LeaseCheck.Of(Context.System).Regions.Select(region =>
-            Context.ActorOf(Props.Create<StrayShards>(cluster, region).WithDispatcher("akka.actor.internal-dispatcher")))];
     }
 
     private void Execute(IOutcome? outcome, SessionClient client)

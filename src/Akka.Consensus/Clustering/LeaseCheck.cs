@@ -74,7 +74,7 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
         foreach (var region in Regions.Where(UsesInMemoryJournal).Select(region => region.Path.Name).Where(IsNew))
         {
             system.ConsensusLog().Warning("The coordinator of the shard region '{0}' keeps its state in the in-memory journal. After a "
-                + "failover it allocates running shards again, and their leases are refused. Set StateStoreMode.DData "
+                + "failover it allocates running shards again, which are unavailable until they have moved. Set StateStoreMode.DData "
                 + "(akka.cluster.sharding.state-store-mode = ddata), or use a journal that all members share.", region);
         }
 

@@ -1,65 +1,100 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.Consensus.Actors;
+using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Internals;
-using Akka.Event;
+using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Names;
 
 namespace Akka.Consensus.Clustering;
 
 /// <summary>
-/// Stops those shards of a local region that the coordinator has allocated to another. Distributed Data gossips by address, so a second
-/// cluster can overwrite the coordinator's state. A shard that it has forgotten would keep the lease from its new owner for ever.
+/// When two regions have started the same shard, stops the instance to which the coordinator has not allocated it. A coordinator forgets
+/// running shards if its journal is in memory, or if a second cluster has overwritten its state in Distributed Data. Plain Akka then runs
+/// both instances. With leases, the second would wait until the first one's process exits.
 /// </summary>
 /// <remarks>
-/// Stopping a shard is always safe: its lease is released after its entities have stopped, and its region asks the coordinator again.
-/// The check never ends, because a region restarts a stopped shard on its next message, without asking.
+/// Only the lease keeps the instances apart, and it is released after the entities have stopped. So an outdated response costs at most a
+/// restart of the shard. The stray's region forgets the allocation first, or it would start the shard again without asking.
 /// </remarks>
-internal sealed class StrayShards(Cluster.Cluster cluster, ActorRefWithCell region) : UntypedActor, IWithTimers
+/// <param name="waiting">A shard of this process whose lease is refused.</param>
+internal sealed class StrayShards(LeaseOwner waiting)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly HashSet<IActorRef> _checked = [];
-    private Dictionary<string, IActorRef> _asked = [];
+    private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(waiting.Actor.Underlying.System);
+    private readonly ActorRefWithCell _region = (ActorRefWithCell)waiting.Actor.Parent;
+    private readonly string _id = Uri.UnescapeDataString(waiting.Actor.Path.Name);
 
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    protected override void PreStart() => Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, TimeSpan.Zero, Interval);
-
-    protected override void OnReceive(object message)
+    /// <summary>Does nothing unless the holder is another member of this cluster, and the coordinator responds.</summary>
+    /// <param name="session">The session that holds the shard's lease.</param>
+    public async Task RepairAsync(SessionId session)
     {
-        if (message is Tick)
-            cluster.SendCurrentClusterState(Self);
-        else if (message is ClusterEvent.CurrentClusterState state)
-            AskCoordinator(state.Members);
-        else if (AkkaSharding.HomeIn(message) is var (id, home) && _asked.Remove(id, out var shard))
-            Check(id, shard, home);
-    }
-
-    private void AskCoordinator(IEnumerable<Member> members)
-    {
-        var role = AkkaSharding.RoleOf(region.Underlying.Props);
-        var hosts = members.Where(member => member.Status == Cluster.MemberStatus.Up && (role is null or "" || member.HasRole(role)));
-        if (hosts.Min(Member.AgeOrdering) is not { } oldest)
+        if (await FindOtherMemberAsync(session).ConfigureAwait(false) is not { } holder
+            || await AskCoordinatorAsync().ConfigureAwait(false) is not { } allocated
+            || waiting.WaitingSince is null)
             return;
-        var path = AkkaSharding.CoordinatorOf(region.Path) / "singleton" / "coordinator";
-        var coordinator = Context.ActorSelection(new RootActorPath(oldest.Address) / path.Elements);
-        _checked.IntersectWith(region.Children);
-        _asked = region.Children.Except(_checked).ToDictionary(shard => Uri.UnescapeDataString(shard.Path.Name));
-        foreach (var request in _asked.Keys.Select(AkkaSharding.GetShardHome).OfType<object>())
-            coordinator.Tell(request, Self);
+        if (allocated.Equals(_region))
+            HandOff(holder.Address);
+        else
+            StopWaiting(allocated.Path.Address);
     }
 
-    private void Check(string id, IActorRef shard, IActorRef home)
+    private async Task<Member?> FindOtherMemberAsync(SessionId session)
     {
-        _checked.Add(shard);
-        if (home.Equals(region) || !region.Children.Contains(shard) || AkkaSharding.BeginHandOff(id) is not { } forget)
-            return;
-        _log.Warning("Stopping {0}, because its coordinator has allocated it to {1}. A second cluster may have overwritten its state.",
-            shard.Path.ToStringWithoutAddress(), home.Path.Address);
-        region.Tell(forget, Self);
-
-        // A shard that waits for its lease would not process a hand-off.
-        Context.Stop(shard);
+        var name = ClusterName.Of(_cluster.System);
+        var client = _cluster.System.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client;
+        if (await RegistryReader.TryReadAsync(client, name).ConfigureAwait(false) is not { } registry)
+            return null;
+        var holder = registry.Members.FirstOrDefault(member => member.Value.Session == session).Key;
+        return _cluster.State.Members.FirstOrDefault(member =>
+            member.Address != _cluster.SelfAddress && ClusterName.OfMember(name, member.UniqueAddress) == holder);
     }
+
+    /// <returns>The region to which the shard is allocated; null if there is no response.</returns>
+    private async Task<IActorRef?> AskCoordinatorAsync()
+    {
+        var role = AkkaSharding.RoleOf(_region.Underlying.Props);
+        var hosts = _cluster.State.Members.Where(m => m.Status == Cluster.MemberStatus.Up && (role is null or "" || m.HasRole(role)));
+        if (hosts.Min(Member.AgeOrdering) is not { } oldest || AkkaSharding.GetShardHome(_id) is not { } request)
+            return null;
+        var path = AkkaSharding.CoordinatorOf(_region.Path) / "singleton" / "coordinator";
+        var coordinator = _cluster.System.ActorSelection(new RootActorPath(oldest.Address) / path.Elements);
+        try
+        {
+            return AkkaSharding.RegionIn(await coordinator.Ask(request, Patience).ConfigureAwait(false));
+        }
+        catch (AskTimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private void HandOff(Address holder)
+    {
+        if (AkkaSharding.BeginHandOff(_id) is not { } forget || AkkaSharding.HandOff(_id) is not { } stop)
+            return;
+        _cluster.System.ConsensusLog().Warning("Handing off {0} on {1}, because its coordinator has allocated it to this node. "
+            + "The coordinator may have lost its state.", waiting.Actor.Path.ToStringWithoutAddress(), holder);
+
+        // Untrusted mode would drop a selection of the region.
+        var region = _cluster.System.Provider.ResolveActorRef(new RootActorPath(holder) / _region.Path.Elements);
+        Send(region, forget);
+        Send(region, stop);
+    }
+
+    private void StopWaiting(Address allocated)
+    {
+        if (AkkaSharding.BeginHandOff(_id) is not { } forget)
+            return;
+        _cluster.System.ConsensusLog().Warning("Stopping {0}, because its coordinator has allocated it to {1}. "
+            + "The coordinator may have lost its state.", waiting.Actor.Path.ToStringWithoutAddress(), allocated);
+        Send(_region, forget);
+
+        // A shard that waits for its lease has no entities, and would not process a hand-off.
+        waiting.Actor.Stop();
+    }
+
+    /// <summary>Discards the response. With Akka's <c>IgnoreRef</c> as the sender, a remote receiver would close the connection.</summary>
+    private static void Send(IActorRef region, object message) =>
+        _ = region.Ask(message, Patience).ContinueWith(static response => response.Exception, TaskScheduler.Default);
 }

@@ -84,12 +84,14 @@ internal static class AkkaSharding
     /// <summary>The message that makes a region forget where a shard runs.</summary>
     public static object? BeginHandOff(string shardId) => Create(BeginHandOffType, shardId);
 
+    /// <summary>The message that makes a region stop a shard gracefully.</summary>
+    public static object? HandOff(string shardId) => Create(HandOffType, shardId);
+
     /// <summary>The message that asks a coordinator for a shard's region. It allocates a shard that has none.</summary>
     public static object? GetShardHome(string shardId) => Create(GetHomeType, shardId);
 
     /// <summary>Null unless the message is the response to <see cref="GetShardHome"/>.</summary>
-    public static (string ShardId, IActorRef Region)? HomeIn(object message) =>
-        message.GetType() == HomeType && Field(message, "Shard") is string id && Field(message, "Ref") is IActorRef at ? (id, at) : null;
+    public static IActorRef? RegionIn(object message) => message.GetType() == HomeType ? Field(message, "Ref") as IActorRef : null;
 
     /// <summary>The entity type of a shard, a region or a proxy; null for other actors.</summary>
     public static string? TypeNameOf(Props props) =>

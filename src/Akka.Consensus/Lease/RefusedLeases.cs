@@ -1,7 +1,9 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Clustering;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Locks.Session;
 
 namespace Akka.Consensus.Lease;
@@ -14,6 +16,10 @@ internal sealed class RefusedLeases(ActorSystem system) : IExtension
     // An owner that stops asking does not always release, so a refusal also ends by its age.
     private static readonly TimeSpan Recent = TimeSpan.FromSeconds(30);
 
+    // A single refusal may be a slow hand-over.
+    private static readonly TimeSpan FirstRepair = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RepairInterval = TimeSpan.FromSeconds(5);
+
     private readonly ConditionalWeakTable<LeaseOwner, Refusal> _refusals = [];
 
     /// <summary>One description for each lease that has been refused for long, and still is.</summary>
@@ -23,7 +29,9 @@ internal sealed class RefusedLeases(ActorSystem system) : IExtension
 
     public static RefusedLeases Of(ActorSystem system) => system.WithExtension<RefusedLeases, Provider>();
 
-    /// <summary>Records a refusal. Warns once, when the session of a crashed holder would have expired.</summary>
+    /// <summary>
+    /// Records a refusal, and looks for <see cref="StrayShards"/>. Warns once, when the session of a crashed holder would have expired.
+    /// </summary>
     public async Task AddAsync(LeaseOwner owner, Acquire request, TimeSpan timeToLive)
     {
         if (owner.WaitingSince is not { } since)
@@ -31,6 +39,12 @@ internal sealed class RefusedLeases(ActorSystem system) : IExtension
         if (!_refusals.TryGetValue(owner, out var refusal) || refusal.WaitingSince != since)
             _refusals.AddOrUpdate(owner, refusal = new Refusal(since));
         refusal.Last = Clock.Now;
+        if (owner is { IsShard: true, HasNoMargin: true } && refusal.Last >= refusal.NextRepair)
+        {
+            refusal.NextRepair = refusal.Last + RepairInterval;
+            _ = RepairAsync(owner, request);
+        }
+
         var lasted = refusal.Last - refusal.First;
         if (refusal.Problem is not null || (lasted < 1.5 * timeToLive && lasted < Recent))
             return;
@@ -40,6 +54,19 @@ internal sealed class RefusedLeases(ActorSystem system) : IExtension
             + $"{held.Holder}{(held.Node is null ? "" : $" on {held.Node}")}, in session {held.Session}. Check whether that process is "
             + "stuck, or belongs to another cluster with the same system name.";
         system.ConsensusLog().Warning("{0}", refusal.Problem);
+    }
+
+    private async Task RepairAsync(LeaseOwner shard, Acquire request)
+    {
+        try
+        {
+            if (await FindHolderAsync(request).ConfigureAwait(false) is { } held)
+                await new StrayShards(shard).RepairAsync(new SessionId(held.Session)).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            system.ConsensusLog().Error(failure, "The allocation of {0} could not be checked.", shard.Actor.Path.ToStringWithoutAddress());
+        }
     }
 
     private async Task<Locks.LockStatus?> FindHolderAsync(Acquire request)
@@ -68,6 +95,8 @@ internal sealed class RefusedLeases(ActorSystem system) : IExtension
         public TimeSpan First { get; } = Clock.Now;
 
         public TimeSpan Last { get; set; }
+
+        public TimeSpan NextRepair { get; set; } = Clock.Now + FirstRepair;
 
         public string? Problem { get; set; }
     }

@@ -158,7 +158,10 @@ internal sealed class Member(Layout layout, int index)
     private void AddActors(AkkaConfigurationBuilder akka) => akka
         .WithSingleton<IdleKey>("idle", PropsOf(ActorNames.Singleton))
         .WithSingleton<BusyKey>("busy", PropsOf(ActorNames.BusySingleton))
-        .WithShardRegion<EntityKey>("entity", PropsOf, new ShardPerEntity(), new ShardOptions { StateStoreMode = StateStoreMode.DData })
+        .WithShardRegion<EntityKey>("entity", PropsOf, new ShardPerEntity(), new ShardOptions
+        {
+            StateStoreMode = layout.HasInMemoryCoordinator ? StateStoreMode.Persistence : StateStoreMode.DData,
+        })
         .WithShardRegion<RememberedKey>("remembered", PropsOf, new ShardPerEntity(), new ShardOptions
         {
             StateStoreMode = StateStoreMode.DData,

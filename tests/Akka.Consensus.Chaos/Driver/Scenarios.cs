@@ -24,6 +24,7 @@ internal static class Scenarios
         new("starved-voter", WithThreads with { Clients = 2 }, StarveNeededVoterAsync),
         new("hand-over", Three with { Backlog = 120 }, (run, _) => HandOverAsync(run)),
         new("interrupted-hand-off", Three with { Clients = 2 }, (run, _) => InterruptHandOffAsync(run)),
+        new("forgotten-shards", Three with { HasInMemoryCoordinator = true }, (run, _) => HandOverAsync(run)),
         new("roll", Three, (run, _) => RollAsync(run)),
         new("stop-all", Three with { Backlog = 0 }, (run, _) => StopAllAsync(run)),
         new("bank", Three with { Backlog = 0, HasBank = true }, (run, _) => BankAudit.MeasureAsync(run)) { HasOwnFigures = true },

@@ -1,42 +1,104 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
-using Akka.Consensus.Clustering;
-using Akka.Consensus.Tests.Hosting;
+using Akka.Consensus.Hosting;
 using Akka.Hosting;
+using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Clustering;
 
-/// <summary>A region runs a shard that its coordinator has forgotten. The chaos test's <c>two-clusters</c> has the real cause.</summary>
+/// <summary>Two regions start the same shard. In the chaos test's <c>two-clusters</c>, a second cluster causes that.</summary>
 [Trait("Tier", "gate")]
 public sealed class StrayShardsSpec : ClusteredHosts
 {
     private const string Stray = "a/b c";
+    private const string Role = "orders";
+    private const string NoRebalancing = "akka.cluster.sharding.rebalance-interval = 1h";
 
     [Fact]
-    public async Task Only_the_forgotten_shard_should_move_to_its_new_region()
+    public async Task Only_a_forgotten_shard_should_be_handed_off_even_between_hardened_members()
     {
-        var oldest = await StartAsync(AddRegion);
-        await Find<ShardRegion>(oldest).Ask<IActorRef>("first", Patience);
-        var other = await StartAsync(AddRegion);
-        await UntilUpAsync(oldest, other);
-        var region = (ActorRefWithCell)Find<ShardRegion>(other);
-        var known = await region.Ask<ActorRefWithCell>("second", Patience);
-        var hostShard = typeof(ShardRegion).Assembly.GetType("Akka.Cluster.Sharding.ShardCoordinator+HostShard", throwOnError: true)!;
-        await region.Ask(Activator.CreateInstance(hostShard, Stray)!, Patience);
-        var forgotten = await region.Ask<ActorRefWithCell>(Stray, Patience);
-        var empty = Find<ShardRegion>(await StartAsync(AddRegion));
-        var successor = empty.Ask<IActorRef>(Stray, Patience);
-        await UntilAsync(() => ((ActorRefWithCell)empty).Children.Any());
+        var handedOff = new ConcurrentQueue<IActorRef>();
+        var oldest = await StartHardenedAsync();
+        await AskAsync(oldest, "first");
+        var holder = await StartHardenedAsync();
+        await UntilUpAsync(oldest, holder);
+        var known = await AskAsync(holder, "second");
+        await StartUnallocatedAsync(holder, Stray);
+        var forgotten = await AskAsync(holder, Stray);
 
-        other.System().ActorOf(Props.Create<StrayShards>(Cluster.Cluster.Get(other.System()), region));
+        var successor = await AskAsync(await StartHardenedAsync(), Stray);
 
-        await forgotten.WatchAsync().WaitAsync(Patience);
-        Assert.Equal((await successor).Path.Uid, (await region.Ask<IActorRef>(Stray, Patience)).Path.Uid);
-        Assert.Same(known, await region.Ask<IActorRef>("second", Patience));
+        Assert.True(successor.Path.Address.HasLocalScope);
+        Assert.Same(forgotten, Assert.Single(handedOff));
+        Assert.Equal(successor.Path.Uid, (await AskAsync(holder, Stray)).Path.Uid);
+        Assert.Same(known, await AskAsync(holder, "second"));
+
+        Task<IHost> StartHardenedAsync() => StartAsync(akka => akka.WithHardenedSerialization().WithShardRegion<ShardRegion>("orders",
+            _ => Props.Create<Entity>(handedOff), ByText,
+            new() { StateStoreMode = StateStoreMode.DData, HandOffStopMessage = Done.Instance }), NoRebalancing);
     }
 
-    private static void AddRegion(AkkaConfigurationBuilder akka) =>
-        akka.WithShardRegion<ShardRegion>("orders", _ => Props.Create<Runner>(), ByText, InDistributedData);
+    [Fact]
+    public async Task A_shard_should_move_if_a_new_coordinator_has_an_empty_journal()
+    {
+        var voter = await StartAsync();
+        var oldest = await StartInRoleAsync();
+        await AskAsync(oldest, "first");
+        var holder = await StartInRoleAsync();
+        await UntilUpAsync(voter, oldest, holder);
+        var forgotten = await AskAsync(holder, Stray);
+        await oldest.StopAsync();
+        await AskAsync(holder, "second");
+
+        var successor = await AskAsync(await StartInRoleAsync(), Stray);
+
+        await forgotten.WatchAsync().WaitAsync(Patience);
+        Assert.True(successor.Path.Address.HasLocalScope);
+        Assert.Equal(successor.Path.Uid, (await AskAsync(holder, Stray)).Path.Uid);
+
+        Task<IHost> StartInRoleAsync() => StartAsync(
+            akka => akka.WithShardRegion<ShardRegion>("orders", _ => Props.Create<Runner>(), ByText, new() { Role = Role }),
+            NoRebalancing, Role);
+    }
+
+    [Fact]
+    public async Task A_shard_that_is_allocated_to_the_holder_should_stay_there()
+    {
+        var holder = await StartAsync(AddRegion, NoRebalancing);
+        var entity = await AskAsync(holder, Stray);
+        var other = await StartAsync(AddRegion, NoRebalancing);
+        await UntilUpAsync(holder, other);
+
+        await StartUnallocatedAsync(other, Stray);
+
+        await UntilAsync(() => !((ActorRefWithCell)Find<ShardRegion>(other)).Children.Any());
+        Assert.Equal(entity.Path.Uid, (await AskAsync(other, Stray)).Path.Uid);
+
+        static void AddRegion(AkkaConfigurationBuilder akka) =>
+            akka.WithShardRegion<ShardRegion>("orders", _ => Props.Create<Runner>(), ByText, InDistributedData);
+    }
+
+    private static Task<IActorRef> AskAsync(IHost host, string entity) => Find<ShardRegion>(host).Ask<IActorRef>(entity, Patience);
+
+    private static Task<object> StartUnallocatedAsync(IHost host, string shard)
+    {
+        var hostShard = typeof(ShardRegion).Assembly.GetType("Akka.Cluster.Sharding.ShardCoordinator+HostShard", throwOnError: true)!;
+        return Find<ShardRegion>(host).Ask(Activator.CreateInstance(hostShard, shard)!, Patience);
+    }
+
+    private sealed class Entity : ReceiveActor
+    {
+        public Entity(ConcurrentQueue<IActorRef> handedOff)
+        {
+            Receive<string>(_ => Sender.Tell(Self));
+            Receive<Done>(_ =>
+            {
+                handedOff.Enqueue(Self);
+                Context.Stop(Self);
+            });
+        }
+    }
 }

@@ -38,7 +38,8 @@ public sealed class StructureSpec
             ["Client"],
             ["Locks"],
             ["Elections"],
-            ["Lease", "Transactions", "Administration", "Clustering"],
+            ["Transactions", "Administration", "Clustering"],
+            ["Lease"],
             ["Inspection"]));
 
     [Fact]
