@@ -19,6 +19,14 @@ internal sealed class ClusterView(Cluster.Cluster cluster)
 
     public IEnumerable<Member> Members => _members.Values;
 
+    /// <summary>The present members, for a caller that does not follow the events. Thread-safe.</summary>
+    public static async Task<IReadOnlyCollection<Member>> ReadMembersAsync(Cluster.Cluster cluster)
+    {
+        var state = new TaskCompletionSource<ClusterEvent.CurrentClusterState>(TaskCreationOptions.RunContinuationsAsynchronously);
+        cluster.SendCurrentClusterState(cluster.System.Provider.CreateFutureRef(state));
+        return (await state.Task.ConfigureAwait(false)).Members;
+    }
+
     public string IdOf(UniqueAddress member) => ClusterName.OfMember(_name, member);
 
     public bool IsReachable(Member member) => !_unreachable.Contains(IdOf(member.UniqueAddress));

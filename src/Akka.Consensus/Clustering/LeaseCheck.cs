@@ -71,7 +71,7 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
     {
         foreach (var problem in FindUnleased().Select(Describe).Where(IsNew))
             system.ConsensusLog().Error("{0}", problem);
-        foreach (var region in Regions.Where(UsesInMemoryJournal).Select(region => region.Path.Name).Where(IsNew))
+        foreach (var region in Regions.Where(AkkaSharding.UsesInMemoryJournal).Select(region => region.Path.Name).Where(IsNew))
         {
             system.ConsensusLog().Warning("The coordinator of the shard region '{0}' keeps its state in the in-memory journal. After a "
                 + "failover it allocates running shards again, which are unavailable until they have moved. Set StateStoreMode.DData "
@@ -92,13 +92,6 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
         var extended = (ExtendedActorSystem)system;
         var top = ChildrenOf(extended.Guardian).Concat(ChildrenOf(extended.SystemGuardian)).ToList();
         return top.Concat(top.SelectMany(ChildrenOf));
-    }
-
-    private bool UsesInMemoryJournal(ActorRefWithCell region)
-    {
-        const string InMemory = "akka.persistence.journal.inmem";
-        var plugin = AkkaSharding.OfRegion(region.Underlying.Props)?.Journal;
-        return (plugin == "" ? system.Settings.Config.GetString("akka.persistence.journal.plugin", InMemory) : plugin) == InMemory;
     }
 
     private static IEnumerable<ActorRefWithCell> ChildrenOf(IActorRef actor) =>

@@ -25,9 +25,7 @@ internal static class OrphanedHandOffs
             return;
 
         // If this process is slow, the regions at that address may already be those of a successor.
-        var state = new TaskCompletionSource<Cluster.ClusterEvent.CurrentClusterState>(TaskCreationOptions.RunContinuationsAsynchronously);
-        cluster.SendCurrentClusterState(cluster.System.Provider.CreateFutureRef(state));
-        if ((await state.Task.ConfigureAwait(false)).Members.All(member => member.Address != removed.Address))
+        if ((await ClusterView.ReadMembersAsync(cluster).ConfigureAwait(false)).All(member => member.Address != removed.Address))
             await Task.WhenAll(orphans.Select(orphan => NotifyAsync(cluster, orphan))).ConfigureAwait(false);
     }
 

@@ -23,14 +23,15 @@ internal sealed class StrayShards(LeaseOwner waiting)
 
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(waiting.Actor.Underlying.System);
     private readonly ActorRefWithCell _region = (ActorRefWithCell)waiting.Actor.Parent;
-    private readonly string _id = Uri.UnescapeDataString(waiting.Actor.Path.Name);
+    private readonly string _id = AkkaSharding.IdOf(waiting.Actor);
 
     /// <summary>Does nothing unless the holder is another member of this cluster, and the coordinator responds.</summary>
     /// <param name="session">The session that holds the shard's lease.</param>
     public async Task RepairAsync(SessionId session)
     {
-        if (await FindOtherMemberAsync(session).ConfigureAwait(false) is not { } holder
-            || await AskCoordinatorAsync().ConfigureAwait(false) is not { } allocated
+        var members = await ClusterView.ReadMembersAsync(_cluster).ConfigureAwait(false);
+        if (await FindOtherMemberAsync(members, session).ConfigureAwait(false) is not { } holder
+            || await AskCoordinatorAsync(members).ConfigureAwait(false) is not { } allocated
             || waiting.WaitingSince is null)
             return;
         if (allocated.Equals(_region))
@@ -39,22 +40,21 @@ internal sealed class StrayShards(LeaseOwner waiting)
             StopWaiting(allocated.Path.Address);
     }
 
-    private async Task<Member?> FindOtherMemberAsync(SessionId session)
+    private async Task<Member?> FindOtherMemberAsync(IEnumerable<Member> members, SessionId session)
     {
         var name = ClusterName.Of(_cluster.System);
         var client = _cluster.System.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client;
         if (await RegistryReader.TryReadAsync(client, name).ConfigureAwait(false) is not { } registry)
             return null;
         var holder = registry.Members.FirstOrDefault(member => member.Value.Session == session).Key;
-        return _cluster.State.Members.FirstOrDefault(member =>
-            member.Address != _cluster.SelfAddress && ClusterName.OfMember(name, member.UniqueAddress) == holder);
+        return members.FirstOrDefault(m => m.Address != _cluster.SelfAddress && ClusterName.OfMember(name, m.UniqueAddress) == holder);
     }
 
     /// <returns>The region to which the shard is allocated; null if there is no response.</returns>
-    private async Task<IActorRef?> AskCoordinatorAsync()
+    private async Task<IActorRef?> AskCoordinatorAsync(IEnumerable<Member> members)
     {
         var role = AkkaSharding.RoleOf(_region.Underlying.Props);
-        var hosts = _cluster.State.Members.Where(m => m.Status == Cluster.MemberStatus.Up && (role is null or "" || m.HasRole(role)));
+        var hosts = members.Where(m => m.Status == Cluster.MemberStatus.Up && (role is null or "" || m.HasRole(role)));
         if (hosts.Min(Member.AgeOrdering) is not { } oldest || AkkaSharding.GetShardHome(_id) is not { } request)
             return null;
         var path = AkkaSharding.CoordinatorOf(_region.Path) / "singleton" / "coordinator";
@@ -90,7 +90,7 @@ internal sealed class StrayShards(LeaseOwner waiting)
             + "The coordinator may have lost its state.", waiting.Actor.Path.ToStringWithoutAddress(), allocated);
         Send(_region, forget);
 
-        // A shard that waits for its lease has no entities, and would not process a hand-off.
+        // A shard that waits for its lease has no entities. A hand-off would drop the messages that its region has buffered.
         waiting.Actor.Stop();
     }
 

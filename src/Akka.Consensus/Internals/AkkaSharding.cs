@@ -53,6 +53,18 @@ internal static class AkkaSharding
     /// <summary>The role of a shard region or its proxy; null for other actors.</summary>
     public static string? RoleOf(Props props) => props.Type == RegionType ? SettingsIn(props)?.Role : null;
 
+    /// <summary>Whether the coordinator of a shard or a region loses its state in a failover.</summary>
+    public static bool UsesInMemoryJournal(ActorRefWithCell actor)
+    {
+        const string InMemory = "akka.persistence.journal.inmem";
+        var config = actor.Underlying.System.Settings.Config;
+        var plugin = SettingsIn(actor.Underlying.Props)?.Journal;
+        return (plugin == "" ? config.GetString("akka.persistence.journal.plugin", InMemory) : plugin) == InMemory;
+    }
+
+    /// <summary>The id of a shard, which its actor's name encodes.</summary>
+    public static string IdOf(IActorRef shard) => Uri.UnescapeDataString(shard.Path.Name);
+
     /// <summary>The singleton manager of a region's coordinator.</summary>
     public static ActorPath CoordinatorOf(ActorPath region) => region.Parent / $"{region.Name}Coordinator";
 

@@ -60,7 +60,8 @@ internal sealed class RefusedLeases(ActorSystem system) : IExtension
     {
         try
         {
-            if (await FindHolderAsync(request).ConfigureAwait(false) is { } held)
+            // A holder in shared mode is a shard of another role.
+            if (await FindHolderAsync(request).ConfigureAwait(false) is { Mode: LockMode.Exclusive } held)
                 await new StrayShards(shard).RepairAsync(new SessionId(held.Session)).ConfigureAwait(false);
         }
         catch (Exception failure)

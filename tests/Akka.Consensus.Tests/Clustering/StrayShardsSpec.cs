@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Consensus.Hosting;
+using Akka.Consensus.Tests.Hosting;
 using Akka.Hosting;
 using Microsoft.Extensions.Hosting;
 using Xunit;
@@ -79,6 +80,27 @@ public sealed class StrayShardsSpec : ClusteredHosts
 
         static void AddRegion(AkkaConfigurationBuilder akka) =>
             akka.WithShardRegion<ShardRegion>("orders", _ => Props.Create<Runner>(), ByText, InDistributedData);
+    }
+
+    [Fact]
+    public async Task A_region_should_not_restart_a_forgotten_shard_that_has_lost_its_lease()
+    {
+        var former = await StartAsync(AddRegion, NoRebalancing);
+        var known = await AskAsync(former, "first");
+        await StartUnallocatedAsync(former, Stray);
+        var forgotten = await AskAsync(former, Stray);
+        var locks = ReplicatedLocks.Get(former.System());
+        var lease = (await locks.ListAsync()).Single(held => held.Name.EndsWith(Stray, StringComparison.Ordinal));
+        await locks.ForceReleaseAsync(lease.Name, lease.Token, "test");
+        await forgotten.WatchAsync().WaitAsync(Patience);
+
+        var successor = await AskAsync(await StartAsync(AddRegion, NoRebalancing), Stray);
+
+        Assert.Equal(successor.Path.Uid, (await AskAsync(former, Stray)).Path.Uid);
+        Assert.Same(known, await AskAsync(former, "first"));
+
+        static void AddRegion(AkkaConfigurationBuilder akka) =>
+            akka.WithShardRegion<ShardRegion>("orders", _ => Props.Create<Runner>(), ByText, new());
     }
 
     private static Task<IActorRef> AskAsync(IHost host, string entity) => Find<ShardRegion>(host).Ask<IActorRef>(entity, Patience);

@@ -93,6 +93,11 @@ internal sealed class LeaseOwner
             if (IsShard && AkkaSharding.PendingConfirmationOf(Actor) is var (worker, confirmation))
                 _ = Task.Run(() => Actor.WatchAsync().PipeTo(worker, success: _ => confirmation));
 
+            // The region would restart the shard without asking. If a new coordinator has allocated it elsewhere by then, the region fails,
+            // with all its shards. With a durable coordinator the region keeps the allocation, and recovers without waiting for it.
+            if (IsShard && AkkaSharding.UsesInMemoryJournal(Actor) && AkkaSharding.BeginHandOff(AkkaSharding.IdOf(Actor)) is { } forget)
+                Actor.Parent.Tell(forget, ActorRefs.Nobody);
+
             // A stop overtakes the mailbox. Akka passes it on to the children only after their parent's current message.
             var pending = new Stack<IActorRef>(IsShard ? [Actor] : Users);
             while (pending.TryPop(out var next))
