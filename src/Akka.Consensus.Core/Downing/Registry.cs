@@ -24,7 +24,7 @@ internal sealed class Registry
             if (held.Value is not { } value)
                 continue;
             if (IdIn(ClusterLocks.MemberPrefix) is { } member)
-                Members[member] = new Registration(ClusterLocks.NodeIn(value), held.Token, ClusterLocks.RetainsMessages(value), held.Session);
+                Members[member] = new(ClusterLocks.NodeIn(value), held.Token, ClusterLocks.RetainsMessages(value), held.Session);
             else if (IdIn(ClusterLocks.DownedPrefix) is { } downed)
                 Downed[downed] = value;
             else if (IdIn(ClusterLocks.LinkPrefix) is { } reporter)

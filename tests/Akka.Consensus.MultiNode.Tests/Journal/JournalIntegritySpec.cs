@@ -25,6 +25,7 @@ public sealed class JournalIntegritySpec(HealedCluster healed) : HealedSpec(heal
     ];
 
     [Fact(DisplayName = "A node with a damaged journal should refuse to start and give the reason, while the other two continue")]
+    [Trait("Tier", "long")]
     public async Task A_damaged_journal_should_be_noticed_at_start()
     {
         var cluster = await WholeAsync();

@@ -43,6 +43,7 @@ public sealed class StrayShardsSpec : ClusteredHosts
     }
 
     [Fact]
+    [Trait("Tier", "long")]
     public async Task A_shard_should_move_if_a_new_coordinator_has_an_empty_journal()
     {
         var voter = await StartAsync();
@@ -66,6 +67,7 @@ public sealed class StrayShardsSpec : ClusteredHosts
     }
 
     [Fact]
+    [Trait("Tier", "long")]
     public async Task A_shard_that_is_allocated_to_the_holder_should_stay_there()
     {
         var holder = await StartAsync(AddRegion, NoRebalancing);
