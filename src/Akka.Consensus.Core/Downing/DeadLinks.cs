@@ -33,6 +33,9 @@ internal class DeadLinks(TimeSpan wait)
     private Dictionary<NodeId, TimeSpan> _outsideSince = [];
     private TimeSpan _settledAt = TimeSpan.MinValue;
 
+    // The latest reading at which no plan was complete.
+    private TimeSpan? _blockedAt;
+
     /// <summary>The links that have been dead for long enough to down one end.</summary>
     public IReadOnlyList<Link> Due { get; private set; } = [];
 
@@ -52,12 +55,19 @@ internal class DeadLinks(TimeSpan wait)
         FindLinks(now, registry);
         Due = [.. _deadSince.Keys.Where(link => IsDue(now, registry, link))];
         Choice = null;
-        if (Due.Count == 0)
+
+        // Planning begins before a link is due, because the link may recover at just that moment.
+        if (Due.Count == 0 && _deadSince.Values.All(since => now - since < wait / 2))
             return;
 
         var members = cluster.Select(member => member.Id).ToHashSet();
         var keepingQuorum = Plan(now, registry, MayChoose, outweighsQuorum: _ => false);
-        foreach (var (id, resolved) in keepingQuorum.Count > 0 ? keepingQuorum : Plan(now, registry, MayChoose, SeparatesClusters))
+        var plan = keepingQuorum.Count > 0 ? keepingQuorum : Plan(now, registry, MayChoose, SeparatesClusters);
+        if (plan.Count == 0)
+            _blockedAt = now;
+        if (_blockedAt is { } blockedAt && !IsStable(now - blockedAt))
+            return;
+        foreach (var (id, resolved) in plan)
         {
             foreach (var link in resolved.Intersect(Due))
                 Choice ??= (id, link.PeerOf(id));
@@ -83,6 +93,12 @@ internal class DeadLinks(TimeSpan wait)
     /// <summary>A quarantine needs only the time for the other reports to arrive.</summary>
     protected virtual bool IsDue(TimeSpan now, Registry registry, Link link) =>
         now >= _settledAt && now - _deadSince[link] >= (IsQuarantine(registry, link) ? wait / 2 : wait);
+
+    /// <summary>
+    /// While the quorum needs a faulty member, a few readings may suggest that its peers are at fault: they notice a recovery first, or
+    /// briefly suspect each other. So a plan that becomes possible must stay possible for a while.
+    /// </summary>
+    protected virtual bool IsStable(TimeSpan possibleFor) => possibleFor >= wait / 2;
 
     /// <summary>
     /// An end that should notice its dead link, but reports none, is stalled. Otherwise the end with more dead links is the faulty one.

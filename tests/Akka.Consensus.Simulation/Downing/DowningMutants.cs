@@ -82,6 +82,12 @@ internal sealed class DownsTheBetterEnd(TimeSpan wait) : DeadLinks(wait)
     protected override bool IsWorseEnd(Registry registry, string id, Core.Downing.Link link) => true;
 }
 
+/// <summary>Downs the end that is the first to notice that its link has recovered.</summary>
+internal sealed class DownsTheFirstToRecover(TimeSpan wait) : DeadLinks(wait)
+{
+    protected override bool IsStable(TimeSpan possibleFor) => true;
+}
+
 /// <summary>Downs a member although another dead link keeps Akka from removing it.</summary>
 internal sealed class DownsInVain(TimeSpan wait) : DeadLinks(wait)
 {

@@ -138,7 +138,7 @@ internal sealed class DowningRun
 
     /// <summary>
     /// As many voters crash as the group tolerates. Another then starves, or loses its links to the members that do not vote. Those links
-    /// return one by one. Downing anybody else would not help, even at a further dead link.
+    /// return together, or one by one. Downing anybody else would not help, even at a further dead link.
     /// </summary>
     private void ImpairNeededVoter()
     {
@@ -154,6 +154,8 @@ internal sealed class DowningRun
         if (others.Count >= 2 && needed.Member.IsStarved)
             Cut(others[0], others[1], isOneWay: false);
         _world.Pass(_random.Between(2 * TimeToLive, 5 * TimeToLive));
+        if (_random.Percent(50))
+            return;
         foreach (var other in others)
         {
             _cluster.Restore(needed, other);

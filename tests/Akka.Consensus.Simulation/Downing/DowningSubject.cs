@@ -38,6 +38,7 @@ internal sealed class DowningSubject : Subject
         New("downs a voter that the quorum needs", wait => new SparesAnyVoter(wait), DowningChecker.Quorum),
         New("keeps a reachable voter's lock", (self, times) => new ClaimsAnyVoter(self, times), Liveness.Rule(DowningRun.Readmitted)),
         New("downs the better end of a link", wait => new DownsTheBetterEnd(wait), DowningChecker.Innocent),
+        New("downs the end that recovers first", wait => new DownsTheFirstToRecover(wait), DowningChecker.Innocent),
         New("downs a member in vain", wait => new DownsInVain(wait), DowningChecker.Innocent),
         New("downs the end that has quarantined", wait => new IgnoresQuarantines(wait), DowningChecker.Innocent),
         New("is less patient than Akka", wait => new DeadLinks(wait / 2), DowningChecker.Innocent),
