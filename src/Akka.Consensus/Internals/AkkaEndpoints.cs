@@ -19,6 +19,9 @@ internal static class AkkaEndpoints
     private static readonly Type? WriterType = RemoteType("EndpointWriter");
     private static readonly Type? ReaderType = RemoteType("EndpointReader");
     private static readonly Type? ShutDownType = RemoteType("ShutDownAssociation");
+    private static readonly Type? ConnectionType = RemoteType("Transport.ProtocolStateActor");
+    private static readonly PropertyInfo? ConnectionState = ConnectionType?.GetProperty("StateData");
+    private static readonly PropertyInfo? AwaitedReader = RemoteType("Transport.AssociatedWaitHandler")?.GetProperty("HandlerListener");
     private static readonly PropertyInfo? Disassociation = RemoteType("InvalidAssociation")?.GetProperty("DisassociationInfo");
     private static readonly MethodInfo? ConfirmUid = SupervisorType?.GetProperty("UidConfirmed")?.SetMethod;
     private static readonly PropertyInfo? Instance = typeof(ActorCell).GetProperty("Actor", Private);
@@ -28,7 +31,10 @@ internal static class AkkaEndpoints
 
     /// <summary>Whether this version of Akka.NET has all these parts. Call nothing else otherwise.</summary>
     public static bool AreKnown(ActorSystem system) => ManagerOf(system) is not null && Array.TrueForAll<object?>(
-        [SupervisorType, WriterType, ReaderType, ShutDownType, Disassociation, ConfirmUid, Instance, Strategy?.SetMethod, Behavior],
+        [
+            SupervisorType, WriterType, ReaderType, ShutDownType, ConnectionState, AwaitedReader, Disassociation, ConfirmUid, Instance,
+            Strategy?.SetMethod, Behavior,
+        ],
         part => part is not null);
 
     /// <summary>The peers to which a connection is open.</summary>
@@ -51,6 +57,17 @@ internal static class AkkaEndpoints
         let peer = PeerOf(owner)
         where peer is not null
         select (peer, owner);
+
+    /// <summary>
+    /// The connections that this node has opened, that have no reader, and for which no writer is waiting. A connection whose reader is
+    /// just being created may be among them. Stopping the actor closes the connection.
+    /// </summary>
+    public static IEnumerable<(Address Peer, ActorCell Connection)> FindAbandoned(ActorSystem system) =>
+        from transport in SystemActor(system, "transports")?.GetChildren() ?? []
+        from connection in ChildrenOf(CellOf(transport), ConnectionType)
+        let peer = connection.Props.Arguments?.OfType<Address>().FirstOrDefault() // an inbound connection has none
+        where peer is not null && AwaitsReader(connection) && !IsConnecting(system, peer)
+        select (peer, connection);
 
     /// <summary>Whether a reader discards what it receives. That is its only behavior besides the initial one.</summary>
     public static bool IsDiscarding(ActorCell reader) =>
@@ -82,8 +99,21 @@ internal static class AkkaEndpoints
 
     private static Type? RemoteType(string name) => typeof(Remote.RemoteSettings).Assembly.GetType($"Akka.Remote.{name}");
 
-    private static ActorCell? ManagerOf(ActorSystem system) =>
-        CellOf(((ExtendedActorSystem)system).SystemGuardian.GetChild(["endpointManager"]));
+    private static bool AwaitsReader(ActorCell connection)
+    {
+        var state = Instance!.GetValue(connection) is { } actor ? ConnectionState!.GetValue(actor) : null;
+        return state?.GetType() == AwaitedReader!.DeclaringType && AwaitedReader.GetValue(state) is Task { IsCompleted: false };
+    }
+
+    // A writer creates its reader when it gets its connection. The transport's form of the address has another protocol.
+    private static bool IsConnecting(ActorSystem system, Address peer) => ChildrenOf(ManagerOf(system), SupervisorType)
+        .SelectMany(supervisor => ChildrenOf(supervisor, WriterType))
+        .Any(writer => PeerOf(writer)?.WithProtocol(peer.Protocol) == peer && !ChildrenOf(writer, ReaderType).Any());
+
+    private static ActorCell? ManagerOf(ActorSystem system) => SystemActor(system, "endpointManager");
+
+    private static ActorCell? SystemActor(ActorSystem system, string name) =>
+        CellOf(((ExtendedActorSystem)system).SystemGuardian.GetChild([name]));
 
     private static ActorCell? CellOf(IActorRef actor) => (actor as ActorRefWithCell)?.Underlying as ActorCell;
 

@@ -77,6 +77,36 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_peer_should_reach_a_node_that_gave_up_on_it_during_the_handshake(bool hasOurTransport)
+    {
+        const string Patient = "akka.remote { handshake-timeout = 5m, dot-netty.tcp.connection-timeout = 5m }";
+        using var front = new TcpListener(IPAddress.Loopback, 0);
+        front.Start();
+        var port = FreePorts.Take(1);
+        var peer = Start("remote", hasOurTransport: false, $$"""
+            akka.remote.dot-netty.tcp { port = {{port}}, public-port = {{((IPEndPoint)front.LocalEndpoint).Port}} }
+            akka.remote.transport-failure-detector.heartbeat-interval = 500ms
+            """);
+        var node = Start("cluster", hasOurTransport, Patient);
+        CollectEventsOf(node);
+        CollectEventsOf(peer);
+        Consensus.Get(node);
+
+        // Akka.Cluster quarantines the address when it removes the peer's predecessor.
+        node.ActorSelection($"{peer.Provider.DefaultAddress}/user").Tell(new Identify(1), node.Guardian);
+        using var accepted = await front.AcceptTcpClientAsync().WaitAsync(Patience);
+        ((IRemoteActorRefProvider)node.Provider).Quarantine(peer.Provider.DefaultAddress, uid: null);
+        await UntilAsync(() => IsClosed(peer));
+        var relay = RelayAsync(accepted, port);
+        await UntilAsync(() => _events.Any(e => e is AssociatedEvent && e.RemoteAddress == node.Provider.DefaultAddress));
+
+        await UntilRespondsAsync(peer, node);
+        await relay.WaitAsync(Patience);
+    }
+
+    [Theory]
     [InlineData("on", 1)]
     [InlineData("off", 0)]
     public async Task The_monitor_should_have_a_switch(string value, int monitors)
@@ -104,6 +134,17 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
         });
     }
 
+    private static async Task RelayAsync(TcpClient accepted, int port)
+    {
+        using var onward = new TcpClient();
+        await onward.ConnectAsync(IPAddress.Loopback, port);
+        var (one, other) = (accepted.GetStream(), onward.GetStream());
+        await Task.WhenAny(one.CopyToAsync(other), other.CopyToAsync(one));
+    }
+
+    private void CollectEventsOf(ActorSystem system) =>
+        system.EventStream.Subscribe<AssociationEvent>(system.ActorOf(Props.Create(() => new Collector<AssociationEvent>(_events))));
+
     private bool IsClosed(ExtendedActorSystem peer) =>
         _events.Any(e => e is DisassociatedEvent { IsInbound: false } && e.RemoteAddress == peer.Provider.DefaultAddress);
 
@@ -124,7 +165,7 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
     {
         var addresses = string.Join(", ", seeds.Select(seed => $"\"{seed.Provider.DefaultAddress}\""));
         var node = Start("cluster", hasOurTransport, $"akka.cluster.seed-nodes = [{addresses}]");
-        node.EventStream.Subscribe<AssociationEvent>(node.ActorOf(Props.Create(() => new Collector<AssociationEvent>(_events))));
+        CollectEventsOf(node);
         foreach (var seed in seeds)
             await UntilRespondsAsync(node, seed);
         return node;

@@ -4,7 +4,7 @@ using Akka.Event;
 
 namespace Akka.Consensus.Actors.Peering;
 
-/// <summary>Closes the connections to a node of the cluster whose messages Akka.Remote discards. Akka then connects again.</summary>
+/// <summary>Closes the connections whose messages Akka.Remote discards or never reads. Akka then connects again.</summary>
 /// <remarks>
 /// When two nodes connect to each other at the same time, Akka may end up not reading the connection to which the peer writes. Transport
 /// heartbeats keep that connection open indefinitely. <see cref="ConnectionCheck"/> recognizes this state.
@@ -24,6 +24,7 @@ internal sealed class ConnectionMonitor(Peers peers) : UntypedActor, IWithTimers
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.System.ConsensusLog("peers");
     private Dictionary<ActorCell, ConnectionCheck> _checks = [];
+    private List<(Address Peer, ActorCell Connection)> _abandoned = [];
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -43,6 +44,24 @@ internal sealed class ConnectionMonitor(Peers peers) : UntypedActor, IWithTimers
         var endpoints = AkkaEndpoints.Find(_system).Where(endpoint => nodes.Contains(endpoint.Peer)).ToList();
         _checks = endpoints.ToDictionary(e => e.Reader, e => _checks.GetValueOrDefault(e.Reader) ?? new ConnectionCheck(SilenceTicks()));
         endpoints.ForEach(Advance);
+        CloseAbandoned();
+    }
+
+    /// <summary>
+    /// When Akka.Cluster removes a member, it stops the writer for that address, but not a handshake that is in progress. If a new process
+    /// completes that handshake, it writes to a connection that nobody will read. That process is not a member yet, so this applies to
+    /// every address. Closing loses nothing that Akka could still deliver.
+    /// </summary>
+    private void CloseAbandoned()
+    {
+        // Akka's actors change while they are inspected, so only a second finding counts.
+        var before = _abandoned;
+        _abandoned = [.. AkkaEndpoints.FindAbandoned(_system)];
+        foreach (var (peer, connection) in _abandoned.Intersect(before))
+        {
+            _log.Info("Akka.Remote has left a connection to {0} without a reader. This node closes it.", peer);
+            connection.Stop();
+        }
     }
 
     private void Advance(Endpoint endpoint)
