@@ -18,9 +18,9 @@ public static class HardeningExtensions
     /// Call it after <c>akka.consensus.tls</c> is configured, because it then selects the transport for that.
     /// </summary>
     /// <param name="builder">The ActorSystem's builder.</param>
-    /// <param name="trustedSelectionPaths">Paths that other nodes reach by <c>ActorSelection</c>, such as <c>/system/receptionist</c>
-    /// for a ClusterClient. Untrusted mode blocks all others, except those of Cluster Singleton and Cluster Sharding. It does not affect
-    /// actor references, nor paths that are resolved.</param>
+    /// <param name="trustedSelectionPaths">Paths that other nodes reach by <c>ActorSelection</c>, such as the routees of a group
+    /// router. Untrusted mode blocks all others with a warning, except those of Akka's own extensions. It does not affect actor references,
+    /// nor paths that are resolved.</param>
     public static AkkaConfigurationBuilder WithHardenedSerialization(this AkkaConfigurationBuilder builder,
         params string[] trustedSelectionPaths)
     {

@@ -31,8 +31,8 @@ public static class UntrustedMode
     ];
 
     /// <summary>Returns the configuration that turns it on.</summary>
-    /// <param name="further">Further actors that the application reaches by actor selection on other nodes, such as
-    /// <c>/system/receptionist</c> for a ClusterClient. Cluster Singleton and Cluster Sharding need no entry.</param>
+    /// <param name="further">Further actors that the application reaches by actor selection on other nodes, such as the routees of
+    /// a group router. Akka's own extensions need no entry.</param>
     public static Config With(IEnumerable<string> further)
     {
         ArgumentNullException.ThrowIfNull(further);

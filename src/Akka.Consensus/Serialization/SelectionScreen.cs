@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Cluster.Tools.Client;
+using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Remote;
 using Akka.Remote.Serialization;
@@ -7,7 +9,7 @@ using Akka.Serialization;
 namespace Akka.Consensus.Serialization;
 
 /// <summary>
-/// Reads actor selections as Akka does, and lets those of Cluster Singleton and Cluster Sharding pass untrusted mode. Thread-safe.
+/// Reads actor selections as Akka does, lets those of Akka's extensions pass untrusted mode, and logs the blocked ones. Thread-safe.
 /// </summary>
 /// <remarks>
 /// Untrusted mode knows only whole paths, and these contain names that the application chooses, possibly long after the start. So a path
@@ -18,11 +20,22 @@ internal sealed class SelectionScreen(ExtendedActorSystem actors) : Serializer(a
     // By name, because this package does not depend on theirs.
     private const string ShardingGuardian = "Akka.Cluster.Sharding.ClusterShardingGuardian";
     private const string Replicator = "Akka.DistributedData.Replicator";
+    private const string MetricsCollector = "Akka.Cluster.Metrics.ClusterMetricsCollector";
+
+    // A sender can invent any number of patterns.
+    private const int MaxWarnings = 100;
+
+    // This library selects its guardian to find members that lack it. No response has the right effect.
+    private const string Guardian = "/system/consensus";
 
     private static readonly string Manager = typeof(ClusterSingletonManager).FullName!;
     private static readonly Lock Gate = new();
 
+    private static readonly HashSet<string?> Extensions =
+        [Manager, Replicator, MetricsCollector, typeof(DistributedPubSubMediator).FullName, typeof(ClusterReceptionist).FullName];
+
     private readonly MessageContainerSerializer _akkas = new(actors);
+    private readonly HashSet<string> _reported = [];
 
     public override int Identifier => 6;
 
@@ -33,43 +46,75 @@ internal sealed class SelectionScreen(ExtendedActorSystem actors) : Serializer(a
     public override object FromBinary(byte[] bytes, Type type)
     {
         var read = _akkas.FromBinary(bytes, type);
-        if (read is ActorSelectionMessage selection && system.Provider is IRemoteActorRefProvider provider)
+        if (read is ActorSelectionMessage selection
+            && system.Provider is IRemoteActorRefProvider { RemoteSettings.UntrustedMode: true } provider)
+        {
             Admit(selection.Elements, provider.RemoteSettings);
+        }
+
         return read;
     }
 
+    private static bool IsNeeded(List<string?> types, string path) => types switch
+    {
+        [.., var self] when Extensions.Contains(self) => true,
+        [.., ShardingGuardian, var manager, _, _] => manager == Manager && path.EndsWith("/coordinator", StringComparison.Ordinal),
+        [.., var parent, _] => parent == Manager,
+        _ => false,
+    };
+
     private void Admit(SelectionPathElement[] elements, RemoteSettings settings)
     {
-        if (!elements.All(element => element is SelectChildName))
-            return;
         var path = "/" + string.Join<SelectionPathElement>('/', elements);
-        if (settings.TrustedSelectionPaths.Contains(path) || !IsNeeded(elements))
+        if (settings.TrustedSelectionPaths.Contains(path) || path == Guardian)
             return;
+        if (!elements.All(element => element is SelectChildName))
+        {
+            ReportBlocked(path);
+            return;
+        }
+
+        // Without an actor, nothing is blocked. Akka's extensions often select one that has not started yet.
+        if (FindTypesAlong(elements) is not { } types)
+            return;
+        if (!IsNeeded(types, path))
+        {
+            ReportBlocked(path);
+            return;
+        }
 
         // A copy, because other connections read the set without a lock.
         lock (Gate)
             settings.TrustedSelectionPaths = [.. settings.TrustedSelectionPaths, path];
     }
 
-    private bool IsNeeded(SelectionPathElement[] elements)
+    /// <summary>Akka logs a blocked selection only at the level DEBUG.</summary>
+    private void ReportBlocked(string path)
+    {
+        lock (Gate)
+        {
+            if (_reported.Count >= MaxWarnings || !_reported.Add(path))
+                return;
+        }
+
+        system.ConsensusLog().Warning("Untrusted mode has blocked an ActorSelection of \"{0}\" from another process. To allow it, pass "
+            + "the path to WithHardenedSerialization(), or without Akka.Hosting add it to akka.remote.trusted-selection-paths.", path);
+    }
+
+    /// <summary>The types of the selected actor's ancestors, and then its own; null if there is no such actor.</summary>
+    private List<string?>? FindTypesAlong(SelectionPathElement[] elements)
     {
         var types = new List<string?>();
-        IActorRef actor = system.Provider.RootGuardian;
+        var actor = system.Provider.RootGuardian;
         foreach (var name in elements.Cast<SelectChildName>().Select(element => element.Name))
         {
             // Comparing the name rules out other spellings of the same actor, such as one with its uid.
-            if (((IInternalActorRef)actor).GetChild([name]) is not ActorRefWithCell child || child.Path.Name != name)
-                return false;
+            if (actor.GetChild([name]) is not ActorRefWithCell child || child.Path.Name != name)
+                return null;
             types.Add(child.Underlying.Props.Type?.FullName);
             actor = child;
         }
 
-        return types switch
-        {
-            [.., ShardingGuardian, Replicator] => true,
-            [.., ShardingGuardian, var manager, _, _] => manager == Manager && actor.Path.Name == "coordinator",
-            [.., var parent, var self] => self == Manager || parent == Manager,
-            _ => false,
-        };
+        return types;
     }
 }
