@@ -22,8 +22,17 @@ public sealed record SimulationOptions
     /// <summary>What a failure has printed, or a seed. Only that run is made.</summary>
     public string? Replay { get; init; }
 
-    /// <summary>Whether the code under test may compare times of the real clock, for example to log slow calls.</summary>
+    /// <summary>Whether reads of the real clock are ignored. They then cause neither a warning nor a failure.</summary>
     public bool AllowRealClock { get; init; }
+
+    /// <summary>Whether a test fails if it can reach a read of the real clock. By default, each such read is only a warning.</summary>
+    public bool FailOnRealClock { get; init; }
+
+    /// <summary>
+    /// Receives each warning. The default is the test's output with xunit v3, and otherwise the console. With xunit 2, which does not
+    /// capture the console, pass <c>ITestOutputHelper.WriteLine</c>.
+    /// </summary>
+    public Action<string>? Output { get; init; }
 }
 
 /// <summary>Kinds of faults. Each lasts for up to twice a session's time to live.</summary>

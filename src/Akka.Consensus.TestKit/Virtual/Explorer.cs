@@ -13,23 +13,21 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
     private readonly CodeUnderTest _code = new();
 
     /// <summary>Runs the test once, with exact clocks.</summary>
-    public void RunOnce() => _thread.Run(() =>
+    public void RunOnce() => RunAndCheckClocks(() =>
     {
         var run = Play(Script.Parse(options.Replay ?? "1"), drifts: false);
         if (run.Failure is not null)
             throw Report(run, "");
         RequireGoals(run.Goals, "in this run");
-        RequireVirtualTime();
     });
 
-    public void Explore() => _thread.Run(() =>
+    public void Explore() => RunAndCheckClocks(() =>
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(options.Seeds, 1);
         if (options.Replay is { } replay)
         {
             if (Play(Script.Parse(replay)) is { Failure: not null } again)
                 throw Report(again, $" in the replay of {replay}");
-            RequireVirtualTime();
             return;
         }
 
@@ -56,7 +54,6 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
         }
 
         RequireGoals(goals, $"in {options.Seeds} seeds");
-        RequireVirtualTime();
     });
 
     private static void RequireGoals(Dictionary<string, bool> goals, string where)
@@ -82,7 +79,6 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
 
     private Verdict PlayOnly(Script script, bool drifts)
     {
-        _code.Add(test);
         var run = new SimulationRun(_settings, _thread, script, drifts) { Code = _code };
         var nemesis = new Nemesis(run, options.Faults);
         run.Play(() => test(new ConsensusSimulation(run, nemesis)));
@@ -103,13 +99,29 @@ internal sealed class Explorer(SimulationOptions options, Func<ConsensusSimulati
     }
 
     /// <summary>A test that passes proves nothing about code that waits for the real clock.</summary>
-    private void RequireVirtualTime()
+    private void RunAndCheckClocks(Action runs)
     {
-        if (!options.AllowRealClock && _code.FindComparison() is { } comparison)
+        const string Advice = "The real clock hardly moves during a simulation. Use the process's Time";
+        _code.Add(test);
+        foreach (var create in options.StateMachines.Values)
+            _code.Add(create);
+
+        List<string> reads;
+        try
         {
-            throw new NotReplayableException($"{comparison}, which hardly moves during a simulation. Use the process's Time. If the "
-                + $"comparison does not matter, set {nameof(SimulationOptions)}.{nameof(SimulationOptions.AllowRealClock)}");
+            _thread.Run(runs);
         }
+        finally
+        {
+            // Only the runs show which programs the test starts. A read may also explain why the test has failed.
+            reads = options.AllowRealClock ? [] : _code.FindClockReads();
+            var write = options.Output ?? TestOutput.WriteLine;
+            foreach (var read in reads)
+                write($"Warning: {read}. {Advice}, or set {nameof(SimulationOptions)}.{nameof(SimulationOptions.AllowRealClock)}.");
+        }
+
+        if (options.FailOnRealClock && reads.Count > 0)
+            throw new NotReplayableException($"{string.Join(".\n", reads)}.\n{Advice}");
     }
 
     /// <summary>Leaves out ever smaller groups of faults, as long as the test fails in the same way.</summary>

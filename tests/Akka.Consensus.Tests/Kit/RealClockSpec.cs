@@ -12,66 +12,82 @@ public sealed class RealClockSpec
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    [Fact]
-    public void A_deadline_should_be_refused() => Refuses("RealClockSpec.TryUntilDeadlineAsync .* DateTime.UtcNow", TryUntilDeadlineAsync);
+    private readonly List<string> _output = [];
 
     [Fact]
-    public void A_stopwatch_should_be_refused() => Refuses("Stopwatch.Elapsed", async process =>
+    public void Each_read_should_be_one_warning_with_its_place()
     {
-        for (var watch = Stopwatch.StartNew(); watch.Elapsed.TotalSeconds < (process.Name == "a" ? 5 : 6);)
-            await Task.Delay(Second, process.Time);
-    });
+        ConsensusSimulation.Explore(new() { Seeds = 2, Output = _output.Add }, sim =>
+        {
+            sim.Process("a").Run(TryUntilDeadlineAsync);
+            return sim.AdvanceAsync(Second);
+        });
 
-    [Fact]
-    public void A_clock_behind_a_property_of_an_actor_should_be_refused() =>
-        Refuses("Expiring.OnReceive .* DateTimeOffset.Now", process => Task.FromResult(process.System.ActorOf(Props.Create<Expiring>())));
-
-    [Fact]
-    public void Arithmetic_with_a_nullable_time_should_be_refused() => Refuses("DateTime.UtcNow", process =>
-    {
-        DateTime? last = process.Name == "a" ? DateTime.UnixEpoch : null;
-        return Task.FromResult(DateTime.UtcNow - last > Second);
-    });
-
-    [Fact]
-    public void A_refused_test_should_not_affect_the_next_one()
-    {
-        Refuses("Environment.TickCount64", _ => Task.FromResult(Math.Abs(Environment.TickCount64) > 5));
-
-        Assert.Null(Record.Exception(() => Run(_ => Task.FromResult(Stopwatch.GetTimestamp() != 0))));
+        var source = File.ReadAllLines(Path.Combine(Repository.Root, "tests", "Akka.Consensus.Tests", "Kit", "RealClockSpec.cs"));
+        var first = Array.FindLastIndex(source, line => line.Contains("var deadline", StringComparison.Ordinal)) + 1;
+        Assert.Collection(_output,
+            warning => Assert.Matches($"RealClockSpec.TryUntilDeadlineAsync reads DateTime.UtcNow .*RealClockSpec.cs:{first}", warning),
+            warning => Assert.Matches($"RealClockSpec.cs:{first + 1}", warning));
     }
 
     [Fact]
-    public void A_fallback_in_another_branch_should_pass() => Assert.Null(Record.Exception(() => Run(process =>
+    public void Logging_a_slow_call_should_pass_with_a_warning() => Warns("Stopwatch.ElapsedMilliseconds", async process =>
     {
-        DateTimeOffset now;
-        if (process.Time is { } time)
-            now = time.GetUtcNow();
-        else
-            now = DateTimeOffset.UtcNow;
-        return Task.FromResult(now > DateTimeOffset.UnixEpoch);
-    })));
+        var watch = Stopwatch.StartNew();
+        await Task.Delay(Second, process.Time);
+        if (watch.ElapsedMilliseconds > 5000)
+            Trace.WriteLine("slow");
+    });
 
     [Fact]
-    public void A_comparison_can_be_allowed() =>
-        Assert.Null(Record.Exception(() => Run(TryUntilDeadlineAsync, new() { AllowRealClock = true })));
+    public void A_read_in_a_local_function_should_be_found() => Warns("DateTime.UtcNow", _ =>
+    {
+        return Task.FromResult(IsLate());
+
+        static bool IsLate() => IsAfterEpoch(DateTime.UtcNow);
+        static bool IsAfterEpoch(DateTime time) => time > DateTime.UnixEpoch;
+    });
 
     [Fact]
-    public void Timestamps_and_an_unused_fallback_should_pass()
+    public void A_read_in_a_static_delegate_should_be_found() => Warns("Environment.TickCount64", _ => Task.FromResult(Ticks.Read()));
+
+    [Fact]
+    public void A_read_in_a_helper_from_outside_the_simulation_should_be_found()
     {
-        var log = new List<string>();
+        var clock = new WallClock();
 
-        Run(async process =>
-        {
-            var (watch, end) = (Stopwatch.StartNew(), process.Time.GetUtcNow() + Second / 2);
-            while ((process.Time?.GetUtcNow() ?? DateTimeOffset.UtcNow) < end)
-            {
-                await Task.Delay(Second, process.Time!);
-                log.Add($"{DateTime.UtcNow:O}, after {watch.ElapsedMilliseconds} ms");
-            }
-        });
+        Warns("WallClock.GetUtcNow reads TimeProvider.System", _ => Task.FromResult(clock.GetUtcNow()));
+    }
 
-        Assert.Equal(2, log.Count);
+    [Fact]
+    public void A_read_in_a_property_of_an_actor_should_be_found() =>
+        Warns("Expiring.Now reads DateTimeOffset.Now", process => Task.FromResult(process.System.ActorOf(Props.Create<Expiring>())));
+
+    [Fact]
+    public void A_failed_test_should_have_its_warnings_too()
+    {
+        Assert.Throws<SimulationFailedException>(() => Run(_ => throw new TimeoutException($"{DateTime.Now}"), new()));
+
+        Assert.Matches("DateTime.Now", Assert.Single(_output));
+    }
+
+    [Fact]
+    public void An_option_should_fail_only_a_test_that_can_read_the_real_clock()
+    {
+        var strict = new SimulationOptions { FailOnRealClock = true };
+
+        var refusal = Assert.Throws<NotReplayableException>(() => Run(_ => Task.FromResult(DateTime.UtcNow), strict));
+        Run(process => Task.FromResult(process.Time.GetUtcNow()), strict);
+
+        Assert.Matches("DateTime.UtcNow .*RealClockSpec.cs", refusal.Message);
+    }
+
+    [Fact]
+    public void An_allowed_read_should_be_neither_a_warning_nor_a_failure()
+    {
+        Run(TryUntilDeadlineAsync, new() { AllowRealClock = true, FailOnRealClock = true });
+
+        Assert.Empty(_output);
     }
 
     [Fact]
@@ -96,16 +112,29 @@ public sealed class RealClockSpec
             await Task.Delay(Second, process.Time);
     }
 
-    private static void Refuses(string pattern, Func<SimulatedProcess, Task> program) =>
-        Assert.Matches(pattern, Assert.Throws<NotReplayableException>(() => Run(program)).Message);
+    private void Warns(string pattern, Func<SimulatedProcess, Task> program)
+    {
+        Run(program, new());
+        Assert.Matches(pattern, Assert.Single(_output));
+    }
 
-    private static void Run(Func<SimulatedProcess, Task> program, SimulationOptions? options = null) =>
-        ConsensusSimulation.Run(options ?? new(), sim =>
+    private void Run(Func<SimulatedProcess, Task> program, SimulationOptions options) =>
+        ConsensusSimulation.Run(options with { Output = _output.Add }, sim =>
         {
             sim.Process("a").Run(program);
             sim.Process("b").Run(program);
             return sim.AdvanceAsync(10 * Second);
         });
+
+    private static class Ticks
+    {
+        public static readonly Func<long> Read = () => Environment.TickCount64;
+    }
+
+    private sealed class WallClock : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => System.GetUtcNow();
+    }
 
     private sealed class Expiring : UntypedActor
     {

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text.Json.Nodes;
 using Mono.Cecil;
+using Mono.Cecil.Cil;
 
 namespace Akka.Consensus.TestKit.Virtual;
 
@@ -12,6 +13,13 @@ internal sealed class CodeUnderTest
 {
     private static readonly string[] StreamOperators = ["Throttle", "Delay", "IdleTimeout", "KeepAlive", "BackpressureTimeout"];
 
+    private static readonly HashSet<string> Clocks =
+    [
+        "DateTime.UtcNow", "DateTime.Now", "DateTime.Today", "DateTimeOffset.UtcNow", "DateTimeOffset.Now", "Environment.TickCount",
+        "Environment.TickCount64", "Stopwatch.Elapsed", "Stopwatch.ElapsedMilliseconds", "Stopwatch.ElapsedTicks",
+        "Stopwatch.GetTimestamp", "Stopwatch.GetElapsedTime", "TimeProvider.System",
+    ];
+
     // Cecil reads lazily, and is not thread-safe.
     private static readonly Lock Gate = new();
     private static readonly Dictionary<string, ModuleDefinition> Modules = [];
@@ -19,7 +27,7 @@ internal sealed class CodeUnderTest
 
     private readonly HashSet<MethodInfo> _entries = [];
 
-    /// <summary>Adds a delegate that the simulation runs, and those that it has captured.</summary>
+    /// <summary>Adds a delegate that the simulation runs, and the delegates and objects that it has captured.</summary>
     public void Add(Delegate entry)
     {
         if (!_entries.Add(entry.Method))
@@ -27,20 +35,25 @@ internal sealed class CodeUnderTest
 
         // The static fields cache the lambdas of the class's other tests.
         var fields = entry.Target?.GetType().GetFields(BindingFlags.Instance | BindingFlags.Public) ?? [];
-        foreach (var captured in fields.Select(field => field.GetValue(entry.Target)).OfType<Delegate>())
-            Add(captured);
+        foreach (var captured in fields.Select(field => field.GetValue(entry.Target)).OfType<object>())
+        {
+            if (captured is Delegate inner)
+                Add(inner);
+            else
+                _entries.UnionWith(captured.GetType().GetRuntimeMethods().Where(method => method.IsVirtual));
+        }
     }
 
-    /// <summary>Describes the first comparison of a real time; null if there is none.</summary>
-    public string? FindComparison()
-    {
-        var flow = new ClockFlow(Resolve);
-        return Find(method => flow.FindComparison(method) is { } clock ? $"{NameOf(method)} compares a time from {clock}" : null);
-    }
+    /// <summary>Describes each read of the real clock, with its place.</summary>
+    public List<string> FindClockReads() => FindCalls((method, step, called) =>
+        called.DeclaringType.Namespace is "System" or "System.Diagnostics" && Clocks.Contains(NameOf(called))
+            ? $"{NameOf(method)} reads {NameOf(called)}{LineOf(method, step)}"
+            : null);
 
     /// <summary>The first operator of Akka.Streams that reads the real clock; null if there is none.</summary>
-    public string? FindStreamOperator() => Find(method => method.Body.Instructions.Select(i => i.Operand).OfType<MethodReference>()
-        .FirstOrDefault(called => called.DeclaringType.Namespace == "Akka.Streams.Dsl" && StreamOperators.Contains(called.Name))?.Name);
+    public string? FindStreamOperator() => FindCalls((_, _, called) =>
+        called.DeclaringType.Namespace == "Akka.Streams.Dsl" && StreamOperators.Contains(called.Name) ? called.Name : null)
+        .FirstOrDefault();
 
     /// <summary>The files of the projects, by assembly name. This library's own code uses the simulation's clock.</summary>
     private static Dictionary<string, string> FindProjects()
@@ -59,7 +72,12 @@ internal sealed class CodeUnderTest
     }
 
     private static ModuleDefinition? Open(string? path) => !File.Exists(path) ? null
-        : Modules.GetValueOrDefault(path) ?? (Modules[path] = ModuleDefinition.ReadModule(path, new ReaderParameters { InMemory = true }));
+        : Modules.GetValueOrDefault(path) ?? (Modules[path] = ModuleDefinition.ReadModule(path, new ReaderParameters
+        {
+            InMemory = true,
+            SymbolReaderProvider = new DefaultSymbolReaderProvider(throwIfNoSymbol: false),
+            ThrowIfSymbolsAreNotMatching = false,
+        }));
 
     private static TypeDefinition? Resolve(TypeReference type) => type.IsGenericParameter ? null
         : type.GetElementType() as TypeDefinition
@@ -74,23 +92,31 @@ internal sealed class CodeUnderTest
         GenericInstanceMethod generic => generic.GenericArguments.SelectMany(UsedBy).Append(Resolve(generic)),
         MethodReference { Name: ".ctor" } constructor => UsedBy(constructor.DeclaringType),
         MethodReference method => [Resolve(method)],
+        FieldReference field => Resolve(field.DeclaringType)?.Methods.Where(method => method.Name == ".cctor") ?? [],
         TypeReference type => Resolve(type)?.Methods.Where(method => method.IsVirtual || method.IsConstructor) ?? [],
         _ => [],
     };
 
     /// <summary>The compiler moves lambdas and async methods into members whose names contain the original's in angle brackets.</summary>
-    private static string NameOf(MethodDefinition method)
+    private static string NameOf(MethodReference method)
     {
         var (name, type) = (method.Name, method.DeclaringType);
         for (; type is { Name: ['<', ..], IsNested: true }; type = type.DeclaringType)
             name = name.StartsWith('<') ? name : type.Name;
-        return $"{type.Name}.{name.TrimStart('<').Split('>')[0]}";
+        return $"{type.Name}.{name.TrimStart('<').Split('>')[0]}".Replace(".get_", ".", StringComparison.Ordinal);
     }
 
-    private string? Find(Func<MethodDefinition, string?> describe)
+    /// <summary>Empty if the assembly has no symbols.</summary>
+    private static string LineOf(MethodDefinition method, Instruction step) =>
+        method.DebugInformation.SequencePoints.LastOrDefault(point => !point.IsHidden && point.Offset <= step.Offset) is { } line
+            ? $" at {line.Document.Url}:{line.StartLine}"
+            : "";
+
+    private List<string> FindCalls(Func<MethodDefinition, Instruction, MethodReference, string?> describe)
     {
         lock (Gate)
         {
+            var findings = new List<string>();
             var seen = new HashSet<MethodDefinition>();
             var pending = new Queue<MethodDefinition?>(_entries
                 .Where(entry => entry.DeclaringType is not null && (entry.Module == _entries.First().Module
@@ -100,13 +126,16 @@ internal sealed class CodeUnderTest
             {
                 if (method is not { HasBody: true } || !seen.Add(method))
                     continue;
-                if (describe(method) is { } finding)
-                    return finding;
-                foreach (var used in method.Body.Instructions.SelectMany(instruction => UsedBy(instruction.Operand)))
-                    pending.Enqueue(used);
+                foreach (var step in method.Body.Instructions)
+                {
+                    if (step.Operand is MethodReference called && describe(method, step, called) is { } finding)
+                        findings.Add(finding);
+                    foreach (var used in UsedBy(step.Operand))
+                        pending.Enqueue(used);
+                }
             }
 
-            return null;
+            return [.. findings.Distinct()];
         }
     }
 }
