@@ -9,11 +9,12 @@ internal readonly record struct Period(int Member, double From, double To);
 /// <summary>Injects faults, and remembers whom they touched. Each task completes when its fault has ended. Thread-safe.</summary>
 internal sealed class Faults(Deployment deployment)
 {
-    private readonly Dictionary<MemberProcess, int> _pauseDepths = [];
+    private readonly Dictionary<MemberProcess, (int Depth, double Since)> _suspended = [];
 
-    /// <summary>The members that a fault has touched since the cluster last recovered.</summary>
-    public ConcurrentBag<int> Touched { get; } = [];
+    /// <summary>The members that a fault has singled out since the cluster last recovered.</summary>
+    public ConcurrentBag<int> SingledOut { get; } = [];
 
+    /// <summary>When a member did not run. Pauses that overlap are one period.</summary>
     public ConcurrentQueue<Period> Pauses { get; } = [];
 
     /// <summary>When a member had no link to any other.</summary>
@@ -42,11 +43,15 @@ internal sealed class Faults(Deployment deployment)
     }
 
     /// <summary>Short pauses, as under a CPU limit.</summary>
-    public async Task StutterAsync(int member, double seconds, Random random)
+    public Task StutterAsync(int[] members, double seconds, int seed)
     {
-        Begin($"Short pauses for {seconds:0} s", member);
-        for (var end = Record.Now + seconds; Record.Now < end; await Seconds(0.3))
-            await SuspendAsync(deployment[member], 0.6 + 1.2 * random.NextDouble());
+        Begin($"Short pauses for {seconds:0} s", members);
+        return Task.WhenAll(members.Select(async member =>
+        {
+            var random = new Random(seed ^ member);
+            for (var end = Record.Now + seconds; Record.Now < end; await Seconds(0.3))
+                await SuspendAsync(deployment[member], 0.6 + 1.2 * random.NextDouble());
+        }));
     }
 
     /// <summary>Ends a process, and completes when its successor has been started.</summary>
@@ -57,6 +62,22 @@ internal sealed class Faults(Deployment deployment)
         while (deployment[member] == former)
             await Seconds(0.02);
         return deployment[member];
+    }
+
+    /// <summary>Kills a process. Its successor accepts connections, but does not respond on them for a while.</summary>
+    public async Task StartSlowlyAsync(int member, double seconds)
+    {
+        var successor = await RestartAsync(member, Signal.Kill);
+
+        // A process that never listens is left to the oracles.
+        for (var end = Record.Now + 30; !successor.IsListening(); await Seconds(0.02))
+        {
+            if (successor.Exit.IsCompleted || Record.Now > end)
+                return;
+        }
+
+        Begin($"Slow start for {seconds:0} s", member);
+        await SuspendAsync(successor, seconds);
     }
 
     /// <summary>Lets a process run for a fifth of the time, until a task completes.</summary>
@@ -90,14 +111,16 @@ internal sealed class Faults(Deployment deployment)
             Isolations.Enqueue(new Period(member, start, start + seconds));
     }
 
-    public async Task HangDiskAsync(int member, double seconds)
+    public Task HangDisksAsync(int[] members, double seconds)
     {
-        Begin($"Hanging disk for {seconds:0} s", member);
-        using var tracer = Process.Start("strace", ["-fqq", "-o/dev/null", "--trace=fsync,fdatasync",
-            "--inject=fsync,fdatasync:delay_enter=600s", $"--attach={deployment[member].Id}"]);
-        await Seconds(seconds);
-        tracer.Kill();
-        await tracer.WaitForExitAsync();
+        Begin($"Hanging disk for {seconds:0} s", members);
+        return DelaySyncsAsync(members, delay: 600, seconds);
+    }
+
+    public Task SlowDisksAsync(int[] members, double delay, double seconds)
+    {
+        Begin($"Slow disk, {delay:0.0} s per sync, for {seconds:0} s", members);
+        return DelaySyncsAsync(members, delay, seconds);
     }
 
     public async Task FailWritesAsync(int member, double seconds)
@@ -120,8 +143,29 @@ internal sealed class Faults(Deployment deployment)
     private void Begin(string fault, params int[] members)
     {
         Deployment.Say($"{fault}: member {string.Join(", ", members)}");
+
+        // After a fault of all members, none is worse off than another, so none has a reason to exit.
+        if (members.Length == deployment.Layout.Count)
+            return;
         foreach (var member in members)
-            Touched.Add(member);
+            SingledOut.Add(member);
+    }
+
+    private async Task DelaySyncsAsync(int[] members, double delay, double seconds)
+    {
+        var delaying = Task.WhenAll(members.Select(async member =>
+        {
+            using var tracer = Process.Start("strace", ["-fqq", "-o/dev/null", "--trace=fsync,fdatasync",
+                $"--inject=fsync,fdatasync:delay_enter={1000 * delay:0}ms", $"--attach={deployment[member].Id}"]);
+            await Seconds(seconds);
+            tracer.Kill();
+            await tracer.WaitForExitAsync();
+        }));
+
+        // An idle log would not notice the disks, so new shards ask for their leases.
+        while (await Task.WhenAny(delaying, Seconds(2)) != delaying)
+            deployment[deployment.Layout.Replicas[0]].Command($"request entity:waiting{Guid.NewGuid():N}");
+        await delaying;
     }
 
     private async Task CutAsync(List<(int From, int To)> links, bool resets, double seconds)
@@ -133,18 +177,21 @@ internal sealed class Faults(Deployment deployment)
 
     private async Task SuspendAsync(MemberProcess process, double seconds)
     {
-        var start = Record.Now;
         ChangeDepth(+1);
         await Seconds(seconds);
         ChangeDepth(-1);
-        Pauses.Enqueue(new Period(process.Index, start, Record.Now));
 
         void ChangeDepth(int change)
         {
-            lock (_pauseDepths)
+            lock (_suspended)
             {
-                _pauseDepths[process] = _pauseDepths.GetValueOrDefault(process) + change;
-                process.Send(_pauseDepths[process] > 0 ? Signal.Stop : Signal.Continue);
+                var (depth, since) = _suspended.Remove(process, out var pause) ? pause : (0, Record.Now);
+                depth += change;
+                process.Send(depth > 0 ? Signal.Stop : Signal.Continue);
+                if (depth > 0)
+                    _suspended[process] = (depth, since);
+                else
+                    Pauses.Enqueue(new Period(process.Index, since, Record.Now));
             }
         }
     }

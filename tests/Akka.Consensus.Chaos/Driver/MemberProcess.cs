@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Net;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Akka.Consensus.Chaos.Application;
@@ -59,6 +60,24 @@ internal sealed class MemberProcess : IDisposable
     public bool IsReady => !Exit.IsCompleted && Recorded<View>().LastOrDefault() is { IsReady: true };
 
     public IEnumerable<T> Recorded<T>() => _records.OfType<T>();
+
+    /// <summary>Whether a socket listens on the member's address.</summary>
+    public bool IsListening()
+    {
+        const string Listening = "0A";
+        var host = $"{BitConverter.ToUInt32(IPAddress.Parse(Layout.HostOf(Index)).GetAddressBytes()):X8}:";
+        try
+        {
+            return Directory.EnumerateFiles($"/proc/{Id}/net", "tcp*").SelectMany(File.ReadLines)
+                .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                .Any(socket => socket is [_, var local, _, Listening, ..] && local.Contains(host, StringComparison.Ordinal));
+        }
+        catch (IOException)
+        {
+            // The process has exited.
+            return false;
+        }
+    }
 
     public void Send(Signal signal)
     {

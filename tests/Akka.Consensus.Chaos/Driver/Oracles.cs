@@ -21,8 +21,8 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
         {
             foreach (var (former, next) in instances.Zip(instances.Skip(1)))
             {
-                var late = former.Messages.Count(at => at > next.Start.At && !FollowsPause(former.Process, at));
-                if (FollowsPause(next.Process, next.Start.At) && next.Start.Token < former.Start.Token)
+                var late = former.Messages.Count(at => at > next.Start.At && !MayHaveMissed(former.Process, next.Start.At, at));
+                if (MayHaveMissed(next.Process, former.Start.At, next.Start.At) && next.Start.Token < former.Start.Token)
                     continue;
                 if (late > 0)
                     yield return $"{former.Actor} on member {former.Process.Index} began {late} messages after its successor had started.";
@@ -33,15 +33,15 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
     }
 
     public IEnumerable<string> NeedlessExits(double since) => deployment.Processes
-        .Where(process => process.IsLost && process.ExitedAt > since && !faults.Touched.Contains(process.Index))
-        .Select(process => $"Member {process.Index} exited, although no fault had touched it.");
+        .Where(process => process.IsLost && process.ExitedAt > since && !faults.SingledOut.Contains(process.Index))
+        .Select(process => $"Member {process.Index} exited, although no fault had singled it out.");
 
     public IEnumerable<string> FalseHealth() =>
         from isolation in faults.Isolations
         from process in deployment.Processes
         where process.Index == isolation.Member
         where process.Recorded<View>().Any(view => view.Problems.Length == 0 && view.At > isolation.From + HealthDelay
-            && view.At < isolation.To && !FollowsPause(process, view.At))
+            && view.At < isolation.To && !MayHaveMissed(process, isolation.From + HealthDelay, view.At))
         select $"Member {process.Index} reported that it was healthy while it was cut off.";
 
     /// <summary>What is missing for one whole, healthy cluster in which every member reaches every actor.</summary>
@@ -89,6 +89,10 @@ internal sealed class Oracles(Deployment deployment, Faults faults)
             yield return "reports that a voter does not vote.";
     }
 
-    private bool FollowsPause(MemberProcess process, double at) =>
-        faults.Pauses.Any(pause => pause.Member == process.Index && at > pause.From && at < pause.To + AfterPause);
+    /// <summary>
+    /// Whether a process has just resumed from a pause that began before an event. A later pause is no excuse, because the process has run
+    /// since the event. Otherwise, a series of short pauses would excuse everything.
+    /// </summary>
+    private bool MayHaveMissed(MemberProcess process, double eventAt, double at) =>
+        faults.Pauses.Any(pause => pause.Member == process.Index && pause.From < eventAt && at < pause.To + AfterPause);
 }

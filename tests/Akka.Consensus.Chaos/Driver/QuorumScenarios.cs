@@ -11,8 +11,9 @@ internal static class QuorumScenarios
         new("drain-two", Seven, DrainAsync),
         new("kill-two", Seven, (run, oldest) => StopAsync(run, TwoVoters(run, oldest), Signal.Kill, run.FailoverTime)),
         new("pause-two-of-seven", Seven, (run, oldest) => Task.WhenAll(TwoVoters(run, oldest).Select(m => run.Faults.PauseAsync(m, 15)))),
-        new("hanging-disks", Three, (run, _) => HangDisksAsync(run)),
-        new("cpu-limit", Three, (run, _) => Task.WhenAll(run.Deployment.Members.Select(m => run.Faults.StutterAsync(m, 60, new(m))))),
+        new("hanging-disks", Three, (run, _) => run.Faults.HangDisksAsync([.. run.Deployment.Members], 22)),
+        new("slow-disks", Three, (run, _) => run.Faults.SlowDisksAsync([.. run.Deployment.Members], delay: 2, 30)),
+        new("cpu-limit", Three, (run, _) => run.Faults.StutterAsync([.. run.Deployment.Members], 60, seed: 0)),
         new("lost-zone", Seven with { HasZones = true }, (run, _) => LoseZoneAsync(run)),
         new("scale-to-three", Seven, (run, _) => StopAsync(run, run.Deployment.Members.Skip(3), Signal.Terminate, 15)),
         new("roll-in-pairs", Seven, (run, _) => RollAsync(run)),
@@ -29,15 +30,6 @@ internal static class QuorumScenarios
         var first = run.Faults.StopAsync(voters[0], Signal.Terminate, 25);
         await Faults.Seconds(10);
         await Task.WhenAll(first, run.Faults.StopAsync(voters[1], Signal.Terminate, 15));
-    }
-
-    /// <summary>An idle log would not notice the disks, so a new shard asks for its lease.</summary>
-    private static async Task HangDisksAsync(Run run)
-    {
-        var hanging = Task.WhenAll(run.Deployment.Members.Select(member => run.Faults.HangDiskAsync(member, 22)));
-        await Faults.Seconds(2);
-        run.Deployment[0].Command("request entity:waiting");
-        await hanging;
     }
 
     /// <summary>The zone of all three first voters.</summary>

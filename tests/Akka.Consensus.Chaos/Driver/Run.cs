@@ -67,7 +67,7 @@ internal sealed class Run : IAsyncDisposable
         Deployment.Say($"the cluster is {(missing.Count > 0 ? "not " : "")}whole after {Record.Now - since:0.0} s");
         Report([.. missing, .. _oracles.Overlaps(), .. _oracles.NeedlessExits(_recoveredAt), .. _oracles.FalseHealth()]);
         _recoveredAt = Record.Now;
-        Faults.Touched.Clear();
+        Faults.SingledOut.Clear();
     }
 
     /// <summary>Waits for a condition. It is a violation if that takes too long.</summary>

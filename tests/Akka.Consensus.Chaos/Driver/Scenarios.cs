@@ -12,6 +12,7 @@ internal static class Scenarios
     [
         new("kill", Three, (run, oldest) => run.Faults.StopAsync(oldest, Signal.Kill, run.FailoverTime)),
         new("kill-tuned", Three with { StableAfter = 7 }, (run, oldest) => run.Faults.StopAsync(oldest, Signal.Kill, 30)),
+        new("slow-start", Three, (run, oldest) => run.Faults.StartSlowlyAsync(Voter(oldest + 2), 13)),
         new("cut-off", Three, (run, oldest) => run.Faults.IsolateAsync([oldest], 30)),
         new("outage-drop", Three, (run, _) => run.Faults.IsolateAsync([.. run.Deployment.Members], 30)),
         new("outage-threads", WithThreads, (run, _) => run.Faults.IsolateAsync([.. run.Deployment.Members], 30)),

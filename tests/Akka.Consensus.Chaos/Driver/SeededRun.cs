@@ -6,6 +6,8 @@ internal static class SeededRun
     private const double LatestStart = 8;
     private const double Shortest = 3;
     private const double Longest = 30;
+    private const double FastestSync = 0.3;
+    private const double SlowestSync = 3;
 
     /// <param name="seed">An odd one selects our transport, a multiple of three five voters, and one of five standalone voters. The other
     /// multiples of two or seven have a bank. All but the multiples of four have witnesses.</param>
@@ -55,18 +57,21 @@ internal static class SeededRun
         var other = (member + random.Next(1, count)) % count;
         var seconds = Shortest + (Longest - Shortest) * random.NextDouble();
         var isVariant = random.Next(2) == 0;
+        int[] disks = isVariant ? [.. run.Deployment.Members] : [member];
         Func<Task>[] kinds =
         [
             () => faults.StopAsync(member, Signal.Kill, isVariant ? 0 : seconds),
             () => faults.StopAsync(member, Signal.Terminate, isVariant ? 0 : seconds / 2),
             () => faults.PauseAsync(member, seconds),
-            () => faults.StutterAsync(member, seconds, random),
+            () => faults.StutterAsync([member], seconds, random.Next()),
             () => faults.StarveAsync(member, seconds),
             () => faults.CutLinkAsync(member, other, seconds + LatestStart, isOneWay: isVariant),
             () => faults.IsolateAsync([member], seconds, resets: isVariant),
             () => faults.IsolateAsync([.. run.Deployment.Members], seconds, resets: isVariant),
-            () => Task.WhenAll(run.Deployment.Members.Where(m => isVariant || m == member).Select(m => faults.HangDiskAsync(m, seconds))),
+            () => faults.HangDisksAsync(disks, seconds),
+            () => faults.SlowDisksAsync(disks, FastestSync + (SlowestSync - FastestSync) * random.NextDouble(), seconds),
             () => faults.FailWritesAsync(member % Layout.Voters, seconds),
+            () => faults.StartSlowlyAsync(member, seconds),
         ];
         await Faults.Seconds(LatestStart * random.NextDouble());
         await kinds[random.Next(kinds.Length)]();
