@@ -19,19 +19,22 @@ internal class SessionFallback(GroupSettings settings)
 {
     private readonly Queue<(long Round, KeepAlive Message)> _waiting = new();
     private Term? _term;
-    private long _confirmedRound;
+    private Ballot _lastBallot = Ballot.Zero;
+
+    // The first quorum round of the log that began after _progressAt. Votes for earlier ones are no progress: they may all be late.
+    private long _awaitedRound;
     private TimeSpan _progressAt;
     private LogIndex _committed;
 
     /// <summary>Call this after each step in which the node serves as the leader.</summary>
     public void Serving(TimeSpan now, Proposer proposer, Quorum quorum)
     {
-        if (_term?.Ballot != proposer.Ballot)
-            (_term, _confirmedRound) = (new Term(proposer.Ballot, quorum, new QuorumRounds(quorum)), -1);
+        if (_term is null && MayBeginTerm(proposer.Ballot))
+            (_term, _lastBallot, _awaitedRound) = (new Term(proposer.Ballot, quorum, new QuorumRounds(quorum)), proposer.Ballot, 0);
         _committed = proposer.Committed;
-        if (proposer.Rounds.Confirmed == _confirmedRound)
+        if (proposer.Rounds.Confirmed < _awaitedRound)
             return;
-        (_confirmedRound, _progressAt) = (proposer.Rounds.Confirmed, now);
+        (_awaitedRound, _progressAt) = (proposer.Rounds.Begun + 1, now);
         _waiting.Clear();
     }
 
@@ -77,6 +80,9 @@ internal class SessionFallback(GroupSettings settings)
             confirmed.Add(_waiting.Dequeue().Message);
         return confirmed;
     }
+
+    /// <summary>A report names only a ballot and a round. In a second term of that ballot, a late one would confirm a new round.</summary>
+    protected virtual bool MayBeginTerm(Ballot ballot) => ballot > _lastBallot;
 
     protected virtual bool IsConfirmed(QuorumRounds rounds, long round) => round <= rounds.Confirmed;
 

@@ -25,7 +25,7 @@ internal sealed class CopyActor : UntypedPersistentActor, ICopyShell, IWithTimer
     public CopyActor(string map, string self, CopyPlaces places, TimeSpan? backupInterval, TimeSpan retryInterval)
     {
         (_map, _places, _tick) = (map, places, retryInterval / 2);
-        _role = new CopyRole(self, places.Nodes, backupInterval, retryInterval, this);
+        _role = new CopyRole(self, places.Nodes, backupInterval, retryInterval, this) { LastQuestion = Random.Shared.NextInt64(1L << 60) };
         PersistenceId = $"consensus-map-{map}-{self}";
         JournalPluginId = MapJournal.PluginId;
     }

@@ -30,6 +30,9 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
     private string? _ahead;
     private bool _hasRestarted;
 
+    /// <summary>The number of the last question. Each instance starts elsewhere, so that no answer to an earlier one counts.</summary>
+    public long LastQuestion { private get; set; }
+
     /// <summary>The copy with all durable changes.</summary>
     public CopyData Data { get; private set; } = CopyData.None;
 
@@ -359,7 +362,7 @@ internal sealed class CopyRole(string self, ImmutableArray<string> nodes, TimeSp
     private void Send(TimeSpan now, string node, Follower follower, MapMessage message)
     {
         if (!follower.IsAsked)
-            follower.Number++; // otherwise this repeats a question, and the answer to either counts
+            follower.Number = ++LastQuestion; // otherwise this repeats a question, and the answer to either counts
         (follower.IsAsked, follower.AskedAt, message.Number) = (true, now, follower.Number);
         shell.Send(node, message);
     }

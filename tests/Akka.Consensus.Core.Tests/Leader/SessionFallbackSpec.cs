@@ -47,6 +47,34 @@ public sealed class SessionFallbackSpec
         Assert.False(IsAcknowledged());
     }
 
+    [Fact]
+    public void A_late_report_should_confirm_nothing_after_another_has_named_a_later_ballot()
+    {
+        Assert.False(IsAcknowledged(accepted: Later));
+
+        _node.Tick(20);
+        _node.Receive(RoleAddress.Client(LeaderRoleOfThree.Client), new KeepAlive(LeaderRoleOfThree.Client, new SessionId(5), 2, []));
+        _node.Tick();
+        var late = new AcceptedBallot(_node.Ballot, Round: 1, _node.Ballot, default);
+
+        Assert.Empty(_node.Receive(RoleAddress.Acceptor(Members[0]), late));
+        Assert.Empty(_node.Receive(RoleAddress.Acceptor(Members[2]), late));
+    }
+
+    [Fact]
+    public void It_should_be_acknowledged_while_votes_arrive_often_but_late()
+    {
+        _node.Tick(30);
+        foreach (var round in Enumerable.Range(1, 3))
+        {
+            _node.Tick(5);
+            foreach (var member in Members)
+                _node.Receive(RoleAddress.Acceptor(member), new Accepted(_node.Ballot, LogIndex.Zero, round, default, default));
+        }
+
+        Assert.True(IsAcknowledged(afterTicks: 1));
+    }
+
     private bool IsAcknowledged(Ballot? accepted = null, JournalMark journal = default, int afterTicks = 20)
     {
         _node.Tick(afterTicks);

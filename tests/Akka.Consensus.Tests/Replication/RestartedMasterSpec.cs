@@ -47,6 +47,19 @@ public sealed class RestartedMasterSpec
         AssertServes(true);
     }
 
+    [Fact]
+    public void It_should_not_count_late_answers_to_the_questions_before_its_restart()
+    {
+        var next = new CopyRole("node-1", ["node-1", "node-2", "node-3"], backupInterval: null, Retry, new Shell()) { LastQuestion = 100 };
+        next.Recover(new MapEvent { Lineage = new Lineage { Epochs = { First } } });
+        next.Tick(Retry);
+
+        foreach (var (node, asked) in _shell.Sent)
+            next.Receive(Retry, new MapMessage { From = node, Number = asked.Number, Have = new Have { IsFormed = true, Latest = First } });
+
+        Assert.False(next.Serves);
+    }
+
     private void Answer(string node, Epoch latest) => _master.Receive(Retry,
         new MapMessage { From = node, Number = _shell.Sent[node].Number, Have = new Have { IsFormed = true, Latest = latest } });
 
