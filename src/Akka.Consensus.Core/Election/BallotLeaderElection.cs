@@ -31,6 +31,15 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     /// <summary>Whether this node is content: its leader works, as far as it knows.</summary>
     public bool IsContent { get; private set; }
 
+    /// <summary>Whether <see cref="Ballot"/> is known to be on this node's disk. <see cref="Lead"/> resets it.</summary>
+    public bool IsBallotStored { private get; set; }
+
+    /// <summary>
+    /// Whether this node may still be storing its ballot. Other candidates send nothing while they store theirs. If this node gave up
+    /// its ballot for that, its heartbeats would say so when the disk releases them, and the ballot would be outbid.
+    /// </summary>
+    public bool IsStartingBallot { private get; set; }
+
     /// <summary>Whether this node tells the others that it is drained.</summary>
     public bool IsDrained { get; set; }
 
@@ -171,7 +180,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
         _usedRound = Math.Max(_usedRound, _highest.Round) + 1;
         _highest = Ballot = Leader = new Ballot(_usedRound, self, quorum.Configuration);
         IsContent = true;
-        _hasResigned = false;
+        _hasResigned = IsBallotStored = false;
         return Ballot;
     }
 
@@ -209,8 +218,19 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
     }
 
     /// <summary>After a new ballot the reply waits for the disk: a ballot is stored before other nodes hear of it.</summary>
-    private void Reply(NodeId to, Effects effects) => effects.SendWhenDurable(RoleAddress.Proposer(to),
-        new HeartbeatReply(Ballot, Leader, IsContent) { Configuration = quorum.Configuration, IsDrained = IsDrained, Health = Health });
+    private void Reply(NodeId to, Effects effects)
+    {
+        var reply = new HeartbeatReply(Ballot, Leader, IsContent)
+        {
+            Configuration = quorum.Configuration,
+            IsDrained = IsDrained,
+            Health = Health,
+        };
+        if (IsBallotStored)
+            effects.Send(RoleAddress.Proposer(to), reply);
+        else
+            effects.SendWhenDurable(RoleAddress.Proposer(to), reply);
+    }
 
     /// <summary>
     /// Whether a node was heard within a calm tick and a half. Only then may it get a reply that it has not asked for: it takes a reply as
@@ -228,7 +248,7 @@ internal class BallotLeaderElection(NodeId self, Quorum quorum, TimeSpan timeout
             return false;
         if (Leader.Node != self || Leader != Ballot)
             return heard.Any(r => r.Ballot == Leader && r.Leader == Leader && r.IsContent);
-        var followers = heard.Count(r => r.Leader <= Leader);
-        return !isStalled && !_hasResigned && _highest == Leader && followers + 1 >= quorum.Phase2;
+        var hasQuorum = heard.Count(r => r.Leader <= Leader) + 1 >= quorum.Phase2;
+        return !isStalled && !_hasResigned && _highest == Leader && (hasQuorum || IsStartingBallot);
     }
 }

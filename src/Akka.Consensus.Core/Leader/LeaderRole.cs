@@ -215,7 +215,9 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
             _changes.Observe(now, election.Leader);
         handOver.Tick(now, election.IsContent);
         var defers = now < _deferUntil && Membership.FirstLeader != self && proposer.Phase is Phase.Idle;
-        var isStalled = !Votes || defers || proposer.IsStalled(now) || IsUnresponsive(now) || handOver.IsOver;
+        var isSlow = proposer.IsStalled(now, node => election.Hears(now, node));
+        var isStalled = !Votes || defers || isSlow || IsUnresponsive(now) || handOver.IsOver;
+        election.IsStartingBallot = proposer.AwaitsFirstPromise;
         if (election.Tick(now, isStalled, effects, Votes) is { } ballot)
         {
             Lead(ballot, handedOverBy: null, effects);
@@ -338,7 +340,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
 
         if (!_wasEstablished)
         {
-            _wasEstablished = true;
+            _wasEstablished = election.IsBallotStored = true;
             Fallback.End();
             _changes.Observe(now, proposer.Ballot);
             foreach (var watch in watches)

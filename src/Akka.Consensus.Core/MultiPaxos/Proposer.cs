@@ -12,7 +12,6 @@ namespace Akka.Consensus.Core.MultiPaxos;
 internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, PhaseOne phaseOne, ProposerState state)
 {
     private readonly PendingCommands _pending = new(settings);
-    private readonly StallDetector _stall = new(settings.ElectionTimeout);
     private readonly LeaderFeed _feed = new(self, settings);
     private SortedDictionary<NodeId, Progress> _progress = [];
 
@@ -22,6 +21,10 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     {
     }
 
+    public BallotPatience Patience { private get; init; } = new(settings.ElectionTimeout);
+
+    public DiskMonitor Disks { private get; init; } = new(self, settings.ElectionTimeout);
+
     /// <summary>The highest round that this node has durably reserved.</summary>
     public long ReservedRound => state.ReservedRound;
 
@@ -30,6 +33,9 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
 
     /// <summary>The present phase.</summary>
     public Phase Phase { get; private set; } = new Phase.Idle();
+
+    /// <summary>Whether no acceptor has promised this ballot yet.</summary>
+    public bool AwaitsFirstPromise => Phase is Phase.Preparing && !Patience.HasPromise;
 
     /// <summary>The commit index: the log up to here is known to be chosen.</summary>
     public LogIndex Committed => Log?.Committed ?? default;
@@ -89,6 +95,8 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
         Phase = new Phase.Preparing();
         Rounds = new QuorumRounds(quorum);
         Journals.BeginBallot();
+        Patience.Begin();
+        Disks.Begin();
         foreach (var member in quorum.Members)
             _progress[member] = new Progress(member);
         state.Reserve(ballot, effects);
@@ -109,7 +117,6 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
         Phase = new Phase.Idle();
         _progress = [];
         _pending.Clear();
-        _stall.Reset();
     }
 
     /// <summary>
@@ -182,16 +189,18 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     {
         if (Phase is Phase.Idle)
             return;
-        ObserveProgress(now);
+        if (!IsEstablished)
+            Patience.Observe(now, _progress.Values);
         if (Phase is Phase.Adopting { Adopted: var adopted })
         {
-            if (IsStalled(now))
+            if (Patience.IsExhausted(now))
                 AdoptAnother(adopted, effects);
             else
                 adopted.Fetch(effects);
         }
         else if (Phase is Phase.Leading)
         {
+            Disks.Observe(now, _progress.Values, IsEstablished);
             BeginCheckedRound(effects);
         }
 
@@ -204,7 +213,11 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     }
 
     /// <summary>Whether this proposer has waited so long for its own journal, or for phase 1, that another node should lead.</summary>
-    public bool IsStalled(TimeSpan now) => _stall.IsStalled(now);
+    public bool IsStalled(TimeSpan now, Func<NodeId, bool> isReachable) =>
+        IsEstablished ? Disks.ShouldGiveWay(now, quorum.Phase2, isReachable) : Phase is not Phase.Idle && Patience.IsExhausted(now);
+
+    /// <inheritdoc cref="DiskMonitor.IsLogSlow"/>
+    public bool IsLogSlow(TimeSpan now) => Disks.IsLogSlow(now, quorum.Phase2);
 
     /// <summary>Whether a quorum has answered this quorum round or a later one.</summary>
     public virtual bool IsConfirmed(long round) => round <= Rounds.Confirmed;
@@ -303,7 +316,7 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
     private void AdoptAnother(AdoptedLog adopted, Effects effects)
     {
         _progress[adopted.Source].AskAgain();
-        _stall.Reset();
+        Patience.Restart();
         Phase = new Phase.Preparing();
         Adopt(effects);
     }
@@ -388,16 +401,5 @@ internal class Proposer(NodeId self, Quorum quorum, GroupSettings settings, Phas
             Rounds.Begin();
             leading.Replication.OfferToAll(_progress.Values, effects);
         }
-    }
-
-    /// <summary>
-    /// An established leader must make progress in its own journal, because its learner answers the clients. Before that, progress of any
-    /// acceptor counts.
-    /// </summary>
-    private void ObserveProgress(TimeSpan now)
-    {
-        var own = _progress[self];
-        var waits = !IsEstablished || own.Stream is not { } stream || own.Matched < stream.Sent;
-        _stall.Observe(now, waits, IsEstablished ? own.HasProgressed : _progress.Values.Any(p => p.HasProgressed));
     }
 }
