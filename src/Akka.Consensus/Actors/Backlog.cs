@@ -1,4 +1,6 @@
 using Akka.Consensus.Core;
+using Akka.Consensus.Core.Election;
+using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus.Actors;
@@ -15,15 +17,38 @@ internal sealed class Backlog(NodeId self, int limit, Func<int> waiting)
 {
     private int _stashed;
     private int _unwritten;
+    private int _periodic;
 
     /// <summary>Whether too much waits for the journal. The role then gets no ticks either: its resends would only pile up.</summary>
     public bool IsJournalBehind => _unwritten >= limit;
 
-    /// <summary>An event or message starts waiting for the journal.</summary>
+    /// <summary>An event starts waiting for the journal.</summary>
     public void Defer() => _unwritten++;
 
-    /// <summary>The wait for the journal is over.</summary>
+    /// <summary>An event is durable.</summary>
     public void Done() => _unwritten--;
+
+    /// <summary>An outgoing message starts waiting for the journal.</summary>
+    /// <returns>False if it must be dropped instead.</returns>
+    public bool TryDefer(IMessage message)
+    {
+        if (!IsPeriodic(message))
+            _unwritten++;
+        else if (_periodic < limit)
+            _periodic++;
+        else
+            return false;
+        return true;
+    }
+
+    /// <summary>An outgoing message has stopped waiting.</summary>
+    public void Done(IMessage message)
+    {
+        if (IsPeriodic(message))
+            _periodic--;
+        else
+            _unwritten--;
+    }
 
     /// <summary>Whether to drop a message.</summary>
     /// <param name="packet">The message.</param>
@@ -37,6 +62,13 @@ internal sealed class Backlog(NodeId self, int limit, Func<int> waiting)
         var isOfApplication = packet.Message is ClientMessage || packet.From.Role is Role.Client or Role.Participant;
         if (!isOfApplication && packet.From.Node == self)
             return false;
-        return IsJournalBehind || (isOfApplication && waiting() >= limit);
+        var mayNeedJournal = packet.Message is not GetAcceptedBallot;
+        return (IsJournalBehind && mayNeedJournal) || (isOfApplication && waiting() >= limit);
     }
+
+    /// <summary>
+    /// Each tick causes these again, so they pile up for as long as a disk hangs. They have a limit of their own, because the role must
+    /// keep running: it keeps the sessions alive.
+    /// </summary>
+    private static bool IsPeriodic(IMessage message) => message is Prepare or Promise or Accepted or HeartbeatReply;
 }

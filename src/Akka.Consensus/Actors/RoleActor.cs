@@ -283,8 +283,8 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
                 Send(effect);
                 break;
             case EffectKind.SendWhenDurable:
-                _backlog.Defer();
-                _writes.Run(effect);
+                if (_backlog.TryDefer(effect.Message!))
+                    _writes.Run(effect);
                 break;
             default:
                 throw new InvariantException($"the {_self.Role} has no application, so it cannot {effect.Kind}");
@@ -315,7 +315,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
 
     private void SendDeferred(Effect effect)
     {
-        _backlog.Done();
+        _backlog.Done(effect.Message!);
         Send(effect);
     }
 

@@ -61,5 +61,16 @@ public sealed class BacklogSpec
             new[] { FromClient, FromOwnNode, FromOtherNode, FromOwnNode }.Select(p => _backlog.ShouldDrop(p, isRecovering: true)));
     }
 
+    [Fact]
+    public void Heartbeats_that_wait_for_the_journal_should_be_limited_without_stopping_the_role()
+    {
+        var reply = new HeartbeatReply(Ballot.Zero, Ballot.Zero, IsContent: false);
+
+        Assert.Equal([true, true, false], Enumerable.Repeat(reply, 3).Select(_backlog.TryDefer).ToList());
+        Assert.False(_backlog.IsJournalBehind);
+        _backlog.Done(reply);
+        Assert.True(_backlog.TryDefer(reply));
+    }
+
     private bool ShouldDrop(Packet packet) => _backlog.ShouldDrop(packet, isRecovering: false);
 }
