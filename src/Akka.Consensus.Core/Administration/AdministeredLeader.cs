@@ -83,6 +83,7 @@ internal sealed class AdministeredLeader(NodeId self, GroupSettings settings, Le
         leader.Election.Health = _health.Tick(now) with { Zone = Roster.Zone };
         leader.Tick(now, effects);
         Roster.Tick(now, leader.IsServing, effects);
+        Roster.ForgetStops(node => leader.Election.Hears(now, node));
         if (leader.IsServing)
             reconfigurer.Tick(now, effects);
         TickStop(now);

@@ -66,7 +66,10 @@ internal class Autopilot(Roster roster, GroupSettings settings)
             return null;
         var voters = present.With(MemberRole.Voter).Select(m => Describe(now, m.Id, AvailabilityOf(now, m, monitor))).ToList();
         var spares = Spares(learners.Select(m => m.Id), present).ConvertAll(id => Describe(now, id, Availability.Available));
-        var mayImprove = IsAgreed(now, present, monitor) && (voters.Count < roster.Voters || monitor.HasLedFor(now, Times.Timeout));
+
+        // No keep-alive is acknowledged during a change of voters, which takes several syncs. An optional one waits for fast disks.
+        var isCalm = monitor.HasLedFor(now, Times.Timeout) && !monitor.IsLogSlow(now);
+        var mayImprove = IsAgreed(now, present, monitor) && (voters.Count < roster.Voters || isCalm);
         return (Policy.Replace(voters, spares) ?? (mayImprove ? Policy.Improve(voters, spares) : null)) is { } next
             ? new VoterPlan(next, MemberRole.Learner)
             : null;
@@ -178,6 +181,8 @@ internal class Autopilot(Roster roster, GroupSettings settings)
 
     private Availability AvailabilityOf(TimeSpan now, Member voter, MemberMonitor monitor)
     {
+        if (monitor.SilenceOf(now, voter) >= Times.Absence && (settings.SwapsUnresponsiveVoters || roster.HasShutDown(voter.Id)))
+            return Availability.Gone;
         var isDowned = _downedAt.TryGetValue(voter.Id, out var at) && now - at < Times.Swap;
         if (settings.SwapsUnresponsiveVoters && monitor.SilenceOf(now, voter) >= (isDowned ? Times.Timeout : Times.Swap))
             return Availability.Lost;

@@ -143,6 +143,9 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
     /// <summary>Whether this leader has led for some time. After an election timeout, every running voter has answered it.</summary>
     public bool HasLedFor(TimeSpan now, TimeSpan time) => now - electedAt >= time;
 
+    /// <inheritdoc cref="DiskMonitor.IsLogSlow"/>
+    public bool IsLogSlow(TimeSpan now) => leader.Proposer.IsLogSlow(now);
+
     /// <summary>For how long this leader has not heard from a member, at most since its election or the member's addition.</summary>
     public TimeSpan SilenceOf(TimeSpan now, Member member) => now - _heardAt.GetValueOrDefault(member.Id, now);
 

@@ -19,6 +19,7 @@ internal sealed class Roster(NodeId self, Bootstrap bootstrap, TimeSpan timeout)
 
     private readonly SortedDictionary<NodeId, (TimeSpan At, Hello Hello)> _heard = [];
     private readonly Dictionary<NodeId, (TimeSpan Since, TimeSpan Last)> _stopping = [];
+    private readonly HashSet<NodeId> _shutDown = [];
     private readonly Newcomer _newcomer = new(new VoterTimes(timeout));
 
     // Null until the acceptor has read its journal. Until then this node sends nothing, so nobody takes it for an empty one.
@@ -97,10 +98,11 @@ internal sealed class Roster(NodeId self, Bootstrap bootstrap, TimeSpan timeout)
             bootstrap.Tick(now, journal, Recent(now), effects);
         }
 
-        foreach (var (old, _) in _heard.Where(h => now - h.Value.At > TimeoutsToForget * timeout).ToList())
+        foreach (var (old, last) in _heard.Where(h => now - h.Value.At > TimeoutsToForget * timeout).ToList())
         {
             _heard.Remove(old);
-            _stopping.Remove(old);
+            if (_stopping.Remove(old) && last.Hello.IsStopping)
+                _shutDown.Add(old);
         }
 
         // Any member may be the next leader, and must know of a stop by then.
@@ -130,6 +132,13 @@ internal sealed class Roster(NodeId self, Bootstrap bootstrap, TimeSpan timeout)
     public TimeSpan? StopOf(TimeSpan now, NodeId node) => node == self ? StoppingSince
         : _stopping.TryGetValue(node, out var stop) && (now - stop.Last < timeout || Find(now, node) is { IsStopping: true }) ? stop.Since
         : null;
+
+    /// <summary>Whether a voter has announced a stop, and has not been running since.</summary>
+    public bool HasShutDown(NodeId voter) => _shutDown.Contains(voter);
+
+    /// <summary>Forgets the stops of the nodes that run again, or do not vote.</summary>
+    public void ForgetStops(Func<NodeId, bool> isRunning) =>
+        _shutDown.RemoveWhere(node => isRunning(node) || _status?.Membership.IsVoter(node) != true);
 
     /// <summary>Whether a node has lately said that it wants as many voters as this one.</summary>
     public bool Agrees(NodeId node) =>

@@ -16,6 +16,9 @@ internal enum Availability
 
     /// <summary>It has been unresponsive for too long, or was downed.</summary>
     Lost,
+
+    /// <summary>It has been away for longer than even a slow restart takes.</summary>
+    Gone,
 }
 
 /// <summary>A voter, or a learner that could become one.</summary>
@@ -57,7 +60,8 @@ internal class VoterPolicy(int fewest, int most)
         var departing = voters.Count(voter => voter.Availability >= Availability.Stopping);
         if (departing == 0)
             return null;
-        var usual = most > fewest ? Math.Min(voters.Count, SizeFor(voters.Count - departing + spares.Count)) : voters.Count;
+        var nodes = voters.Count - departing + spares.Count + (KeepsAPlace(voters) ? 1 : 0);
+        var usual = most > fewest ? Math.Min(voters.Count, SizeFor(nodes)) : voters.Count;
         var available = voters.FindAll(voter => voter.IsAvailable);
         Fill(available, spares, Math.Min(usual, available.Count + departing));
         if (SizesFrom(usual).FirstOrDefault(size => KeepsQuorum(size, available)) is not (> 0 and var count))
@@ -89,6 +93,14 @@ internal class VoterPolicy(int fewest, int most)
             next[next.IndexOf(voter)] = spare;
         return IfChanged(voters, next);
     }
+
+    /// <summary>
+    /// Whether one departing voter still counts, because it may be restarting. Four of five voters tolerate one more failure, just as three
+    /// of three do, and two as soon as the fifth is back. An unresponsive voter already has that place.
+    /// </summary>
+    protected virtual bool KeepsAPlace(List<Candidate> voters) =>
+        voters.Exists(voter => voter.Availability is Availability.Stopping or Availability.Lost)
+        && !voters.Exists(voter => voter.Availability == Availability.Unresponsive);
 
     protected virtual bool IsProven(Candidate spare) => !spare.IsOnProbation;
 

@@ -32,6 +32,9 @@ internal sealed record VoterTimes(TimeSpan Timeout)
     /// <summary>The same for a node that has just joined.</summary>
     public TimeSpan FirstProbation => Probation / 6;
 
+    /// <summary>How long one voter may be away, with no learner to take its place, before the voters become fewer.</summary>
+    public TimeSpan Absence => Swap + 2 * Probation;
+
     /// <summary>When an unresponsive learner is removed. One that was scaled away must not hold back the next format.</summary>
     public TimeSpan Forget => 600 * Timeout;
 }

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Members;
 
-/// <summary>A node is a digit, followed by its zone, and by ? (unresponsive), ! (stopping), + (lost) or * (on probation).</summary>
+/// <summary>A node is a digit, its zone, and ? (unresponsive), ! (stopping), + (lost), - (gone) or * (on probation).</summary>
 public sealed class VoterPolicySpec
 {
     [Theory]
@@ -17,7 +17,12 @@ public sealed class VoterPolicySpec
     [InlineData(3, 3, "0 1! 2+", "3", "013")]
     [InlineData(3, 3, "0! 1! 2!", "3", null)]
     [InlineData(3, 3, "0 1! 2!", "", null)]
-    [InlineData(3, 5, "0 1 2 3 4!", "", "012")]
+    [InlineData(3, 5, "0 1 2 3 4!", "", null)]
+    [InlineData(3, 5, "0 1 2 3 4+", "", null)]
+    [InlineData(3, 5, "0 1 2 3 4-", "", "012")]
+    [InlineData(3, 5, "0 1 2 3! 4!", "", "012")]
+    [InlineData(3, 5, "0 1 2 3! 4?", "", "012")]
+    [InlineData(3, 5, "0 1 2 3! 4!", "5", "01235")]
     [InlineData(5, 5, "0 1 2 3! 4!", "", null)]
     [InlineData(5, 5, "0 1 2! 3? 4?", "", "012")]
     [InlineData(1, 1, "0!", "1", "1")]
@@ -57,7 +62,7 @@ public sealed class VoterPolicySpec
     private static List<Candidate> Parse(string nodes) =>
     [
         .. from node in nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-           let availability = (Availability)("?!+".IndexOf(node[^1]) + 1)
+           let availability = (Availability)("?!+-".IndexOf(node[^1]) + 1)
            let zone = string.Concat(node.Where(char.IsLetter))
            select new Candidate(new NodeId(node[..1]), availability, zone) { IsOnProbation = node.EndsWith('*') },
     ];
