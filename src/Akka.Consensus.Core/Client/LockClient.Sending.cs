@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Sessions;
 
 namespace Akka.Consensus.Core.Client;
@@ -118,7 +119,9 @@ internal partial class LockClient
     private ClientCommands Commands(IReadOnlyList<Command> commands) => new(self, commands)
     {
         Secret = secret,
-        Operator = commands.Any(c => c is SessionRequest { Body.IsForOperators: true } or OpenSession { IsOperators: true })
-            ? settings.OperatorSecret : default,
+        Operator = commands.Any(NeedsOperatorSecret) ? settings.OperatorSecret : default,
     };
+
+    private static bool NeedsOperatorSecret(Command command) => command is OpenSession { IsOperators: true }
+        || (command is SessionRequest { Body: var body } && (body.IsForOperators || ClusterLockGuard.IsRemovalRequest(body)));
 }

@@ -8,7 +8,7 @@ namespace Akka.Consensus.Core.Downing;
 internal static class ClusterLocks
 {
     public const string Prefix = "akka.cluster/";
-    public const string MemberPrefix = Prefix + "member/";
+    public const string MemberPrefix = Locks.MemberLocks.Prefix;
     public const string LinkPrefix = Prefix + "link/";
     public const string QuarantinePrefix = Prefix + "quarantine/";
     public const string DownedPrefix = Prefix + "downed/";

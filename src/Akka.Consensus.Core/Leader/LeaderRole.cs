@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Election;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
@@ -19,6 +20,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     // Clients that were told that there is no leader while a change of leader was expected. They are redirected when one is known.
     private readonly WaitingClients _waiting = new();
     private readonly LeaderChanges _changes = new();
+    private readonly ClusterLockGuard _guard = new();
 
     // Never decreases, and is never above what the local learner has reported. Zero until _hasFullState.
     private LogIndex _applied;
@@ -369,6 +371,7 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
     {
         foreach (var watch in watches)
             watch.Observe(now, applied);
+        _guard.Observe(applied);
         requests.Applied(applied.UpTo);
         _hasFullState |= applied.IsWhole;
         if (_hasFullState)
@@ -388,6 +391,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         var hasRoom = questions.HasRoomAtLearner(isForLeader: true);
         if (message is Query query)
             Ask(at, _changes.AddTo(now, query), hasRoom, effects);
+        else if (message is ClientCommands doubted)
+            _guard.Refuse(doubted, effects);
         else if (watches.Any(w => w.Answer(message, requests.Propose, effects)) && hasRoom)
             effects.Send(RoleAddress.Learner(self), new AnswerClient(at, message, questions.Learner.Begin()));
         proposer.Flush(effects);
@@ -416,6 +421,8 @@ internal class LeaderRole(NodeId self, Quorum quorum, GroupSettings settings, Ba
         {
             if (!isOperators && command.FindRefusal() is { } refusal)
                 effects.Send(RoleAddress.Client(commands.Client), refusal);
+            else if (!_guard.Admit(command, isOperators))
+                questions.Add(commands with { Commands = [command] }, proposer, effects);
             else if (!requests.Propose(Machines?.Admit(now, command.AskedBy(isOperators)) ?? command.AskedBy(isOperators)))
                 break;
             taken++;

@@ -122,15 +122,20 @@ internal partial class LockTable : IRequestStateMachine
     };
 
     /// <inheritdoc/>
-    public IEnumerable<IWatched> Watched() => Delays.Select(IWatched (d) => new DelayChange(d, IsOver: false));
+    public IEnumerable<IWatched> Watched()
+    {
+        var delays = Delays.Select(IWatched (d) => new DelayChange(d, IsOver: false));
+        return MemberLocks.Of(this) is { Sessions.Count: > 0 } members ? delays.Append(members) : delays;
+    }
 
     /// <inheritdoc/>
     public IEnumerable<IWatched> TakeChanges()
     {
         foreach (var happened in _events)
             History.Add(happened, happened.Index > _timelessUpTo ? Now : History.NoTime);
+        var haveMembersChanged = _events.Exists(happened => MemberLocks.Includes(happened.Name));
         _events.Clear();
-        IReadOnlyList<IWatched> changes = [.. _delays.Changes];
+        IReadOnlyList<IWatched> changes = haveMembersChanged ? [.. _delays.Changes, MemberLocks.Of(this)] : [.. _delays.Changes];
         _delays.ClearChanges();
         return changes;
     }

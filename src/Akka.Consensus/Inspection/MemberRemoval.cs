@@ -70,7 +70,7 @@ internal sealed class MemberRemoval(IReplicatedLocks locks, string target, bool 
         }
     }
 
-    /// <summary>The voters check the secret of a forced release, but not that of an acquire. Nobody holds this lock.</summary>
+    /// <summary>Voters of 0.5 check the secret of a forced release, but not that of an acquire. Nobody holds this lock.</summary>
     private async Task RequireSecretAsync(string by, CancellationToken stop)
     {
         try

@@ -18,6 +18,9 @@ internal static class AcquireFailures
                 $"'{name}' was not acquired. The cluster did not respond, or has no quorum."),
             AcquireFailure.Overloaded => new ConsensusUnavailableException(
                 $"'{name}' was not acquired, because the cluster is overloaded. Use a longer timeout, or fewer concurrent clients."),
+            AcquireFailure.NotPermitted => new UnauthorizedAccessException(
+                $"'{name}' was refused, because that lock removes a member of an Akka cluster. Use akka-consensus cluster down, "
+                + "with the operator secret."),
             AcquireFailure.TooManyHere => new ConsensusOverloadedException(
                 $"'{name}' was not requested: {maxOperations} acquires are pending or held in this process. "
                 + "Wait for some to finish, or raise akka.consensus.client.max-operations."),

@@ -18,6 +18,8 @@ internal static class LockNames
             throw new ArgumentException($"'{name}' is the lock of an Akka.Coordination lease. Use the lease.", parameter);
         if (ElectionName.IsReserved(name))
             throw new ArgumentException($"'{name}' is the lock of an election. Use GetElection.", parameter);
+        if (MemberLocks.Includes(name) && ClusterLocks.NamesMember(name))
+            throw new ArgumentException($"'{name}' is reserved for a member of an Akka cluster. Choose another name.", parameter);
     }
 
     /// <summary>Whether the name is that of a lease, an election or the downing provider.</summary>

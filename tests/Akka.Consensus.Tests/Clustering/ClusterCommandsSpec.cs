@@ -39,6 +39,29 @@ public sealed class ClusterCommandsSpec : ClusteredHosts
     }
 
     [Fact]
+    public async Task A_client_without_the_operator_secret_should_get_no_lock_that_removes_a_member()
+    {
+        var voter = await StartAsync(hocon: "akka.consensus.operator-secret = a-long-secret");
+        await UntilUpAsync(voter);
+        using var outsider = ActorSystem.Create("outsider", $$"""
+            akka.actor.provider = remote
+            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
+            akka.consensus.client.contact-points = ["{{FirstAddress}}"]
+            """);
+        var (locks, options) = (ReplicatedLocks.Get(outsider), new LockOptions { Value = "why" });
+        var id = $"shop@127.0.0.1:{AddressOf(voter).Port}#{Cluster.Cluster.Get(voter.System()).SelfUniqueAddress.Uid}";
+
+        foreach (var kind in "downed request-down request-leave".Split(' '))
+        {
+            var reserved = locks.Get($"akka.cluster/{kind}/{id}", options);
+            await Assert.ThrowsAsync<UnauthorizedAccessException>(async () => await reserved.AcquireAsync(Patience));
+        }
+
+        Assert.Throws<ArgumentException>(() => locks.Get("akka.cluster/member/shop@127.0.0.1:1#1", options));
+        await using var ordinary = await locks.Get("ordinary").AcquireAsync(Patience);
+    }
+
+    [Fact]
     public async Task Members_should_find_their_own_environment_through_the_log_and_share_no_lease_with_another()
     {
         var voter = await StartAsync();

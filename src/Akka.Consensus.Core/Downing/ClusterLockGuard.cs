@@ -1,0 +1,96 @@
+using System.Collections.Immutable;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Sessions;
+
+namespace Akka.Consensus.Core.Downing;
+
+/// <summary>Checks, on the leader, who takes the <see cref="ClusterLocks"/> that can remove a member. Not thread-safe.</summary>
+/// <remarks>
+/// Operators may take them all. Otherwise a decision needs the session of a member of the same cluster, and the report of a link needs that
+/// of the reporting member. A witness is no member. It first closes the exited process's session, which needs that session's secret.
+/// Naming the session of another client gains nothing, because a request with a wrong secret has no effect.
+/// </remarks>
+internal sealed class ClusterLockGuard
+{
+    private const int MaxOperators = 1024;
+
+    // Release 0.5 shows the operator secret with a forced release, and then asks for the removal without it.
+    private readonly HashSet<SessionId> _operators = [];
+    private IReadOnlyDictionary<string, SessionId> _members = ImmutableDictionary<string, SessionId>.Empty;
+    private LogIndex _upTo;
+
+    /// <summary>Whether a client must show the operator secret with this request.</summary>
+    public static bool IsRemovalRequest(Request request) =>
+        request is Acquire acquire && NamesMember(acquire) && acquire.Demands.Any(demand => IsRemovalRequest(demand.Name));
+
+    /// <inheritdoc cref="ILeaderWatch.Observe"/>
+    public void Observe(Applied applied)
+    {
+        if (applied.UpTo < _upTo)
+            return;
+        _upTo = applied.UpTo;
+        if (applied.IsWhole)
+        {
+            _members = ImmutableDictionary<string, SessionId>.Empty;
+            _operators.IntersectWith(applied.Watched.OfType<WatchedSession>().Select(open => open.View.Session));
+        }
+
+        foreach (var change in applied.Watched)
+        {
+            if (change is MemberLocks members)
+                _members = members.Sessions;
+            else if (change is UnwatchedSession ended)
+                _operators.Remove(ended.Session);
+        }
+    }
+
+    /// <returns>
+    /// Whether the command may be proposed. If not, this node may only be behind. Call <see cref="Refuse"/> after a quorum round then.
+    /// </returns>
+    public bool Admit(Command command, bool isOperators)
+    {
+        if (command is not SessionRequest request)
+            return true;
+        if (isOperators && request.Body is ForceRelease { Name: ClusterLocks.MemberPrefix } && _operators.Count < MaxOperators)
+            _operators.Add(request.Session);
+        return isOperators || Permits(request);
+    }
+
+    /// <summary>Refuses the commands that are still not permitted. The client sends the others again.</summary>
+    public void Refuse(ClientCommands doubted, Effects effects)
+    {
+        foreach (var request in doubted.Commands.OfType<SessionRequest>())
+        {
+            // A witness of release 0.5 reports an exit without waiting for the session to be closed, and gives up after a refusal.
+            var mayBeEarly = request.Body is Acquire { Value: ClusterLocks.Exited };
+            if (!mayBeEarly && !Permits(request))
+                effects.Send(RoleAddress.Client(doubted.Client), new NotPermitted(request.Session, request.Sequence));
+        }
+    }
+
+    private static bool NamesMember(Acquire acquire) =>
+        ClusterLocks.NamesMember(acquire.Name) || acquire.Others.Any(demand => ClusterLocks.NamesMember(demand.Name));
+
+    private static bool IsRemovalRequest(string name) =>
+        (After(ClusterLocks.DownRequestPrefix, name) ?? After(ClusterLocks.LeaveRequestPrefix, name)) is not null;
+
+    private static string? After(string prefix, string name) =>
+        name.StartsWith(prefix, StringComparison.Ordinal) ? name[prefix.Length..] : null;
+
+    private bool Permits(SessionRequest request) =>
+        request.Body is not Acquire acquire || !NamesMember(acquire) || PermitsAll(request.Session, acquire);
+
+    private bool PermitsAll(SessionId session, Acquire acquire) =>
+        _operators.Contains(session) || acquire.Demands.All(demand => Permits(session, demand.Name, acquire.Value));
+
+    private bool Permits(SessionId session, string name, string? value)
+    {
+        if ((After(ClusterLocks.LinkPrefix, name) ?? After(ClusterLocks.QuarantinePrefix, name)) is { } report)
+            return _members.TryGetValue(report.Split('/')[0], out var reporter) && reporter == session;
+        if (After(ClusterLocks.DownedPrefix, name) is not { } downed)
+            return !IsRemovalRequest(name);
+        var cluster = ClusterLocks.SystemOf(downed);
+        var isPeer = _members.Any(member => member.Value == session && ClusterLocks.SystemOf(member.Key) == cluster);
+        return isPeer || (value == ClusterLocks.Exited && !_members.ContainsKey(downed));
+    }
+}
