@@ -39,7 +39,7 @@ internal sealed class DowningRun
             Faults = faults,
             Nodes = _random.Pick([3, 5]),
             IsNewGroup = false,
-            Group = new GroupSettings(),
+            Group = new GroupSettings { OperatorSecret = new Core.AcceptedSecret("known to no member") },
             Client = new ClientSettings { SessionTimeToLive = TimeSpan.FromSeconds(_random.Pick([6, 10])) },
             Limits = TableLimits.Standard,
         };

@@ -93,7 +93,8 @@ internal sealed class Disaster(MembersCluster cluster, Observations seen)
             if (_isDone)
                 return null;
             _transfer.FetchFrom(source, new Effects());
-            return new RequestTarget(RoleAddress.Learner(source), new FetchBackup(Id, ++Number, source, default, _transfer.Next));
+            return new RequestTarget(RoleAddress.Learner(source),
+                new FetchBackup(Id, ++Number, source, default, _transfer.Next) { Operator = MembersPlan.OperatorSecret });
         }
 
         protected override void Answered(IReply reply)

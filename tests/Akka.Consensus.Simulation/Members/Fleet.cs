@@ -2,6 +2,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Members;
@@ -9,7 +10,7 @@ namespace Akka.Consensus.Simulation.Members;
 /// <summary>
 /// The replicas of an application. Each runs a node with a name, and the downing rule. Akka's membership is one list that all share.
 /// </summary>
-internal sealed class Fleet
+internal sealed class Fleet : Observer
 {
     private readonly MembersCluster _cluster;
     private readonly SortedDictionary<string, (Node Pod, int Incarnation)> _members = new(StringComparer.Ordinal);
@@ -18,7 +19,8 @@ internal sealed class Fleet
 
     public Fleet(MembersCluster cluster, int voters, int extraVoters, Func<int, string> zoneOf)
     {
-        (_cluster, cluster.HealsNewNodes) = (cluster, false);
+        _cluster = cluster;
+        cluster.Group.Observers.AddRange([this]);
         Pods = new Pods(cluster, voters, listsBootstrapNodes: true)
         {
             Created = (pod, index) =>
@@ -41,7 +43,17 @@ internal sealed class Fleet
 
     public bool IsStopping(Node pod) => _stopping.Contains((pod, pod.Incarnation));
 
-    public bool IsAdmitted(Node pod) => _cluster.RoleOf(pod, Role.Client).Core is FleetMember { IsAdmitted: true } && !IsStopping(pod);
+    public FleetMember? MemberOn(Node pod) => _cluster.RoleOf(pod, Role.Client).Core as FleetMember;
+
+    public bool IsAdmitted(Node pod) => MemberOn(pod) is { IsAdmitted: true } && !IsStopping(pod);
+
+    public override void Delivered(RoleHost role, LogIndex index, Command command)
+    {
+        if (command is not ExpireSession(var session) || !Pods.All.Contains(role.Node))
+            return;
+        if (Pods.All.FirstOrDefault(pod => MemberOn(pod)?.Trusts(session) == true) is { } holder)
+            World.Violate("L10", $"{holder.Name} still trusts the locks of {session}, which has expired at {index}");
+    }
 
     public List<ClusterMember> OthersOf(Node observer, string self) =>
     [
@@ -110,10 +122,12 @@ internal sealed class Fleet
         }
     }
 
-    public static void HangDisk(Node pod)
+    public static void HangDisk(Node pod) => SlowDisk(pod, Node.Forever);
+
+    public static void SlowDisk(Node pod, long syncTime)
     {
         foreach (var role in pod.Roles)
-            role.Disk.NextWriteTakes = Node.Forever;
+            role.Disk.EachWriteTakes = syncTime;
     }
 
     public void Heal()
@@ -121,10 +135,11 @@ internal sealed class Fleet
         foreach (var (from, to) in _cuts)
             World.Conditions.Restore(from.Number, to.Number);
         _cuts.Clear();
+        World.Network.Interference = null;
         foreach (var role in Pods.All.SelectMany(pod => pod.Roles))
         {
             role.Node.Resume();
-            role.Disk.NextWriteTakes = null;
+            role.Disk.EachWriteTakes = null;
             role.Disk.Unhang();
         }
     }

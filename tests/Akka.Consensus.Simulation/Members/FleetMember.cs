@@ -2,6 +2,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Simulation.Kit;
 
 namespace Akka.Consensus.Simulation.Members;
@@ -21,11 +22,24 @@ internal sealed class FleetMember(MembersCluster cluster, Node node, Fleet fleet
     private readonly DowningRule _rule = new(new ClusterMember(id, node.Id), new DowningSettings(TimeToLive, 2 * TimeToLive));
     private readonly HashSet<long> _held = [];
     private IReadOnlyList<HeldLock> _read = [];
+    private long? _probe;
 
     public bool IsAdmitted => _rule.IsAdmitted;
 
+    /// <summary>While this is set, the member asks for a free lock. The grant resets it.</summary>
+    public bool WantsLock { get; set; }
+
+    public bool Trusts(SessionId session) => _client.Session == session && Node.Now < _client.Deadline;
+
     protected override void Act(TimeSpan now, Effects effects)
     {
+        if (WantsLock && _probe is null)
+        {
+            // The downing rule numbers its own operations from 1.
+            _probe = int.MaxValue + ++Number;
+            _client.Acquire(now, _probe.Value, new Acquire($"{id}/{_probe}", Waits: true), new AcquireTerms(), effects);
+        }
+
         _rule.Step(now, fleet.OthersOf(Node, id), isConfirmed: _client.Deadline - now > TimeToLive / 2, effects);
         _client.Tick(now, effects);
     }
@@ -55,6 +69,12 @@ internal sealed class FleetMember(MembersCluster cluster, Node node, Fleet fleet
                 break;
             case DownMember down:
                 World.Schedule.After(1, () => fleet.Down(down.Id));
+                break;
+            case Acquired granted when granted.Operation == _probe:
+                (WantsLock, _probe) = (false, null);
+                break;
+            case NotAcquired refused when refused.Operation == _probe:
+                _probe = null;
                 break;
             case Acquired granted:
                 _held.Add(granted.Operation);

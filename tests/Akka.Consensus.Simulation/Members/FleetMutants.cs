@@ -22,6 +22,10 @@ internal enum FleetFlaw
     KeepAlivesWaitForTheDisk,
     KeepAlivesNeedNoQuorum,
     OwnPausesCount,
+    RoundsStartAgain,
+    SlowLeaderAlwaysGivesWay,
+    FixedPatience,
+    ShrinksForARestart,
 }
 
 /// <summary>Cores that lack one of the rules that a <see cref="FleetRun"/> checks.</summary>
@@ -35,10 +39,29 @@ internal sealed class WrongFleet(FleetFlaw flaw) : MembersCores
     public override RunningClock NewClock(GroupSettings settings) =>
         flaw == FleetFlaw.OwnPausesCount ? new RunningClock(TimeSpan.MaxValue) : base.NewClock(settings);
 
+    public override Proposer NewProposer(NodeId self, Quorum quorum, GroupSettings settings) => new(self, quorum, settings)
+    {
+        Disks = new WrongDisks(self, settings.ElectionTimeout, flaw),
+        Patience = new WrongPatience(settings, flaw),
+    };
+
+    private sealed class WrongDisks(NodeId self, TimeSpan timeout, FleetFlaw flaw) : DiskMonitor(self, timeout)
+    {
+        protected override bool MayOthersBeFast(TimeSpan now, int quorum, Func<NodeId, bool> isReachable) =>
+            flaw == FleetFlaw.SlowLeaderAlwaysGivesWay || base.MayOthersBeFast(now, quorum, isReachable);
+    }
+
+    private sealed class WrongPatience(GroupSettings settings, FleetFlaw flaw) : BallotPatience(settings.ElectionTimeout)
+    {
+        protected override TimeSpan Limit => flaw == FleetFlaw.FixedPatience ? settings.ElectionTimeout : base.Limit;
+    }
+
     private sealed class WrongFallback(GroupSettings settings, FleetFlaw flaw) : SessionFallback(settings)
     {
         public override bool TryAdd(TimeSpan now, KeepAlive message) =>
             flaw != FleetFlaw.KeepAlivesWaitForTheDisk && base.TryAdd(now, message);
+
+        protected override bool MayBeginTerm(Ballot ballot) => flaw == FleetFlaw.RoundsStartAgain || base.MayBeginTerm(ballot);
 
         protected override bool IsConfirmed(QuorumRounds rounds, long round) =>
             flaw == FleetFlaw.KeepAlivesNeedNoQuorum || base.IsConfirmed(rounds, round);
@@ -46,6 +69,8 @@ internal sealed class WrongFleet(FleetFlaw flaw) : MembersCores
 
     private sealed class WrongPolicy(int fewest, int most, FleetFlaw flaw) : VoterPolicy(fewest, most)
     {
+        protected override bool KeepsAPlace(List<Candidate> voters) => flaw != FleetFlaw.ShrinksForARestart && base.KeepsAPlace(voters);
+
         protected override bool IsProven(Candidate spare) => flaw == FleetFlaw.NoProbation || base.IsProven(spare);
 
         protected override int SizeFor(int nodes) => base.SizeFor(flaw == FleetFlaw.NeverGrows ? 0 : nodes);

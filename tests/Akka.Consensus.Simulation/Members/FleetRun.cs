@@ -1,3 +1,4 @@
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Simulation.Kit;
@@ -12,6 +13,11 @@ internal enum FleetEpisode
     ShortPauses,
     Drill,
     CutOffLeader,
+    LateMessages,
+    SlowDisks,
+    SlowElection,
+    Roll,
+    ScaleDown,
     Overlap,
 }
 
@@ -30,8 +36,14 @@ internal sealed class FleetRun
     public const string Learners = "few learners";
     public const string Settles = "enough voters are spread over the zones";
     public const string Replaced = "a downed voter is replaced";
+    public const string Grants = "slow disks still grant locks";
+    public const string Tolerance = "a restart costs only its own vote";
 
     private const long Second = Schedule.Second;
+    private const long SlowestUsableSync = 3 * Second;
+
+    private static readonly long[] SyncTimes =
+        [.. new[] { 0.3, 0.6, 0.9, 1.2, 2, 3, 5, 8, 15 }.Select(seconds => (long)(seconds * Second)), Node.Forever];
 
     private readonly Observations _seen = new();
     private readonly Prng _random;
@@ -51,7 +63,13 @@ internal sealed class FleetRun
         });
         var (swaps, after) = _random.Pick<(bool, TimeSpan?)>([(true, null), (true, null), (false, TimeSpan.FromSeconds(8)), (false, null)]);
         var learners = _random.Pick([0, 1, 5]);
-        var settings = new GroupSettings { SwapsUnresponsiveVoters = swaps, AutoReplaceAfter = after, MaxLearners = learners };
+        var settings = new GroupSettings
+        {
+            SwapsUnresponsiveVoters = swaps,
+            AutoReplaceAfter = after,
+            MaxLearners = learners,
+            OperatorSecret = new AcceptedSecret(MembersPlan.OperatorSecret),
+        };
         (var voters, _mostVoters) = _random.Pick([(3, 3), (3, 5), (3, 5), (5, 5)]);
         var hasZones = _random.Percent(50);
         _world = new World(request, faults, maxNodes: 64) { Serializes = false };
@@ -86,7 +104,11 @@ internal sealed class FleetRun
         // Nodes with the first names, and two of each zone, are added in any case.
         if (Membership.Members.Length > Math.Max(_mostVoters + _cluster.Plan.Group.MaxLearners + 2, 2 * 3))
             _world.Violate(Learners, $"{Membership}");
-        Action[] episodes = [Stop, CrashInALoop, HangDisks, PauseRepeatedly, Drill, CutOffLeader, Overlap, Overlap, Stop, Stop];
+        Action[] episodes =
+        [
+            Stop, CrashInALoop, HangDisks, PauseRepeatedly, Drill, CutOffLeader, DelayMessages, SlowDisks, ElectOnSlowDisks, Roll,
+            ScaleDown, Overlap, Overlap, Stop, Stop,
+        ];
         for (var left = only is null ? 3 : 1; left > 0; left--)
         {
             (only is { } chosen ? episodes[(int)chosen] : _random.Pick(episodes))();
@@ -103,9 +125,10 @@ internal sealed class FleetRun
     }
 
     /// <summary>Any pods but two stop, at the same moment or one after another. Two are a majority of three voters.</summary>
-    private void Stop()
+    private void Stop() => Stop(Some(Pods, _random.Between(1, Pods.Count - 2)));
+
+    private void Stop(List<Node> stopping)
     {
-        var stopping = Some(Pods, _random.Between(1, Pods.Count - 2));
         var spread = _random.Pick<long?>([1, Second, 5 * Second, null]);
         var barred = spread == 1 ? stopping.Except(Voters).ToList() : [];
         _fleet.Exited += RequireQuorum;
@@ -133,11 +156,39 @@ internal sealed class FleetRun
         }
     }
 
+    /// <summary>Each pod in turn stops or crashes, and may take longer to start than an unresponsive voter keeps its vote.</summary>
+    private void Roll()
+    {
+        var (voters, slow) = (Voters.Count, _random.Pick(Pods));
+        foreach (var pod in Pods.Reverse().ToList())
+        {
+            if (_random.Percent(80))
+                Stop([pod]);
+            pod.Crash();
+            _world.Pass(_random.Between(1, pod == slow ? 35 * Second : Second));
+            pod.Start();
+            Demand(Settles, 30 * Second, () => Pods.All(_fleet.IsAdmitted));
+            _world.Pass(3 * Second);
+            if (Voters.Count < voters)
+                _world.Violate(Tolerance, $"there were {voters} voters before {pod.Name} restarted: {Membership}");
+        }
+    }
+
+    /// <summary>The last pods stop, and never return.</summary>
+    private void ScaleDown()
+    {
+        var left = (int)_random.Between(_fleet.Pods.Voters, Math.Max(_fleet.Pods.Voters, Pods.Count - 1));
+        Stop([.. Pods.Skip(left)]);
+        while (Pods.Count > left)
+            _fleet.Pods.RemoveLast();
+        Demand(Settles, 60 * Second, () => Voters.TrueForAll(Pods.Contains));
+    }
+
     private void CrashInALoop()
     {
         var pod = Voters[0];
         pod.Crash();
-        if (!_cluster.Plan.Group.SwapsUnresponsiveVoters || Pods.Count == _fleet.Pods.Voters)
+        if (!_cluster.Plan.Group.SwapsUnresponsiveVoters || Pods.Count == Voters.Count)
         {
             _world.Pass(14 * Second);
             return;
@@ -156,6 +207,55 @@ internal sealed class FleetRun
         Some(Voters, _random.Between(Voters.Count / 2 + 1, Voters.Count)).ForEach(Fleet.HangDisk);
         _world.Pass(15 * Second);
     });
+
+    private void SlowDisks() => KeepSessions(() =>
+    {
+        if (SlowAllDisks(SyncTimes) <= SlowestUsableSync)
+            DemandGrant(within: 15 * Second);
+        _world.Pass(25 * Second);
+    });
+
+    /// <summary>An election takes three syncs, which may be longer than the sessions last.</summary>
+    private void ElectOnSlowDisks()
+    {
+        SlowAllDisks([Schedule.Millisecond, .. SyncTimes.Where(time => time <= SlowestUsableSync)]);
+        _world.Pass(_random.Between(0, 5 * Second));
+        (_cluster.Leader ?? Voters[0]).Crash();
+        DemandGrant(within: 60 * Second);
+    }
+
+    /// <returns>The longest sync time.</returns>
+    private long SlowAllDisks(long[] times)
+    {
+        var (common, areAlike) = (_random.Pick(times), _random.Percent(60));
+        var disks = Pods.Select(pod => (Pod: pod, Time: areAlike ? common : _random.Pick(times))).ToList();
+        foreach (var (pod, time) in disks)
+        {
+            _world.Trace.Note(pod.Name, $"takes {time / Schedule.Millisecond} ms for each sync");
+            Fleet.SlowDisk(pod, time);
+        }
+
+        return disks.Max(disk => disk.Time);
+    }
+
+    private void DemandGrant(long within)
+    {
+        var member = _random.Pick([.. Pods.Select(_fleet.MemberOn).OfType<FleetMember>()]);
+        member.WantsLock = true;
+        Demand(Grants, within, () => !member.WantsLock);
+    }
+
+    /// <summary>The leader is nearly cut off. Hanging disks postpone the election, so many messages are in flight during it.</summary>
+    private void DelayMessages()
+    {
+        var (leader, exchange) = (_cluster.Leader ?? Voters[0], _random.Pick(Interference.Exchanges));
+        _world.Network.Interference = Interference.Trickle(leader, _random, exchange, percent: 100);
+        Voters.ForEach(Fleet.HangDisk);
+        _world.Pass(_random.Between(Second, 4 * Second));
+        _fleet.Heal();
+        _world.Network.Interference = Interference.Trickle(leader, _random, exchange, _random.Pick([10, 20, 40]));
+        _world.Pass(15 * Second);
+    }
 
     private void PauseRepeatedly() => KeepSessions(() =>
     {
@@ -203,9 +303,14 @@ internal sealed class FleetRun
     /// <summary>Anything may be lost here, except safety and the recovery.</summary>
     private void Overlap()
     {
+        Action<Node>[] faults =
+        [
+            _fleet.Stop, _fleet.Stop, pod => pod.Crash(), pod => pod.Pause(), Fleet.HangDisk, CutLinks,
+            pod => Fleet.SlowDisk(pod, _random.Pick(SyncTimes)), pod => _world.Network.Interference = Interference.Noise(pod, _random),
+        ];
         foreach (var pod in Some(Pods, _random.Between(2, Pods.Count)).Where(pod => pod.IsUp))
         {
-            _random.Pick<Action<Node>>([_fleet.Stop, _fleet.Stop, p => p.Crash(), p => p.Pause(), Fleet.HangDisk, CutLinks])(pod);
+            _random.Pick(faults)(pod);
             _world.Pass(_random.Between(0, _random.Pick([Second, 8 * Second])));
         }
 

@@ -57,9 +57,6 @@ internal sealed class MembersCluster : Observer
 
     public Node? Leader => Nodes.Find(n => RoleOf(n, Role.Proposer).Core is AdministeredLeader { Leader.IsServing: true });
 
-    /// <summary>Whether added nodes are exempt from the faults of links and disks.</summary>
-    public bool HealsNewNodes { get; set; } = true;
-
     public Node NodeOf(NodeId id) => Group.Role(RoleAddress.Acceptor(id)).Node;
 
     public RoleHost RoleOf(Node node, Role role) => Group.Role(new RoleAddress(role, node.Name));
@@ -67,11 +64,11 @@ internal sealed class MembersCluster : Observer
     /// <summary>A node for a client to ask: mostly a member.</summary>
     public NodeId AnyNode() => World.Random.Percent(85) ? World.Random.Pick(Membership.Members).Id : World.Random.Pick(Nodes).Id;
 
-    /// <summary>Adds a stopped node with an empty disk.</summary>
+    /// <summary>Adds a stopped node with an empty disk. Its links and its disk have faults for as long as the others do.</summary>
     public Node AddNode(NodeId? id = null)
     {
         var node = World.AddNode(id?.Value ?? $"n{World.Nodes.Count + 1}");
-        if (HealsNewNodes)
+        if (World.Faults.IsOver)
             World.Conditions.Heal([node.Number]);
         AddRoles(node, Quorum.None);
         Nodes.Add(node);

@@ -33,6 +33,9 @@ internal sealed record MembersPlan(FaultPlan Faults, int Founders, bool LosesDis
     private static readonly Fault[] Excluded =
         [Fault.WipedDisk, Fault.RevertedDisk, Fault.FlippedBit, Fault.RefusedSnapshot, Fault.LeftBroken, Fault.ExcessiveDrift];
 
+    /// <summary>The operator secret, in the runs that have one.</summary>
+    public static Core.ClientSecret OperatorSecret { get; } = Core.ClientSecret.Of("known to no replica");
+
     /// <summary>The map of the applications; null if they have none.</summary>
     public MachinePlan? Machines { get; init; }
 

@@ -47,6 +47,13 @@ internal sealed class Pods
         return _pods[^1];
     }
 
+    /// <summary>Takes the last pod away permanently.</summary>
+    public void RemoveLast()
+    {
+        _pods[^1].Lose();
+        _pods.RemoveAt(_pods.Count - 1);
+    }
+
     /// <summary>Stops a pod and empties its volume. Returns the stopped successor.</summary>
     public Node Wipe(Node pod)
     {

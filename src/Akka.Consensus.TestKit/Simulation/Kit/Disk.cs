@@ -39,6 +39,9 @@ internal sealed class Disk(RoleHost role)
     /// <summary>How long the next write takes; null for a random time.</summary>
     public long? NextWriteTakes { get; set; }
 
+    /// <summary>How long each write takes, give or take a tenth; null for the times of the plan.</summary>
+    public long? EachWriteTakes { get; set; }
+
     /// <summary>All events that were stored and not rolled back, including those deleted since.</summary>
     public IReadOnlyList<IEvent> Durable => _rows.All;
 
@@ -185,6 +188,8 @@ internal sealed class Disk(RoleHost role)
     {
         var (rates, usual) = (_world.Plan.Rates, _world.Plan.DiskMax);
         IsHung = false;
+        if (EachWriteTakes is { } time)
+            return (_random.Between(time - time / 10, time + time / 10), false);
         if (_world.Conditions.IsHealthy(_node.Number))
             return (_random.Between(50, 2 * Ms), false);
         if (_random.Chance(rates[Fault.HungWrite]))

@@ -14,10 +14,24 @@ internal sealed class Network(World world, Prng random)
     private readonly Links _lastArrival = new();
     private readonly long[] _mailboxes = new long[world.FirstClient];
 
+    /// <summary>
+    /// Gives single messages a delay, during which later ones pass them. <see cref="Node.Forever"/> loses the message, and null leaves it
+    /// to the plan.
+    /// </summary>
+    public Func<Envelope, long?>? Interference { get; set; }
+
     public void Transmit(Envelope envelope)
     {
         if (!LetsThrough(envelope))
             return;
+        if (Interference?.Invoke(envelope) is { } imposed)
+        {
+            world.Faults.Note(imposed < Node.Forever ? Fault.Straggling : Fault.Loss, envelope);
+            if (imposed < Node.Forever)
+                _schedule.At(_schedule.Now + imposed, envelope);
+            return;
+        }
+
         if (_conditions.IsSound(envelope.From, envelope.To))
         {
             var delay = random.Between(_plan.DelayMin, 2 * _plan.DelayMin);
