@@ -63,6 +63,8 @@ public sealed class Consensus : IExtension
                 .Select(role => RoleActor.PersistenceOf(Settings.Group, role).Id));
             store.Hold.Taken.ContinueWith(t => GiveUp(system, t.Result), TaskScheduler.Default);
             Show(system);
+            if (Peers.Identity.IsDrill)
+                BeginDrill(system, cluster);
         }
 
         var active = ActiveTransactions.Get(system);
@@ -74,7 +76,7 @@ public sealed class Consensus : IExtension
             return;
         _failed.Task.ContinueWith(_ => guardian.Tell(Guardian.StopVoting.Instance), TaskScheduler.Default);
         ShutdownHandOver.BeforeShutdown(system, this, guardian);
-        if (!Settings.PeerNames.IsEmpty)
+        if (!Settings.PeerNames.IsEmpty && !Peers.Identity.IsDrill)
             PeerSearch.Start(system, Settings.PeerNames, Peers, isNeeded: () => true);
     }
 
@@ -137,6 +139,20 @@ public sealed class Consensus : IExtension
     {
         system.ConsensusLog().Error("This voter has stopped permanently. {0}", taken.Message);
         Fail($"This voter has stopped permanently. {taken.Message}");
+    }
+
+    /// <summary>A member of a cluster ignores later joins, such as those of Cluster Bootstrap and of the application.</summary>
+    private void BeginDrill(ActorSystem system, Cluster.Cluster cluster)
+    {
+        if (!cluster.Settings.SeedNodes.IsEmpty)
+        {
+            throw new ConsensusConfigurationException($"{Settings.DataDirectory} holds a restore drill, which must not join a cluster. "
+                + "Remove akka.cluster.seed-nodes, or pass the configuration through Consensus.Identify.");
+        }
+
+        system.ConsensusLog().Warning("This node is a restore drill. It ignores all other nodes, and is an Akka cluster of its own. "
+            + "To end the drill, stop it and empty {0}.", Settings.DataDirectory);
+        cluster.Join(cluster.SelfAddress);
     }
 
     private void Show(ExtendedActorSystem system)

@@ -9,21 +9,23 @@ internal static class NodeRoles
 {
     private const string RolesKey = "akka.cluster.roles";
 
-    /// <summary>The id and the cluster roles; empty for a process that has neither an id nor a name.</summary>
+    /// <summary>The id, the cluster roles, and no seed nodes for a drill; empty for a process without an id or a name.</summary>
     public static Config Of(Config system)
     {
         var own = system.WithFallback(ReferenceConfig.Read()).GetConfig("akka.consensus");
         var (name, id) = (own.GetString("name", ""), new NodeId(own.GetString("node-id", "")));
-        if (name.Length > 0 && id.Value.Length == 0)
-            id = NodeIdentity.Resolve(name, DataDirectoryPath.Expand(own.GetString("data-dir", "")));
-        if (id.Value.Length == 0)
+        if (name.Length == 0 && id.Value.Length == 0)
             return Config.Empty;
+        var folder = DataDirectoryPath.Expand(own.GetString("data-dir", ""));
+        if (id.Value.Length == 0)
+            id = NodeIdentity.Resolve(name, folder);
         List<string> needed = [own.GetString("role", ""), ConsensusSettings.RoleOf(id)];
         if (name.Length > 0 || own.GetSwitch("join", "akka.consensus."))
             needed.Add(ConsensusSettings.RoleOfGroup(own.GetString("group")));
         return ConfigurationFactory.ParseString($"""
             akka.consensus.node-id = {Quoted(id.Value)}
             {RolesKey} = [{string.Join(", ", system.GetStringList(RolesKey, []).Union(needed).Select(Quoted))}]
+            {(DrillMark.Exists(folder) ? "akka.cluster.seed-nodes = []" : "")}
             """);
     }
 

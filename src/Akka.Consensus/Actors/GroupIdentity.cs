@@ -30,6 +30,15 @@ internal sealed class GroupIdentity(Func<ILoggingAdapter> log)
     /// <summary>Whether an operator has begun the group on this node. Set it before the membership.</summary>
     public bool WasRestoredHere { private get; set; }
 
+    /// <summary>Whether this node was restored for a drill. It then exchanges no message with another node.</summary>
+    public bool IsDrill { get; init; }
+
+    /// <summary>Whether it is still being checked that this node's Akka cluster uses its group.</summary>
+    public bool IsClusterUnconfirmed { private get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>False while a restored node may be in its original's cluster. One response would make a client abandon that.</summary>
+    public bool MayServeMembers => !(IsClusterUnconfirmed && WasRestoredHere);
+
     /// <summary>The stamp of this node's messages; null until its journal is read, and in a process that is only a client.</summary>
     public Stamp? Stamp => _stamp;
 
@@ -41,11 +50,13 @@ internal sealed class GroupIdentity(Func<ILoggingAdapter> log)
 
     /// <summary>Whether a stamped message is refused here, and so needs no other line in the log.</summary>
     public bool Refuses(Packet packet) =>
-        packet.Stamp is { } stamp && (_stamp is not { } own || own.FindRefusal(stamp, packet.From) is not null);
+        packet.Stamp is { } stamp && (IsDrill || _stamp is not { } own || own.FindRefusal(stamp, packet.From) is not null);
 
     /// <summary>Whether to take the message of another node's role. Logs a refusal once a minute for each node.</summary>
     public bool Accepts(Packet packet, RoleAddress receiver)
     {
+        if (IsDrill)
+            return false;
         var own = _stamp;
         if (own?.Group is null && receiver.Role is Role.Client or Role.Participant)
             return true;

@@ -56,7 +56,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
         var peers = _consensus.Peers;
         if (_consensus.Settings.MonitorsConnections)
             Context.ActorOf(Props.Create(() => new ConnectionMonitor(peers)));
-        if (!_group.IsNobody())
+        if (!_group.IsNobody() && !peers.Identity.IsDrill)
             Timers.StartPeriodicTimer(Seek.Instance, Seek.Instance, SeekInterval);
     }
 

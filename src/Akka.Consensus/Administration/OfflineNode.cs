@@ -53,7 +53,7 @@ internal sealed class OfflineNode : IAsyncDisposable
 
     /// <summary>Makes this node the only voter of a new group that has the state of a backup.</summary>
     /// <exception cref="OperationRefusedException">The journal is not empty.</exception>
-    public async Task RestoreAsync(Backup backup, int epoch)
+    public async Task RestoreAsync(Backup backup, int epoch, bool isDrill = false)
     {
         if ((await ReadAsync().ConfigureAwait(false)).Acceptor.Admission.Genesis is not null)
             throw new OperationRefusedException(
@@ -64,8 +64,12 @@ internal sealed class OfflineNode : IAsyncDisposable
         // The checkpoint drops what an interrupted restore of another file has left.
         await AppendAsync(Role.RegisterAcceptor, [new SinglePaxos.AcceptorCheckpoint([]), .. next.CarryOverRegisters(backup.Registers)])
             .ConfigureAwait(false);
-        var log = next.Restore(_settings.NodeId, Random.Shared.NextInt64(), backup.Snapshot, backup.Membership);
+
+        // With a lineage of its own, no node or client of any version takes a drill for the successor of its group.
+        var old = isDrill ? backup.Membership with { Lineage = next.Group | 1 } : backup.Membership;
+        var log = next.Restore(_settings.NodeId, Random.Shared.NextInt64(), backup.Snapshot, old);
         RestoredMark.Write(_settings.DataDirectory, next.Group);
+        DrillMark.Set(_settings.DataDirectory, isDrill);
         await AppendAsync(Role.Acceptor, [log]).ConfigureAwait(false);
     }
 
@@ -78,6 +82,7 @@ internal sealed class OfflineNode : IAsyncDisposable
             $"The snapshot of {_settings.NodeId} is missing or damaged. Recover from another surviving node, or restore a backup.");
         await AppendAsync(Role.RegisterAcceptor, next.CarryOverRegisters(survivor.Decided)).ConfigureAwait(false);
         RestoredMark.Write(_settings.DataDirectory, next.Group);
+        DrillMark.Set(_settings.DataDirectory, isDrill: false);
         await AppendAsync(Role.Acceptor, [log]).ConfigureAwait(false);
     }
 

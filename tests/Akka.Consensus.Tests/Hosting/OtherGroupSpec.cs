@@ -61,6 +61,38 @@ public sealed class OtherGroupSpec : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_restored_node_in_the_place_of_a_learner_should_not_stop_a_working_group()
+    {
+        await StartAsync(Voters, "pod-3");
+        var production = Enumerable.Range(0, Voters).Select(place => Consensus.Get(_hosts[place].System)).ToList();
+        var learner = Consensus.Get(_hosts[Voters].System).Settings.NodeId;
+        await UntilAsync(() => production.TrueForAll(node => node.Peers.Identity.Knows(learner)));
+        await RestoreInPlaceOfAsync(Voters, isDrill: false);
+
+        await UntilAsync(() => production.TrueForAll(node => node.Peers.Identity.Foreign.Recent.Count > 0));
+
+        Assert.DoesNotContain(production, node => node.Failed.IsCompleted);
+        await Voting.EachVoterVotesAsync(_hosts[0].System);
+    }
+
+    [Fact]
+    public async Task A_drill_in_the_place_of_a_voter_should_stop_nobody_and_add_nobody()
+    {
+        await RestoreInPlaceOfAsync(2, isDrill: true);
+        var (production, drill) = (Consensus.Get(_hosts[0].System), Consensus.Get(_hosts[2].System));
+        await (await ReplicatedLocks.Get(_hosts[2].System).Get("a").AcquireAsync(Patience)).DisposeAsync();
+
+        await StartAsync(Voters, "pod-3");
+        var newcomer = Consensus.Get(_hosts[Voters].System);
+        await UntilAsync(() => newcomer.Peers.Identity.Membership.IsKnown || production.Failed.IsCompleted);
+
+        Assert.False(production.Failed.IsCompleted);
+        Assert.Equal([drill.Settings.NodeId], drill.Peers.Known.ToList());
+        Assert.Single(drill.Peers.Members);
+        Assert.False(drill.Peers.Identity.Stamp!.Succeeds(production.Peers.Identity.Stamp!));
+    }
+
+    [Fact]
     public async Task A_recovered_copy_that_joins_the_cluster_from_another_address_should_not_stop_the_group()
     {
         await StopAsync(2);
@@ -87,6 +119,15 @@ public sealed class OtherGroupSpec : IAsyncLifetime
         await UntilAsync(() => _hosts[0].Warnings.Any(warning => warning.Contains(Advice, StringComparison.Ordinal)));
         await UntilAsync(() => Consensus.Get(_hosts[Voters].System).Peers.OwnLearner is not null);
         Assert.DoesNotContain(_hosts[Voters].Warnings, warning => warning.Contains(Advice, StringComparison.Ordinal));
+    }
+
+    private async Task RestoreInPlaceOfAsync(int place, bool isDrill)
+    {
+        var backup = await Backup.TakeAsync(new OperatorClient(Requests.Get(_hosts[1].System), Patience), _ => { }, default);
+        await StopAsync(place);
+        await using (var offline = new OfflineNode(TestHost.ConfigurationOf(akka => Configure(akka, $"pod-{place}", "restored"))))
+            await offline.RestoreAsync(backup, epoch: 1, isDrill);
+        await StartAsync(place, $"pod-{place}", "restored");
     }
 
     private async Task UntilOldNodesStopAsync()

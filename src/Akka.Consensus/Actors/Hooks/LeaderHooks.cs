@@ -120,6 +120,7 @@ internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, 
                 Former = _proposer.Membership.Former,
                 HasLearners = _proposer.Membership.Members.Length > voters.Length,
             };
+        _otherGroups.Observe(now, hasQuorum: _proposer.HasLeader || 2 * voters.Count(id => election.Hears(now, id)) > voters.Length);
         if (_isShuttingDown)
             quorum.WatchShutdown(view, staying: voters.Count(id => election.IsAliveAndUndrained(now, id)));
         else

@@ -13,25 +13,29 @@ namespace Akka.Consensus.Actors.Hooks;
 
 /// <summary>
 /// Handles the messages of members of other groups. Both sides report the other. If an operator has restored one group from the other in
-/// the place of one of its members, the old group's nodes stop, because they might still be a majority.
+/// the place of one of its voters, the old group's nodes stop, because they might still be a majority.
 /// </summary>
 internal sealed class OtherGroupWatch(Consensus consensus, Router router, ILoggingAdapter log)
 {
     private readonly Peers _peers = consensus.Peers;
     private readonly NodeId _self = consensus.Settings.NodeId;
+    private readonly Supersession _supersession = new(new VoterTimes(consensus.Settings.Limits.ElectionTimeout));
+
+    /// <inheritdoc cref="Supersession.Observe"/>
+    public void Observe(TimeSpan now, bool hasQuorum) => _supersession.Observe(now, hasQuorum);
 
     /// <summary>Takes a message that was refused because of its stamp.</summary>
     public void Refused(Packet packet, IActorRef sender)
     {
         var (other, place) = (packet.From.Node, sender.Path.Address);
-        if (packet is not { Message: Heartbeat or Hello, Stamp: { Group: not null } theirs }
+        if (_peers.Identity.IsDrill || packet is not { Message: Heartbeat or Hello, Stamp: { Group: not null } theirs }
             || _peers.Identity.Stamp is not { Group: { } group } own || theirs.Group == group || !IsAuthentic(packet, place))
             return;
         _peers.Identity.Foreign.Meet(other, place);
         if (packet.Message is Heartbeat)
             Answer(packet, sender, own);
-        var isRestoredNode = theirs.Succeeds(own) && !theirs.IsAdopted;
-        if (isRestoredNode && _peers.Identity.Membership.Members.Any(member => IsReplaced(member.Id, other, place)))
+        var replaced = _peers.Identity.Membership.Members.Where(member => IsReplaced(member.Id, other, place));
+        if (_supersession.MustStop(own, theirs, replaced.Select(member => member.Role)))
             Stop(group, $"{Printable.Text(other.Value)} at {place}", theirs.Epoch);
     }
 

@@ -24,7 +24,10 @@ internal sealed class Peers
     public Peers(ExtendedActorSystem system, ConsensusSettings settings)
     {
         (_system, _settings) = (system, settings);
-        Identity = new GroupIdentity(() => system.ConsensusLog());
+        Identity = new GroupIdentity(() => system.ConsensusLog())
+        {
+            IsDrill = settings.NodeId.Value.Length > 0 && Journal.DrillMark.Exists(settings.DataDirectory),
+        };
         Book = new AddressBook(settings.Limits.ElectionTimeout);
         Discovery = new Discovery(system, this, settings);
         Senders = new Senders(this, settings);

@@ -139,7 +139,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     private IActorRef? Find(RoleAddress to)
     {
         if (to.Role == Role.Client)
-            return _clients.TryGetValue(to.Name, out var client) ? client.Reference : null;
+            return _clients.TryGetValue(to.Name, out var client) && MayServe(client.Reference) ? client.Reference : null;
         return IsOwn(to) ? Local(to.Role) : peers.Find(to.Node, to.Role);
     }
 
@@ -150,6 +150,8 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     /// </summary>
     private bool IsLeftToLeader(RoleAddress to) => _clients.TryGetValue(to.Name, out var client)
         && client.At.Ticks >= Volatile.Read(ref _followingSince) && Clock.Now - client.At > ClientMovedAfter;
+
+    private bool MayServe(IActorRef client) => peers.Identity.MayServeMembers || !peers.Members.Contains(client.Path.Address);
 
     private bool MaySend => hold.IsConfirmed && !peers.Routes.IsSilent;
 
