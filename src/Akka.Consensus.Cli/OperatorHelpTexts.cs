@@ -93,9 +93,11 @@ internal static class OperatorHelpTexts
         With names, start the other nodes with empty data directories. With ids, use new ids, and add the nodes with `members add`.
         All sessions are closed, and every new token is higher than every token of the backup's epoch. If the group was restored or
         recovered since this backup was taken, give an --epoch above the one that was printed then.
+        To try out a backup while the real group runs, add --drill.
 
         Examples:
           akka-consensus restore monday.backup --id node-11 && akka-consensus up --nodes 3
+          akka-consensus restore monday.backup --drill --appsettings appsettings.json --environment Staging
           akka-consensus restore monday.backup --id a --config site.conf --config a.conf --data /var/lib/akka-consensus
 
         Exit codes: 0 success; 1 the file is damaged, or the data directory has a journal; 64 invalid usage or configuration.

@@ -15,7 +15,11 @@ internal static class NewGroupCommands
     public static Command CreateRestore()
     {
         var (file, epoch, json) = (BackupCommand.FileArgument(), EpochOption(), ClusterQuery.JsonOption());
-        var command = new Command("restore", "Create a new group from a backup, in an empty data directory.") { file, epoch, json };
+        var drill = new Option<bool>("--drill")
+        {
+            Description = "Only try out the backup: the node stops no other node, adds none, and joins no Akka cluster.",
+        };
+        var command = new Command("restore", "Create a new group from a backup, in an empty data directory.") { file, epoch, drill, json };
         var (node, application) = (new NodeOptions(command), new AppSettings(command));
         command.SetAction(parsed =>
         {
@@ -24,7 +28,8 @@ internal static class NewGroupCommands
             var own = node.IdIn(parsed) ?? application.Read(parsed)?.GetString("akka.consensus.node-id");
             return backup.Membership.UsedIds.Any(id => id.Value == own)
                 ? throw new CliException($"The old group has used the ids {string.Join(", ", backup.Membership.UsedIds)}. Give a new --id.")
-                : RestoreAsync(backup, node.LoadStopped(parsed, NodeStart.Restore, application), next, parsed.GetValue(json));
+                : RestoreAsync(backup, node.LoadStopped(parsed, NodeStart.Restore, application), next, parsed.GetValue(drill),
+                    parsed.GetValue(json));
         });
         return command;
     }
@@ -54,12 +59,12 @@ internal static class NewGroupCommands
             $"The new epoch must be above the old one, {old.Epoch}, and at most {BeginEpoch.Max}.", ExitCodes.Usage);
     }
 
-    private static async Task<int> RestoreAsync(Backup backup, NodeSettings settings, int epoch, bool json)
+    private static async Task<int> RestoreAsync(Backup backup, NodeSettings settings, int epoch, bool isDrill, bool json)
     {
         using var pid = PidFile.Claim(settings.Id, settings.Folder);
         await using var node = new OfflineNode(settings.Config);
-        await node.RestoreAsync(backup, epoch);
-        return SayWhatIsNext(settings, epoch, json);
+        await node.RestoreAsync(backup, epoch, isDrill);
+        return SayWhatIsNext(settings, epoch, isDrill, json);
     }
 
     private static async Task<int> RecoverAsync(NodeSettings settings, int given, bool json)
@@ -70,15 +75,16 @@ internal static class NewGroupCommands
         await using var node = new OfflineNode(settings.Config);
         var survivor = await node.ReadAsync();
         var epoch = survivor.Acceptor.Admission.IsAdmitted ? EpochAfter(survivor.Acceptor.Membership, given) : throw nothing;
-        Warn(json ? Terminal.Error : Terminal.Out, settings.Id, survivor, epoch);
+        Warn(json ? Terminal.Error : Terminal.Out, settings, survivor, epoch);
         if (Terminal.ReadLine()?.Trim() is not (Sentence or EarlierSentence))
             throw new CliException("The confirmation does not match, so nothing was changed.");
         await node.RecoverAsync(survivor, epoch);
-        return SayWhatIsNext(settings, epoch, json);
+        return SayWhatIsNext(settings, epoch, isDrill: false, json);
     }
 
-    private static void Warn(LineWriter to, string id, Survivor survivor, int epoch)
+    private static void Warn(LineWriter to, NodeSettings settings, Survivor survivor, int epoch)
     {
+        var id = settings.Id;
         var (log, saved) = (survivor.Acceptor, survivor.Snapshot?.Index.Value ?? 0);
         var (last, chosen) = (Math.Max(log.Log.Last.Value, saved), Math.Max(log.Committed.Value, saved));
         var others = log.Membership.Members.Select(m => m.Id.Value).Where(other => other != id).DefaultIfEmpty("none");
@@ -91,11 +97,15 @@ internal static class NewGroupCommands
                 : "This node does not vote, so it lacks most registers. Recover a voter if one has survived.",
             $"All sessions are closed. These members are refused from now on: {string.Join(", ", others)}.",
             $"Tokens get epoch {epoch}. If another recovery or restore has used a later one, stop here, and give a higher --epoch.",
+            DescribeFolder(settings),
             $"To continue, type: {Sentence}",
         ]);
     }
 
-    private static int SayWhatIsNext(NodeSettings settings, int epoch, bool json)
+    private static string DescribeFolder(NodeSettings settings) => $"The data directory is {settings.Folder}."
+        + (settings.IsEmbedded ? $" The settings were read from {string.Join(", ", settings.Files)} and the environment variables." : "");
+
+    private static int SayWhatIsNext(NodeSettings settings, int epoch, bool isDrill, bool json)
     {
         var files = settings.Files.Where(f => f != Path.Combine(settings.Folder, NodeSettings.ConfigFileName));
         var name = settings.Config.GetString("akka.consensus.name", "");
@@ -105,18 +115,29 @@ internal static class NewGroupCommands
             start = $"the application with {(name.Length > 0 ? $"Name = {name}" : $"NodeId = {settings.Id} and Join = true")}";
         if (json)
         {
-            Terminal.Out.Line(Json.Text(new NewGroupJson(settings.Id, epoch, settings.Folder, start)));
+            Terminal.Out.Line(Json.Text(new NewGroupJson(settings.Id, epoch, settings.Folder, start, isDrill)));
+            return ExitCodes.Success;
+        }
+
+        Terminal.Out.Lines([$"{settings.Id} is the only voter of a new group, in epoch {epoch}.", DescribeFolder(settings)]);
+        var howToStart = settings.IsEmbedded ? $"Start {start}." : $"Start the node: {start}";
+        if (isDrill)
+        {
+            Terminal.Out.Lines(
+            [
+                "This is a drill. The node stops no other node, adds none, and is an Akka cluster of its own.",
+                "Its tokens are higher than the real group's, so keep it away from real databases and their fencing guards.",
+                howToStart,
+            ]);
             return ExitCodes.Success;
         }
 
         Terminal.Out.Lines(
         [
-            $"{settings.Id} is the only voter of a new group, in epoch {epoch}.",
             "Clients of the old group may still believe that they hold locks. Stop them first, or wait for the longest session-ttl.",
             $"New tokens are higher than those of any earlier restore into epoch {epoch}. If the group had reached a later epoch, repeat "
-                + "this with a "
-                + "higher --epoch",
-            settings.IsEmbedded ? $"Start {start}." : $"Start the node: {start}",
+                + "this with a higher --epoch.",
+            howToStart,
             name.Length > 0
                 ? "Then start the other nodes with empty data directories. They are added automatically."
                 : "Then start other nodes with --join, new ids and empty data directories, and add them: akka-consensus members add ID ID",

@@ -63,7 +63,7 @@ internal sealed class NodeOptions
 
     /// <summary>The settings of a stopped node. Those of an application need no address, because only its journal is opened.</summary>
     public NodeSettings LoadStopped(ParseResult parsed, NodeStart start, AppSettings application) => application.Read(parsed) is { } options
-        ? NodeSettings.OfApplication(IdIn(parsed), parsed.GetValue(_data),
+        ? NodeSettings.OfApplication(IdIn(parsed), parsed.GetValue(_data), application.FilesIn(parsed),
             HoconFiles.Stack([Flags(parsed), options, .. (parsed.GetValue(_config) ?? []).Select(HoconFiles.Read).Reverse()]))
         : Load(parsed, start);
 

@@ -52,7 +52,7 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
         return new NodeSettings(config.GetString("akka.consensus.node-id"), folder, files, config);
     }
 
-    public static NodeSettings OfApplication(string? id, string? data, Config given)
+    public static NodeSettings OfApplication(string? id, string? data, IReadOnlyList<string> files, Config given)
     {
         var folder = Path.GetFullPath(DataDirectoryPath.Expand(data ?? given.GetString(DataKey)
             ?? throw new CliException("The settings have no DataDirectory. Give the node's directory with --data.", ExitCodes.Usage)));
@@ -63,7 +63,7 @@ internal sealed record NodeSettings(string Id, string Folder, IReadOnlyList<stri
         var config = HoconFiles.Stack(ConfigurationFactory.ParseString(own), given, Persistence.Sql.SqlPersistence.DefaultConfiguration);
         ConsensusSettings.Create(config.WithFallback(Consensus.DefaultConfig()));
         config = Consensus.Identify(config);
-        return new NodeSettings(config.GetString("akka.consensus.node-id"), folder, [], config) { IsEmbedded = true };
+        return new NodeSettings(config.GetString("akka.consensus.node-id"), folder, files, config) { IsEmbedded = true };
     }
 
     /// <summary>The library's errors name a key. Its file is the one without which that error goes away.</summary>

@@ -51,7 +51,7 @@ internal sealed record BackupJson(string File, long Index, int Epoch, long State
     IReadOnlyList<string> OmittedMaps);
 
 /// <summary>A restored or recovered group. Id is its only voter, and Start the command that starts it.</summary>
-internal sealed record NewGroupJson(string Id, int Epoch, string Folder, string Start);
+internal sealed record NewGroupJson(string Id, int Epoch, string Folder, string Start, bool Drill);
 
 /// <summary>A lock with its first holder. If the lock was requested by name, also all its holders and waiters.</summary>
 internal sealed record LockJson(

@@ -89,6 +89,34 @@ public sealed class FilesSpec : IDisposable
         Assert.True(File.Exists(Path.Combine(data, "restored")));
     }
 
+    [Theory]
+    [InlineData("", "--drill", "Production")]
+    [InlineData("ASPNETCORE_ENVIRONMENT=Staging", "", "Staging")]
+    [InlineData("DOTNET_ENVIRONMENT=Other ASPNETCORE_ENVIRONMENT=Staging", "", "base")]
+    [InlineData("DOTNET_ENVIRONMENT=Production", "--environment Staging", "Staging")]
+    [InlineData("", "--appsettings appsettings.Empty.json", "base")]
+    public async Task A_restore_should_use_and_name_the_folder_of_the_hosts_environment(string variables, string flags, string folder)
+    {
+        await WriteAsync("json", """ "Name": "shop-0", "DataDirectory": "base" """);
+        await WriteAsync("Production.json", """ "DataDirectory": "Production" """);
+        await WriteAsync("Staging.json", """ "DataDirectory": "Staging" """);
+        await WriteAsync("Empty.json", """ "Name": "shop-0" """);
+        var backup = Path.Combine(Repository.Root, "tests/Akka.Consensus.Tests/testdata/released/format-4.backup");
+        string[] command = [Tool.Executable, "restore", backup, .. Words($"--appsettings appsettings.json {flags}")];
+
+        var restored = await Tool.EndAsync(
+            Tool.Start("env", [.. Words($"DOTNET_ENVIRONMENT= ASPNETCORE_ENVIRONMENT= {variables}"), .. command], _folder));
+
+        Assert.True(File.Exists(Path.Combine(_folder, folder, "restored")), $"{restored}");
+        Assert.Contains(Path.Combine(_folder, folder), restored.Output, StringComparison.Ordinal);
+        Assert.Equal(flags == "--drill", File.Exists(Path.Combine(_folder, folder, "drill")));
+
+        Task WriteAsync(string suffix, string keys) =>
+            File.WriteAllTextAsync(Path.Combine(_folder, $"appsettings.{suffix}"), $$"""{ "Consensus": { {{keys}} } }""");
+
+        static string[] Words(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+    }
+
     [Fact(DisplayName = "A demo should get a new, owner-only folder")]
     public void The_folder_of_a_demo_should_be_a_new_one()
     {
