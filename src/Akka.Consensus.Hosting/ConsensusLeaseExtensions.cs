@@ -35,7 +35,8 @@ public static class ConsensusLeaseExtensions
         ArgumentNullException.ThrowIfNull(option);
         var limit = Durations.Wait(option.QuorumTimeout ?? UsualQuorumTimeout, nameof(option.QuorumTimeout));
         option.Apply(builder);
-        return builder.AddStartup((system, _) => QuorumWatch.Start(system, limit));
+        return builder.StartActors((system, _) => Clustering.JoinCheck.Of(system).Start())
+            .AddStartup((system, _) => QuorumWatch.Start(system, limit));
     }
 
     /// <summary>

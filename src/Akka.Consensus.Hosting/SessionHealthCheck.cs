@@ -8,8 +8,8 @@ namespace Akka.Consensus.Hosting;
 /// <summary>
 /// The check <c>akka.consensus.session</c>. Healthy while the process's session is held, or if there is none, because then no lock is held.
 /// Degraded while the session is suspended, because the cluster has not responded for half its time to live, and while the lease
-/// of a singleton or a shard stays refused, or the application has two Akka clusters, or a participant of transactions may lose or has
-/// lost a vote. Sends no request.
+/// of a singleton or a shard stays refused, or the application has two Akka clusters or may be in the wrong one, or a participant of
+/// transactions may lose or has lost a vote. Sends no request.
 /// </summary>
 public sealed class SessionHealthCheck : IAkkaHealthCheck
 {
@@ -21,8 +21,10 @@ public sealed class SessionHealthCheck : IAkkaHealthCheck
     {
         ArgumentNullException.ThrowIfNull(context);
         var session = Of(ReplicatedLocks.Get(context.ActorSystem).Session);
-        if (Locks.Session.Admission.Of(context.ActorSystem).SecondCluster is { } split)
-            return Task.FromResult(HealthCheckResult.Degraded($"{session.Description} {split}", data: session.Data));
+        var ofCluster = Clustering.JoinCheck.Of(context.ActorSystem).Problem
+            ?? Locks.Session.Admission.Of(context.ActorSystem).SecondCluster;
+        if (ofCluster is not null)
+            return Task.FromResult(HealthCheckResult.Degraded($"{session.Description} {ofCluster}", data: session.Data));
         if (Transactions.ParticipantProblems.Of(context.ActorSystem).Degrading.FirstOrDefault() is { } problem)
             session = HealthCheckResult.Degraded($"{session.Description} {problem}", data: session.Data);
         return Task.FromResult(RefusedLeases.Of(context.ActorSystem).Problems.ToList() is [var first, ..] refused

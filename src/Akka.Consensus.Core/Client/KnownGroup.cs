@@ -19,10 +19,11 @@ internal enum Kinship
 /// <summary>Keeps a client with the group that it has met first, or that group's restored successor (R9). Not thread-safe.</summary>
 internal class KnownGroup
 {
-    private Stamp? _own;
+    /// <summary>The stamp of the client's group; null before its first answer.</summary>
+    public Stamp? Own { get; private set; }
 
     /// <summary>The epoch of the client's group.</summary>
-    public int Epoch => _own?.Epoch ?? 0;
+    public int Epoch => Own?.Epoch ?? 0;
 
     /// <summary>Judges the stamp of an answer, and remembers the group.</summary>
     public Kinship Meet(Stamp? stamp, IMessage answer)
@@ -30,9 +31,9 @@ internal class KnownGroup
         // Version 1 has no stamp. A node that joins may apply a log before it knows whose that is.
         if (stamp?.Group is null)
             return stamp is not null && answer is SessionOpened or ReplicaAnswer ? Kinship.Outdated : Kinship.Own;
-        var kinship = _own is null ? Kinship.Own : Judge(_own, stamp);
+        var kinship = Own is null ? Kinship.Own : Judge(Own, stamp);
         if (kinship == Kinship.Own)
-            _own = stamp;
+            Own = stamp;
         return kinship;
     }
 

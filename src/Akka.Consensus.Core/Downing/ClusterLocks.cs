@@ -11,6 +11,7 @@ internal static class ClusterLocks
     public const string MemberPrefix = Locks.MemberLocks.Prefix;
     public const string LinkPrefix = Prefix + "link/";
     public const string QuarantinePrefix = Prefix + "quarantine/";
+    public const string SeedPrefix = Prefix + "seed/";
     public const string DownedPrefix = Prefix + "downed/";
     public const string DownRequestPrefix = Prefix + "request-down/";
     public const string LeaveRequestPrefix = Prefix + "request-leave/";
@@ -37,6 +38,9 @@ internal static class ClusterLocks
 
     /// <summary>Held by a member whose Akka.Remote has quarantined another. The value is the id of the other.</summary>
     public static string Quarantine(string by, string of) => $"{QuarantinePrefix}{by}/{UidOf(of)}";
+
+    /// <summary>Held by a member that has reached a process at one of its seed nodes. The value is <c>address#uid</c>.</summary>
+    public static string Seed(string by, string process) => $"{SeedPrefix}{by}/{UidOf(process)}";
 
     /// <summary>Its grant is the decision to down a member. The value is the reason.</summary>
     public static string Downed(string id) => DownedPrefix + id;

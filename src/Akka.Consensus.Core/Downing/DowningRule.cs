@@ -75,6 +75,9 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     public string? Stranger => _registry?.Reports
         .Find(report => report.To == self.Id && IsStranger(report.From) && !_registry.Downed.ContainsKey(report.From)).From;
 
+    /// <summary>Null if every member with this cluster's name belongs in this cluster.</summary>
+    public Namesakes? Namesakes { get; } = settings.MayShareName ? new(self.Id, settings.LinkWait) : null;
+
     private Registry? Current => _grantsInRegistry == _grants ? _registry : null;
 
     /// <summary>Whether this member describes the cluster for operators: of the reachable ones that can, it has registered first.</summary>
@@ -151,6 +154,7 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
         FollowOperator(now, effects);
         ReportRetention(now, mayJudge, effects);
         KeepDecisions(now, effects);
+        Namesakes?.Step(now, _locks, effects);
         _locks.DropOthers(effects);
         ApplyDecisions(now, others, effects);
         ReadIfDue(now, others, effects);
@@ -208,8 +212,8 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     {
         _peers = others.ToDictionary(m => m.Id, m => _peers.GetValueOrDefault(m.Id) ?? new Peer(now));
         _quarantinedBy.IntersectWith(others.Where(m => !m.IsGoing).Select(m => m.Id));
-        if (settings.MayShareName)
-            _registry?.Members.Keys.Where(IsStranger).ToList().ForEach(id => _registry.Members.Remove(id));
+        if (_isNewlyRead && _registry is { } registry)
+            Namesakes?.RemoveUnrelated(now, registry, IsStranger);
         foreach (var member in others)
         {
             var peer = _peers[member.Id];

@@ -32,7 +32,7 @@ internal sealed record DowningSettings(TimeSpan SessionTimeToLive, TimeSpan Stab
     /// </summary>
     public TimeSpan LinkWait => StableAfter > 2 * SessionTimeToLive ? StableAfter : 2 * SessionTimeToLive;
 
-    /// <summary>Whether unrelated clusters with the same name may use the group. Their members are then ignored, and not downed.</summary>
+    /// <summary>Whether unrelated clusters with the same name may use the group. See <see cref="Namesakes"/>.</summary>
     public bool MayShareName { get; init; }
 
     /// <summary>How long a decision stays visible, for operators and for a downed member that was cut off or paused.</summary>
@@ -53,6 +53,9 @@ internal sealed record DropLock(long Operation) : IOutcome;
 
 /// <summary>Read the <see cref="Registry"/>, and report it or the failure.</summary>
 internal sealed record ReadRegistry : IOutcome;
+
+/// <summary>Identify the processes at the seed nodes, and report those that respond.</summary>
+internal sealed record IdentifySeeds : IOutcome;
 
 /// <summary>Down a member, which may be this one.</summary>
 internal sealed record DownMember(string Id, string Reason) : IOutcome;

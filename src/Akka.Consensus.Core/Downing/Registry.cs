@@ -31,6 +31,8 @@ internal sealed class Registry
                 Reports.Add((reporter.Split('/')[0], value));
             else if (IdIn(ClusterLocks.QuarantinePrefix) is { } by)
                 Quarantines.Add((by.Split('/')[0], value));
+            else if (IdIn(ClusterLocks.SeedPrefix) is { } finder)
+                Seeds.Add((finder.Split('/')[0], value));
             else if (IdIn(ClusterLocks.DownRequestPrefix) is { } unwanted)
                 DownRequests[unwanted] = value;
             else if (IdIn(ClusterLocks.LeaveRequestPrefix) is { } leaving)
@@ -58,6 +60,9 @@ internal sealed class Registry
 
     /// <summary>Which members have quarantined which.</summary>
     public List<(string By, string Of)> Quarantines { get; } = [];
+
+    /// <summary>Which members have reached which processes at their seed nodes.</summary>
+    public List<(string By, string Process)> Seeds { get; } = [];
 
     public IReadOnlyList<VoterStatus> Voters { get; }
 

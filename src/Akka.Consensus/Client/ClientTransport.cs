@@ -27,7 +27,10 @@ internal interface IClientTransport
     NodeId? LocalLearner => null;
 
     /// <summary>The epoch of the newest group that has answered. It rises with a restore or recovery.</summary>
-    int Epoch => 0;
+    int Epoch => Stamp?.Epoch ?? 0;
+
+    /// <summary>The stamp of that group; null if none has answered.</summary>
+    Core.Members.Stamp? Stamp => null;
 }
 
 /// <summary>The transport between an ActorSystem and the voters, shared by all its clients.</summary>

@@ -23,6 +23,9 @@ internal sealed class KnownNodes(IEnumerable<NodeAddress> contacts, TimeSpan pat
     /// <inheritdoc cref="IClientTransport.Epoch"/>
     public int Epoch => _group.Epoch;
 
+    /// <inheritdoc cref="IClientTransport.Stamp"/>
+    public Core.Members.Stamp? Stamp => _group.Stamp;
+
     /// <summary>The paths at which a node's gateway may be. There are two until a node has named its group; each node has one.</summary>
     public string[] Gateways { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } =
         group == LockClientSettings.AnyGroup

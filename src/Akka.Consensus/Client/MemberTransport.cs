@@ -18,7 +18,7 @@ internal sealed class MemberTransport(Peers peers, ConsensusSettings settings, A
 
     public NodeId? LocalLearner => peers.OwnLearner;
 
-    public int Epoch => _group.Epoch;
+    public Core.Members.Stamp? Stamp => _group.Stamp;
 
     public void Send(RoleAddress target, Packet packet, IActorRef sender)
     {

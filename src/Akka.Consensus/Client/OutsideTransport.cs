@@ -53,7 +53,7 @@ internal sealed class OutsideTransport : IClientTransport
     /// <summary>The <see cref="VoterFinder"/>.</summary>
     public IActorRef Finder { get; set; } = ActorRefs.Nobody;
 
-    public int Epoch => Nodes.Epoch;
+    public Core.Members.Stamp? Stamp => Nodes.Stamp;
 
     public void Send(RoleAddress target, Packet packet, IActorRef sender) => Send(Nodes.Choose(target.Node), packet, sender);
 

@@ -19,12 +19,15 @@ internal sealed class OwnGroup(Action<string> complain)
     private TimeSpan? _complainedAt;
 
     /// <summary>The newest epoch of which this process has heard.</summary>
-    public int Epoch
+    public int Epoch => Stamp?.Epoch ?? 0;
+
+    /// <inheritdoc cref="KnownGroup.Own"/>
+    public Core.Members.Stamp? Stamp
     {
         get
         {
             lock (_lock)
-                return _known.Epoch;
+                return _known.Own;
         }
     }
 

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Names;
 
 namespace Akka.Consensus.Clustering;
@@ -18,7 +19,7 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
     private static readonly TimeSpan ShortSearch = TimeSpan.FromSeconds(3);
 
     // Without a quorum no singleton can run, so a node of an existing group loses little by waiting for one.
-    private static readonly TimeSpan LongSearch = TimeSpan.FromSeconds(15);
+    private TimeSpan LongSearch => 3 * cluster.Settings.SeedNodeTimeout;
 
     /// <summary>Returns when this node has joined or has stopped. Never throws.</summary>
     public async Task RunAsync()
@@ -84,6 +85,12 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
         var (consensus, joiner, log) = (Consensus.Get(system), new ClusterJoiner(system, askedByAkka: []), system.ConsensusLog());
         var settings = consensus.Settings;
         _ = Locks.Witness.SessionRecorder.Of(system);
+        if (consensus.Peers.Identity.IsDrill)
+            return;
+
+        // A node cannot recognize another group before it has read its own from the journal.
+        while (joiner.IsOutside && consensus is { IsVoter: true, Peers.Identity.Stamp: null, Failed.IsCompleted: false })
+            await Task.Delay(Pause).ConfigureAwait(false);
         if (!consensus.IsVoter && !settings.PeerNames.IsEmpty)
             PeerSearch.Start(system, settings.PeerNames, consensus.Peers, isNeeded: () => joiner.IsOutside);
         if (!settings.SeedNodes.IsEmpty)
@@ -109,28 +116,55 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
     private async Task JoinBeforeSeedsAsync(Consensus consensus, ClusterJoiner joiner)
     {
         var (settings, peers, searching) = (consensus.Settings, consensus.Peers, Stopwatch.StartNew());
+        var otherSeeds = settings.SeedNodes.Remove(cluster.SelfAddress);
         while (joiner.IsOutside)
         {
+            joiner.Targets.Refresh(otherSeeds);
             var hasLog = (consensus.IsVoter && !Migration.KnowsNoGroup(consensus)) || settings.Environment.Length > 0;
-            var patience = hasLog ? LongSearch : consensus.IsVoter || !settings.PeerNames.IsEmpty ? ShortSearch : TimeSpan.Zero;
-            var registered = hasLog ? await joiner.FindRegisteredAsync().ConfigureAwait(false) : null;
+            var registered = hasLog ? await joiner.FindRegisteredAsync(MayRun).ConfigureAwait(false) : null;
             var nodes = peers.Places.Union(peers.Discovery.Found.Addresses).Where(node => node != cluster.SelfAddress);
-            if (registered?.Exists(member => member != cluster.SelfAddress) == true)
+            if (registered is [_, ..])
             {
                 joiner.Join(registered);
                 searching.Restart();
             }
-            else if (registered is null && searching.Elapsed < patience)
+            else if (registered is null && searching.Elapsed < PatienceOf(consensus, hasLog))
             {
-                joiner.Join(nodes);
+                // Voters with new addresses may find each other only in the seeds' cluster. So only forming one waits for the quorum.
+                joiner.Join(hasLog ? nodes.Union(otherSeeds) : nodes);
+            }
+            else if (registered is [] && settings.SeedNodes.All(joiner.Targets.IsForeign))
+            {
+                await joiner.FormUnlessRegisteredAsync(Announce, findMayRun: null, CancellationToken.None).ConfigureAwait(false);
             }
             else
             {
-                joiner.UseSeeds(settings.SeedNodes.Union(nodes));
+                joiner.UseSeeds([.. settings.SeedNodes.Union(nodes)]);
             }
 
             await Task.Delay(Pause).ConfigureAwait(false);
         }
+
+        // After a cold start, the locks of the former processes last for another time to live.
+        bool MayRun(Registration member, Address address)
+        {
+            if (address == cluster.SelfAddress || (member.Node is { } node && HasMoved(node, address)))
+                return false;
+            joiner.Targets.Refresh([address]);
+            return !joiner.Targets.IsOutside(address);
+        }
+
+        bool HasMoved(Core.NodeId node, Address from) => node == settings.NodeId || peers.Book.IsHeardElsewhere(Clock.Now, node, from);
+    }
+
+    /// <summary>Voters that know only this seed's address can elect it if it votes. Otherwise they need its cluster to meet.</summary>
+    private TimeSpan PatienceOf(Consensus consensus, bool hasLog)
+    {
+        var settings = consensus.Settings;
+        var votes = consensus.Peers.Identity.Membership.IsVoter(settings.NodeId);
+        if (hasLog && (votes || !settings.PeerNames.IsEmpty || settings.Environment.Length > 0))
+            return LongSearch;
+        return consensus.IsVoter || !settings.PeerNames.IsEmpty ? ShortSearch : TimeSpan.Zero;
     }
 
     private async Task JoinEnvironmentAsync(ClusterJoiner joiner)
@@ -149,7 +183,7 @@ internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluste
                 return;
             await Task.Delay(Pause).ConfigureAwait(false);
         }
-
-        void Announce() => system.ConsensusLog().Info("The log knows no member, so this node forms the Akka cluster.");
     }
+
+    private void Announce() => system.ConsensusLog().Info("The log knows no member, so this node forms the Akka cluster.");
 }

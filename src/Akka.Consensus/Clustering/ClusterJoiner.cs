@@ -16,10 +16,18 @@ internal sealed class ClusterJoiner(ActorSystem system, IReadOnlyList<Address> a
     // Akka asks its seed nodes again only after five seconds, which is long while a cluster is forming.
     private static readonly TimeSpan JoinInterval = TimeSpan.FromSeconds(2);
 
+    // The first seed forms the cluster, so a cold start waits this much longer for a seed that is not running.
+    private static readonly TimeSpan FirstSeedPatience = TimeSpan.FromSeconds(1);
+
+    private readonly bool _checksTargets = ConsensusDowningProvider.IsUsedBy(system);
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(system);
     private readonly Stopwatch _sinceJoin = new();
     private HashSet<Address> _asked = [];
-    private bool _usesSeeds;
+
+    // Null unless Akka is asking the seed nodes.
+    private List<Address>? _omittedSeeds;
+
+    public JoinTargets Targets { get; } = new((ExtendedActorSystem)system);
 
     /// <summary>Whether this node has not joined a cluster yet, and still runs.</summary>
     public bool IsOutside => _cluster is { IsTerminated: false, SelfMember.Status: Cluster.MemberStatus.Removed };
@@ -27,13 +35,14 @@ internal sealed class ClusterJoiner(ActorSystem system, IReadOnlyList<Address> a
     private SessionClient Client => system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client;
 
     /// <summary>The addresses of the members that hold their locks; null if no quorum responds.</summary>
-    public async Task<List<Address>?> FindRegisteredAsync(Predicate<Registration>? mayRun = null)
+    public async Task<List<Address>?> FindRegisteredAsync(Func<Registration, Address, bool>? mayRun = null)
     {
         var own = _cluster.SelfAddress;
         var registry = await RegistryReader.TryReadAsync(Client, ClusterName.Of(system)).ConfigureAwait(false);
-        return registry?.Members.Where(member => mayRun?.Invoke(member.Value) != false).Select(member => member.Key)
-            .Except(registry.Downed.Keys).Select(id => ClusterLocks.AddressOf(id).Split('@')[^1])
-            .Select(place => Address.Parse($"{own.Protocol}://{own.System}@{place}")).ToList();
+        return registry?.Members.Where(member => mayRun?.Invoke(member.Value, AddressOf(member.Key)) != false).Select(member => member.Key)
+            .Except(registry.Downed.Keys).Select(AddressOf).ToList();
+
+        Address AddressOf(string id) => Address.Parse($"{own.Protocol}://{own.System}@{ClusterLocks.AddressOf(id).Split('@')[^1]}");
     }
 
     /// <summary>
@@ -50,7 +59,7 @@ internal sealed class ClusterJoiner(ActorSystem system, IReadOnlyList<Address> a
             return false;
         await using var held = formation.ConfigureAwait(false);
         var mayRun = findMayRun is null ? null : await findMayRun().ConfigureAwait(false);
-        if (await FindRegisteredAsync(mayRun).ConfigureAwait(false) is not { } members)
+        if (await FindRegisteredAsync((member, _) => mayRun?.Invoke(member) != false).ConfigureAwait(false) is not { } members)
             return false;
         Join(members);
         if (members.Count > 0 || formation.State != LockState.Held || !IsOutside)
@@ -65,19 +74,36 @@ internal sealed class ClusterJoiner(ActorSystem system, IReadOnlyList<Address> a
     public void Join(IEnumerable<Address> addresses)
     {
         var others = addresses.Where(address => address != _cluster.SelfAddress).ToList();
+        if (_checksTargets)
+        {
+            Targets.Refresh(others);
+            others = others.FindAll(Targets.Permits);
+        }
+
         var isAsking = others.Exists(askedByAkka.Contains) || (others.TrueForAll(_asked.Contains) && _sinceJoin.Elapsed < JoinInterval);
         if (isAsking || others.Count == 0 || !IsOutside)
             return;
-        (_asked, _usesSeeds) = ([.. others], false);
+        (_asked, _omittedSeeds) = ([.. others], null);
         _sinceJoin.Restart();
         _cluster.JoinSeedNodes([.. askedByAkka, .. others]);
     }
 
     /// <summary>Leaves the rest to Akka. If this node is the first seed and no other responds, it forms a cluster.</summary>
-    public void UseSeeds(IEnumerable<Address> seeds)
+    public void UseSeeds(IReadOnlyList<Address> seeds)
     {
-        if (!_usesSeeds && IsOutside)
-            _cluster.JoinSeedNodes(seeds);
-        _usesSeeds = true;
+        var others = seeds.Where(seed => seed != _cluster.SelfAddress).ToList();
+        Targets.Refresh(others);
+        var patience = seeds[0] == _cluster.SelfAddress ? FirstSeedPatience : AffiliationActor.Patience;
+        if (_omittedSeeds is null && others.Exists(seed => Targets.IsPending(seed, patience)))
+        {
+            Join(others);
+            return;
+        }
+
+        // Each call restarts Akka's timeouts, so it is repeated only if a seed was found to be foreign, or no longer is.
+        var foreign = others.FindAll(Targets.IsForeign);
+        if (_omittedSeeds?.SequenceEqual(foreign) != true && IsOutside)
+            _cluster.JoinSeedNodes(seeds.Except(foreign));
+        _omittedSeeds = foreign;
     }
 }

@@ -14,10 +14,14 @@ namespace Akka.Consensus.Clustering;
 /// <summary>The shell of the <see cref="DowningRule"/>. It starts the rule when this node has joined the cluster.</summary>
 internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferred) : UntypedActor, IWithTimers
 {
+    // Each costs every member a lock.
+    private const int MaxIdentifiedSeeds = 5;
+
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Admission _admission = Admission.Of(Context.System);
+    private readonly JoinCheck _joinCheck = JoinCheck.Of(Context.System);
     private readonly ClusterView _view = new(cluster);
     private readonly Effects _effects = new();
     private readonly Dictionary<long, CancellationTokenSource> _requests = [];
@@ -38,6 +42,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
         Context.System.EventStream.Subscribe(Self, typeof(Remote.ThisActorSystemQuarantinedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(Remote.QuarantinedEvent));
         var system = (ExtendedActorSystem)Context.System;
+        _joinCheck.Start();
         _ = Task.Run(new ApplicationJoin(system, cluster, areSeedsDeferred).RunAsync);
     }
 
@@ -88,6 +93,9 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
                 break;
             case Read read:
                 _started?.Rule.Read(read.Registry);
+                break;
+            case SeedIdentified { Process: { } process }:
+                _started?.Rule.Namesakes?.Reached(process);
                 break;
             case Remote.ThisActorSystemQuarantinedEvent quarantine when _view.IdAt(quarantine.RemoteAddress) is { } by:
                 _started?.Rule.QuarantinedBy(by);
@@ -151,10 +159,11 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
         {
             MayShareName = !settings.ContactPoints.IsEmpty && settings.Environment.Length == 0,
         };
-        if (times.MayShareName)
+        if (times.MayShareName && !SeedsOf(settings).Any())
         {
-            system.ConsensusLog().Warning("This member uses contact points without akka.consensus.environment, so it cannot tell a split "
-                + "of its cluster from another deployment, and resolves neither. Set that key while all members are stopped.");
+            system.ConsensusLog().Warning("This member uses contact points without seed nodes or akka.consensus.environment, so it "
+                + "cannot tell a split of its cluster from another deployment, and resolves neither. Set that key while all members are "
+                + "stopped.");
         }
 
         _ = Migration.RefuseSingleRollAsync(system);
@@ -165,23 +174,26 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
     {
         var others = _view.Others(running.Settings);
         running.Rule.Step(Clock.Now, others, _memberLock?.State == LockState.Held, _effects);
-        _admission.DependOn(running.Rule.IsAdmitted ? _memberLock : null);
+        _admission.DependOn(running.Rule.IsAdmitted && _joinCheck.Passed.IsCompleted ? _memberLock : null);
         foreach (var effect in _effects.Items)
             Execute(effect.Outcome, running.Client);
         _effects.Clear();
         if (running.Rule.ExpectsWitness(Clock.Now))
             Timers.StartSingleTimer(nameof(DowningSettings.WitnessInterval), Tick.Instance, DowningSettings.WitnessInterval);
-        ReportSecondCluster(running.Rule.Stranger);
+        ReportSecondCluster(running.Rule.Stranger, running.Rule.Namesakes?.Unrelated);
         if (running.Rule.IsPublisher(others))
             _publisher.Publish(running.Client, PublishedMember.In(_view, running.Settings));
         else
             _publisher.Withdraw();
     }
 
-    private void ReportSecondCluster(string? stranger)
+    private void ReportSecondCluster(string? stranger, string? unrelated)
     {
         var problem = stranger is null ? null : $"There are two Akka clusters: {ClusterLocks.AddressOf(stranger)} is not in this node's. "
             + "Some singletons and shards are unreachable until the members of one have been downed, and have restarted.";
+        problem ??= unrelated is null ? null : $"{ClusterLocks.AddressOf(unrelated)} is in another Akka cluster that competes for the same "
+            + "leases. The clusters reach no common seed node, so neither is downed. If they are one deployment, restart the members of "
+            + "one. Otherwise give each its own akka.consensus.environment.";
         if (problem is not null && _admission.SecondCluster is null)
             _log.Warning("{0}", problem);
         _admission.SecondCluster = problem;
@@ -200,6 +212,10 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
             case ReadRegistry:
                 RegistryReader.TryReadAsync(client, ClusterName.Of(Context.System))
                     .PipeTo(Self, success: r => new Read(r), failure: _ => new Read(null));
+                break;
+            case IdentifySeeds:
+                foreach (var seed in SeedsOf(_started!.Settings))
+                    IdentifyAsync(seed).PipeTo(Self, failure: _ => new SeedIdentified(null));
                 break;
             case DownMember down when down.Id == Id:
                 _admission.DownReason = down.Reason;
@@ -231,6 +247,17 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
         }
     }
 
+    private IEnumerable<Address> SeedsOf(ConsensusSettings settings) =>
+        cluster.Settings.SeedNodes.Union(settings.SeedNodes).Take(MaxIdentifiedSeeds);
+
+    /// <summary>An actor's uid is random, and a seed node of plain Akka has this actor too.</summary>
+    private async Task<SeedIdentified> IdentifyAsync(Address seed)
+    {
+        var found = await AffiliationActor.IdentifyAsync(cluster.System, new RootActorPath(seed) / "system" / "cluster")
+            .ConfigureAwait(false);
+        return new SeedIdentified(found?.Subject is { } daemon ? $"{seed.Host}:{seed.Port}#{daemon.Path.Uid}" : null);
+    }
+
     private void DropAll()
     {
         foreach (var request in _requests.Values)
@@ -252,6 +279,8 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
     private sealed record Granted(long Operation, LockHandle Handle) : ILocal;
 
     private sealed record Ended(long Operation) : ILocal;
+
+    private sealed record SeedIdentified(string? Process) : ILocal;
 
     private sealed record Read(Registry? Registry) : ILocal;
 }

@@ -43,9 +43,12 @@ internal sealed class LeaseLock(ActorSystem system, string lease, string? unique
         {
             await before.WaitAsync(timeout.Token).ConfigureAwait(false);
             var client = await ClientAsync(timeout.Token).ConfigureAwait(false);
+            var isOfCluster = owner is { IsShard: true } or { IsSingletonManager: true };
+            if (isOfCluster)
+                await Clustering.JoinCheck.Of(system).Passed.WaitAsync(timeout.Token).ConfigureAwait(false);
             var granted = await AskAsync(client, queues: owner is { HasNoMargin: true }, timeout.Token).ConfigureAwait(false);
-            if (granted is null && owner is { IsShard: true } or { IsSingletonManager: true })
-                _ = RefusedLeases.Of(system).AddAsync(owner, _request, client.Settings.Core.SessionTimeToLive);
+            if (granted is null && isOfCluster)
+                _ = RefusedLeases.Of(system).AddAsync(owner!, _request, client.Settings.Core.SessionTimeToLive);
             return granted;
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)

@@ -15,5 +15,5 @@ internal static class ClusterName
     public static string OfMember(string cluster, Cluster.UniqueAddress member) =>
         $"{cluster}@{member.Address.Host}:{member.Address.Port}#{member.Uid}";
 
-    private static string EnvironmentOf(ActorSystem system) => system.Settings.Config.GetString("akka.consensus.environment", "");
+    public static string EnvironmentOf(ActorSystem system) => system.Settings.Config.GetString("akka.consensus.environment", "");
 }

@@ -37,17 +37,20 @@ public sealed class DowningRuleSpec
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_member_of_another_cluster_should_be_downed_unless_that_cluster_may_be_unrelated(bool mayShareName)
+    [InlineData(false, "seed:1#8", true)]
+    [InlineData(true, "seed:1#8", false)]
+    [InlineData(true, "seed:1#7", true)]
+    public void A_member_of_another_cluster_should_be_downed_unless_it_may_be_unrelated(bool mayShareName, string itsSeed, bool isDowned)
     {
         _rule = new DowningRule(Self, Settings with { MayShareName = mayShareName });
         var stranger = new HeldLock(ClusterLocks.Member("app@far:1#3"), default, default, "", Waiting: 0) { Value = "Up" };
-        List<HeldLock> held = [stranger];
+        List<HeldLock> held = [stranger, new(ClusterLocks.Seed("app@far:1#3", itsSeed), default, default, "", 0) { Value = itsSeed }];
+        _rule.Namesakes?.Reached("seed:1#7");
 
         Assert.DoesNotContain(Run(Other with { IsUnreachable = false }, MemberHealth.Healthy, held), step => step.Outcome is DownMember);
 
-        Assert.Equal(!mayShareName, held.Exists(taken => taken.Name == ClusterLocks.Downed("app@far:1#3")));
+        Assert.Equal(isDowned ? null : "app@far:1#3", _rule.Namesakes?.Unrelated);
+        Assert.Equal(isDowned, held.Exists(taken => taken.Name == ClusterLocks.Downed("app@far:1#3")));
     }
 
     [Fact]

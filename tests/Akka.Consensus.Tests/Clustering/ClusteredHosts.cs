@@ -36,6 +36,8 @@ public abstract class ClusteredHosts : IAsyncLifetime
 
     protected int NextPort => _port + _hosts.Count;
 
+    protected string NextAddress => $"akka.tcp://shop@127.0.0.1:{NextPort}";
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
@@ -50,12 +52,23 @@ public abstract class ClusteredHosts : IAsyncLifetime
 
     protected static IActorRef Find<TKey>(IHost host) => ActorRegistry.For(host.System()).Get<TKey>();
 
-    protected async Task<IHost> StartAsync(Action<AkkaConfigurationBuilder>? configure = null, string hocon = "", string role = "any")
+    protected static Cluster.Cluster ClusterOf(IHost host) => Cluster.Cluster.Get(host.System());
+
+    protected static string Seed(string address) => $"akka.cluster.seed-nodes = [\"{address}\"]";
+
+    /// <summary>Options without peers. The data directory follows from the name.</summary>
+    protected ConsensusOptions NodeNamed(string name) => new() { Name = name, Voters = Voters, DataDirectory = $"{_folder}/{name}" };
+
+    protected async Task<IHost> StartAsync(Action<AkkaConfigurationBuilder>? configure = null, string hocon = "", string role = "any",
+        ConsensusOptions? options = null)
     {
         var port = NextPort;
-        var options = new ConsensusOptions { Peers = [.. Enumerable.Range(_port, Voters).Select(p => $"127.0.0.1:{p}")] };
-        if (_hosts.Count < Voters + Learners)
-            (options.Name, options.Voters, options.DataDirectory) = ($"shop-{_hosts.Count}", Voters, $"{_folder}/{port}");
+        if (options is null)
+        {
+            options = _hosts.Count < Voters + Learners ? NodeNamed($"shop-{_hosts.Count}") : new ConsensusOptions();
+            options.Peers = [.. Enumerable.Range(_port, Voters).Select(p => $"127.0.0.1:{p}")];
+        }
+
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.Services.AddHealthChecks();
         builder.Services.AddAkka("shop", akka =>

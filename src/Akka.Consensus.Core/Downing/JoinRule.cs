@@ -1,0 +1,64 @@
+namespace Akka.Consensus.Core.Downing;
+
+/// <summary>What a process that has just joined an Akka cluster has found out about another member.</summary>
+/// <param name="Id">See <see cref="ClusterLocks"/>.</param>
+/// <param name="IsOlder">Whether it precedes the process in Akka's order of age.</param>
+/// <param name="HasResponded">Whether it has responded in time.</param>
+/// <param name="Affiliation">Null if it has stated none, like plain Akka and versions before 0.6.</param>
+internal sealed record MemberResponse(string Id, bool IsOlder, bool HasResponded, Affiliation? Affiliation);
+
+/// <summary>A result of the <see cref="JoinRule"/>.</summary>
+internal abstract record JoinVerdict
+{
+    public sealed record Stay : JoinVerdict;
+
+    public sealed record Wait(string Reason) : JoinVerdict;
+
+    public sealed record Leave(string Reason) : JoinVerdict;
+}
+
+/// <summary>Decides whether the Akka cluster that a process has joined is that of its own group and environment.</summary>
+/// <remarks>
+/// Each process decides once, and only about itself. Only confirmed members count against it, and one confirmed member of its own kind
+/// outweighs them all. So an intruder displaces neither those that were there before it, nor those that join while it is leaving. If no
+/// member is confirmed, as at a cold start, the oldest decides first.
+/// </remarks>
+internal static class JoinRule
+{
+    /// <param name="own">This process.</param>
+    /// <param name="members">The other members.</param>
+    /// <param name="registered">The ids in this process's own <see cref="Registry"/>; null if that could not be read.</param>
+    public static JoinVerdict Judge(Affiliation own, IReadOnlyList<MemberResponse> members, IReadOnlyCollection<string>? registered)
+    {
+        // A member of an earlier version states nothing, but its lock shows to which group and environment it belongs.
+        var unaffiliated = members.Where(IsUnaffiliated).ToList();
+        if (members.Any(member => Confirms(own, member)) || unaffiliated.Exists(member => registered?.Contains(member.Id) == true))
+            return new JoinVerdict.Stay();
+        if (unaffiliated.Count > 0 && registered is null)
+            return new JoinVerdict.Wait("No quorum of the voters responds.");
+
+        foreach (var member in members)
+        {
+            if (member.Affiliation is { Stage: JoinStage.Confirmed } theirs && own.FindConflict(theirs) is { } conflict)
+                return new JoinVerdict.Leave($"The member at {PlaceOf(member)} {conflict}.");
+        }
+
+        if (members.FirstOrDefault(member => !member.HasResponded) is { } silent)
+            return new JoinVerdict.Wait($"The member at {PlaceOf(silent)} does not respond.");
+        return members.FirstOrDefault(MayStillDecide) is { } undecided
+            ? new JoinVerdict.Wait($"This node or the member at {PlaceOf(undecided)} has not reached its voters yet.")
+            : new JoinVerdict.Stay();
+
+        bool MayStillDecide(MemberResponse member) => member.Affiliation is { } theirs
+            && (member.IsOlder || theirs.Stage == JoinStage.Confirmed) && (!theirs.FollowsCluster || own.FindConflict(theirs) is not null);
+    }
+
+    /// <summary>Whether this response alone lets the process stay.</summary>
+    public static bool Confirms(Affiliation own, MemberResponse member) => member.Affiliation is { Stage: JoinStage.Confirmed } theirs
+        && own.FindConflict(theirs) is null && (own.FollowsCluster || (own.Group is not null && own.Group == theirs.Group));
+
+    /// <summary>Whether only the registry can tell where a member belongs.</summary>
+    public static bool IsUnaffiliated(MemberResponse member) => member is { HasResponded: true, Affiliation: null };
+
+    private static string PlaceOf(MemberResponse member) => ClusterLocks.AddressOf(member.Id).Split('@')[^1];
+}

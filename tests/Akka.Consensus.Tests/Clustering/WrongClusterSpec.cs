@@ -1,0 +1,115 @@
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Consensus.Administration;
+using Akka.Consensus.Client;
+using Akka.Consensus.Hosting;
+using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Tests.Hosting;
+using Akka.Hosting;
+using Akka.Remote.Hosting;
+using Microsoft.Extensions.Hosting;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Clustering;
+
+/// <summary>A process beside the Akka cluster of another group or environment.</summary>
+[Trait("Tier", "gate")]
+public sealed class WrongClusterSpec : ClusteredHosts
+{
+    private readonly TaskCompletionSource _singletonRan = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_restored_node_should_not_join_its_original_through_the_seed_nodes(bool isDrill)
+    {
+        var original = await StartAsync(akka => akka.WithHardenedSerialization());
+        var restored = await StartAsync(AddSingleton, Seed(FirstAddress), "own", await RestoreAsync(original, isDrill));
+
+        await _singletonRan.Task.WaitAsync(Patience);
+
+        Assert.Single(ClusterOf(original).State.Members);
+        Assert.Single(ClusterOf(restored).State.Members);
+        await UntilAsync(() => Warnings.Any(line =>
+            line.Contains(isDrill ? "is a restore drill" : "different consensus group", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_restored_node_that_the_application_joins_to_its_original_should_leave()
+    {
+        var (original, client) = (await StartAsync(), await StartAsync());
+        await UntilUpAsync(original, client);
+        var restored = await StartAsync(AddSingleton, role: "own", options: await RestoreAsync(original, isDrill: false));
+
+        await AssertLeavesAsync(restored, client, "different consensus group");
+
+        await UntilUpAsync(original, client);
+        await using var held = await ReplicatedLocks.Get(client.System()).Get("a").AcquireAsync(Patience);
+        Assert.Equal(0, held.Token.Epoch);
+    }
+
+    [Fact]
+    public async Task A_process_should_avoid_the_cluster_of_another_environment_and_leave_it_if_it_has_joined()
+    {
+        await StartAsync();
+        var staging = await StartAsync(hocon: Seed(NextAddress), options: ClientIn("staging"));
+        await UntilUpAsync(staging);
+
+        var production = await StartAsync(hocon: Seed($"{ClusterOf(staging).SelfAddress}"), options: ClientIn("production"));
+        await UntilAsync(() => ClusterOf(production).SelfMember.Status == Cluster.MemberStatus.Up);
+        Assert.Single(ClusterOf(production).State.Members);
+
+        using var withLeaseOnly = TestHost.Create(akka => AddSingleton(akka
+            .AddHocon("akka { loggers = [], stdout-loglevel = OFF }", HoconAddMode.Prepend).WithRemoting("127.0.0.1", NextPort)
+            .WithClustering(new ClusterOptions { Roles = ["own"] }).WithConsensus(ClientIn("production")).WithConsensusLease()));
+        await withLeaseOnly.StartAsync();
+        await AssertLeavesAsync(withLeaseOnly, staging, "has the environment 'staging'");
+        await UntilUpAsync(staging);
+    }
+
+    [Fact]
+    public async Task A_new_member_should_not_join_a_drill()
+    {
+        var original = await StartAsync();
+        var drill = await StartAsync(options: await RestoreAsync(original, isDrill: true));
+        await UntilUpAsync(drill);
+
+        var member = await StartAsync(hocon: Seed($"{ClusterOf(drill).SelfAddress}"), options: new());
+
+        await UntilAsync(() => ClusterOf(member).State.Members.Count > 0
+            || Warnings.Any(line => line.Contains("That process is a restore drill", StringComparison.Ordinal)));
+        Assert.Empty(ClusterOf(member).State.Members);
+    }
+
+    private async Task AssertLeavesAsync(IHost intruder, IHost member, string reason)
+    {
+        var (cluster, admission) = (ClusterOf(intruder), Admission.Of(intruder.System()));
+        cluster.Join(ClusterOf(member).SelfAddress);
+
+        await Task.WhenAny(cluster.System.WhenTerminated, _singletonRan.Task).WaitAsync(Patience);
+
+        Assert.False(_singletonRan.Task.IsCompleted);
+        Assert.Contains(reason, admission.DownReason, StringComparison.Ordinal);
+    }
+
+    /// <summary>No other member has its role, so the singleton is due as soon as this one is up.</summary>
+    private void AddSingleton(AkkaConfigurationBuilder akka) => akka.WithSingleton<Starter>("own", Props.Create<Starter>(_singletonRan),
+        new() { Role = "own", LeaseImplementation = new ConsensusLeaseOption() });
+
+    private ConsensusOptions ClientIn(string environment) => new() { ContactPoints = [FirstAddress], Environment = environment };
+
+    private async Task<ConsensusOptions> RestoreAsync(IHost original, bool isDrill)
+    {
+        await Admission.Of(original.System()).WaitForMemberLockAsync(default).WaitAsync(Patience);
+        var backup = await Backup.TakeAsync(new OperatorClient(Requests.Get(original.System()), Patience), _ => { }, default);
+        var options = NodeNamed("copy");
+        await using var offline = new OfflineNode(TestHost.ConfigurationOf(akka => akka.WithConsensus(options)));
+        await offline.RestoreAsync(backup, epoch: 1, isDrill);
+        return options;
+    }
+
+    private sealed class Starter : ReceiveActor
+    {
+        public Starter(TaskCompletionSource ran) => ran.TrySetResult();
+    }
+}
