@@ -4,7 +4,6 @@ using Akka.Cluster;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core.Downing;
-using Akka.Consensus.Locks;
 using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Names;
 
