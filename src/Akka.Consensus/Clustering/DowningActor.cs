@@ -83,6 +83,8 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
                 _log.Error("The downing provider cannot start, so this node leaves the cluster. {0}", failure.GetBaseException().Message);
                 cluster.Down(cluster.SelfAddress);
                 break;
+            case Answer answer when answer.For != this:
+                break;
             case Granted granted when _requests.ContainsKey(granted.Operation):
                 _memberLock = granted.Handle.Name == ClusterLocks.Member(Id) ? granted.Handle : _memberLock;
                 _started!.Rule.Granted(granted.Operation);
@@ -211,7 +213,7 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
                 break;
             case ReadRegistry:
                 RegistryReader.TryReadAsync(client, ClusterName.Of(Context.System))
-                    .PipeTo(Self, success: r => new Read(r), failure: _ => new Read(null));
+                    .PipeTo(Self, success: r => new Read(this, r), failure: _ => new Read(this, null));
                 break;
             case IdentifySeeds:
                 foreach (var seed in SeedsOf(_started!.Settings))
@@ -265,22 +267,25 @@ internal sealed class DowningActor(Cluster.Cluster cluster, bool areSeedsDeferre
     }
 
     /// <summary>Acquires a lock, and holds it until it is dropped or lost.</summary>
-    private static async Task HoldAsync(SessionClient client, TakeLock take, IActorRef self, CancellationToken dropped)
+    private async Task HoldAsync(SessionClient client, TakeLock take, IActorRef self, CancellationToken dropped)
     {
         await ReservedLock.HoldAsync(client, new Acquire(take.Name, take.Waits), take.Value,
-            handle => self.Tell(new Granted(take.Operation, handle)), dropped).ConfigureAwait(false);
-        self.Tell(new Ended(take.Operation));
+            handle => self.Tell(new Granted(this, take.Operation, handle)), dropped).ConfigureAwait(false);
+        self.Tell(new Ended(this, take.Operation));
     }
 
     private interface ILocal : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     private sealed record Started(DowningRule Rule, SessionClient Client, ConsensusSettings Settings) : ILocal;
 
-    private sealed record Granted(long Operation, LockHandle Handle) : ILocal;
+    /// <summary>After a restart of this actor, a new rule numbers its operations from 1 again. So an answer names its instance.</summary>
+    private abstract record Answer(DowningActor For) : ILocal;
 
-    private sealed record Ended(long Operation) : ILocal;
+    private sealed record Granted(DowningActor For, long Operation, LockHandle Handle) : Answer(For);
+
+    private sealed record Ended(DowningActor For, long Operation) : Answer(For);
 
     private sealed record SeedIdentified(string? Process) : ILocal;
 
-    private sealed record Read(Registry? Registry) : ILocal;
+    private sealed record Read(DowningActor For, Registry? Registry) : Answer(For);
 }
