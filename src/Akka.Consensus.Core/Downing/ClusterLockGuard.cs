@@ -6,7 +6,7 @@ namespace Akka.Consensus.Core.Downing;
 
 /// <summary>Checks, on the leader, who takes the <see cref="ClusterLocks"/> that can remove a member. Not thread-safe.</summary>
 /// <remarks>
-/// Operators may take them all. Otherwise a decision needs the session of a member of the same cluster, and the report of a link needs that
+/// Operators may take them all. Otherwise a decision needs the session of a member of the same cluster, and a report needs that
 /// of the reporting member. A witness is no member. It first closes the exited process's session, which needs that session's secret.
 /// Naming the session of another client gains nothing, because a request with a wrong secret has no effect.
 /// </remarks>
@@ -85,7 +85,9 @@ internal sealed class ClusterLockGuard
 
     private bool Permits(SessionId session, string name, string? value)
     {
-        if ((After(ClusterLocks.LinkPrefix, name) ?? After(ClusterLocks.QuarantinePrefix, name)) is { } report)
+        var report = After(ClusterLocks.LinkPrefix, name) ?? After(ClusterLocks.QuarantinePrefix, name)
+            ?? After(ClusterLocks.SeedPrefix, name);
+        if (report is not null)
             return _members.TryGetValue(report.Split('/')[0], out var reporter) && reporter == session;
         if (After(ClusterLocks.DownedPrefix, name) is not { } downed)
             return !IsRemovalRequest(name);

@@ -154,7 +154,8 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
         FollowOperator(now, effects);
         ReportRetention(now, mayJudge, effects);
         KeepDecisions(now, effects);
-        Namesakes?.Step(now, _locks, effects);
+        if (holdsOwn)
+            Namesakes?.Step(now, _locks, effects);
         _locks.DropOthers(effects);
         ApplyDecisions(now, others, effects);
         ReadIfDue(now, others, effects);

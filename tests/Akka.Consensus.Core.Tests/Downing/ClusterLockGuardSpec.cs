@@ -40,6 +40,7 @@ public sealed class ClusterLockGuardSpec
     [InlineData(Peer, "request-down/shop@a:1#1")]
     [InlineData(Outsider, "downed/shop@a:1#1")]
     [InlineData(OtherApplication, "downed/shop@a:1#1")]
+    [InlineData(Outsider, "seed/shop@b:1#2/1")]
     [InlineData(Outsider, "link/shop@b:1#2/1")]
     [InlineData(OtherApplication, "quarantine/shop@b:1#2/1")]
     public void A_lock_that_removes_a_member_should_be_refused_to_others(int session, string name)
@@ -51,6 +52,7 @@ public sealed class ClusterLockGuardSpec
 
     [Theory]
     [InlineData(Peer, "downed/shop@a:1#1")]
+    [InlineData(Peer, "seed/shop@b:1#2/1")]
     [InlineData(Peer, "link/shop@b:1#2/1")]
     [InlineData(Peer, "quarantine/shop@b:1#2/1")]
     [InlineData(Outsider, "member/shop@d:1#4")]

@@ -1,5 +1,4 @@
 using Akka.Consensus.Journal;
-using Akka.Consensus.Locks;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Actors;
