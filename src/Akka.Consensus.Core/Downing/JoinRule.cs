@@ -39,7 +39,7 @@ internal static class JoinRule
 
         foreach (var member in members)
         {
-            if (member.Affiliation is { Stage: JoinStage.Confirmed } theirs && own.FindConflict(theirs) is { } conflict)
+            if (FindObjection(own, member) is { } conflict)
                 return new JoinVerdict.Leave($"The member at {PlaceOf(member)} {conflict}.");
         }
 
@@ -56,6 +56,10 @@ internal static class JoinRule
     /// <summary>Whether this response alone lets the process stay.</summary>
     public static bool Confirms(Affiliation own, MemberResponse member) => member.Affiliation is { Stage: JoinStage.Confirmed } theirs
         && own.FindConflict(theirs) is null && (own.FollowsCluster || (own.Group is not null && own.Group == theirs.Group));
+
+    /// <summary>Why this response counts against the process; null if it does not.</summary>
+    public static string? FindObjection(Affiliation own, MemberResponse member) =>
+        member.Affiliation is { Stage: JoinStage.Confirmed } theirs ? own.FindConflict(theirs) : null;
 
     /// <summary>Whether only the registry can tell where a member belongs.</summary>
     public static bool IsUnaffiliated(MemberResponse member) => member is { HasResponded: true, Affiliation: null };

@@ -58,7 +58,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers
             Unhandled(message);
         else if (_cell.NumberOfMessages >= _limit)
             Sender.Tell(new Packet(_self, new Overloaded(Taken: 0)).Local().For(RoleAddress.Client(asked.Client)).ForOutside());
-        else
+        else if (_router.MayRelayFor(Sender))
             _router.Local(RoleFor(asked))?.Tell(message, _tunnels.To(Sender, packet.IsSealed));
     }
 

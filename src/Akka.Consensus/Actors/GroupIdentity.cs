@@ -36,6 +36,9 @@ internal sealed class GroupIdentity(Func<ILoggingAdapter> log)
     /// <summary>Whether it is still being checked that this node's Akka cluster uses its group.</summary>
     public bool IsClusterUnconfirmed { private get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether that check has met a member of another group.</summary>
+    public bool IsClusterDisputed { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>False while a restored node may be in its original's cluster. One response would make a client abandon that.</summary>
     public bool MayServeMembers => !(IsClusterUnconfirmed && WasRestoredHere);
 

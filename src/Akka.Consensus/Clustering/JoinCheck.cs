@@ -142,6 +142,8 @@ internal sealed class JoinCheck(ExtendedActorSystem system) : IExtension
             responses.Add(await asked.ConfigureAwait(false));
             if (JoinRule.Confirms(Describe(), responses[^1]))
                 return new JoinVerdict.Stay();
+            if (JoinRule.FindObjection(Describe(), responses[^1]) is not null)
+                Consensus.Get(system).Peers.Identity.IsClusterDisputed = true;
         }
 
         var registry = responses.Exists(JoinRule.IsUnaffiliated)

@@ -49,6 +49,28 @@ public sealed class WrongClusterSpec : ClusteredHosts
     }
 
     [Fact]
+    public async Task A_restored_node_that_is_leaving_should_not_respond_to_a_member_through_its_gateway()
+    {
+        var (original, client) = (await StartAsync(), await StartAsync());
+        await UntilUpAsync(original, client);
+        var restored = await StartAsync(hocon: "akka.coordinated-shutdown.phases.before-service-unbind.timeout = 10m",
+            options: await RestoreAsync(original, isDrill: false));
+        var mayStop = new TaskCompletionSource<Done>(TaskCreationOptions.RunContinuationsAsynchronously);
+        CoordinatedShutdown.Get(restored.System()).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "delay", () => mayStop.Task);
+        var id = Consensus.Get(restored.System()).Settings.NodeId;
+        ClusterOf(restored).Join(ClusterOf(client).SelfAddress);
+        await UntilAsync(() => Admission.Of(restored.System()).DownReason is not null);
+
+        // A client repeats an unanswered request through the gateway.
+        var locks = client.System().WithExtension<ReplicatedLocks, ReplicatedLocksProvider>();
+        await ((Task)locks.GetStatusAsync(id, TimeSpan.FromSeconds(3), default))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        mayStop.SetResult(Done.Instance);
+
+        Assert.Equal(0, ClientTransports.Get(client.System()).Transport.Epoch);
+    }
+
+    [Fact]
     public async Task A_process_should_avoid_the_cluster_of_another_environment_and_leave_it_if_it_has_joined()
     {
         await StartAsync();

@@ -67,6 +67,12 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     public bool IsAnswer(Packet packet, IActorRef sender) =>
         peers.Senders.OriginOf(packet, sender, new RoleAddress(Role.Client, "")) is Origin.OwnNode or Origin.ItsVoter;
 
+    /// <summary>
+    /// Whether the gateway may serve a client. Unlike the roles, it serves the members of an unconfirmed cluster until one is found to be
+    /// foreign: an older member may need a response to finish its own check, for which this node waits.
+    /// </summary>
+    public bool MayRelayFor(IActorRef client) => !peers.Identity.IsClusterDisputed || MayServe(client);
+
     /// <summary>Remembers the client that sent a message, so that it can be answered.</summary>
     public void Learn(Packet packet, IActorRef sender)
     {
