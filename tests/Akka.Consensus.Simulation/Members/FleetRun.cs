@@ -15,6 +15,7 @@ internal enum FleetEpisode
     CutOffLeader,
     LateMessages,
     SlowDisks,
+    ErraticDisks,
     SlowElection,
     Roll,
     ScaleDown,
@@ -44,6 +45,8 @@ internal sealed class FleetRun
 
     private static readonly long[] SyncTimes =
         [.. new[] { 0.3, 0.6, 0.9, 1.2, 2, 3, 5, 8, 15 }.Select(seconds => (long)(seconds * Second)), Node.Forever];
+
+    private static readonly long[] UsableSyncTimes = [Schedule.Millisecond, .. SyncTimes.Where(time => time <= SlowestUsableSync)];
 
     private readonly Observations _seen = new();
     private readonly Prng _random;
@@ -106,8 +109,8 @@ internal sealed class FleetRun
             _world.Violate(Learners, $"{Membership}");
         Action[] episodes =
         [
-            Stop, CrashInALoop, HangDisks, PauseRepeatedly, Drill, CutOffLeader, DelayMessages, SlowDisks, ElectOnSlowDisks, Roll,
-            ScaleDown, Overlap, Overlap, Stop, Stop,
+            Stop, CrashInALoop, HangDisks, PauseRepeatedly, Drill, CutOffLeader, DelayMessages, SlowDisks, VaryDisks,
+            ElectOnSlowDisks, Roll, ScaleDown, Overlap, Overlap, Stop, Stop,
         ];
         for (var left = only is null ? 3 : 1; left > 0; left--)
         {
@@ -215,10 +218,21 @@ internal sealed class FleetRun
         _world.Pass(25 * Second);
     });
 
+    /// <summary>The disks change their speeds one by one, so an election may begin just before the others slow down.</summary>
+    private void VaryDisks() => KeepSessions(() =>
+    {
+        var (end, voters) = (_world.Schedule.Now + 40 * Second, Voters);
+        while (_world.Schedule.Now < end)
+        {
+            Fleet.SlowDisk(_random.Pick(voters), _random.Pick(UsableSyncTimes));
+            _world.Pass(_random.Between(1, 2 * Second));
+        }
+    });
+
     /// <summary>An election takes three syncs, which may be longer than the sessions last.</summary>
     private void ElectOnSlowDisks()
     {
-        SlowAllDisks([Schedule.Millisecond, .. SyncTimes.Where(time => time <= SlowestUsableSync)]);
+        SlowAllDisks(UsableSyncTimes);
         _world.Pass(_random.Between(0, 5 * Second));
         (_cluster.Leader ?? Voters[0]).Crash();
         DemandGrant(within: 60 * Second);
