@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
 
@@ -16,7 +15,7 @@ internal sealed class ClusterLockGuard
 
     // Release 0.5 shows the operator secret with a forced release, and then asks for the removal without it.
     private readonly HashSet<SessionId> _operators = [];
-    private IReadOnlyDictionary<string, SessionId> _members = ImmutableDictionary<string, SessionId>.Empty;
+    private IReadOnlyList<MemberLock> _members = [];
     private LogIndex _upTo;
 
     /// <summary>Whether a client must show the operator secret with this request.</summary>
@@ -31,14 +30,14 @@ internal sealed class ClusterLockGuard
         _upTo = applied.UpTo;
         if (applied.IsWhole)
         {
-            _members = ImmutableDictionary<string, SessionId>.Empty;
+            _members = [];
             _operators.IntersectWith(applied.Watched.OfType<WatchedSession>().Select(open => open.View.Session));
         }
 
         foreach (var change in applied.Watched)
         {
             if (change is MemberLocks members)
-                _members = members.Sessions;
+                _members = members.All;
             else if (change is UnwatchedSession ended)
                 _operators.Remove(ended.Session);
         }
@@ -88,11 +87,11 @@ internal sealed class ClusterLockGuard
         var report = After(ClusterLocks.LinkPrefix, name) ?? After(ClusterLocks.QuarantinePrefix, name)
             ?? After(ClusterLocks.SeedPrefix, name);
         if (report is not null)
-            return _members.TryGetValue(report.Split('/')[0], out var reporter) && reporter == session;
+            return _members.Contains(new MemberLock(report.Split('/')[0], session));
         if (After(ClusterLocks.DownedPrefix, name) is not { } downed)
             return !IsRemovalRequest(name);
         var cluster = ClusterLocks.SystemOf(downed);
-        var isPeer = _members.Any(member => member.Value == session && ClusterLocks.SystemOf(member.Key) == cluster);
-        return isPeer || (value == ClusterLocks.Exited && !_members.ContainsKey(downed));
+        var isPeer = _members.Any(member => member.Session == session && ClusterLocks.SystemOf(member.Id) == cluster);
+        return isPeer || (value == ClusterLocks.Exited && !_members.Any(member => member.Id == downed));
     }
 }

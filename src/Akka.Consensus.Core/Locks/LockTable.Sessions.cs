@@ -125,7 +125,7 @@ internal partial class LockTable : IRequestStateMachine
     public IEnumerable<IWatched> Watched()
     {
         var delays = Delays.Select(IWatched (d) => new DelayChange(d, IsOver: false));
-        return MemberLocks.Of(this) is { Sessions.Count: > 0 } members ? delays.Append(members) : delays;
+        return MemberLocks.Of(this) is { All.Count: > 0 } members ? delays.Append(members) : delays;
     }
 
     /// <inheritdoc/>
