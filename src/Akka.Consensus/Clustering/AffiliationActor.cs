@@ -27,8 +27,13 @@ internal sealed class AffiliationActor(Func<Affiliation> own) : UntypedActor
 
     /// <summary>Uses a reference, because untrusted mode would drop a selection.</summary>
     /// <returns>Null if no response arrives in time.</returns>
-    public static async Task<ActorIdentity?> IdentifyAsync(ExtendedActorSystem system, ActorPath path) =>
-        await TryAskAsync(system.Provider.ResolveActorRef(path), new Identify(0)).ConfigureAwait(false) as ActorIdentity;
+    public static async Task<ActorIdentity?> IdentifyAsync(ExtendedActorSystem system, ActorPath path)
+    {
+        var response = await TryAskAsync(system.Provider.ResolveActorRef(path), new Identify(0)).ConfigureAwait(false);
+
+        // If Akka cannot connect, this process's own dead letters respond with Nobody. A process that lacks the actor responds with null.
+        return response is ActorIdentity { Subject: not Nobody } identity ? identity : null;
+    }
 
     protected override void OnReceive(object message)
     {

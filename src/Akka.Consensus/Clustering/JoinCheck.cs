@@ -105,7 +105,7 @@ internal sealed class JoinCheck(ExtendedActorSystem system) : IExtension
         var waiting = Stopwatch.StartNew();
         while (!OwnCluster.IsTerminated)
         {
-            switch (await JudgeAsync().ConfigureAwait(false))
+            switch (await TryJudgeAsync().ConfigureAwait(false))
             {
                 case JoinVerdict.Stay:
                     Problem = null;
@@ -126,6 +126,19 @@ internal sealed class JoinCheck(ExtendedActorSystem system) : IExtension
             }
 
             await Task.Delay(RetryInterval).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A failed attempt is repeated. This member is given shards in any case, and nobody else would start them.</summary>
+    private async Task<JoinVerdict> TryJudgeAsync()
+    {
+        try
+        {
+            return await JudgeAsync().ConfigureAwait(false);
+        }
+        catch (Exception failure) when (!Watchdog.IsShuttingDown(system))
+        {
+            return new JoinVerdict.Wait($"The last attempt has failed: {failure.Message}");
         }
     }
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
+using Akka.Consensus.Clustering;
 using Akka.Consensus.Hosting;
 using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Tests.Hosting;
@@ -101,6 +102,17 @@ public sealed class WrongClusterSpec : ClusteredHosts
         await UntilAsync(() => ClusterOf(member).State.Members.Count > 0
             || Warnings.Any(line => line.Contains("That process is a restore drill", StringComparison.Ordinal)));
         Assert.Empty(ClusterOf(member).State.Members);
+    }
+
+    [Fact]
+    public async Task An_address_without_a_process_should_count_as_unresponsive()
+    {
+        var system = (ExtendedActorSystem)(await StartAsync()).System();
+        var nobody = Address.Parse(FirstAddress).WithPort(NextPort);
+
+        // The first request fails with its connection, and the second finds the address gated.
+        Assert.Equal((false, null), await AffiliationActor.AskAsync(system, nobody));
+        Assert.Null(await AffiliationActor.IdentifyAsync(system, new RootActorPath(nobody) / "system" / "cluster"));
     }
 
     private async Task AssertLeavesAsync(IHost intruder, IHost member, string reason)
