@@ -10,6 +10,7 @@ internal readonly record struct Period(int Member, double From, double To);
 internal sealed class Faults(Deployment deployment)
 {
     private readonly Dictionary<MemberProcess, (int Depth, double Since)> _suspended = [];
+    private Task _diskFault = Task.CompletedTask;
 
     /// <summary>The members that a fault has singled out since the cluster last recovered.</summary>
     public ConcurrentBag<int> SingledOut { get; } = [];
@@ -111,17 +112,11 @@ internal sealed class Faults(Deployment deployment)
             Isolations.Enqueue(new Period(member, start, start + seconds));
     }
 
-    public Task HangDisksAsync(int[] members, double seconds)
-    {
-        Begin($"Hanging disk for {seconds:0} s", members);
-        return DelaySyncsAsync(members, delay: 600, seconds);
-    }
+    public Task HangDisksAsync(int[] members, double seconds) =>
+        QueueDiskFaultAsync($"Hanging disk for {seconds:0} s", members, delay: 600, seconds);
 
-    public Task SlowDisksAsync(int[] members, double delay, double seconds)
-    {
-        Begin($"Slow disk, {delay:0.0} s per sync, for {seconds:0} s", members);
-        return DelaySyncsAsync(members, delay, seconds);
-    }
+    public Task SlowDisksAsync(int[] members, double delay, double seconds) =>
+        QueueDiskFaultAsync($"Slow disk, {delay:0.0} s per sync, for {seconds:0} s", members, delay, seconds);
 
     public async Task FailWritesAsync(int member, double seconds)
     {
@@ -149,6 +144,22 @@ internal sealed class Faults(Deployment deployment)
             return;
         foreach (var member in members)
             SingledOut.Add(member);
+    }
+
+    /// <summary>A process can have only one tracer, so a second fault of the disks waits for the first.</summary>
+    private async Task QueueDiskFaultAsync(string fault, int[] members, double delay, double seconds)
+    {
+        var ended = new TaskCompletionSource();
+        await Interlocked.Exchange(ref _diskFault, ended.Task);
+        try
+        {
+            Begin(fault, members);
+            await DelaySyncsAsync(members, delay, seconds);
+        }
+        finally
+        {
+            ended.SetResult();
+        }
     }
 
     private async Task DelaySyncsAsync(int[] members, double delay, double seconds)
