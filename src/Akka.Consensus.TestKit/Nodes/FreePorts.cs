@@ -9,22 +9,25 @@ internal static class FreePorts
     /// <summary>The lowest port that is returned.</summary>
     public const int Lowest = 10_000;
 
+    private const int BlockSize = 100;
+
     private static readonly Lock Gate = new();
-    private static int _next = Random.Shared.Next(Lowest, 19_000);
+    private static readonly Dictionary<int, Socket?> Blocks = [];
+    private static int _next = Random.Shared.Next(Lowest, 16_000);
 
     /// <summary>
-    /// Returns the first of a range of consecutive free ports below the system's ephemeral range. No port is returned twice, because
-    /// parallel tests pick their ports before they bind them.
+    /// Returns the first of a range of consecutive free ports below the system's ephemeral range. No port is returned twice, not even to
+    /// another process, because parallel tests pick their ports before they bind them.
     /// </summary>
     public static int Take(int count)
     {
         lock (Gate)
         {
-            for (var attempt = 0; attempt < 100; attempt++)
+            while (_next + count <= IPEndPoint.MaxPort)
             {
                 var first = _next;
                 _next += count;
-                if (Enumerable.Range(first, count).All(IsFree))
+                if (Enumerable.Range(first, count).All(port => IsReserved(port / BlockSize) && IsFree(port)))
                     return first;
             }
         }
@@ -32,18 +35,33 @@ internal static class FreePorts
         throw new InvalidOperationException("No free ports were found.");
     }
 
+    // A process reserves a block of TCP ports until it exits, by binding the UDP port with the block's first number.
+    private static bool IsReserved(int block)
+    {
+        if (!Blocks.TryGetValue(block, out var reservation))
+            Blocks[block] = reservation = TryBind(SocketType.Dgram, block * BlockSize);
+        return reservation is not null;
+    }
+
     private static bool IsFree(int port)
     {
+        // Does not listen: a process that another test is starting has a copy of the socket for a moment, and would block the port.
+        using var socket = TryBind(SocketType.Stream, port);
+        return socket is not null;
+    }
+
+    private static Socket? TryBind(SocketType type, int port)
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, type, type == SocketType.Stream ? ProtocolType.Tcp : ProtocolType.Udp);
         try
         {
-            // Does not listen: a process that another test is starting has a copy of the socket for a moment, and would block the port.
-            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
             socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
-            return true;
+            return socket;
         }
         catch (SocketException)
         {
-            return false;
+            socket.Dispose();
+            return null;
         }
     }
 }
