@@ -24,11 +24,17 @@ seeded.SetAction(parsed => RunEachAsync(parsed.GetRequiredValue(seeds), seed => 
 
 var scenarios = Scenarios.All.ToDictionary(scenario => scenario.Name);
 var names = new Argument<string[]>("NAME") { DefaultValueFactory = _ => [.. scenarios.Keys] }.AcceptOnlyFromAmong([.. scenarios.Keys]);
-var noPlain = new Option<bool>("--no-plain") { Description = "Skip the runs with plain Akka." };
-var named = new Command("scenarios", "Run named faults with plain Akka and with Akka.Consensus.") { names, noPlain };
-named.SetAction(parsed => RunEachAsync(parsed.GetRequiredValue(names), name => scenarios[name].CompareAsync(!parsed.GetValue(noPlain))));
+var plain = new Option<bool>("--plain") { Description = "Run each scenario with plain Akka too, and compare the figures." };
+var noPlain = new Option<bool>("--no-plain") { Description = "Run only with Akka.Consensus. This is the default." };
+var named = new Command("scenarios", "Run named faults.") { names, plain, noPlain };
+named.SetAction(parsed => RunEachAsync(parsed.GetRequiredValue(names),
+    name => scenarios[name].CompareAsync(parsed.GetValue(plain) && !parsed.GetValue(noPlain))));
 
-return await new RootCommand("The chaos test for applications, on real processes. Linux only.") { seeded, named }.Parse(args).InvokeAsync();
+var list = new Command("list", "Print the names of the scenarios.");
+list.SetAction(_ => Console.WriteLine(string.Join('\n', scenarios.Keys)));
+
+var root = new RootCommand("The chaos test for applications, on real processes. Linux only.") { seeded, named, list };
+return await root.Parse(args).InvokeAsync();
 
 async Task<int> RunEachAsync<T>(T[] items, Func<T, Task<bool>> passes)
 {

@@ -2,7 +2,7 @@ using Akka.Consensus.Chaos.Application;
 
 namespace Akka.Consensus.Chaos.Driver;
 
-/// <summary>A named fault, which runs with plain Akka and with Akka.Consensus.</summary>
+/// <summary>A named fault, which runs with Akka.Consensus, and on request with plain Akka too.</summary>
 /// <param name="Name">Its name on the command line.</param>
 /// <param name="Layout">The members.</param>
 /// <param name="InjectAsync">Takes the run and its oldest member, and completes when the fault has ended.</param>
