@@ -30,7 +30,10 @@ public sealed class StrayShardsSpec : ClusteredHosts
         await StartUnallocatedAsync(holder, Stray);
         var forgotten = await AskAsync(holder, Stray);
 
-        var successor = await AskAsync(await StartHardenedAsync(), Stray);
+        // The coordinator allocates no shard to a member that is still joining.
+        var newest = await StartHardenedAsync();
+        await UntilUpAsync(oldest, holder, newest);
+        var successor = await AskAsync(newest, Stray);
 
         Assert.True(successor.Path.Address.HasLocalScope);
         Assert.Same(forgotten, Assert.Single(handedOff));

@@ -31,7 +31,8 @@ public sealed class BoundedPoolSpec(TestCluster cluster) : IClassFixture<TestClu
         var ended = new CountdownEvent(Tasks); // not disposed: if the test fails, some work items are still running
         var (granted, broken) = (0, new ConcurrentQueue<Exception>());
         ThreadPool.GetMaxThreads(out var workers, out var ports);
-        Assert.True(ThreadPool.SetMaxThreads(Threads, Threads));
+        ThreadPool.GetMinThreads(out var fewestWorkers, out var fewestPorts);
+        Assert.True(ThreadPool.SetMinThreads(Threads, 1) && ThreadPool.SetMaxThreads(Threads, Threads));
         try
         {
             for (var i = 0; i < Tasks; i++)
@@ -41,6 +42,7 @@ public sealed class BoundedPoolSpec(TestCluster cluster) : IClassFixture<TestClu
         finally
         {
             ThreadPool.SetMaxThreads(workers, ports);
+            ThreadPool.SetMinThreads(fewestWorkers, fewestPorts);
         }
 
         Assert.Empty(broken);

@@ -13,6 +13,6 @@ public sealed class UnexpandedVariableSpec
     [InlineData(@"%LOCALAPPDATA%\x", 1)]
     [InlineData(@"\\host\d$\my%20own%20data", 0)]
     [InlineData("~/x", 0)]
-    public void A_variable_in_a_folder_should_be_reported(string path, int warnings) => Assert.Equal(warnings,
+    public void A_variable_in_a_folder_should_be_detected(string path, int warnings) => Assert.Equal(warnings,
         DataDirectoryPath.Warnings($"akka.consensus.data-dir = {JsonSerializer.Serialize(path)}", "data-dir").Count());
 }

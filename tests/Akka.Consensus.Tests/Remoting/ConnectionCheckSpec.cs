@@ -23,7 +23,7 @@ public sealed class ConnectionCheckSpec
         Assert.Equal([Step.None], Run(_ => (0, 0), isSuspected: false).Distinct());
 
     [Fact]
-    public void A_silent_member_should_keep_its_connection_for_longer_than_Akka_would() =>
+    public void A_silent_member_should_keep_its_connection_until_the_limit_of_silence() =>
         Assert.Equal(SilenceTicks + 1, Run(tick => (0, Math.Min(tick, 2)), isSuspected: true).IndexOf(Step.Close));
 
     private List<Step> Run(Func<int, (int Delivered, int Discarded)> counts, bool isSuspected) =>
