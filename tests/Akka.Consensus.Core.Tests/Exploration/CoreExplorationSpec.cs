@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Exploration;
 
+[Trait("Tier", "gate")]
 public sealed class CoreExplorationSpec
 {
     private const int Empty = LogPaxosSpec.Empty;
@@ -26,7 +27,6 @@ public sealed class CoreExplorationSpec
     }
 
     [Fact]
-    [Trait("Tier", "gate")]
     public void Leaders_that_count_votes_should_call_chosen_only_what_is()
     {
         var result = Run(new CoreScope(new PaxosSpec(3, 1, 2)));
@@ -47,7 +47,6 @@ public sealed class CoreExplorationSpec
     }
 
     [Fact]
-    [Trait("Tier", "gate")]
     public void Acceptors_that_take_on_a_ballot_with_an_empty_log_should_keep_to_Paxos_on_logs()
     {
         var result = Run(new CoreScope(new LogPaxosSpec(3, 1, 2)) { HasLatePromises = false });

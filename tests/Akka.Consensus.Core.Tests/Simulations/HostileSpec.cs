@@ -6,6 +6,7 @@ using Xunit;
 namespace Akka.Consensus.Core.Tests.Simulations;
 
 /// <summary>Malicious clients cannot stop a voter, affect other clients or exhaust memory.</summary>
+[Trait("Tier", "gate")]
 public sealed class HostileSpec() : SubjectSpec(new HostileSubject(), seeds: 25)
 {
     public static TheoryData<string> Mutants => [.. new HostileSubject().Mutants.Select(m => m.Name)];
@@ -22,7 +23,6 @@ public sealed class HostileSpec() : SubjectSpec(new HostileSubject(), seeds: 25)
         Assert.Null(new HostileSubject().Run(819836610549).Failure);
 
     [Fact(DisplayName = "The messages of malicious clients should appear in the trace")]
-    [Trait("Tier", "gate")]
     public void What_strangers_say_should_be_written_down()
     {
         var trace = new StringWriter(CultureInfo.InvariantCulture);

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Akka.Consensus.Core.Tests.Simulations;
 
+[Trait("Tier", "gate")]
 public sealed class ParallelCampaignSpec
 {
     private const ulong Seeds = 8;

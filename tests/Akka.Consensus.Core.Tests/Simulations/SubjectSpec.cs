@@ -23,6 +23,7 @@ public abstract class SubjectSpec
     private CampaignResult Result => Campaigns.GetOrAdd(_subject.GetType(), _ => new Lazy<CampaignResult>(() => Run(_seeds))).Value;
 
     [Fact(DisplayName = "Every safety property should hold under faults, and every liveness demand be met after they end")]
+    [Trait("Tier", "gate")]
     public void Every_rule_should_be_kept() => AssertKept(Run(_seeds / 10), _seeds / 10);
 
     [Fact(DisplayName = "Every property should hold in ten times as many runs")]
@@ -47,25 +48,31 @@ public abstract class SubjectSpec
         Assert.Empty(_subject.Mutants.SelectMany(m => m.By).Except(_subject.Oracles));
 
     /// <summary>String hashes are randomized per process, so a dependency on them shows only when two processes are compared.</summary>
-    [Theory(DisplayName = "The same seed should give the same trace, in another process too")]
+    [Fact(DisplayName = "The same seed should give the same trace, in another process too")]
     [Trait("Tier", "gate")]
-    [InlineData(5)]
-    [InlineData(42)]
-    public async Task The_same_seed_should_give_the_same_trace(ulong seed)
+    public async Task The_same_seed_should_give_the_same_trace()
     {
-        var here = _subject.Run(seed).Hash!.Value;
+        var (first, second) = (HashOf(5), HashOf(42));
 
-        Assert.Equal(here, _subject.Run(seed).Hash);
-        Assert.NotEqual(here, _subject.Run(seed + 1).Hash);
-        Assert.Contains(here.ToString("x16", CultureInfo.InvariantCulture), await Replay(seed), StringComparison.Ordinal);
+        Assert.NotEqual(first, second);
+        Assert.Equal(first, HashOf(5));
+        Assert.Contains(first, await Replay(5), StringComparison.Ordinal);
+        Assert.Contains(second, await Replay(42), StringComparison.Ordinal);
+
+        string HashOf(ulong seed) => _subject.Run(seed).Hash!.Value.ToString("x16", CultureInfo.InvariantCulture);
     }
 
     /// <summary>Asserts that a mutant is caught by its designated oracle within its seed budget.</summary>
     protected void Catch(string name)
     {
         var mutant = _subject.Mutants.Single(m => m.Name == name);
+        var known = KnownSeeds.Of(_subject, mutant);
 
-        Assert.True(mutant.Catch(KnownSeeds.Of(_subject, mutant)) is not null, KnownSeeds.Missed(_subject, mutant));
+        var caught = mutant.Catch(known);
+
+        Assert.True(caught is not null, KnownSeeds.Missed(_subject, mutant));
+        if (caught.Seed != known)
+            Console.WriteLine($"KnownSeeds.txt is out of date, which costs a search: seed {caught.Seed} catches '{name}', not {known}");
     }
 
     private CampaignResult Run(ulong seeds) => new Campaign(_subject, new CampaignOptions { Seeds = seeds }).Run();

@@ -9,6 +9,7 @@ public sealed class TogetherSpec() : SubjectSpec(new TogetherSubject(), seeds: 4
     public static TheoryData<string> Mutants => [.. new TogetherSubject().Mutants.Select(m => m.Name)];
 
     [Theory(DisplayName = "Each mutant should be caught by its designated oracle within its seed budget")]
+    [Trait("Tier", "gate")]
     [MemberData(nameof(Mutants))]
     public void The_simulator_should_catch_each_known_wrong_variant(string name) => Catch(name);
 }

@@ -4,6 +4,7 @@ using Xunit;
 namespace Akka.Consensus.Core.Tests.Wire;
 
 /// <summary>A short run of <c>simulation fuzz</c>.</summary>
+[Trait("Tier", "gate")]
 public sealed class FuzzSpec
 {
     [Fact(DisplayName = "Every mutated message should be parsed or refused, and both results should occur")]
@@ -17,7 +18,6 @@ public sealed class FuzzSpec
     }
 
     [Fact(DisplayName = "Every message with an extreme or missing field should be parsed or refused")]
-    [Trait("Tier", "gate")]
     public void Each_extreme_message_should_be_read_or_refused() => Assert.All(
         from target in FuzzTarget.All()
         from input in target.Inputs

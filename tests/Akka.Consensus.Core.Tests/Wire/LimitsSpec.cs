@@ -11,9 +11,13 @@ namespace Akka.Consensus.Core.Tests.Wire;
 /// Every field of every message has a limit. Messages and values are generated from the descriptors, so new fields are covered
 /// automatically.
 /// </summary>
+[Trait("Tier", "gate")]
 public sealed class LimitsSpec
 {
-    private static readonly List<Extreme> All = [.. Samples.Of(Proto.Packet.Descriptor).SelectMany(Extremes.Of)];
+    private static readonly Lazy<List<(string What, bool IsRead)>> Results =
+        new(() => [.. All.Select(extreme => (extreme.What, IsRead(extreme.What, extreme.Message)))]);
+
+    private static IEnumerable<Extreme> All => Samples.Of(Proto.Packet.Descriptor).SelectMany(Extremes.Of);
 
     [Fact(DisplayName = "An ordinary message of each kind should be parsed and should round-trip")]
     public void An_ordinary_message_of_each_kind_should_be_read()
@@ -28,27 +32,24 @@ public sealed class LimitsSpec
     [Fact(DisplayName = "A message with an extreme value should be parsed or refused with SerializationException, and nothing else")]
     public void A_message_with_an_extreme_value_should_be_read_or_refused()
     {
-        var read = 0;
-        foreach (var (what, message) in All)
-            read += IsRead(what, message) ? 1 : 0;
+        var results = Results.Value;
 
         // The test would be meaningless if all messages, or none, were refused.
-        Assert.InRange(read, All.Count / 10, All.Count * 9 / 10);
+        Assert.InRange(results.Count(result => result.IsRead), results.Count / 10, results.Count * 9 / 10);
     }
 
     [Fact(DisplayName = "Each field should refuse some extreme value, unless all its values are valid")]
-    [Trait("Tier", "gate")]
     public void Each_field_should_have_a_value_that_is_refused()
     {
         // Any value is valid for random numbers, fingerprints, booleans and the ids of application serializers.
         string[] free = ["fixed64", "bool", "Operation.serializer"];
         var refused = new HashSet<string>();
         var seen = new HashSet<string>();
-        foreach (var (what, message) in All.Where(e => e.What.Contains(" = ", StringComparison.Ordinal)))
+        foreach (var (what, isRead) in Results.Value.Where(e => e.What.Contains(" = ", StringComparison.Ordinal)))
         {
             var field = what.Split(" = ")[0];
             seen.Add(field);
-            if (!IsRead(what, message))
+            if (!isRead)
                 refused.Add(field);
         }
 

@@ -21,6 +21,7 @@ namespace Akka.Consensus.Core.Tests.Wire;
 /// <summary>
 /// No message is larger than an Akka.Remote frame. The sizes used to fill messages are true upper bounds, even for extreme values.
 /// </summary>
+[Trait("Tier", "gate")]
 public sealed class SizeSpec
 {
     private const int Frame = 128_000;
@@ -30,10 +31,13 @@ public sealed class SizeSpec
 
     private static readonly RoleAddress From = RoleAddress.Proposer(new NodeId(new string('語', NodeId.MaxLength)));
 
+    private static readonly Lazy<List<Command>> Commands =
+        new(() => [.. Read<Chosen>(Proto.Packet.BodyOneofCase.Chosen).Where(c => c.Entries.Count == 1).Select(c => c.Entries[0])]);
+
     [Fact(DisplayName = "No command should serialize to more bytes than its Size, whatever its values")]
     public void No_command_should_take_more_than_its_size()
     {
-        var commands = Commands();
+        var commands = Commands.Value;
         Assert.All(commands, c => Assert.True(LengthOf(c) <= c.Size, $"{c} takes {LengthOf(c)} bytes and says {c.Size}"));
         Assert.True(commands.Count > 100);
     }
@@ -51,7 +55,7 @@ public sealed class SizeSpec
     public void A_batch_of_the_largest_commands_should_fit_into_a_frame()
     {
         var settings = new GroupSettings();
-        foreach (var command in Commands())
+        foreach (var command in Commands.Value)
         {
             var pending = new PendingCommands(settings);
             while (pending.TryAdd(command) && !pending.IsBatchFull)
@@ -179,9 +183,6 @@ public sealed class SizeSpec
     }
 
     private static string Wide(int length) => new('語', length);
-
-    private static List<Command> Commands() =>
-        [.. Read<Chosen>(Proto.Packet.BodyOneofCase.Chosen).Where(c => c.Entries.Count == 1).Select(c => c.Entries[0])];
 
     private static List<TMessage> Read<TMessage>(Proto.Packet.BodyOneofCase body)
         where TMessage : class, IMessage

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Collections.Concurrent;
 using Akka.Consensus.Serialization;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
@@ -17,6 +18,8 @@ internal sealed record Extreme(string What, IMessage Message);
 internal static class Extremes
 {
     private const int MostBytes = 1 << 20;
+
+    private static readonly ConcurrentDictionary<FieldDescriptor, List<object?>> Values = [];
 
     /// <summary>All extremes of a message.</summary>
     public static IEnumerable<Extreme> Of(IMessage sample) => EachField(sample).Concat(AllFields(sample));
@@ -40,13 +43,13 @@ internal static class Extremes
     {
         var fields = FieldsOf(sample, [])
             .Where(f => f.Field.FieldType != FieldType.Message && f.Path.Append(f.Field).All(p => p.Name is not "from_role")).ToList();
-        var most = fields.Count == 0 ? 0 : fields.Max(f => ValuesOf(f.Field).Count());
+        var most = fields.Count == 0 ? 0 : fields.Max(f => ValuesOf(f.Field).Count);
         for (var i = 0; i < most; i++)
         {
             var copy = Samples.Copy(sample);
             foreach (var (path, field) in fields)
             {
-                var values = ValuesOf(field).ToList();
+                var values = ValuesOf(field);
                 Apply(At(copy, path), field, values[Math.Min(i, values.Count - 1)]);
             }
 
@@ -110,7 +113,9 @@ internal static class Extremes
         public override string ToString() => $"{Items} items";
     }
 
-    private static IEnumerable<object?> ValuesOf(FieldDescriptor field)
+    private static List<object?> ValuesOf(FieldDescriptor field) => Values.GetOrAdd(field, f => [.. CreateValues(f)]);
+
+    private static IEnumerable<object?> CreateValues(FieldDescriptor field)
     {
         var limit = FieldLimits.Of(field);
         if (field.IsRepeated)
