@@ -7,6 +7,7 @@ namespace Akka.Consensus.MultiNode.Tests.Commands;
 
 /// <summary>The sessions outlast each test, so only a witness or a successor can free a lock.</summary>
 [SupportedOSPlatform("linux")]
+[Trait("Tier", "gate")]
 public sealed class WitnessSpec(SharedCluster shared) : IClassFixture<SharedCluster>, IAsyncLifetime
 {
     private const string Closed = "Closed session";
@@ -17,7 +18,6 @@ public sealed class WitnessSpec(SharedCluster shared) : IClassFixture<SharedClus
     private RealCluster _cluster = shared.Cluster;
 
     [Fact]
-    [Trait("Tier", "gate")]
     public async Task A_witness_should_free_the_locks_of_a_killed_process_and_keep_their_delay()
     {
         var (witness, holder) = (StartWitness(_folder), await HoldAsync());
@@ -33,7 +33,6 @@ public sealed class WitnessSpec(SharedCluster shared) : IClassFixture<SharedClus
     }
 
     [Fact]
-    [Trait("Tier", "long")]
     public async Task A_successor_should_free_them_and_survive_a_late_witness()
     {
         var first = await HoldAsync();
@@ -50,7 +49,6 @@ public sealed class WitnessSpec(SharedCluster shared) : IClassFixture<SharedClus
     }
 
     [Fact]
-    [Trait("Tier", "long")]
     public async Task A_paused_process_should_keep_its_session()
     {
         var holder = await HoldAsync();
@@ -60,7 +58,6 @@ public sealed class WitnessSpec(SharedCluster shared) : IClassFixture<SharedClus
     }
 
     [Fact]
-    [Trait("Tier", "long")]
     public async Task A_process_that_is_cut_off_should_keep_its_session()
     {
         await using var network = new Partition();
@@ -73,7 +70,6 @@ public sealed class WitnessSpec(SharedCluster shared) : IClassFixture<SharedClus
     }
 
     [Fact]
-    [Trait("Tier", "long")]
     public async Task A_process_that_is_shutting_down_should_keep_its_session()
     {
         var holder = await HoldAsync();
@@ -84,7 +80,6 @@ public sealed class WitnessSpec(SharedCluster shared) : IClassFixture<SharedClus
     }
 
     [Fact]
-    [Trait("Tier", "long")]
     public async Task A_copy_of_the_folder_should_prove_nothing()
     {
         var holder = await HoldAsync();
@@ -97,7 +92,6 @@ public sealed class WitnessSpec(SharedCluster shared) : IClassFixture<SharedClus
     }
 
     [Fact]
-    [Trait("Tier", "long")]
     public async Task A_file_that_was_deleted_and_created_again_should_prove_nothing()
     {
         var holder = await HoldAsync();
@@ -107,7 +101,6 @@ public sealed class WitnessSpec(SharedCluster shared) : IClassFixture<SharedClus
     }
 
     [Fact]
-    [Trait("Tier", "long")]
     public async Task A_process_with_an_unusable_folder_should_warn_and_work()
     {
         await File.WriteAllTextAsync($"{_folder}/file", "");

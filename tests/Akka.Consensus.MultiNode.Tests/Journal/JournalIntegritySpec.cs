@@ -25,7 +25,6 @@ public sealed class JournalIntegritySpec(HealedCluster healed) : HealedSpec(heal
     ];
 
     [Fact(DisplayName = "A node with a damaged journal should refuse to start and give the reason, while the other two continue")]
-    [Trait("Tier", "long")]
     public async Task A_damaged_journal_should_be_noticed_at_start()
     {
         var cluster = await WholeAsync();
@@ -70,7 +69,6 @@ public sealed class JournalIntegritySpec(HealedCluster healed) : HealedSpec(heal
     }
 
     [Fact(DisplayName = "A node with damaged snapshots should move them aside, fetch a snapshot from another node, and vote")]
-    [Trait("Tier", "long")]
     public async Task A_node_whose_snapshots_are_damaged_should_vote()
     {
         // Keep so few entries that catching up needs a snapshot.
@@ -97,7 +95,6 @@ public sealed class JournalIntegritySpec(HealedCluster healed) : HealedSpec(heal
     }
 
     [Fact(DisplayName = "A node that is killed repeatedly under load should recover each time, and vote")]
-    [Trait("Tier", "long")]
     public async Task A_node_that_is_killed_again_and_again_should_come_back()
     {
         await using var cluster = await RealCluster.StartNodesAsync();

@@ -6,7 +6,7 @@ namespace Akka.Consensus.MultiNode.Tests.Lab;
 
 /// <summary><c>akka-consensus demo</c> must report success when the run is correct, and failure when it is not.</summary>
 [Collection(Alone.Name)]
-[Trait("Tier", "long")]
+[Trait("Tier", "gate")]
 public sealed partial class DemoSpec
 {
     [Fact(DisplayName = "The demo should find every figure right, and exit with 0")]
@@ -24,6 +24,7 @@ public sealed partial class DemoSpec
     }
 
     [Fact(DisplayName = "The demo should fail when two owners overlap in their shared file")]
+    [Trait("Tier", "long")]
     public async Task The_demo_should_fail_when_two_owners_overlap()
     {
         var folder = Directory.CreateTempSubdirectory("akka-consensus-test-").FullName;
