@@ -27,66 +27,87 @@ if [ "${#packages[@]}" -gt 0 ]; then
 fi
 
 folder=$(mktemp -d)
-results=$folder/results
 cluster=
 stop_cluster() { [ -z "$cluster" ] || { kill "$cluster" && wait "$cluster"; } || true; cluster=; }
-trap 'stop_cluster; rm -rf "$folder"' EXIT
-touch "$results" "$folder/times"
-passed=0 failed=0
-environment=()
+trap 'stop_cluster; wait; rm -rf "$folder"' EXIT
+
+# The output of each step, the test results and the times stay here until the next run of the same script.
+results=$PWD/artifacts/ci/$(basename "$0")
+rm -rf "$results"
+mkdir -p "$results"
+export AKKA_CONSENSUS_TEST_TIMES=$results
+background=()
 
 minutes() { printf '%2d:%02d' $(($1 / 60)) $(($1 % 60)); }
 
-# Runs a command, which counts as one test.
+# Prints the idle ticks and all ticks of the processors since the machine started.
+ticks() { awk '{ printf "%.0f %.0f\n", $5 + $6, $2 + $3 + $4 + $5 + $6 + $7 + $8 + $9; exit }' /proc/stat; }
+
+# Usage: step NAME COMMAND... The command counts as one test.
 step() {
-  local name=$1 begun=$SECONDS
+  local name=$1 begun=$SECONDS verdict=passed before idle
   shift
+  before=$(ticks)
   echo "== $(minutes $SECONDS) $name"
-  if "$@"; then
-    passed=$((passed + 1))
-  else
-    failed=$((failed + 1))
-    echo "FAILED: $name" | tee -a "$results"
-  fi
-  echo "$(minutes $((SECONDS - begun)))  $name" >> "$folder/times"
+  "$@" 2>&1 | tee -a "$results/${name//[^a-zA-Z0-9]/-}.log" || verdict=FAILED
+  idle=$(echo "$before $(ticks)" | awk '{ printf "%3d", ($4 > $2 ? 100 * ($3 - $1) / ($4 - $2) : 0) }')
+  echo "$verdict $(minutes $((SECONDS - begun))) $idle % idle  $name" >> "$results/steps"
+}
+
+# A step that runs beside the following ones, until join_steps.
+start_step() {
+  # A job in the background would ignore Ctrl+C.
+  (trap - INT; step "$@") &
+  background+=($!)
+}
+
+join_steps() {
+  local job
+  for job in "${background[@]}"; do wait "$job"; done
+  background=()
 }
 
 # Nothing else can run without it.
 build() {
-  step "the build, with its analyzers" dotnet build -c Release
-  [ "$failed" -eq 0 ] || finish
+  step "the build" dotnet build -c Release "$@"
+  join_steps
+  ! grep -q '^FAILED' "$results/steps" || finish
 }
 
-# Usage: tests ASSEMBLIES [OPTION...]. Fails if a test fails, if an assembly ends early, or if fewer assemblies have run any test.
+# Usage: tests ASSEMBLIES COMMAND... Fails if a test fails, if an assembly ends early, or if fewer assemblies have run any test.
 # Each assembly ends with a line such as: Passed!  - Failed: 0, Passed: 56, Skipped: 0, Total: 56, Duration: 1 s - Name.dll (net10.0)
 tests() {
-  local assemblies=$1
+  local assemblies=$1 output
   shift
-  env "${environment[@]}" dotnet test -c Release --logger trx --results-directory "$folder/trx" "$@" 2>&1 | tee -a "$results" "$folder/last" \
-    && [ "$(grep -c '^Passed! ' "$folder/last")" -ge "$assemblies" ]
-  local status=$?
-  rm "$folder/last"
-  return $status
+  output=$(mktemp -p "$folder")
+  "$@" --logger trx --results-directory "$results" 2>&1 | tee "$output" && [ "$(grep -c '^Passed! ' "$output")" -ge "$assemblies" ]
 }
 
-simulation() { dotnet run --no-build -c Release --project tests/Akka.Consensus.Simulation -- "$@" | tee -a "$results"; }
+# Usage: specs Core.Tests|Tests|MultiNode.Tests FILTER
+specs() { tests 1 dotnet test "tests/Akka.Consensus.$1/bin/Release/net10.0/Akka.Consensus.$1.dll" --filter "$2"; }
 
-chaos() { tests/Akka.Consensus.Chaos/bin/Release/net10.0/akka-consensus-chaos "$@" | tee -a "$results"; }
+simulation() { tests/Akka.Consensus.Simulation/bin/Release/net10.0/akka-consensus-simulation "$@"; }
 
-sum() { { grep -E '^(Passed|Failed)! ' "$results" | grep -oE "$1: +[0-9]+" || true; } | awk '{ total += $2 } END { print total + 0 }'; }
+chaos() { tests/Akka.Consensus.Chaos/bin/Release/net10.0/akka-consensus-chaos "$@"; }
+
+logged() { grep -ahE "$@" "$results"/*.log || true; }
+
+sum() { logged '^(Passed|Failed)! ' | sed -E "s/.* $1: +([0-9]+).*/\1/" | awk '{ total += $1 } END { print total + 0 }'; }
 
 finish() {
-  echo "== the 20 slowest tests"
-  { cat "$folder"/trx/*.trx 2> /dev/null || true; } \
-    | sed -n 's/.*<UnitTestResult .*testName="\([^"]*\)".* duration="[0-9]*:\([0-9:]*\)[.0-9]*".*/\2  \1/p' \
-    | sort -r | sed -n "s/&quot;/\"/g; s/&apos;/'/g; 1,20p" | cut -c 1-180
+  join_steps
+  find "$results" -name '*.times' -exec cat {} \; -delete | sort -rn > "$results/classes"
+  echo "== the 25 slowest classes; ${results#"$PWD"/}/classes has all"
+  head -n 25 "$results/classes"
+  grep -ho 'KnownSeeds.txt is out of date[^<]*' "$results"/*.trx 2> /dev/null || true
   echo "== the steps, $(minutes $SECONDS) in all"
-  cat "$folder/times"
+  cat "$results/steps"
 
   # Said once more at the end, where it is looked for.
-  grep -E -A 8 '^ +Failed .* \[.*\]$' "$results" | cut -c 1-300 | head -n 60 || true
-  grep -E '^ +Failed .* \[.*\]$|^VIOLATION |^FAILED: ' "$results" || true
-  passed=$((passed + $(sum Passed))) failed=$((failed + $(sum Failed) + $(sum Skipped)))
+  logged -A 8 '^ +Failed .* \[.*\]$' | cut -c 1-300 | head -n 60 || true
+  logged '^ +Failed .* \[.*\]$|^VIOLATION |^FAILED: '
+  local passed=$(($(grep -c '^passed' "$results/steps" || true) + $(sum Passed)))
+  local failed=$(($(grep -c '^FAILED' "$results/steps" || true) + $(sum Failed) + $(sum Skipped)))
   echo "$passed passed, $failed failed"
   exit $((failed > 0))
 }

@@ -28,3 +28,8 @@ jobs:
       # The gate installs packages and creates network namespaces, so it runs as root.
       - run: sudo git config --system --add safe.directory "$PWD"
       - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" .ci/run
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: gate
+          path: artifacts/ci/

@@ -1,0 +1,59 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  parts:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: list
+        run: echo "names=$(.ci/long --list | jq --raw-input --null-input --compact-output '[inputs]')" >> "$GITHUB_OUTPUT"
+
+  long:
+    needs: parts
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.names) }}
+    env:
+      PART: ${{ matrix.part }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The upgrades build earlier releases.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - if: matrix.part == 'chart' || matrix.part == 'workflow'
+        run: |
+          conda create --yes --prefix "$RUNNER_TEMP/tools" --override-channels --channel conda-forge \
+            actionlint etcd kubernetes-client kubernetes-helm kubernetes-server
+          echo "$RUNNER_TEMP/tools/bin" >> "$GITHUB_PATH"
+      - if: matrix.part == 'chart'
+        run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends prometheus
+      - if: matrix.part == 'wine'
+        run: sudo apt-get update && sudo apt-get install --yes wine
+      # The parts install packages and create network namespaces, so they run as root.
+      - run: sudo git config --system --add safe.directory "$PWD"
+      - run: sudo env "PATH=$PATH" "DOTNET_ROOT=$DOTNET_ROOT" .ci/long "$PART"
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.part }}
+          path: artifacts/ci/
