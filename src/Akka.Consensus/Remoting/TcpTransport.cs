@@ -36,7 +36,9 @@ internal sealed class TcpTransport : Transport
     private readonly TlsHandshake? _tls;
     private readonly PendingConnections _inbound;
     private readonly PendingConnections _outbound;
-    private readonly HashSet<TcpConnection> _connections = [];
+
+    // Akka's handles are equal if their addresses are, but a new connection to a peer may open before the former one has ended.
+    private readonly HashSet<TcpConnection> _connections = new(ReferenceEqualityComparer.Instance);
     private readonly TaskCompletionSource<IAssociationEventListener> _listener = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Socket? _server;
     private Address? _local;

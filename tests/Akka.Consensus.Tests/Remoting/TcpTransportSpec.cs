@@ -48,6 +48,24 @@ public sealed class TcpTransportSpec : IAsyncLifetime
         Assert.Equal(sent, received);
     }
 
+    [Fact]
+    public async Task A_connection_that_Akka_has_abandoned_should_not_prevent_another_to_the_same_peer()
+    {
+        var (here, peer) = (Start(Ours), AddressOf(Start(Ours)));
+        var transport = new TcpTransport(here, here.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
+        await transport.Listen();
+        try
+        {
+            var abandoned = await transport.Associate(peer).WaitAsync(Patience);
+
+            Assert.NotSame(abandoned, await transport.Associate(peer).WaitAsync(Patience));
+        }
+        finally
+        {
+            await transport.Shutdown().WaitAsync(Patience);
+        }
+    }
+
     [Fact(DisplayName = "A system that restarts at the same address should be reachable again")]
     public async Task A_system_that_comes_back_should_be_reached_again()
     {
