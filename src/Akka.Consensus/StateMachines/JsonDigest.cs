@@ -74,14 +74,15 @@ internal sealed class JsonDigest(JsonSerializerOptions options)
     }
 
     /// <summary>Only lists, queues and stacks promise an order.</summary>
-    private bool IsOrdered(Type collection)
+    public static bool PromisesOrder(Type collection)
     {
-        if (_isOrdered.TryGetValue(collection, out var known))
-            return known;
         var names = collection.GetInterfaces().Append(collection).Select(t => t.Name.Split('`')[0]).ToList();
-        return _isOrdered[collection] = names.Exists(n => n is "IList" or "IReadOnlyList" or "IImmutableQueue" or "Queue" or "LinkedList"
+        return names.Exists(n => n is "IList" or "IReadOnlyList" or "IImmutableQueue" or "Queue" or "LinkedList"
             or "IImmutableStack" or "Stack") && !names.Exists(n => n.EndsWith("Set", StringComparison.Ordinal));
     }
+
+    private bool IsOrdered(Type collection) =>
+        _isOrdered.TryGetValue(collection, out var known) ? known : _isOrdered[collection] = PromisesOrder(collection);
 
     private JsonTypeInfo? InfoOf(Type? type) => type is null ? null : options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
 

@@ -1,0 +1,88 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Util;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>What copies and comparisons need to know about a type of the application.</summary>
+internal sealed class ObjectShape
+{
+    private const BindingFlags Own = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    private static readonly ConcurrentDictionary<Type, ObjectShape> Known = [];
+
+    private static readonly Type[] Services =
+    [
+        typeof(Delegate), typeof(MemberInfo), typeof(ISurrogated), typeof(ActorSystem), typeof(ActorBase), typeof(IActorContext),
+        typeof(ILoggingAdapter), typeof(IServiceProvider), typeof(TimeZoneInfo), typeof(Google.Protobuf.ByteString),
+    ];
+
+    private ObjectShape(Type type)
+    {
+        List<Type> parts = [];
+        for (var part = type; part is not null && part != typeof(object); part = part.BaseType)
+            parts.Add(part);
+        Fields = [.. parts.SelectMany(part => part.GetFields(Own))];
+        IsOpaque = Array.Exists(Services, type.IsAssignableTo)
+            || (!type.IsArray && IsIn(type, "System.Threading", "System.Reflection", "System.Globalization", "System.Net.Http",
+                "System.Text.RegularExpressions", "Microsoft.Extensions.Logging"))
+            || parts.Exists(part => part.GetMethod("Finalize", Own, Type.EmptyTypes) is not null);
+        IsShared = IsOpaque || Immutability.HoldsForSubtypes(type);
+        OpenFields = IsShared ? [] : Array.FindAll(Fields, field => !Immutability.HoldsForSubtypes(field.FieldType));
+        var isPersistent = type.Namespace == "System.Collections.Immutable" && type.Name != "Builder";
+        IsReadOnly = !type.IsArray && (type.IsValueType || isPersistent || Array.TrueForAll(Fields, field => field.IsInitOnly));
+        FrozenFlag = isPersistent ? Array.Find(Fields, field => field.Name == "_frozen") : null;
+        var constants = IsShared ? [] : parts.SelectMany(part => part.GetFields((Own & ~BindingFlags.Instance) | BindingFlags.Static))
+            .Where(field => field.IsInitOnly && field.FieldType == field.DeclaringType).ToArray();
+        Choices = constants.Length > 1 ? constants : [];
+        IsCollection = type.IsArray || parts.Exists(IsStandardCollection);
+        IsOrdered = IsCollection && JsonDigest.PromisesOrder(type);
+        ContentFields = Array.FindAll(Fields, field => !IsStandardCollection(field.DeclaringType!));
+        IsShownByText = !type.IsGenericType && IsIn(type, "System.", "Newtonsoft.Json.Linq")
+            && type.GetMethod(nameof(ToString), Type.EmptyTypes)?.DeclaringType is { } owner
+            && owner != typeof(object) && owner != typeof(ValueType);
+    }
+
+    /// <summary>All instance fields, including private and inherited ones.</summary>
+    public FieldInfo[] Fields { get; }
+
+    /// <summary>The fields that may refer to something mutable.</summary>
+    public FieldInfo[] OpenFields { get; }
+
+    /// <summary>The fields apart from the internals of a standard collection, which depend on its history.</summary>
+    public FieldInfo[] ContentFields { get; }
+
+    /// <summary>Whether it is a service or a handle, whose fields are not the application's data.</summary>
+    public bool IsOpaque { get; }
+
+    /// <summary>Whether no value of this type needs a copy.</summary>
+    public bool IsShared { get; }
+
+    /// <summary>Whether its own fields never change.</summary>
+    public bool IsReadOnly { get; }
+
+    /// <summary>In a node of an immutable collection: the field that is false while a builder may still change the node.</summary>
+    public FieldInfo? FrozenFlag { get; }
+
+    /// <summary>The static instances of a class that serves as an enum. They are compared by reference.</summary>
+    public FieldInfo[] Choices { get; }
+
+    public bool IsCollection { get; }
+
+    public bool IsOrdered { get; }
+
+    /// <summary>Whether it is a library's type whose text is its content, such as a StringBuilder or a JSON node.</summary>
+    public bool IsShownByText { get; }
+
+    public static ObjectShape Of(Type type) => Known.GetOrAdd(type, static type => new ObjectShape(type));
+
+    // The compiler's types for collection expressions and iterators have names that begin with a bracket.
+    private static bool IsStandardCollection(Type type) => !type.IsValueType && type.IsAssignableTo(typeof(System.Collections.IEnumerable))
+        && (type.Name.StartsWith('<') || IsIn(type, "System.Collections", "System.Linq", "Google.Protobuf"))
+        && !IsIn(type, "System.Collections.Specialized");
+
+    private static bool IsIn(Type type, params string[] namespaces) =>
+        Array.Exists(namespaces, name => type.Namespace?.StartsWith(name, StringComparison.Ordinal) == true);
+}
