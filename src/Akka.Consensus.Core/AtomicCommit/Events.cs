@@ -87,6 +87,7 @@ internal sealed record BranchSnapshot(Transaction Transaction, Operation Operati
 /// <param name="Left">The transactions that it recently left as read-only, oldest first.</param>
 /// <param name="Forgotten">For each coordinator, the serial number up to which transactions may have been forgotten.</param>
 /// <param name="State">The participant's own state, the result of its own events; null if the application stores it elsewhere.</param>
+/// <param name="IsVerified">Whether the state was read back and compared. Releases up to 0.5 did not compare it.</param>
 internal sealed record ParticipantCheckpoint(IReadOnlyList<BranchSnapshot> Branches, IReadOnlyList<TransactionResult> Ended,
     IReadOnlyList<LeftReadOnly> Left,
-    IReadOnlyList<SerialNumber> Forgotten, Operation? State = null) : ICheckpoint;
+    IReadOnlyList<SerialNumber> Forgotten, Operation? State = null, bool IsVerified = false) : ICheckpoint;

@@ -42,6 +42,10 @@ internal sealed class CommitCopy : TransactionalActor<MapState>
 
     public override string PersistenceId { get; }
 
+    protected override bool MayChangeStateInPlace => false;
+
+    private protected override bool MayOperationsInterfere => false;
+
     private bool IsWhole => State.Position > 0 || _mayHaveData.Count == 0;
 
     // A write that is undecided here, or not yet applied, may be acknowledged already.

@@ -120,14 +120,25 @@ internal static class AkkaSharding
     /// <summary>Addresses a message to an entity. Null if the region's extractor cannot handle it, which would restart the shard.</summary>
     public static object? TryWrap(Props region, string entityId, object message)
     {
+        var envelope = Wrap(entityId, message);
+        var isDelivered = ReferenceEquals(Extract(region, "EntityMessage", [typeof(object)], [message]), message);
+        return isDelivered && ShardFor(region, entityId, envelope) is not null ? envelope : null;
+    }
+
+    /// <summary>Puts a message into a ShardingEnvelope.</summary>
+    public static object Wrap(string entityId, object message) => Activator.CreateInstance(EnvelopeType!, entityId, message)!;
+
+    /// <summary>The shard that a region's extractor chooses; null if it cannot handle the message.</summary>
+    public static string? ShardFor(Props region, string entityId, object message) =>
+        Extract(region, "ShardId", [typeof(string), typeof(object)], [entityId, message]) is string { Length: > 0 } shard ? shard : null;
+
+    private static object? Extract(Props region, string method, Type[] parameters, object[] arguments)
+    {
         if (region.Arguments?.FirstOrDefault(ExtractorType!.IsInstanceOfType) is not { } extractor)
             return null;
-        var envelope = Activator.CreateInstance(EnvelopeType!, entityId, message);
         try
         {
-            var shard = ExtractorType.GetMethod("ShardId", [typeof(string), typeof(object)])!.Invoke(extractor, [entityId, envelope]);
-            var delivered = ExtractorType.GetMethod("EntityMessage")!.Invoke(extractor, [message]);
-            return shard is string { Length: > 0 } && ReferenceEquals(delivered, message) ? envelope : null;
+            return ExtractorType.GetMethod(method, parameters)!.Invoke(extractor, arguments);
         }
         catch (System.Reflection.TargetInvocationException)
         {

@@ -119,7 +119,11 @@ internal static class TransactionEventMapping
 
     private static Proto.KeptParticipant Write(ParticipantCheckpoint kept)
     {
-        var proto = new Proto.KeptParticipant { State = kept.State is { } state ? TransactionMapping.ToProto(state) : null };
+        var proto = new Proto.KeptParticipant
+        {
+            State = kept.State is { } state ? TransactionMapping.ToProto(state) : null,
+            IsVerified = kept.IsVerified,
+        };
         proto.Branches.AddRange(kept.Branches.Select(Write));
         proto.Ended.AddRange(kept.Ended.Select(Write));
         proto.Left.AddRange(kept.Left.Select(Write));
@@ -130,7 +134,7 @@ internal static class TransactionEventMapping
     private static ParticipantCheckpoint FromProto(Proto.KeptParticipant proto) =>
         new([.. proto.Branches.Select(FromProto)], [.. proto.Ended.Select(FromProto)],
         [.. proto.Left.Select(LeftFrom)], [.. proto.Forgotten.Select(FromProto)], proto.State is { } state
-            ? TransactionMapping.FromProto(state) : null);
+            ? TransactionMapping.FromProto(state) : null, proto.IsVerified);
 
     private static Proto.BranchSnapshot Write(BranchSnapshot branch)
     {

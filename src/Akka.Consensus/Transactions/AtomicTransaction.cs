@@ -32,7 +32,8 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
     {
         ArgumentNullException.ThrowIfNull(region);
         ArgumentException.ThrowIfNullOrEmpty(entityId);
-        Add(MovableParticipants.EntityOf(region, entityId), operation, nameof(entityId));
+        ArgumentNullException.ThrowIfNull(operation);
+        Add(MovableParticipants.EntityOf(region, entityId, operation), operation, nameof(entityId));
     }
 
     public void EnlistSingleton(string name, object operation)
@@ -70,7 +71,24 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         if (_parts.Sum(p => p.Operation.Size) + written.Size > Run.MaxBytes)
             throw new ArgumentException($"The operations of a transaction may take at most {Run.MaxBytes} bytes together. "
                 + "They are sent in one message.", nameof(operation));
+        if (FindLoss(operation, written) is { } loss)
+            throw new ArgumentException(loss, nameof(operation));
         _parts.Add((name, written));
+    }
+
+    private string? FindLoss(object operation, Operation written)
+    {
+        object readBack;
+        try
+        {
+            readBack = Operations.Read(system, written);
+        }
+        catch (Exception)
+        {
+            return null; // a participant that cannot read it either votes no, and gives the reason
+        }
+
+        return Operations.FindLoss(operation, readBack, ObjectComparison.Scope.Operation);
     }
 
     public async Task<TransactionOutcome> CommitAsync(TimeSpan timeout, CancellationToken cancellationToken = default)

@@ -62,7 +62,8 @@ public interface IAtomicTransaction
     /// <param name="operation">The operation for this participant: up to 64 KiB when serialized.</param>
     /// <exception cref="InvalidOperationException">The commit has begun, the participant is already enlisted, or the maximum number of
     /// participants is reached.</exception>
-    /// <exception cref="ArgumentException">The operation is too large, or others cannot reach the participant.</exception>
+    /// <exception cref="ArgumentException">The operation is too large or changes in serialization, or others cannot reach the
+    /// participant.</exception>
     void Enlist(IActorRef participant, object operation);
 
     /// <summary>Adds a sharded entity, which may move, passivate or crash at any time. All its nodes must share one journal.</summary>
@@ -70,7 +71,8 @@ public interface IAtomicTransaction
     /// <param name="entityId">The entity's id.</param>
     /// <param name="operation">The operation for this entity: up to 64 KiB when serialized.</param>
     /// <exception cref="InvalidOperationException">As for <see cref="Enlist"/>.</exception>
-    /// <exception cref="ArgumentException">The operation is too large, or the region cannot route a <c>ShardingEnvelope</c>.</exception>
+    /// <exception cref="ArgumentException">The operation is too large or changes in serialization, or the region does not route a
+    /// <c>ShardingEnvelope</c> by its entity id.</exception>
     void EnlistEntity(IActorRef region, string entityId, object operation) =>
         throw new NotSupportedException($"{GetType()} does not implement {nameof(EnlistEntity)}.");
 

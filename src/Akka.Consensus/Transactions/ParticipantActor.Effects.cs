@@ -52,9 +52,7 @@ public abstract partial class ParticipantActor
         }
         catch (Exception unfit)
         {
-            _log.Warning("{0} keeps its events instead of taking a snapshot, because its state cannot be serialized and read back: "
-                + "{1}", PersistenceId,
-                unfit.Message);
+            _log.Warning("{0} keeps its events instead of taking a snapshot. {1}", PersistenceId, unfit.Message);
             _snapshots.Failed();
         }
     }

@@ -51,9 +51,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
         Role = new ParticipantRole(_wiring.Name, _wiring.Settings.Commit, isOneJournal) { StableName = _wiring.StableName };
         var store = Context.System.Settings.Config.GetString("akka.persistence.snapshot-store.plugin");
         int? interval = store is DefaultSnapshotStore or "" ? null : _wiring.Settings.ParticipantSnapshotInterval;
-
-        // Only the events of its successor keep a former instance from writing, so they must stay.
-        _snapshots = new ParticipantSnapshots(interval, Role.StableName is null ? DeleteMessages : _ => { }, DeleteSnapshots);
+        _snapshots = new ParticipantSnapshots(interval, DeleteEvents, DeleteSnapshots);
         if (interval is null)
             SnapshotPluginId = "akka.persistence.no-snapshot-store"; // the default store fails if it cannot create its folder
     }
@@ -83,6 +81,9 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
 
     /// <summary>Whether what a read-only operation has read must stay unchanged until the decision.</summary>
     private protected virtual bool HoldsReads => false;
+
+    /// <summary>Only the events of its successor keep a former instance of a movable participant from writing, so they stay.</summary>
+    private protected virtual bool DeletesEvents => Role.StableName is null;
 
     /// <summary>Decisions whose events are not yet durable, in the order in which they will be applied.</summary>
     private protected IEnumerable<FinishBranch> Unfinished => _untold.OfType<FinishBranch>();
@@ -197,16 +198,18 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
         switch (message)
         {
             case SnapshotOffer offer:
-                Restore(offer.Snapshot as ParticipantCheckpoint
-                    ?? throw new InvalidOperationException(
-                        $"The snapshot of {PersistenceId} is a {offer.Snapshot.GetType()}, which this actor did not write."));
+                if (offer.Snapshot is ParticipantCheckpoint kept)
+                    Restore(kept);
+                else
+                    RestoreForeign(offer.Snapshot);
                 _snapshots.Recovered(offer.Metadata);
                 _recoveredEvents = offer.Metadata.SequenceNr;
                 break;
-            case RecoveryCompleted when !CheckJournal(hasGaps: _recoveredEvents < LastSequenceNr):
+            case RecoveryCompleted when !CheckJournal(hasGaps: _recoveredEvents < LastSequenceNr) || !CheckState():
                 Context.Stop(Self);
                 break;
             case RecoveryCompleted:
+                CheckShard();
                 _snapshots.Start();
 
                 // If the votes and the data are in different places, a vote of an earlier incarnation must not appear in the journal after
@@ -220,8 +223,11 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
                 _snapshots.Stored();
                 Persist(new ParticipantStarted(), _ => Begin());
                 break;
-            case IEvent stored:
-                Replay(stored);
+            default:
+                if (message is IEvent stored)
+                    Replay(stored);
+                else
+                    ReplayForeign(message);
                 _recoveredEvents++;
                 _snapshots.Replayed(LastSequenceNr);
                 break;
@@ -255,6 +261,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     protected override void OnRecoveryFailure(Exception reason, object? message = null)
     {
         base.OnRecoveryFailure(reason, message);
+        ReportFailure(reason);
         WarnOfEnd();
     }
 
@@ -275,6 +282,18 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
 
     private protected virtual void Restore(ParticipantCheckpoint kept) => Role.Recover(kept);
 
+    /// <summary>Replays an event that another kind of actor has stored.</summary>
+    private protected virtual void ReplayForeign(object stored)
+    {
+    }
+
+    private protected virtual void RestoreForeign(object snapshot) =>
+        throw new EntityStateException($"The snapshot of {PersistenceId} is a {snapshot.GetType()}, which this actor did not write.");
+
+    private protected virtual object ForJournal(IEvent stored) => stored;
+
+    private protected void TakeSnapshotSoon() => _snapshots.Hasten();
+
     /// <summary>Runs an action when everything stored before is durable.</summary>
     private protected void WhenDurable(Action then) => _writes.Run(then);
 
@@ -283,7 +302,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     {
         _snapshots.Stored();
         _writes.Begin();
-        PersistAsync(stored, _ =>
+        PersistAsync(ForJournal(stored), _ =>
         {
             done?.Invoke();
             _writes.Written();
@@ -300,7 +319,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
         {
             Prepare(prepare.Transaction.Id, Read(prepare.Operation));
         }
-        catch (Exception unfit) when (unfit is not InvariantException)
+        catch (Exception unfit) when (unfit is not (InvariantException or EntityStateException))
         {
             _log.Warning("{0} refuses transaction {1}: {2}", PersistenceId, prepare.Transaction.Id, unfit.Message);
             CastVote(prepare.Transaction.Id, Vote.No, unfit.Message);
@@ -331,6 +350,12 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
         Recovered(Role.Branches.Where(b => b.IsInDoubt || b.State == BranchState.Finishing).Select(b => b.Transaction.Id).ToHashSet());
         Role.Start(Clock.Now, _effects);
         Execute();
+    }
+
+    private void DeleteEvents(long upTo)
+    {
+        if (DeletesEvents)
+            DeleteMessages(upTo);
     }
 
     private void WarnOfEnd()

@@ -1,15 +1,22 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Transactions;
 
 /// <summary>The problems of this process's participants. Each is logged once, because thousands of entities may share it.</summary>
 internal sealed class ParticipantProblems(ActorSystem system) : IExtension
 {
+    private const int MaxEntities = 1000;
+    private const int MaxListed = 3;
+    private const int MaxLength = 800;
+
     private readonly ConcurrentDictionary<string, bool> _degrades = [];
+    private readonly OrderedDictionary<string, (string Problem, Func<bool> IsOver)> _entities = [];
+    private readonly Lock _gate = new();
 
     /// <summary>The problems that degrade the health check.</summary>
-    public IEnumerable<string> Degrading => _degrades.Where(problem => problem.Value).Select(problem => problem.Key);
+    public IEnumerable<string> Degrading => _degrades.Where(problem => problem.Value).Select(problem => problem.Key).Concat(OfEntities());
 
     public static ParticipantProblems Of(ActorSystem system) => system.WithExtension<ParticipantProblems, Provider>();
 
@@ -20,6 +27,36 @@ internal sealed class ParticipantProblems(ActorSystem system) : IExtension
     }
 
     public void Resolve(string problem) => _degrades.TryRemove(problem, out _);
+
+    /// <summary>Records the problem of one participant, which logs it by itself. Only the latest participants are kept.</summary>
+    public void ReportEntity(string persistenceId, string problem, Func<bool> isOver)
+    {
+        lock (_gate)
+        {
+            _entities[persistenceId] = (PlainText.Shorten(problem, MaxLength), isOver);
+            if (_entities.Count > MaxEntities)
+                _entities.RemoveAt(0);
+        }
+    }
+
+    public void ResolveEntity(string persistenceId)
+    {
+        lock (_gate)
+            _entities.Remove(persistenceId);
+    }
+
+    private List<string> OfEntities()
+    {
+        lock (_gate)
+        {
+            foreach (var over in _entities.Where(entity => entity.Value.IsOver()).ToList())
+                _entities.Remove(over.Key);
+            List<string> listed = [.. _entities.Values.Take(MaxListed).Select(entity => entity.Problem)];
+            if (_entities.Count > MaxListed)
+                listed.Add($"At least {_entities.Count} participants have problems with their recovery. The log names them.");
+            return listed;
+        }
+    }
 
     private sealed class Provider : ExtensionIdProvider<ParticipantProblems>
     {

@@ -37,6 +37,9 @@ internal sealed class ParticipantSnapshots(int? interval, Action<long> deleteEve
     /// <summary>An event is stored.</summary>
     public void Stored() => _events++;
 
+    /// <summary>Makes a snapshot due after the next event.</summary>
+    public void Hasten() => _events = interval.GetValueOrDefault() - 1;
+
     /// <summary>Whether a snapshot is due. If so, it counts as in progress from now on.</summary>
     public bool TryBegin()
     {

@@ -65,8 +65,7 @@ internal sealed class ParticipantWiring
     }
 
     /// <summary>Deserializes an operation into the application's type.</summary>
-    public object Read(Operation operation) => RefusingSerializer.ForWire(() =>
-        _system.Serialization.Deserialize(operation.Content.Bytes.ToArray(), operation.Serializer, operation.Manifest));
+    public object Read(Operation operation) => Operations.Read(_system, operation);
 
     /// <summary>Serializes an operation for messages and the journal.</summary>
     public Operation Write(object operation) => Operations.Write(_system, operation);
@@ -75,6 +74,17 @@ internal sealed class ParticipantWiring
 /// <summary>Serializes the application's operations.</summary>
 internal static class Operations
 {
+    /// <summary>Deserializes an operation into the application's type.</summary>
+    public static object Read(ExtendedActorSystem system, Operation operation) => RefusingSerializer.ForWire(() =>
+        system.Serialization.Deserialize(operation.Content.Bytes.ToArray(), operation.Serializer, operation.Manifest));
+
+    /// <summary>Describes what a value has lost in serialization; null if it has lost nothing.</summary>
+    public static string? FindLoss(object value, object? readBack, ObjectComparison.Scope scope) =>
+        ObjectComparison.FindDifference(value, readBack, scope) is { } member
+            ? $"{value.GetType().Name} does not survive serialization: {member} differs afterwards. Use public properties or another "
+                + "serializer. Mark a field that is only a cache with [NonSerialized]."
+            : null;
+
     /// <summary>Serializes an operation for messages and the journal.</summary>
     public static Operation Write(ExtendedActorSystem system, object operation)
     {

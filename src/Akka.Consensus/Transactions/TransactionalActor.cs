@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Persistence.Journal;
 
 namespace Akka.Consensus.Transactions;
 
@@ -8,16 +9,19 @@ namespace Akka.Consensus.Transactions;
 /// ever undone. From its vote until the decision, the actor holds the keys that the operation touches, and refuses other operations on
 /// them. Read-only operations can share a key.
 /// </summary>
-/// <typeparam name="TState">The type of the state: immutable, or at least never modified in place.</typeparam>
+/// <typeparam name="TState">The type of the state. Prefer an immutable one: a mutable state is copied for each call.</typeparam>
 /// <remarks>
 /// Each operation is applied once, even if its messages arrive several times. A transaction that finds a key held is aborted immediately,
 /// and can be retried. Nothing waits, so there is no deadlock. Operations are stored in the journal, and the state in snapshots: use
 /// serializers that stay compatible for years.
 /// </remarks>
 /// <param name="initial">The state before the first operation.</param>
-public abstract class TransactionalActor<TState>(TState initial) : ParticipantActor(isOneJournal: true)
+public abstract partial class TransactionalActor<TState>(TState initial) : ParticipantActor(isOneJournal: true)
 {
     private readonly HeldKeys _held = new();
+
+    // The undecided operations that change the state. Apply may change a mutable one, so that is deserialized for each call.
+    private readonly OrderedDictionary<TransactionId, Func<object>> _prepared = [];
 
     // The states that result from the events being written, in order. The last of them is _next.
     private readonly Queue<TState> _coming = new();
@@ -25,6 +29,26 @@ public abstract class TransactionalActor<TState>(TState initial) : ParticipantAc
 
     /// <summary>The state with all durable changes. A crash cannot undo any of them.</summary>
     protected TState State { get; private set; } = initial;
+
+    /// <summary>
+    /// Whether <see cref="Check"/> or <see cref="Apply"/> may change the state in place. Return false to save the copies of a large state
+    /// whose type is mutable. A change in place then corrupts the state.
+    /// </summary>
+    protected virtual bool MayChangeStateInPlace => true;
+
+    /// <summary>The tags of the events that <see cref="CommittedOperations"/> needs, for queries by tag. None by default.</summary>
+    protected virtual IReadOnlyCollection<string> EventTags => [];
+
+    /// <summary>
+    /// Whether events stay in the journal after a snapshot, as projections need. By default they do if they have tags. Sharded entities
+    /// and singletons always keep them.
+    /// </summary>
+    protected virtual bool KeepsEvents => EventTags.Count > 0;
+
+    private protected sealed override bool DeletesEvents => base.DeletesEvents && !KeepsEvents && _snapshotProblem is null;
+
+    /// <summary>Whether operations on different keys can make each other fail.</summary>
+    private protected virtual bool MayOperationsInterfere => true;
 
     // Otherwise two transactions could each change what the other has read, and both commit (write skew).
     private protected sealed override bool HoldsReads => true;
@@ -35,7 +59,7 @@ public abstract class TransactionalActor<TState>(TState initial) : ParticipantAc
     /// </summary>
     protected abstract IEnumerable<string> KeysOf(object operation);
 
-    /// <summary>Checks whether an operation is possible. It must then stay possible while its keys are held.</summary>
+    /// <summary>Checks, without side effects, whether an operation is possible. It must stay possible while its keys are held.</summary>
     /// <param name="state">The state, including changes that are not yet durable.</param>
     /// <param name="operation">The operation.</param>
     /// <param name="reason">The reason for a no vote.</param>
@@ -58,7 +82,7 @@ public abstract class TransactionalActor<TState>(TState initial) : ParticipantAc
     protected bool TryChange(object operation, Action done, out string? reason)
     {
         reason = Conflict([.. KeysOf(operation)], mayShare: false);
-        var vote = reason is null ? Check(_next, operation, out reason) : Vote.No;
+        var vote = reason is null ? CheckNext(operation, out reason) : Vote.No;
         if (vote == Vote.No)
             return false;
         if (vote == Vote.ReadOnly)
@@ -68,7 +92,15 @@ public abstract class TransactionalActor<TState>(TState initial) : ParticipantAc
         }
 
         var written = Write(operation); // an operation that cannot be stored is not applied
-        Append(Apply(_next, operation));
+        var stored = Reader(written);
+        reason = Operations.FindLoss(operation, stored(), ObjectComparison.Scope.Operation);
+        if (reason is not null)
+            return false;
+        var next = Try(ApplyTo, stored());
+        reason = TryWithPrepared(stored);
+        if (reason is not null)
+            return false;
+        Append(next);
         Store(new Changed(written), () =>
         {
             State = _coming.Dequeue();
@@ -82,26 +114,30 @@ public abstract class TransactionalActor<TState>(TState initial) : ParticipantAc
     {
         string[] keys = [.. KeysOf(operation)];
         var reason = Conflict(keys, mayShare: true);
-        var vote = reason is null ? Check(_next, operation, out reason) : Vote.No;
+        var vote = reason is null ? CheckNext(operation, out reason) : Vote.No;
         if (vote == Vote.Yes && Conflict(keys, mayShare: false) is { } conflict)
             (vote, reason) = (Vote.No, conflict);
+        var written = Role.Find(id)!.Operation;
         if (vote == Vote.Yes)
-            _ = Apply(_next, operation); // if it fails, it would also fail in each replay after a commit
+        {
+            var stored = Reader(written);
+            Try(ApplyTo, stored()); // if it fails, it would also fail in each replay after a commit
+            if (TryWithPrepared(stored) is { } failure)
+                (vote, reason) = (Vote.No, failure);
+        }
+
         CastVote(id, vote, reason);
         if (Role.Find(id) is { IsInDoubt: true })
-            _held.Hold(id, keys, isShared: vote == Vote.ReadOnly);
+            Hold(id, keys, written, isReadOnly: vote == Vote.ReadOnly);
     }
 
-    /// <summary>Called only in recovery. Otherwise <see cref="Expect(FinishBranch)"/> applies the operation.</summary>
-    protected sealed override void Finish(TransactionId id, object operation, Decision decision)
+    private protected sealed override void Expect(FinishBranch finish)
     {
-        _held.Release(id);
-        if (decision == Decision.Commit)
-            State = _next = Apply(State, operation);
+        _prepared.Remove(finish.Transaction.Id);
+        Append(finish is { Decision: Decision.Commit, IsReadOnly: false }
+            ? ApplyCommitted(Fold(_next), Read(finish.Operation), finish.Transaction.Id)
+            : _next);
     }
-
-    private protected sealed override void Expect(FinishBranch finish) =>
-        Append(finish is { Decision: Decision.Commit, IsReadOnly: false } ? Apply(_next, Read(finish.Operation)) : _next);
 
     private protected sealed override void Do(FinishBranch finish)
     {
@@ -109,42 +145,8 @@ public abstract class TransactionalActor<TState>(TState initial) : ParticipantAc
         State = _coming.Dequeue();
     }
 
-    private protected sealed override void Replay(IEvent stored)
-    {
-        switch (stored)
-        {
-            case Changed changed:
-                State = _next = Apply(State, Read(changed.Operation));
-                return;
-            case Prepared prepared:
-                Hold(prepared.Transaction, prepared.Operation, prepared.IsReadOnly);
-                break;
-            case BranchDecided decided when Role.Find(decided.Id) is { } branch:
-                if (branch.IsReadOnly)
-                    _held.Release(decided.Id);
-                else
-                    Finish(decided.Id, Read(branch.Operation), decided.Decision);
-                break;
-        }
-
-        base.Replay(stored);
-    }
-
-    private protected sealed override ParticipantCheckpoint CreateCheckpoint()
-    {
-        var written = Write(_next!);
-        _ = (TState)Read(written); // some serializers write what they cannot read, and the events get deleted
-        return base.CreateCheckpoint() with { State = written };
-    }
-
-    private protected sealed override void Restore(ParticipantCheckpoint kept)
-    {
-        State = _next = (TState)Read(kept.State
-            ?? throw new InvalidOperationException($"The snapshot of {PersistenceId} has no state, so this actor did not write it."));
-        foreach (var branch in kept.Branches.Where(b => b.Decision is null))
-            Hold(branch.Transaction, branch.Operation, branch.IsReadOnly);
-        base.Restore(kept);
-    }
+    private protected sealed override object ForJournal(IEvent stored) =>
+        stored is Prepared or BranchDecided or Changed && EventTags is { Count: > 0 } tags ? new Tagged(stored, tags) : stored;
 
     private void Append(TState next)
     {
@@ -163,6 +165,10 @@ public abstract class TransactionalActor<TState>(TState initial) : ParticipantAc
         return null;
     }
 
-    private void Hold(Transaction transaction, Operation operation, bool isShared) =>
-        _held.Hold(transaction.Id, KeysOf(Read(operation)), isShared);
+    private void Hold(TransactionId id, IEnumerable<string> keys, Operation operation, bool isReadOnly)
+    {
+        _held.Hold(id, keys, isShared: isReadOnly);
+        if (!isReadOnly)
+            _prepared[id] = Reader(operation);
+    }
 }

@@ -49,6 +49,8 @@ public sealed class TransactionNode : IAsyncLifetime
               persistence {
                 journal { plugin = "akka.persistence.journal.sql", sql { connection-string = "{{ApplicationStore}}"
                   provider-name = "SQLite.MS" } }
+                query.journal.sql { connection-string = "{{ApplicationStore}}", provider-name = "SQLite.MS", refresh-interval = 50ms
+                  journal-sequence-retrieval.query-delay = 50ms }
                 snapshot-store { plugin = "akka.persistence.snapshot-store.sql", sql { connection-string = "{{ApplicationStore}}"
                   provider-name = "SQLite.MS" } }
               }

@@ -35,11 +35,32 @@ internal static class MovableParticipants
     public static bool StartsOnDemand(IActorRef actor) =>
         Outermost(actor)?.Parent is ActorRefWithCell shard && AkkaSharding.OfShard(shard.Underlying.Props) is { RemembersEntities: false };
 
+    /// <summary>The shard of a local entity; null for other actors.</summary>
+    public static ActorRefWithCell? ShardOf(IActorRef actor) =>
+        Outermost(actor)?.Parent is ActorRefWithCell shard && AkkaSharding.OfShard(shard.Underlying.Props) is not null ? shard : null;
+
+    /// <summary>Whether a local entity runs in another shard than the one that gets the messages of its transactions.</summary>
+    public static bool IsInOtherShard(IActorRef actor)
+    {
+        if (ShardOf(actor) is not { Parent: ActorRefWithCell region } shard)
+            return false;
+        var id = Uri.UnescapeDataString(Outermost(actor)!.Path.Name);
+        return AkkaSharding.ShardFor(region.Underlying.Props, id, AkkaSharding.Wrap(id, Unreadable.Packet)) is { } expected
+            && expected != AkkaSharding.IdOf(shard);
+    }
+
     /// <exception cref="ArgumentException">Messages of transactions cannot reach the entity through this actor.</exception>
-    public static string EntityOf(IActorRef region, string entityId)
+    public static string EntityOf(IActorRef region, string entityId, object operation)
     {
         if (region is not ActorRefWithCell { Underlying.Props: var props } || AkkaSharding.TypeNameOf(props) is not { } type)
             throw new ArgumentException($"{region.Path} is not a running shard region or region proxy of this process.", nameof(region));
+        object[] messages = [AkkaSharding.Wrap(entityId, Unreadable.Packet), AkkaSharding.Wrap(entityId, operation), operation];
+        if (messages.Select(message => AkkaSharding.ShardFor(props, entityId, message)).OfType<string>().Distinct().Count() > 1)
+        {
+            throw new ArgumentException($"The message extractor of '{type}' chooses the shard of '{entityId}' by the message, so the "
+                + "entity could run twice. Let ShardId depend only on the entity id.", nameof(region));
+        }
+
         return AkkaSharding.TryWrap(props, entityId, Unreadable.Packet) is not null ? NameOf(type, entityId) : throw new ArgumentException(
             $"The message extractor of '{type}' cannot route a ShardingEnvelope to '{entityId}'. Let EntityMessage return unknown messages "
             + "unchanged, and let ShardId depend only on the entity id.", nameof(region));

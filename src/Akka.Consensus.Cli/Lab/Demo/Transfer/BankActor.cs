@@ -31,6 +31,8 @@ internal sealed class BankActor(string node, int number) : TransactionalActor<Bo
     public override string PersistenceId => $"bank-{node}-{number}";
 
     /// <inheritdoc/>
+    protected override bool MayChangeStateInPlace => false;
+
     protected override IEnumerable<string> KeysOf(object operation) => [((Posting)operation).Account];
 
     /// <inheritdoc/>

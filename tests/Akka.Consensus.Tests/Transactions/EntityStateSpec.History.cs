@@ -1,0 +1,135 @@
+using Akka.Actor;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Serialization;
+using Akka.Consensus.Transactions;
+using Akka.Persistence;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Transactions;
+
+// Journals and snapshots that another actor, or release 0.5, has written.
+public sealed partial class EntityStateSpec
+{
+    private static readonly Rules<long> Converted = Sum with { Former = (sum, former) => sum + ((PayIn)former).Amount };
+
+    [Theory]
+    [InlineData(false, "Override ApplyFormerEvent")]
+    [InlineData(true, "Override RestoreFormerSnapshot")]
+    public async Task A_converted_actor_should_start_only_with_its_former_state(bool hasSnapshot, string remedy)
+    {
+        await StoreAsync(new PayIn("", 60), new PayIn("", 40));
+        if (hasSnapshot)
+            await StoreSnapshotAsync(1, new PayIn("", 60));
+
+        await StartAsync(Sum);
+        await AssertStopsAsync(remedy);
+
+        await AssertHealthyAsync(Converted, 100);
+        await ChangeAsync(1);
+        await AssertHealthyAsync(Converted, 101);
+    }
+
+    [Fact]
+    public async Task A_converted_actor_should_not_start_without_the_snapshot_that_replaces_its_first_events()
+    {
+        await StoreAsync(new PayIn("", 60), new PayIn("", 40));
+        DeleteFirstEvent();
+
+        await StartAsync(Converted);
+        await AssertStopsAsync("Set SnapshotPluginId");
+
+        await StoreSnapshotAsync(1, new PayIn("", 60));
+        await AssertHealthyAsync(Converted, 100);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_entity_that_already_runs_without_its_former_events_should_report_and_keep_them(bool hasSnapshot)
+    {
+        await StoreAsync(new PayIn("", 100), Change(5));
+        if (hasSnapshot)
+            await StoreSnapshotAsync(2, Unverified(5L));
+
+        await StartAsync(Sum);
+        for (var i = 0; i < 20; i++)
+            await ChangeAsync(1);
+
+        Assert.Matches("Override ApplyFormerEvent", Problem);
+        Assert.Equal(25, await BalanceAsync());
+        await AssertHealthyAsync(Converted, 125);
+    }
+
+    [Fact]
+    public async Task An_old_snapshot_that_has_lost_a_field_should_give_way_to_the_events()
+    {
+        await StartAsync(Lossy);
+        await ChangeAsync(1);
+        await (await PrepareAsync("a", 7))(Vote.No);
+        await (await PrepareAsync("b", 40))(Vote.Yes);
+        await StoreSnapshotAsync(node.CountEvents(_id), Unverified(new Hidden().Plus(41)));
+        await ChangeAsync(2);
+
+        await AssertHealthyAsync(Lossy, 43);
+
+        DeleteFirstEvent();
+        await StartAsync(Lossy);
+        Assert.Equal(2, await BalanceAsync());
+        Assert.Matches("may have lost data", Problem);
+    }
+
+    [Fact]
+    public async Task An_old_snapshot_that_differs_for_an_unknown_reason_should_be_kept_and_reported()
+    {
+        await StoreAsync(Change(40));
+        await StoreSnapshotAsync(1, Unverified(80L));
+
+        await StartAsync(Sum);
+
+        Assert.Equal(80, await BalanceAsync());
+        Assert.Matches("delete its snapshots", Problem);
+        node.Execute($"DELETE FROM snapshot WHERE persistence_id = '{_id}'");
+        await AssertHealthyAsync(Sum, 40);
+    }
+
+    [Fact]
+    public async Task An_old_snapshot_should_be_used_if_the_events_before_it_are_unreadable()
+    {
+        await StoreAsync(Change(40), Change(2));
+        await StoreSnapshotAsync(1, Unverified(40L));
+        node.Execute($"UPDATE journal SET message = x'ff' WHERE persistence_id = '{_id}' AND sequence_number = 1");
+
+        await AssertHealthyAsync(Sum, 42);
+    }
+
+    [Fact]
+    public async Task An_old_snapshot_that_is_right_should_be_replaced_by_one_that_needs_no_replay()
+    {
+        await StoreAsync(Change(40));
+        await StoreSnapshotAsync(1, Unverified(40L));
+        await AssertHealthyAsync(Sum with { Tags = ["kept"] }, 40);
+
+        await ChangeAsync(2);
+
+        await UntilAsync(() => node.Execute($"SELECT max(sequence_number) FROM snapshot WHERE persistence_id = '{_id}'") is 2L);
+        await AssertHealthyAsync(Sum with { Apply = (_, _) => -1 }, 42);
+    }
+
+    private Changed Change(long amount) => new(Operations.Write(System, new Move("", amount)));
+
+    private Core.IEvent Unverified(object state) => TransactionEventMapping.FromProto(
+        new() { ParticipantCheckpoint = new() { State = TransactionMapping.ToProto(Operations.Write(System, state)) } });
+
+    private void DeleteFirstEvent() => node.Execute($"DELETE FROM journal WHERE persistence_id = '{_id}' AND sequence_number = 1");
+
+    private async Task StoreAsync(params object[] events)
+    {
+        var writer = System.ActorOf(Props.Create<JournalWriterActor>(_id));
+        foreach (var each in events)
+            await writer.Ask<string>(each, Patience);
+    }
+
+    private Task<SaveSnapshotSuccess> StoreSnapshotAsync(long sequenceNr, object snapshot) =>
+        Persistence.Persistence.Instance.Apply(System).SnapshotStoreFor("")
+            .Ask<SaveSnapshotSuccess>(new SaveSnapshot(new SnapshotMetadata(_id, sequenceNr, DateTime.UtcNow), snapshot), Patience);
+}

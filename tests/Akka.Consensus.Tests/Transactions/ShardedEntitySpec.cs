@@ -1,0 +1,69 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Consensus.Transactions;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Transactions;
+
+/// <summary>The problems of sharded entities.</summary>
+public sealed class ShardedEntitySpec(TransactionNode node) : IClassFixture<TransactionNode>
+{
+    private ParticipantProblems Problems => ParticipantProblems.Of(node.System);
+
+    [Fact]
+    public async Task A_shard_that_depends_on_the_operation_should_be_refused()
+    {
+        var region = await StartAsync("refused");
+
+        Assert.Throws<ArgumentException>("region", () => node.Begin(new()).EnlistEntity(region, "ada", new GetBalance("north")));
+    }
+
+    [Fact]
+    public async Task A_shard_that_depends_on_another_message_should_be_reported()
+    {
+        var region = await StartAsync("reported");
+
+        await region.Ask<long>(new ShardingEnvelope("bob", new GetBalance("north")), Patience);
+
+        Assert.True(IsReported("entity:reported sends transactions and other messages to different shards"));
+    }
+
+    [Fact]
+    public async Task An_entity_that_cannot_start_should_be_reported_until_its_shard_leaves()
+    {
+        await node.System.ActorOf(Props.Create<JournalWriterActor>("bank-eve")).Ask<string>("a former event", Patience);
+        var region = await StartAsync("leaving");
+
+        region.Tell(new ShardingEnvelope("eve", new GetIncarnation()));
+        await UntilAsync(() => IsReported("bank-eve refuses to start"));
+
+        region.Tell(GracefulShutdown.Instance);
+        await UntilAsync(() => !IsReported("bank-eve"));
+    }
+
+    [Fact]
+    public void Thousands_of_entities_should_take_a_few_lines()
+    {
+        var problems = new ParticipantProblems(node.System);
+        for (var i = 0; i < 3000; i++)
+            problems.ReportEntity($"entity-{i}", "It failed.", isOver: () => false);
+
+        Assert.StartsWith("At least 1000 participants", Assert.Single(problems.Degrading.Skip(3)), StringComparison.Ordinal);
+    }
+
+    private bool IsReported(string text) => Problems.Degrading.Any(problem => problem.Contains(text, StringComparison.Ordinal));
+
+    private Task<IActorRef> StartAsync(string type) => ClusterSharding.Get(node.System)
+        .StartAsync(type, id => Props.Create<Bank>(id), ClusterShardingSettings.Create(node.System), new ByMessage());
+
+    private sealed class ByMessage : IMessageExtractor
+    {
+        public string? EntityId(object message) => null;
+
+        public object EntityMessage(object message) => message;
+
+        public string ShardId(object message) => message is ShardingEnvelope { Message: GetBalance get } ? get.Account : "other";
+
+        public string ShardId(string entityId, object? messageHint = null) => ShardId(messageHint!);
+    }
+}
