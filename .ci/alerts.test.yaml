@@ -41,3 +41,14 @@ tests:
         eval_time: 5m
         exp_samples: [{ labels: '{alertname="ConsensusJournalFails"}', value: 2 }]
       - { expr: count(ALERTS), eval_time: 15m, exp_samples: [] }
+  - name: a stuck transaction raises one alert until it ends
+    interval: 1m
+    input_series:
+      - { series: 'akka_consensus_transaction_oldest_seconds{group="default", node="a"}', values: 0 30 90 0 }
+      - { series: 'akka_consensus_transaction_oldest_seconds{group="default", node="b"}', values: 0 20 80 0 }
+    promql_expr_test:
+      - { expr: count(ALERTS), eval_time: 1m, exp_samples: [] }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{ labels: '{alertname="ConsensusTransactionIsStuck"}', value: 1 }]
+      - { expr: count(ALERTS), eval_time: 3m, exp_samples: [] }

@@ -94,6 +94,9 @@ internal sealed record StatusAnswer(long Id, NodeId Node, Ballot Leader, bool Is
     /// <summary>Members of other groups that the answering node has met lately, as "id at address". Only the shell can tell.</summary>
     public IReadOnlyList<string> ForeignMembers { get; init; } = [];
 
+    /// <summary>Stuck transactions and problems of participants, on any member of the cluster. Only the shell can tell.</summary>
+    public IReadOnlyList<string> TransactionProblems { get; init; } = [];
+
     /// <summary>The name of the group; empty from a release that does not report it. Only the shell can tell.</summary>
     public string Group { get; init; } = "";
 }

@@ -9,7 +9,7 @@ namespace Akka.Consensus.Hosting;
 /// The check <c>akka.consensus.session</c>. Healthy while the process's session is held, or if there is none, because then no lock is held.
 /// Degraded while the session is suspended, because the cluster has not responded for half its time to live, and while the lease
 /// of a singleton or a shard stays refused, or the application has two Akka clusters or may be in the wrong one, or a participant of
-/// transactions may lose or has lost a vote. Sends no request.
+/// transactions may lose or has lost a vote, or cannot recover, or a transaction is stuck in this process. Sends no request.
 /// </summary>
 public sealed class SessionHealthCheck : IAkkaHealthCheck
 {
@@ -27,6 +27,9 @@ public sealed class SessionHealthCheck : IAkkaHealthCheck
             return Task.FromResult(HealthCheckResult.Degraded($"{session.Description} {ofCluster}", data: session.Data));
         if (Transactions.ParticipantProblems.Of(context.ActorSystem).Degrading.FirstOrDefault() is { } problem)
             session = HealthCheckResult.Degraded($"{session.Description} {problem}", data: session.Data);
+        var stuckAfter = Consensus.Get(context.ActorSystem).Settings.TransactionStuckAfter;
+        if (Actors.ActiveTransactions.Get(context.ActorSystem).DescribeStuck(stuckAfter) is { } stuck)
+            session = HealthCheckResult.Degraded($"{session.Description} {stuck}", data: session.Data);
         return Task.FromResult(RefusedLeases.Of(context.ActorSystem).Problems.ToList() is [var first, ..] refused
             ? HealthCheckResult.Degraded($"{session.Description} Refused leases: {refused.Count}. {first}", data: session.Data)
             : session);

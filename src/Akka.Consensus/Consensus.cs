@@ -68,7 +68,7 @@ public sealed class Consensus : IExtension
         }
 
         var active = ActiveTransactions.Get(system);
-        Transactions = system.SystemActorOf(Props.Create(() => new TransactionsActor(active, Peers)), TransactionsActor.Name);
+        Transactions = system.SystemActorOf(Props.Create(() => new TransactionsActor(active, Peers, Settings)), TransactionsActor.Name);
         var guardian = system.SystemActorOf(Props.Create(() => new Guardian(this, isVoter)), "consensus");
         IActorRef[] watched = [guardian, Transactions];
         system.SystemActorOf(Props.Create(() => new Watchdog(this, isVoter, watched)), "consensus-watchdog");

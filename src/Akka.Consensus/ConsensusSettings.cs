@@ -109,6 +109,7 @@ public sealed class ConsensusSettings
             SuspicionTimeout = Positive(config, "transactions.suspicion-timeout"),
             MaxActive = AtLeastOne(config, "transactions.max-active"),
         };
+        TransactionStuckAfter = Positive(config, "transactions.stuck-after");
         ParticipantSnapshotInterval = AtLeastOne(config, "transactions.snapshot-interval");
         Check();
     }
@@ -204,6 +205,9 @@ public sealed class ConsensusSettings
 
     /// <summary>The times and limits of transactions.</summary>
     internal CommitSettings Commit { get; }
+
+    /// <summary>The age at which an unfinished transaction is reported as a problem.</summary>
+    internal TimeSpan TransactionStuckAfter { get; }
 
     /// <summary>The number of events after which a transaction participant takes a snapshot.</summary>
     public int ParticipantSnapshotInterval { get; }

@@ -124,7 +124,7 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
                 [says, HealthReading.ToleranceSentence(tolerated), .. SecondGroup.Problems(status.ForeignMembers)]), exitCode)
             {
                 ToleratedFailures = tolerated,
-                Warnings = status.Warnings(),
+                Warnings = [.. status.Warnings(), .. status.TransactionProblems],
             };
     }
 }

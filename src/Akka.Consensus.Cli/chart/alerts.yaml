@@ -77,6 +77,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The state machine {{ $labels.state_machine }} takes more than 80 % of its limit.
+      - alert: ConsensusTransactionIsStuck
+        expr: max by (namespace, job, app_kubernetes_io_instance, group) (akka_consensus_transaction_oldest_seconds) > 60
+        labels: { severity: warning }
+        annotations:
+          summary: A transaction of the group {{ $labels.group }} has been unfinished for more than a minute.
+          description: "`akka-consensus transactions` shows what it waits for."
       - alert: ConsensusCertificateExpires
         expr: akka_consensus_certificate_remaining_seconds < 14 * 24 * 3600
         labels: { severity: warning }

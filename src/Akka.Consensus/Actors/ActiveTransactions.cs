@@ -6,7 +6,7 @@ using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus.Actors;
 
-/// <summary>The active transactions of the coordinators and participants in this process. Thread-safe.</summary>
+/// <summary>The active transactions of the coordinators, acceptors and participants in this process. Thread-safe.</summary>
 internal sealed class ActiveTransactions : IExtension
 {
     /// <summary>
@@ -35,18 +35,35 @@ internal sealed class ActiveTransactions : IExtension
     /// <summary>
     /// Replaces the entries of a node's coordinators. The cost grows with the number of transactions, so do not call this for each message.
     /// </summary>
-    public void Update(string name, IReadOnlyCollection<Coordinator> coordinators) =>
-        Update(name, [.. coordinators.OrderBy(c => c.BegunAt).Take(MaxItems)
-        .Select(c => new Entry(c.Transaction.Id, c.Transaction.Protocol, NameOf(c.Decision), c.BegunAt,
-            Shorten(string.Join(", ", c.Awaited))))]);
+    public void Update(string name, IEnumerable<(Coordinator Coordinator, TimeSpan Since)> coordinators) =>
+        Update(name, [.. coordinators.OrderBy(c => c.Since).Take(MaxItems)
+        .Select(c => new Entry(c.Coordinator.Transaction.Id, c.Coordinator.Transaction.Protocol, NameOf(c.Coordinator.Decision), c.Since,
+            Shorten(string.Join(", ", c.Coordinator.Awaited))))]);
 
-    /// <summary>Removes the entries of a stopped participant or coordinator.</summary>
+    /// <summary>Replaces the entries of a node's acceptor.</summary>
+    public void Update(string name, IEnumerable<(Transaction Transaction, TimeSpan Since)> votes) =>
+        Update(name, [.. votes.OrderBy(v => v.Since).Take(MaxItems)
+        .Select(v => new Entry(v.Transaction.Id, v.Transaction.Protocol, "votes stored", v.Since,
+            Shorten(string.Join(", ", v.Transaction.Participants))))]);
+
+    /// <summary>Removes the entries of a stopped participant, acceptor or coordinator.</summary>
     public void Forget(string name) => _entries.TryRemove(name, out _);
 
     /// <summary>All active transactions.</summary>
     public IReadOnlyList<TransactionStatus> List() =>
-        [.. _entries.OrderBy(e => e.Key, StringComparer.Ordinal).SelectMany(e => e.Value.Select(t =>
-        new TransactionStatus(t.Id, t.Protocol, e.Key, t.State, Clock.Now - t.Since, t.Awaited)))];
+        [.. _entries.OrderBy(e => e.Key, StringComparer.Ordinal).SelectMany(e => e.Value.Select(t => StatusOf(e.Key, t)))];
+
+    /// <summary>The oldest active transaction; null if there is none.</summary>
+    public TransactionStatus? Oldest => _entries.Select(e => StatusOf(e.Key, e.Value[0])).MaxBy(t => t.Age);
+
+    /// <summary>Describes the oldest transaction if it has reached an age; otherwise null.</summary>
+    public string? DescribeStuck(TimeSpan age) => Oldest is { } oldest && oldest.Age >= age
+        ? $"Transaction {oldest.Id} has been unfinished for {oldest.Age.TotalSeconds:0} s ({oldest.State} at {oldest.Place}). "
+          + "Run akka-consensus transactions to see what it waits for."
+        : null;
+
+    private static TransactionStatus StatusOf(string place, Entry entry) =>
+        new(entry.Id, entry.Protocol, place, entry.State, Clock.Now - entry.Since, entry.Awaited);
 
     private void Update(string name, IReadOnlyList<Entry> entries)
     {

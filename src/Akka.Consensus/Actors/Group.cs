@@ -42,8 +42,8 @@ internal sealed class Group : UntypedActor
         Supervise(Role.RegisterAcceptor, _cores.NewRegisterAcceptor);
         Supervise(Role.RegisterProposer, _cores.NewRegisterProposer);
         Supervise(Role.RegisterLearner, _cores.NewRegisterLearner);
-        Supervise(Role.CommitAcceptor, _cores.NewCommitAcceptor);
         var active = ActiveTransactions.Get(Context.System);
+        Supervise(Role.CommitAcceptor, _ => NewCommitAcceptor(active));
         Supervise(Role.Coordinator, _ => NewCoordinator(active));
         OpenGateway();
     }
@@ -62,6 +62,12 @@ internal sealed class Group : UntypedActor
         var proposer = _cores.NewProposer();
         return new RoleIncarnation(proposer, new LeaderHooks(proposer, _consensus, _router, log,
             new QuorumLog(_consensus.Settings, Context.System.ConsensusLog("quorum"))));
+    }
+
+    private RoleIncarnation NewCommitAcceptor(ActiveTransactions active)
+    {
+        var acceptor = _cores.NewCommitAcceptor();
+        return new RoleIncarnation(acceptor, new CommitAcceptorHooks(acceptor.Votes, _consensus.Settings, active));
     }
 
     private RoleIncarnation NewCoordinator(ActiveTransactions active)

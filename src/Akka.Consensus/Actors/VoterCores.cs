@@ -97,7 +97,7 @@ internal sealed class VoterCores(NodeId self, Quorum quorum, ConsensusSettings s
 
     public IRole NewRegisterLearner() => new SinglePaxos.Learner(self, SinglePaxos.RegisterLimits.Standard);
 
-    public IRole NewCommitAcceptor() => new AcceptorRole(self, settings.Commit);
+    public AcceptorRole NewCommitAcceptor() => new(self, settings.Commit);
 
     public CoordinatorRole NewCoordinator() =>
         new(self, quorum.Members, settings.Commit, new CoordinatorState(self, settings.Commit), (ulong)random.NextInt64());

@@ -31,6 +31,7 @@ internal static class Diagnosis
                 : $"{m.Id} is unreachable. Start it, or replace it if its disk is lost."),
             .. status.StateMachines.Where(m => m.Problem is not null).GroupBy(m => m.Problem!, m => m.Node)
                 .Select(nodes => $"On {string.Join(", ", nodes)}: {nodes.Key.TrimEnd('.')}."),
+            .. status.TransactionProblems,
         ];
         return new GroupSummary(problems.Count == 0,
             $"Locks are served by {voters - sick.Count} of {Words.Count(voters, "voter")}. "

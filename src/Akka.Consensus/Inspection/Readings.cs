@@ -68,7 +68,7 @@ public sealed record PrefixActivity(string Prefix, long Acquires, long Waits, Ti
 public sealed record Incident(IncidentKind Kind, DateTimeOffset Time, string Name, string Who, string Text, int Count);
 
 /// <summary>How a group is.</summary>
-/// <param name="IsHealthy">Whether a quorum answers, and no voter or state machine has a problem.</param>
+/// <param name="IsHealthy">Whether a quorum answers, and no voter, state machine, transaction or participant has a problem.</param>
 /// <param name="Health">Whether the group serves locks, and how many more failures it can tolerate.</param>
 /// <param name="Problems">A sentence for each problem, with what to do.</param>
 /// <param name="Status">The voters and state machines.</param>

@@ -193,6 +193,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
         {
             Level = status.Level,
             ForeignMembers = status.ForeignMembers,
+            TransactionProblems = status.TransactionProblems,
             StateMachines = [.. status.Machines.OrderBy(r => r.Name, StringComparer.Ordinal).ThenBy(r => r.Node).Select(StatusMapping.Of)],
         };
     }

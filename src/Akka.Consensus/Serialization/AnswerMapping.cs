@@ -66,6 +66,7 @@ internal static class AnswerMapping
                     CannotSnapshot = status.CannotSnapshot,
                     Group = status.Group,
                     ForeignMembers = { status.ForeignMembers },
+                    TransactionProblems = { status.TransactionProblems },
                 };
                 to.StatusAnswer.Voters.AddRange(status.Voters.Select(ToProto));
                 if (status.Health is { } health)
@@ -117,6 +118,7 @@ internal static class AnswerMapping
             Machines = [.. from.StatusAnswer.Machines.Select(StateMachineMapping.FromProto)],
             CannotSnapshot = from.StatusAnswer.CannotSnapshot,
             ForeignMembers = [.. from.StatusAnswer.ForeignMembers],
+            TransactionProblems = [.. from.StatusAnswer.TransactionProblems],
             Group = from.StatusAnswer.Group,
         },
         Body.StateMachineQueryAnswer => new StateMachineQueryAnswer(from.StateMachineQueryAnswer.Id,

@@ -8,17 +8,27 @@ internal sealed record ListTransactions : IMessage
 {
     /// <summary>Whether the query was forwarded. Then the receiver answers only for itself.</summary>
     public bool IsForwarded { get; init; }
+
+    /// <summary>Enlisted actors that have not voted. With these, the query asks only which of them are no participants.</summary>
+    public IReadOnlyList<string> Suspects { get; init; } = [];
 }
 
 /// <summary>The active transactions of a process.</summary>
 /// <param name="Process">The process's address.</param>
 /// <param name="Items">The transactions.</param>
-internal sealed record TransactionList(string Process, IReadOnlyList<TransactionStatus> Items) : IMessage;
+internal sealed record TransactionList(string Process, IReadOnlyList<TransactionStatus> Items) : IMessage
+{
+    /// <summary>Those of <see cref="ListTransactions.Suspects"/> that run in the process, and cannot vote.</summary>
+    public IReadOnlyList<string> NonParticipants { get; init; } = [];
+
+    /// <summary>The problems of the process, which it sends to the nodes without a query.</summary>
+    public IReadOnlyList<string> Problems { get; init; } = [];
+}
 
 /// <summary>An active transaction, as one process sees it.</summary>
 /// <param name="Id">The transaction.</param>
 /// <param name="Protocol">The commit protocol.</param>
-/// <param name="Place">The coordinator or participant that reports it.</param>
+/// <param name="Place">The coordinator, acceptor or participant that reports it.</param>
 /// <param name="State">The transaction's state there.</param>
 /// <param name="Age">How long it has been there, since the last restart of the process.</param>
 /// <param name="Awaited">The nodes or participants that it is waiting for.</param>

@@ -48,7 +48,10 @@ internal static class TransactionMapping
             PreCommitAcknowledged done => new Proto.TransactionMessage { PreCommitAcknowledged = ToProto(done.Transaction) },
             StateReport report => new Proto.TransactionMessage { StateReport = Write(report) },
             NoDecision none => new Proto.TransactionMessage { NoDecision = ToProto(none.Transaction) },
-            ListTransactions list => new Proto.TransactionMessage { List = new Proto.ListTransactions { IsForwarded = list.IsForwarded } },
+            ListTransactions list => new Proto.TransactionMessage
+            {
+                List = new Proto.ListTransactions { IsForwarded = list.IsForwarded, Suspects = { list.Suspects } },
+            },
             TransactionList listed => new Proto.TransactionMessage { Listed = Write(listed) },
             _ => null,
         };
@@ -98,10 +101,14 @@ internal static class TransactionMapping
         Body.StateReport =>
             new StateReport(FromProto(from.StateReport.Transaction), from.StateReport.IsPreCommitted, from.StateReport.HasRecovered),
         Body.NoDecision => new NoDecision(FromProto(from.NoDecision)),
-        Body.List => new ListTransactions { IsForwarded = from.List.IsForwarded },
+        Body.List => new ListTransactions { IsForwarded = from.List.IsForwarded, Suspects = [.. from.List.Suspects] },
         Body.Listed =>
             new TransactionList(from.Listed.Process, [.. from.Listed.Items.Select(t => new TransactionStatus(new TransactionId(t.Id),
-            (CommitProtocol)t.Protocol, t.Place, t.State, TimeSpan.FromTicks(t.AgeTicks), t.Awaited))]),
+            (CommitProtocol)t.Protocol, t.Place, t.State, TimeSpan.FromTicks(t.AgeTicks), t.Awaited))])
+            {
+                NonParticipants = [.. from.Listed.NonParticipants],
+                Problems = [.. from.Listed.Problems],
+            },
         _ => throw CommandMapping.Unknown("message about a transaction"),
     };
 
@@ -229,7 +236,12 @@ internal static class TransactionMapping
 
     private static Proto.TransactionList Write(TransactionList list)
     {
-        var proto = new Proto.TransactionList { Process = list.Process };
+        var proto = new Proto.TransactionList
+        {
+            Process = list.Process,
+            NonParticipants = { list.NonParticipants },
+            Problems = { list.Problems },
+        };
         proto.Items.AddRange(list.Items.Select(t => new Proto.TransactionStatus
         {
             Id = t.Id.Value,

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Metrics;
 using Akka.Consensus.Client;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
@@ -12,6 +13,8 @@ namespace Akka.Consensus.Transactions;
 /// <summary>Transactions for an ActorSystem that is a member of the cluster.</summary>
 public sealed class AtomicCommit : IAtomicCommit, IExtension
 {
+    private const string NeedsVoters = "Transactions need embedded voters, which run in the same Akka cluster as the participants.";
+
     // How long another voter is preferred after the node's own voter did not answer.
     private static readonly TimeSpan PreferenceDuration = TimeSpan.FromMinutes(1);
 
@@ -25,8 +28,13 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         _system = system;
         _consensus = Consensus.Get(system);
         if (!_consensus.Settings.ContactPoints.IsEmpty)
-            throw new ConsensusConfigurationException(
-                "Only a member of the cluster can start a transaction, because the participants must be able to reach the coordinator.");
+        {
+            throw new ConsensusConfigurationException($"{NeedsVoters} This process uses standalone voters. "
+                + "Run voters in its own cluster, and remove akka.consensus.client.contact-points.");
+        }
+
+        if (!system.Settings.HasCluster)
+            throw new ConsensusConfigurationException($"{NeedsVoters} This ActorSystem has no cluster. Set akka.actor.provider = cluster.");
         _requests = Requests.Get(system);
     }
 
@@ -34,7 +42,7 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
 
     /// <summary>Returns the transactions for an ActorSystem.</summary>
     /// <exception cref="ConsensusConfigurationException">A setting below <c>akka.consensus</c> is invalid, or this process is not a member
-    /// of a cluster.</exception>
+    /// of the voters' cluster.</exception>
     public static IAtomicCommit Get(ActorSystem system) => system.WithExtension<AtomicCommit, AtomicCommitProvider>();
 
     /// <inheritdoc/>
@@ -57,7 +65,7 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         {
             var reply = await _requests.AskAsync((client, number) =>
                 QuestionsAbout(transaction, new Ask(client, number, transaction)), timeout, cancellationToken).ConfigureAwait(false);
-            return OutcomeOf(transaction, reply);
+            return await ExplainAsync(transaction, OutcomeOf(transaction, reply), cancellationToken).ConfigureAwait(false);
         }
         catch (ConsensusUnavailableException)
         {
@@ -71,6 +79,32 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
     /// <param name="timeout">How long to wait for all votes before the transaction is aborted; null for no limit.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     internal async Task<TransactionOutcome> RunAsync(Transaction transaction, IReadOnlyList<Operation> operations,
+        TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        var (begun, label) = (Clock.Now, "failed");
+        try
+        {
+            var outcome = await AskToRunAsync(transaction, operations, timeout, cancellationToken).ConfigureAwait(false);
+            label = outcome switch { Committed => "committed", Aborted => "aborted", InDoubt => "in_doubt", _ => "forgotten" };
+            return await ExplainAsync(transaction, outcome, cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            label = "cancelled";
+            throw;
+        }
+        finally
+        {
+            TransactionInstruments.Ended(_consensus.Settings.Group, label, Clock.Now - begun);
+        }
+    }
+
+    private async ValueTask<TransactionOutcome> ExplainAsync(Transaction transaction, TransactionOutcome outcome, CancellationToken stop) =>
+        outcome is Aborted aborted
+            ? await NonParticipants.ExplainAsync(_consensus, transaction, aborted, stop).ConfigureAwait(false)
+            : outcome;
+
+    private async Task<TransactionOutcome> AskToRunAsync(Transaction transaction, IReadOnlyList<Operation> operations,
         TimeSpan? timeout, CancellationToken cancellationToken)
     {
         // The coordinator announces an abort within the timeout. The rest is for the messages.
@@ -132,7 +166,7 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         if (_consensus.Failed.IsCompleted && voters.Length > 1)
             voters = voters.Remove(self);
         if (voters.IsEmpty)
-            throw new ConsensusUnavailableException("No voter is known yet. Check that one is running.");
+            throw new ConsensusUnavailableException($"No voter is known yet. Check that one is running. {NeedsVoters}");
         var first = voters.IndexOf(_preferred is { } preferred && Clock.Now < preferred.Until ? preferred.Voter : self);
         if (first < 0)
             first = Random.Shared.Next(voters.Length);

@@ -40,7 +40,8 @@ public sealed class StructureSpec
             ["Elections"],
             ["Transactions", "Administration", "Clustering"],
             ["Lease"],
-            ["Inspection"]));
+            ["Inspection"]),
+        ("Actors", "Transactions"));
 
     [Fact]
     public void A_folder_of_the_maps_should_refer_only_to_those_below_it() => Check(

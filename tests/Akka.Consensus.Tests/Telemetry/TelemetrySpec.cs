@@ -209,6 +209,7 @@ public sealed class TelemetrySpec
     {
         RuntimeHelpers.RunClassConstructor(typeof(ClientInstruments).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(NodeInstruments).TypeHandle);
+        RuntimeHelpers.RunClassConstructor(typeof(TransactionInstruments).TypeHandle);
         var instruments = new List<string>();
         using var listener = new MeterListener();
         listener.InstrumentPublished = (instrument, _) =>

@@ -7,8 +7,9 @@ namespace Akka.Consensus.Actors.Hooks;
 internal sealed class CoordinatorHooks(CoordinatorRole coordinator, NodeId self, ActiveTransactions active) : RoleHooks
 {
     private readonly string _name = $"coordinator {self}";
+    private readonly CoordinatorAges _ages = new();
 
-    public override void Ticked(TimeSpan now) => active.Update(_name, coordinator.Active);
+    public override void Ticked(TimeSpan now) => active.Update(_name, _ages.Update(now, coordinator.Active));
 
     public override void Stopped() => active.Forget(_name);
 }

@@ -67,14 +67,21 @@ internal sealed class ParticipantRoutes(ExtendedActorSystem system, Gates gates,
             Resolve(path).Tell(packet with { RelayTo = null }, sender);
     }
 
+    /// <summary>The relays of the members on which these participants may run.</summary>
+    public IEnumerable<IActorRef> RelaysFor(IReadOnlyList<string> participants) => RelaysAt(members().Where(member =>
+        participants.Any(name => MovableParticipants.IsName(name) || name.StartsWith($"{member}/", StringComparison.Ordinal))));
+
+    /// <summary>The relays of those processes whose addresses are not gated.</summary>
+    public IEnumerable<IActorRef> RelaysAt(IEnumerable<NodeAddress> processes) => processes.Where(gates.TryPass).Select(RelayAt);
+
     /// <summary>A voter may have no region for an entity. It uses a member that has just responded, or else all members.</summary>
     private void SendToMovable(string participant, Packet packet, IActorRef sender)
     {
         if (!system.Settings.HasCluster || MovableParticipants.TryDeliver(system, participant, packet, sender))
             return;
         var isKnown = _hosts.TryGetValue(MovableParticipants.RouteOf(participant), out var host) && Clock.Now < host.Until;
-        foreach (var member in (isKnown ? [host.Process] : members()).Where(gates.TryPass))
-            RelayAt(member).Tell(packet with { RelayTo = participant }, sender);
+        foreach (var relay in RelaysAt(isKnown ? [host.Process] : members()))
+            relay.Tell(packet with { RelayTo = participant }, sender);
     }
 
     private IActorRef RelayAt(NodeAddress process) => Resolve(new RootActorPath(process) / "system" / TransactionsActor.Name);

@@ -50,6 +50,8 @@ internal sealed class Peers
 
     public PeerProblems Problems { get; }
 
+    public ReportedProblems TransactionProblems { get; } = new();
+
     public Routes Routes { get; }
 
     /// <summary>The way to the participants of transactions.</summary>

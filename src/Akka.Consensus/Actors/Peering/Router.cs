@@ -168,5 +168,6 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
         Voters = [.. status.Voters.Select(peers.Describe)],
         Group = peers.Group,
         ForeignMembers = peers.Identity.Foreign.Recent,
+        TransactionProblems = peers.TransactionProblems.Recent,
     };
 }
