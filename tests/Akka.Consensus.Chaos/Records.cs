@@ -50,8 +50,8 @@ internal sealed record Locked(string Name, string? Leader) : Record;
 /// <summary>A caller has learned the outcome of a transfer.</summary>
 internal sealed record Transferred(Guid Id, string Outcome, double BegunAt) : Record;
 
-/// <summary>All transfers of this member have ended, and it has read the accounts.</summary>
-internal sealed record Audited(Application.Statement[] Accounts) : Record;
+/// <summary>All transfers of this member have ended, and it has read the accounts, on request also the dormant ones.</summary>
+internal sealed record Audited(Application.Statement[] Accounts, Application.Statement[]? Dormant) : Record;
 
 /// <summary>The process has lost the lock that it acquired at its start.</summary>
 internal sealed record SessionLost : Record;

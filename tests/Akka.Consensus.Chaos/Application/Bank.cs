@@ -4,6 +4,7 @@ using Akka.Cluster.Sharding;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
 using Akka.Hosting;
+using Npgsql;
 
 namespace Akka.Consensus.Chaos.Application;
 
@@ -21,6 +22,7 @@ internal sealed class Bank(ActorSystem system)
     public const long Initial = 1000;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly string Connection = $"Host={Environment.CurrentDirectory};Username=postgres";
 
     private readonly IActorRef _region = ActorRegistry.For(system).Get<Account>();
     private Task _background = Task.CompletedTask;
@@ -28,7 +30,7 @@ internal sealed class Bank(ActorSystem system)
 
     public static void AddTo(AkkaConfigurationBuilder akka)
     {
-        var database = $"provider-name = PostgreSQL, connection-string = \"Host={Environment.CurrentDirectory};Username=postgres\"";
+        var database = $"provider-name = PostgreSQL, connection-string = \"{Connection}\"";
         akka.AddHocon($$"""
             akka.consensus.transactions.snapshot-interval = 100
             akka.persistence {
@@ -37,27 +39,34 @@ internal sealed class Bank(ActorSystem system)
             }
             """, HoconAddMode.Prepend)
             .AddHocon(Persistence.Sql.SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
-            .WithShardRegion<Account>("account", id => Props.Create<Account>(id), HashCodeMessageExtractor.Create(20, _ => null),
+            .WithShardRegion<Account>("account", PropsOf, HashCodeMessageExtractor.Create(20, _ => null),
                 new ShardOptions { StateStoreMode = StateStoreMode.DData });
     }
 
-    /// <summary>Transfers by both protocols, and passivates some accounts in the middle of it.</summary>
-    public void Open() => _background = Task.WhenAll(new[] { CommitProtocol.TwoPhase, CommitProtocol.PaxosCommit }.Select(async protocol =>
+    /// <summary>Transfers by these protocols, and passivates some accounts in the middle of it.</summary>
+    public void Open(params CommitProtocol[] protocols)
     {
-        for (; !_isClosed; await Task.Delay(500))
+        _isClosed = false;
+        _background = Task.WhenAll(protocols.SelectMany(protocol => new[]
         {
-            if (Cluster.Cluster.Get(system).SelfMember.Status == Cluster.MemberStatus.Up)
-                await TransferAsync(protocol, Accounts, Random.Shared.Next(10) == 0 ? Account.PassivatingAmount : 1);
-        }
-    }));
+            RepeatAsync(TimeSpan.FromSeconds(0.5),
+                () => TransferAsync(protocol, Accounts, Random.Shared.Next(10) == 0 ? Account.PassivatingAmount : 1)),
 
-    /// <summary>Stops the transfers, waits for their outcomes, and then reads all accounts.</summary>
-    public async Task AuditAsync()
+            // One in three is an overdraft, so that its recipient misses an abort.
+            RepeatAsync(DormantAccount.StopsAfter,
+                () => TransferAsync(protocol, NewDormant(), NewDormant(), Random.Shared.Next(3) == 0 ? 2 * Initial : 1)),
+        }));
+
+        static string NewDormant() => $"{DormantAccount.Prefix}{Guid.NewGuid():N}";
+    }
+
+    /// <summary>Stops the transfers, waits for their outcomes, and then reads the accounts.</summary>
+    public async Task AuditAsync(bool withDormant)
     {
         _isClosed = true;
         await _background;
         var asked = Enumerable.Range(0, Accounts).Select(id => _region.Ask<Statement>(new ShardingEnvelope($"{id}", "audit"), Patience));
-        new Audited(await Task.WhenAll(asked)).Write();
+        new Audited(await Task.WhenAll(asked), withDormant ? await ReadDormantAsync() : null).Write();
     }
 
     public Task LoadAsync(CommitProtocol protocol, int callers, int accounts, double until) =>
@@ -67,13 +76,44 @@ internal sealed class Bank(ActorSystem system)
                 await TransferAsync(protocol, accounts, amount: 1);
         }));
 
-    private async Task TransferAsync(CommitProtocol protocol, int accounts, long amount)
+    private static Props PropsOf(string id) =>
+        id.StartsWith(DormantAccount.Prefix, StringComparison.Ordinal) ? Props.Create<DormantAccount>(id) : Props.Create<Account>(id);
+
+    private async Task<Statement[]> ReadDormantAsync()
     {
-        var (id, from, begunAt) = (Guid.NewGuid(), Random.Shared.Next(accounts), Record.Now);
+        await using var database = NpgsqlDataSource.Create(Connection);
+        await using var query = database.CreateCommand(
+            $"SELECT array(SELECT DISTINCT (regexp_matches(persistence_id, '{DormantAccount.Prefix}.*'))[1] FROM journal)");
+        return await Task.WhenAll(((string[])(await query.ExecuteScalarAsync())!).Select(id =>
+        {
+            var result = new TaskCompletionSource<Statement>(TaskCreationOptions.RunContinuationsAsynchronously);
+            system.ActorOf(Props.Create<AccountReader>(id, result));
+            return result.Task;
+        }));
+    }
+
+    private async Task RepeatAsync(TimeSpan pause, Func<Task> transfer)
+    {
+        for (; !_isClosed; await Task.Delay(pause))
+        {
+            if (Cluster.Cluster.Get(system).SelfMember.Status == Cluster.MemberStatus.Up)
+                await transfer();
+        }
+    }
+
+    private Task TransferAsync(CommitProtocol protocol, int accounts, long amount)
+    {
+        var from = Random.Shared.Next(accounts);
+        return TransferAsync(protocol, $"{from}", $"{(from + Random.Shared.Next(1, accounts)) % accounts}", amount);
+    }
+
+    private async Task TransferAsync(CommitProtocol protocol, string from, string to, long amount)
+    {
+        var (id, begunAt) = (Guid.NewGuid(), Record.Now);
         var transactions = AtomicCommit.Get(system);
         var transfer = transactions.Begin(new TransactionOptions { Protocol = protocol, Id = $"{id}" });
-        transfer.EnlistEntity(_region, $"{from}", new Deposit(id, -amount));
-        transfer.EnlistEntity(_region, $"{(from + Random.Shared.Next(1, accounts)) % accounts}", new Deposit(id, amount));
+        transfer.EnlistEntity(_region, from, new Deposit(id, -amount));
+        transfer.EnlistEntity(_region, to, new Deposit(id, amount));
         try
         {
             var outcome = await transfer.CommitAsync(Patience);
@@ -85,29 +125,5 @@ internal sealed class Bank(ActorSystem system)
         {
             new Transferred(id, nameof(Aborted), begunAt).Write();
         }
-    }
-
-    private sealed class Account(string number) : TransactionalActor<Statement>(new Statement(Initial, []))
-    {
-        /// <summary>Its recipient stops between its vote and the decision.</summary>
-        public const long PassivatingAmount = 7;
-
-        public override string PersistenceId => $"account-{number}";
-
-        protected override IEnumerable<string> KeysOf(object operation) => [number];
-
-        protected override Vote Check(Statement state, object operation, out string? reason)
-        {
-            var amount = ((Deposit)operation).Amount;
-            if (amount == PassivatingAmount)
-                Context.Parent.Tell(new Passivate(PoisonPill.Instance));
-            reason = state.Balance + amount < 0 ? "The balance is too low." : null;
-            return reason is null ? Vote.Yes : Vote.No;
-        }
-
-        protected override Statement Apply(Statement state, object operation) =>
-            new(state.Balance + ((Deposit)operation).Amount, [.. state.Applied, ((Deposit)operation).Transfer]);
-
-        protected override void OnMessage(object message) => Sender.Tell(State with { IsHeld = HolderOf(number) is not null });
     }
 }

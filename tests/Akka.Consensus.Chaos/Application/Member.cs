@@ -44,7 +44,7 @@ internal sealed class Member(Layout layout, int index)
         var system = (ExtendedActorSystem)host.Services.GetRequiredService<ActorSystem>();
         var prober = system.ActorOf(Props.Create<Prober>(layout, Routes(system), host.Services.GetRequiredService<HealthCheckService>()));
         var bank = layout.HasBank ? new Bank(system) : null;
-        bank?.Open();
+        bank?.Open(CommitProtocol.TwoPhase, CommitProtocol.PaxosCommit);
         new Thread(() => ExecuteCommands(system, prober, bank)) { IsBackground = true }.Start();
         if (layout.HasLeases)
             _ = RecordLostSessionAsync(system);
@@ -88,8 +88,11 @@ internal sealed class Member(Layout layout, int index)
                 case ["lock", var name]:
                     _ = LockAsync(ReplicatedLocks.Get(system), name);
                     break;
-                case ["audit"]:
-                    _ = bank!.AuditAsync();
+                case ["open", var protocol]:
+                    bank!.Open(Enum.Parse<CommitProtocol>(protocol));
+                    break;
+                case ["audit", .. var scope]:
+                    _ = bank!.AuditAsync(withDormant: scope is ["all"]);
                     break;
                 case ["load", var protocol, .. var words]:
                     var numbers = Array.ConvertAll(words, word => double.Parse(word, CultureInfo.InvariantCulture));

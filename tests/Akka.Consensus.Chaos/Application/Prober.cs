@@ -68,8 +68,10 @@ internal sealed class Prober(Layout layout, Func<string, IActorRef> route, Healt
         try
         {
             var voters = layout.IsPlain ? [] : (await ReplicatedLocks.Get(system).GetStatusAsync(Interval)).Members;
-            return (report, voters.ToDictionary(voter => int.Parse(voter.Id.Split('-', '~')[1], CultureInfo.InvariantCulture),
-                voter => voter.Health == MemberHealth.Healthy));
+
+            // After the loss of its disk, a member may have two ids for a while.
+            return (report, voters.GroupBy(voter => int.Parse(voter.Id.Split('-', '~')[1], CultureInfo.InvariantCulture))
+                .ToDictionary(ids => ids.Key, ids => ids.All(voter => voter.Health == MemberHealth.Healthy)));
         }
         catch (Exception unanswered) when (unanswered is ConsensusUnavailableException or ObjectDisposedException)
         {

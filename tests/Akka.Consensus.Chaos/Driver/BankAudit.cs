@@ -7,21 +7,18 @@ namespace Akka.Consensus.Chaos.Driver;
 internal static class BankAudit
 {
     /// <summary>Call it when the cluster has recovered. The bank stays closed afterwards.</summary>
-    public static async Task CheckAsync(Run run)
+    public static async Task CheckAroundLostDiskAsync(Run run, Random random)
     {
-        var members = run.Deployment.Layout.Replicas.Select(member => run.Deployment[member]).ToList();
-        List<string> violations = ["A member still waits for an outcome, or cannot read all accounts."];
-        for (var end = Record.Now + 40; violations.Count > 0 && Record.Now < end;)
-        {
-            var isClosed = members.TrueForAll(member => member.Recorded<Audited>().Any());
-            members.ForEach(member => member.Command("audit"));
-            await Faults.Seconds(2);
-            if (isClosed)
-                violations = [.. Judge(members[0].Recorded<Audited>().Last().Accounts, TransfersOf(run))];
-        }
+        await CheckAsync(run);
 
-        run.Report(violations);
-        Deployment.Say($"transfers: {string.Join(", ", TransfersOf(run).CountBy(t => t.Outcome).Select(c => $"{c.Value} {c.Key}"))}");
+        // Two-phase commit needs an operator after the loss of its coordinator's journal.
+        foreach (var member in run.Deployment.Layout.Replicas)
+            run.Deployment[member].Command("open PaxosCommit");
+        await Faults.Seconds(3);
+        var voters = run.Deployment.Voters;
+        await run.Faults.LoseDiskAsync(voters[random.Next(voters.Count)]);
+        await run.RecoverAsync(limit: 60);
+        await CheckAsync(run);
     }
 
     public static async Task MeasureAsync(Run run)
@@ -49,14 +46,38 @@ internal static class BankAudit
         }
     }
 
+    private static async Task CheckAsync(Run run)
+    {
+        var (since, members) = (Record.Now, run.Deployment.Layout.Replicas.Select(member => run.Deployment[member]).ToList());
+        List<string> violations = ["A member still waits for an outcome, or cannot read all accounts."];
+        while (violations.Count > 0 && Record.Now < since + 60)
+        {
+            var open = members.FindAll(member => !member.Recorded<Audited>().Any(audit => audit.At > since));
+            open.ForEach(member => member.Command("audit"));
+            if (open.Count == 0)
+                members[0].Command("audit all");
+            await Faults.Seconds(4);
+            if (members[0].Recorded<Audited>().LastOrDefault(audit => audit.At > since) is { Dormant: { } dormant } last)
+                violations = [.. Judge(last.Accounts, dormant, TransfersOf(run))];
+        }
+
+        run.Report(violations);
+        Deployment.Say($"transfers: {string.Join(", ", TransfersOf(run).CountBy(t => t.Outcome).Select(c => $"{c.Value} {c.Key}"))}");
+    }
+
     private static List<Transferred> TransfersOf(Run run) => [.. run.Deployment.Processes.SelectMany(p => p.Recorded<Transferred>())];
 
-    private static IEnumerable<string> Judge(Statement[] accounts, List<Transferred> transfers)
+    private static IEnumerable<string> Judge(Statement[] active, Statement[] dormant, List<Transferred> transfers)
     {
-        if (accounts.Sum(account => account.Balance) is var sum and not (Bank.Accounts * Bank.Initial))
-            yield return $"The sum of the accounts is {sum}.";
-        if (accounts.Count(account => account.IsHeld) is > 0 and var held)
+        Statement[] accounts = [.. active, .. dormant];
+        if (accounts.Sum(account => account.Balance - Bank.Initial) is var change and not 0)
+            yield return $"The sum of the accounts has changed by {change}.";
+        if (active.Count(account => account.IsHeld) is > 0 and var held)
             yield return $"{held} accounts stay in doubt.";
+        if (dormant.Count(account => account.IsHeld) is > 0 and var neglected)
+            yield return $"{neglected} of {dormant.Length} dormant accounts stay in doubt.";
+        if (dormant.All(account => account.Applied.Length == 0))
+            yield return "No transfer of a dormant account was applied.";
         if (!transfers.Exists(transfer => transfer.Outcome == nameof(Committed)))
             yield return "No transfer was committed.";
         var applied = accounts.SelectMany(account => account.Applied).CountBy(id => id).ToDictionary();

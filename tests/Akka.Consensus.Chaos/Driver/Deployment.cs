@@ -11,17 +11,19 @@ internal sealed class Deployment : IAsyncDisposable
     private readonly Task _supervisor;
     private readonly int[] _holds;
     private readonly Database? _database;
+    private readonly string _folder;
 
     public Deployment(Layout layout, string folder)
     {
         (Layout, Network, _holds) = (layout, new Network(layout.Count), new int[layout.Count]);
+        _folder = folder;
         Witnesses = new Witnesses(layout, Network, folder);
         _database = layout.HasBank ? new Database(folder) : null;
         if (layout.HasStandaloneVoters)
             StandaloneVoters.Prepare(folder);
         foreach (var member in Members)
             _started.Enqueue(new MemberProcess(layout, member, Network, folder));
-        _supervisor = SuperviseAsync(folder);
+        _supervisor = SuperviseAsync();
     }
 
     /// <summary>A new one applies to the processes that start afterwards.</summary>
@@ -56,6 +58,8 @@ internal sealed class Deployment : IAsyncDisposable
 
     public void Release(int member) => Interlocked.Decrement(ref _holds[member]);
 
+    public void DeleteDataOf(int member) => Directory.Delete(Path.Combine(_folder, $"node-{member}"), recursive: true);
+
     public async ValueTask DisposeAsync()
     {
         _timer.Dispose();
@@ -72,14 +76,14 @@ internal sealed class Deployment : IAsyncDisposable
         Network.Dispose();
     }
 
-    private async Task SuperviseAsync(string folder)
+    private async Task SuperviseAsync()
     {
         while (await _timer.WaitForNextTickAsync())
         {
             foreach (var member in Members.Where(m => this[m].Exit.IsCompleted && Volatile.Read(ref _holds[m]) == 0))
             {
                 Say(this[member].IsLost ? $"member {member} has exited by itself, and restarts" : $"member {member} restarts");
-                _started.Enqueue(new MemberProcess(Layout, member, Network, folder));
+                _started.Enqueue(new MemberProcess(Layout, member, Network, _folder));
             }
         }
     }

@@ -37,6 +37,17 @@ internal sealed class Faults(Deployment deployment)
         deployment.Release(member);
     }
 
+    /// <summary>Kills a node, and restarts it with an empty data directory.</summary>
+    public async Task LoseDiskAsync(int member)
+    {
+        Begin("Lost disk", member);
+        deployment.Hold(member);
+        deployment[member].Send(Signal.Kill);
+        await deployment[member].Exit;
+        deployment.DeleteDataOf(member);
+        deployment.Release(member);
+    }
+
     public Task PauseAsync(int member, double seconds)
     {
         Begin($"Pause for {seconds:0} s", member);

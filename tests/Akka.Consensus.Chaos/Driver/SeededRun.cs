@@ -34,7 +34,7 @@ internal static class SeededRun
         }
 
         if (layout.HasBank)
-            await BankAudit.CheckAsync(run);
+            await BankAudit.CheckAroundLostDiskAsync(run, random);
         Deployment.Say($"seed {seed} {(run.HasPassed ? "passed" : "failed")}");
         return run.HasPassed;
     }

@@ -1,0 +1,70 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Transactions;
+using Akka.Persistence;
+
+namespace Akka.Consensus.Chaos.Application;
+
+/// <summary>An account of the <see cref="Bank"/>.</summary>
+internal class Account(string number) : TransactionalActor<Statement>(new Statement(Bank.Initial, []))
+{
+    /// <summary>Its recipient stops between its vote and the decision.</summary>
+    public const long PassivatingAmount = 7;
+
+    public override string PersistenceId => $"account-{number}";
+
+    protected Statement Statement => State with { IsHeld = HolderOf(number) is not null };
+
+    protected override IEnumerable<string> KeysOf(object operation) => [number];
+
+    protected override Vote Check(Statement state, object operation, out string? reason)
+    {
+        var amount = ((Deposit)operation).Amount;
+        if (amount == PassivatingAmount)
+            Context.Parent.Tell(new Passivate(PoisonPill.Instance));
+        reason = state.Balance + amount < 0 ? "The balance is too low." : null;
+        return reason is null ? Vote.Yes : Vote.No;
+    }
+
+    protected override Statement Apply(Statement state, object operation) =>
+        new(state.Balance + ((Deposit)operation).Amount, [.. state.Applied, ((Deposit)operation).Transfer]);
+
+    protected override void OnMessage(object message) => Sender.Tell(Statement);
+}
+
+/// <summary>
+/// An account with one transfer, which nobody calls again. After its vote it drops all messages for some seconds, and then stops. So each
+/// fault interrupts some of these transfers, and only the voters can finish them.
+/// </summary>
+internal sealed class DormantAccount(string number) : Account(number)
+{
+    public const string Prefix = "dormant-";
+
+    public static readonly TimeSpan StopsAfter = TimeSpan.FromSeconds(4);
+
+    private bool _hasVoted;
+
+    protected override Vote Check(Statement state, object operation, out string? reason)
+    {
+        _hasVoted = true;
+        Context.System.Scheduler.ScheduleTellOnce(StopsAfter, Context.Parent, new Passivate(PoisonPill.Instance), Self);
+        return base.Check(state, operation, out reason);
+    }
+
+    protected override bool AroundReceive(Receive receive, object message) =>
+        (_hasVoted && message is not IJournalResponse) || base.AroundReceive(receive, message);
+}
+
+/// <summary>Reads an account's journal without waking the entity. It stops before it could ask for a decision, or write.</summary>
+internal sealed class AccountReader(string number, TaskCompletionSource<Statement> result) : Account(number)
+{
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        if (message is not RecoverySuccess)
+            return base.AroundReceive(receive, message);
+        result.SetResult(Statement);
+        Context.Stop(Self);
+        return true;
+    }
+}
