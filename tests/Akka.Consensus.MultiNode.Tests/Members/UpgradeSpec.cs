@@ -1,8 +1,9 @@
 using Akka.Configuration;
 using Akka.Consensus.Cli;
 using Akka.Consensus.Cli.Lab.Demo.Transfer;
-using Akka.Consensus.Cli.Wire;
 using Akka.Consensus.Core.Members;
+using Akka.Consensus.MultiNode.Tests.Transactions;
+using Akka.Consensus.Transactions;
 using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;
@@ -91,26 +92,39 @@ public sealed class UpgradeSpec
     }
 
     [Fact]
-    public async Task Transactions_should_commit_between_nodes_of_the_last_release_and_of_this_version()
+    public async Task Transactions_should_be_applied_once_during_a_rolling_upgrade_from_the_last_release()
     {
-        await using var cluster = await RealCluster.StartNodesAsync(command: BankNodeCommand.Name, program: await BuildAsync(Release));
-        await cluster.StopAsync("node-1");
-        cluster.Program = Tool.Executable;
-        await cluster.HealAsync();
+        var release = await BuildAsync(Release);
+        await using var cluster = await RealCluster.StartNodesAsync(command: BankNodeCommand.Name, program: release);
         using var member = await cluster.JoinAsync(Config.Empty);
-        var banks = new BankClient(member);
-        List<LocalNode> nodes = [.. cluster.Nodes.Select(id => new LocalNode(id, cluster.PortOf(id), cluster.FolderOf(id)))];
-        foreach (var node in nodes)
-            await banks.WaitForAsync(node, default).WaitAsync(Patience);
+        await using var load = new TransferLoad(member, cluster);
+        await load.GoesOnAsync();
 
-        foreach (var (i, coordinator) in nodes.Index())
+        // The nodes of both versions receive this report during the whole upgrade.
+        const string Problem = "An account cannot recover.";
+        ParticipantProblems.Of(member).Report(Problem, degrades: true);
+
+        // One node goes back, so that the release reads what this version has stored.
+        var now = Tool.Executable;
+        foreach (var (node, program) in new[] { ("node-1", now), ("node-2", now), ("node-1", release), ("node-3", now), ("node-1", now) })
         {
-            var account = $"account-{i + 1}";
-            var parts = nodes.Take(2).Select(node => new TransferPart { Bank = BankClient.BankOf(node), Account = account, Amount = 1 });
-            var order = new TransferOrder { Id = $"{i}", Milliseconds = (long)Patience.TotalMilliseconds, Parts = { parts } };
-
-            Assert.Equal(TransferOutcomes.Committed, (await banks.OrderAsync(coordinator, order, default)).Outcome);
+            await cluster.StopAsync(node);
+            cluster.Program = program;
+            await cluster.HealAsync();
+            await load.GoesOnAsync();
         }
+
+        await cluster.UntilLevelIsRaisedAsync();
+        await load.GoesOnAsync();
+        await load.JudgeAsync();
+        await cluster.EachVoterVotesAsync();
+        foreach (var (command, code) in new[] { ("status", ExitCodes.Failure), ("status --json", ExitCodes.Failure), ("health", 0) })
+        {
+            await UntilAsync(async () => await Tool.EndAsync(Tool.Start(now, command.Split(' '), contacts: cluster.Contacts)) is var ended
+                && ended.ExitCode == code && $"{ended}".Contains(Problem, StringComparison.Ordinal));
+        }
+
+        await RunReleasedAsync(cluster, release, "health");
     }
 
     private static async Task RunReleasedAsync(RealCluster cluster, string release, string command)
