@@ -7,6 +7,7 @@ using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Telemetry;
+using Akka.Consensus.Transactions;
 
 namespace Akka.Consensus;
 
@@ -68,7 +69,9 @@ public sealed class Consensus : IExtension
         }
 
         var active = ActiveTransactions.Get(system);
-        Transactions = system.SystemActorOf(Props.Create(() => new TransactionsActor(active, Peers, Settings)), TransactionsActor.Name);
+        var checks = new ParticipantChecks(() => ParticipantProblems.Of(system).Degrading, name => NonParticipants.RunsHere(system, name));
+        Transactions = system.SystemActorOf(Props.Create(() => new TransactionsActor(active, Peers, Settings, checks)),
+            TransactionsActor.Name);
         var guardian = system.SystemActorOf(Props.Create(() => new Guardian(this, isVoter)), "consensus");
         IActorRef[] watched = [guardian, Transactions];
         system.SystemActorOf(Props.Create(() => new Watchdog(this, isVoter, watched)), "consensus-watchdog");

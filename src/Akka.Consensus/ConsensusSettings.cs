@@ -108,6 +108,8 @@ public sealed class ConsensusSettings
             RetryInterval = Positive(config, "transactions.retry-interval"),
             SuspicionTimeout = Positive(config, "transactions.suspicion-timeout"),
             MaxActive = AtLeastOne(config, "transactions.max-active"),
+            MaxAnswerDelay = new[] { new CommitSettings().MaxAnswerDelay, RequestTimeout / 2 }.Min(),
+            OperatorSecret = Limits.OperatorSecret,
         };
         TransactionStuckAfter = Positive(config, "transactions.stuck-after");
         ParticipantSnapshotInterval = AtLeastOne(config, "transactions.snapshot-interval");

@@ -75,6 +75,19 @@ internal class Autopilot(Roster roster, GroupSettings settings)
             : null;
     }
 
+    /// <summary>
+    /// Whether a change of voters still waits for a majority of the former ones to hand over their transactions. The wait is limited,
+    /// because the locks may need the next change. The hand-over continues without it.
+    /// </summary>
+    public virtual bool AwaitsTransactions(TimeSpan now, Membership present, MemberMonitor monitor)
+    {
+        var former = present.Members.Where(m => present.Former.Contains(m.Id)).ToList();
+        var isUrgent = present.Voters.Any(voter => now - roster.StopOf(now, voter) >= Times.HandOverPatience);
+        return !VoterPolicy.KeepsQuorum(present.Former.Length, former.Where(monitor.HasHandedOver))
+            && VoterPolicy.KeepsQuorum(present.Former.Length, former.Where(m => monitor.HasHandedOver(m) || !monitor.IsStopped(now, m)))
+            && !monitor.HasLedFor(now, isUrgent ? Times.HandOverPatience : Times.Swap);
+    }
+
     /// <summary>What to tell a stopping node. Call this only while no change of members is proposed and not yet applied.</summary>
     public virtual Advice AdviseStop(TimeSpan now, NodeId node, Membership present, MemberMonitor monitor)
     {

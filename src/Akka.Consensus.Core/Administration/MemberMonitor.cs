@@ -41,7 +41,7 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
 
         foreach (var id in _heardAt.Keys.Where(id => membership.Find(id) is null).ToList())
             _heardAt.Remove(id);
-        Role[] asked = !membership.Former.IsEmpty ? [Role.RegisterAcceptor]
+        Role[] asked = !membership.Former.IsEmpty ? [Role.RegisterAcceptor, Role.Coordinator, Role.CommitAcceptor]
             : membership.With(MemberRole.Leaving).Any() ? [Role.Coordinator, Role.CommitAcceptor]
             : [];
         foreach (var member in membership.Members)
@@ -151,6 +151,9 @@ internal sealed class MemberMonitor(LeaderRole leader, GroupSettings settings, T
 
     /// <summary>Whether a member has been silent for so long that nobody should wait for it.</summary>
     public bool IsStopped(TimeSpan now, Member member) => SilenceOf(now, member) >= GiveUpAfter;
+
+    /// <summary>Whether a member has said that the present voters have its unfinished transactions.</summary>
+    public bool HasHandedOver(Member member) => IsReady(member, Role.Coordinator) && IsReady(member, Role.CommitAcceptor);
 
     /// <summary>Whether a member's role has said that it needs no voter of an earlier configuration.</summary>
     public bool IsReady(Member member, Role role) => _ready.Contains(new RoleAddress(role, member.Id.Value));

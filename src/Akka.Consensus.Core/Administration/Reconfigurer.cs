@@ -138,7 +138,7 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
         if (present.Former.IsEmpty)
             return TryMakeStopSign(now, present) ?? TryRetire(now);
         var ready = present.With(MemberRole.Voter).Count(m => Monitor(now).IsReady(m, Role.RegisterAcceptor));
-        return IsHandedOver(ready) ? present with { Former = [] } : null;
+        return IsHandedOver(ready) && !Autopilot.AwaitsTransactions(now, present, Monitor(now)) ? present with { Former = [] } : null;
     }
 
     /// <summary>The next configuration, if all its new voters have caught up, and a majority of all its voters.</summary>
@@ -155,8 +155,7 @@ internal class Reconfigurer(NodeId self, LeaderRole leader, GroupSettings settin
     private Membership? TryRetire(TimeSpan now)
     {
         var monitor = Monitor(now);
-        var isNeeded = Membership.Members.Any(m => m.Role != MemberRole.Learner && !monitor.IsStopped(now, m)
-            && !(monitor.IsReady(m, Role.Coordinator) && monitor.IsReady(m, Role.CommitAcceptor)));
+        var isNeeded = Membership.Members.Any(m => m.Role != MemberRole.Learner && !monitor.IsStopped(now, m) && !monitor.HasHandedOver(m));
         var done = Membership.With(MemberRole.Leaving).Where(m => !isNeeded || monitor.IsStopped(now, m)).Select(m => m.Id).ToList();
         return done.Count == 0 ? null : Membership.Retire(done);
     }

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.Support;
+
 namespace Akka.Consensus.Core.AtomicCommit;
 
 /// <summary>The timeouts and limits of transactions.</summary>
@@ -21,10 +23,26 @@ internal sealed record CommitSettings
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// For Paxos Commit: when an acceptor has kept a transaction's votes for this long, it asks for the transaction to be finished.
+    /// When an acceptor has kept a transaction for this long, it asks for it to be finished. When a decision is unacknowledged for this
+    /// long, it is copied to the other voters.
     /// </summary>
     public TimeSpan MaxVoteAge { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The number of ended transactions whose outcome is remembered.</summary>
     public int MaxOutcomes { get; init; } = 10_000;
+
+    /// <summary>The maximum number of aborts that one node repeats.</summary>
+    public int MaxAborts { get; init; } = 1024;
+
+    /// <summary>How long a client's answer waits for the participants to carry out the decision.</summary>
+    public TimeSpan MaxAnswerDelay { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long a transaction has to end by itself before it is handed over.</summary>
+    public TimeSpan HandOverDelay { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>Permits an operator to end transactions.</summary>
+    public AcceptedSecret OperatorSecret { get; init; }
+
+    /// <summary>The pause before a message is repeated whose receiver may be down for days.</summary>
+    public TimeSpan BackoffAfter(int repeats) => ExponentialBackoff.After(repeats, RetryInterval, 32 * RetryInterval);
 }

@@ -2,15 +2,17 @@ using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.AtomicCommit;
 
-/// <summary>Coordinates one transaction on one node. Each protocol has its own subclass. Not thread-safe.</summary>
+/// <summary>
+/// Coordinates one transaction on one node. The subclass of its protocol reaches the decision. This class repeats the decision until the
+/// participants have acknowledged it, because a stopped entity starts only for a message. Not thread-safe.
+/// </summary>
 internal abstract class Coordinator(Transaction transaction, CommitSettings settings)
 {
-    // A participant that does not acknowledge a decision may be down for days. So the decision is resent less and less often, up to this
-    // number of retry intervals apart. The participant inquires by itself when it is back.
-    private const int MaxBackoffIntervals = 32;
-
+    private readonly SortedSet<string> _unacknowledged = new(StringComparer.Ordinal);
     private TimeSpan _sentAt;
+    private TimeSpan _answerAt;
     private int _repeats;
+    private bool _isHurried;
     private string? _reason;
 
     /// <summary>The transaction.</summary>
@@ -23,16 +25,34 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     public string? Reason => Decision == AtomicCommit.Decision.Abort ? _reason : null;
 
     /// <summary>Whether the coordinator has finished.</summary>
-    public abstract bool IsOver { get; }
+    public virtual bool IsOver => IsForgotten || (Decision is not null && _unacknowledged.Count == 0);
 
     /// <summary>Whether the decision is lost: no node knows it, and none ever will.</summary>
     public bool IsForgotten { get; protected set; }
 
-    /// <summary>The participants that the coordinator is waiting for.</summary>
-    public abstract IReadOnlyCollection<string> Awaited { get; }
+    /// <summary>The participants or nodes that the coordinator is waiting for.</summary>
+    public IReadOnlyCollection<string> Awaited => Decision is null ? Missing : _unacknowledged;
+
+    /// <summary>Whether it only repeats an abort to participants that are not known to have prepared. They may not even exist.</summary>
+    public bool IsPrecautionary => Decision == AtomicCommit.Decision.Abort && !_unacknowledged.Any(HasVoted);
 
     /// <summary>When the transaction started on this node.</summary>
     public TimeSpan BegunAt { get; private set; }
+
+    /// <summary>When this node began to deliver the decision; null before that.</summary>
+    public TimeSpan? DecidedAt { get; private set; }
+
+    /// <summary>The participants or nodes whose answers the decision needs.</summary>
+    protected abstract IReadOnlyCollection<string> Missing { get; }
+
+    /// <summary>The participants that remember a commit until all have acknowledged it.</summary>
+    protected virtual IEnumerable<string> Committers => transaction.Participants;
+
+    /// <summary>When the transaction is aborted if votes are missing.</summary>
+    protected TimeSpan Deadline { get => _isHurried ? TimeSpan.MinValue : field; set; }
+
+    /// <summary>The participants' operations; empty if this coordinator only finishes a transaction that another node began.</summary>
+    protected IReadOnlyList<Operation> Operations { get; private set; } = [];
 
     /// <summary>
     /// Whether this coordinator began the transaction itself and is still collecting votes in time. After that it may lack a quorum that
@@ -40,11 +60,8 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// </summary>
     public bool IsCollecting(TimeSpan now) => Decision is null && Operations.Count > 0 && now < Deadline;
 
-    /// <summary>When the transaction is aborted if votes are missing.</summary>
-    protected TimeSpan Deadline { get; set; }
-
-    /// <summary>The participants' operations; empty if this coordinator only finishes a transaction that another node began.</summary>
-    protected IReadOnlyList<Operation> Operations { get; private set; } = [];
+    /// <summary>Whether the client's answer still waits for the participants, so that its next request sees the outcome there.</summary>
+    public bool DelaysAnswer(TimeSpan now) => Operations.Count > 0 && _unacknowledged.Count > 0 && now < _answerAt;
 
     /// <summary>Begins the transaction.</summary>
     public virtual void Begin(TimeSpan now, IReadOnlyList<Operation> operations, TimeSpan timeout, Effects effects)
@@ -55,29 +72,79 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         SendNow(now, effects);
     }
 
-    /// <summary>Restores a stored commit after a crash.</summary>
-    public virtual void Recover(TimeSpan now, CommitDecided stored) => BegunAt = now;
+    /// <summary>Continues with a stored decision, which is sent at the next tick.</summary>
+    public void Resume(TimeSpan now, Decision decision, string? reason, IEnumerable<string> unacknowledged)
+    {
+        SetDecision(decision, reason);
+        _unacknowledged.UnionWith(unacknowledged);
+        (BegunAt, DecidedAt) = (now, now);
+    }
 
     /// <summary>Restores a transaction that was undecided before a crash.</summary>
-    public virtual void RecoverUndecided(TimeSpan now) => BegunAt = now;
+    public virtual void RecoverUndecided(TimeSpan now) => (BegunAt, Deadline) = (now, now);
+
+    /// <summary>Ends the wait for votes at the next tick.</summary>
+    public void Hurry() => _isHurried = true;
+
+    /// <summary>Stops waiting for the acknowledgements of some participants.</summary>
+    public void Release(IEnumerable<string> participants, Effects effects)
+    {
+        var before = _unacknowledged.Count;
+        _unacknowledged.ExceptWith(participants);
+        if (before > 0 && _unacknowledged.Count == 0)
+            End(effects);
+    }
 
     /// <summary>Handles the passage of time: deadlines and resends.</summary>
     public virtual void Tick(TimeSpan now, Effects effects)
     {
-        if (now - _sentAt < ExponentialBackoff.After(_repeats, settings.RetryInterval, MaxBackoffIntervals * settings.RetryInterval))
+        if (now - _sentAt < settings.BackoffAfter(_repeats))
             return;
-        SendNow(now, effects);
-        if (Decision is not null)
-            _repeats++;
+        if (Decision is null)
+        {
+            SendNow(now, effects);
+            return;
+        }
+
+        (_sentAt, _repeats) = (now, _repeats + 1);
+        SendDecision(_unacknowledged, effects);
+
+        // A participant of 0.5 acknowledges no abort, but it answers an inquiry.
+        foreach (var participant in _unacknowledged.Where(_ => Decision == AtomicCommit.Decision.Abort))
+            effects.SendWhenDurable(At(participant), new NeedDecision(transaction));
     }
 
     /// <summary>Handles a message about the transaction.</summary>
-    public abstract void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects);
+    public virtual void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
+    {
+        if (Decision is not { } decision)
+        {
+            ReceiveUndecided(now, from, message, effects);
+            return;
+        }
+
+        switch (message)
+        {
+            case Acknowledged:
+            case Decide { IsLegacy: true } or Unknown when from.Role == Role.Participant && decision == AtomicCommit.Decision.Abort:
+                Release([from.Name], effects);
+                break;
+            case NeedDecision or Voted or ThreePhase.PreCommitAcknowledged when from.Role != Role.CommitAcceptor:
+                effects.SendWhenDurable(from, new Decide(transaction, decision));
+                break;
+        }
+    }
 
     /// <summary>The address of a participant.</summary>
     protected static RoleAddress At(string participant) => new(Role.Participant, participant);
 
-    /// <summary>Sends all messages that need an answer.</summary>
+    /// <summary>Whether this coordinator has seen a participant's vote.</summary>
+    protected virtual bool HasVoted(string participant) => !Missing.Contains(participant);
+
+    /// <summary>Handles a message before the decision.</summary>
+    protected abstract void ReceiveUndecided(TimeSpan now, RoleAddress from, IMessage message, Effects effects);
+
+    /// <summary>Sends all messages whose answers the decision needs.</summary>
     protected abstract void Send(TimeSpan now, Effects effects);
 
     /// <summary>Calls <see cref="Send"/>, and restarts the retry interval.</summary>
@@ -87,9 +154,6 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         Send(now, effects);
     }
 
-    /// <summary>Asks one participant to prepare.</summary>
-    protected virtual void SendPrepare(RoleAddress to, Prepare prepare, Effects effects) => effects.Send(to, prepare);
-
     /// <summary>Records the decision. Truncates a long reason, because thousands of outcomes are remembered.</summary>
     protected void SetDecision(Decision decision, string? reason = null)
     {
@@ -98,13 +162,45 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
         _reason ??= reason is null ? null : PlainText.Shorten(reason, Transaction.MaxReasonLength);
     }
 
-    /// <summary>Asks those participants to prepare that have not voted.</summary>
+    /// <summary>Begins to send the decision to the participants that may need it.</summary>
+    protected void Deliver(TimeSpan now, IEnumerable<string> participants, Effects effects)
+    {
+        _unacknowledged.UnionWith(participants);
+        (_sentAt, DecidedAt) = (now, now);
+
+        // A participant that has missed the deadline is unlikely to acknowledge soon.
+        _answerAt = now + (now < Deadline ? settings.MaxAnswerDelay : settings.MaxAnswerDelay / 8);
+        SendDecision(_unacknowledged, effects);
+        if (_unacknowledged.Count == 0)
+            End(effects);
+    }
+
+    /// <summary>Sends the decision when it is durable.</summary>
+    protected virtual void SendDecision(IEnumerable<string> participants, Effects effects)
+    {
+        foreach (var participant in participants)
+            effects.SendWhenDurable(At(participant), new Decide(transaction, Decision!.Value));
+    }
+
+    /// <summary>No participant needs the decision any more.</summary>
+    protected virtual void End(Effects effects)
+    {
+        foreach (var participant in Committers.Where(_ => Decision == AtomicCommit.Decision.Commit))
+            effects.SendWhenDurable(At(participant), new Forget(transaction.Id));
+    }
+
+    /// <summary>Asks those participants to prepare that have not voted, once the beginning of the transaction is durable.</summary>
     protected void SendPrepare(IReadOnlyCollection<string> awaited, Effects effects)
     {
         for (var i = 0; i < Operations.Count; i++)
         {
             if (awaited.Contains(transaction.Participants[i]))
-                SendPrepare(At(transaction.Participants[i]), new Prepare(transaction, Operations[i]), effects);
+                effects.SendWhenDurable(At(transaction.Participants[i]), new Prepare(transaction, Operations[i]));
         }
     }
+
+    /// <summary>The reason for an abort at the deadline.</summary>
+    protected string NoVoteFrom(IEnumerable<string> participants) => _isHurried
+        ? "a voter stopped or was replaced before all participants had voted"
+        : $"no vote in time from {string.Join(", ", participants)}";
 }

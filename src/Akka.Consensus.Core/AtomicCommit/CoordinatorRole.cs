@@ -11,9 +11,12 @@ namespace Akka.Consensus.Core.AtomicCommit;
 /// Acts only while the node's log acceptor may vote: without the contents of a lost journal, it would report committed transactions as
 /// aborted.
 /// </remarks>
-internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, CommitSettings settings, CoordinatorState state, ulong seed)
-    : IRole
+internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, CommitSettings settings, CoordinatorState state,
+    ulong seed) : ITransactionHolder
 {
+    /// <summary>The coordinators of some present voter, which the shell chooses.</summary>
+    public static readonly RoleAddress AnyVoter = new(Role.Coordinator, "");
+
     // The back-off of a refused Paxos Commit leader, in retry intervals. It is random, up to this limit, which doubles with each refusal up
     // to a maximum.
     private const int FirstBackoff = 2;
@@ -22,6 +25,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     private readonly SeededRandom _random = new(seed);
     private readonly SortedDictionary<TransactionId, Coordinator> _active = [];
     private readonly OutcomeWaiters _waiters = new(settings);
+    private readonly ManualResolution _manual = new(self, settings, state);
     private Membership _membership = Membership.Founded(voters);
     private bool _isAdmitted;
 
@@ -43,7 +47,9 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         foreach (var begun in state.Begun)
             Add(begun).RecoverUndecided(now);
         foreach (var decided in state.Active)
-            Add(decided.Transaction).Recover(now, decided);
+            Add(decided.Transaction).Resume(now, Decision.Commit, reason: null, decided.Unacknowledged);
+        foreach (var aborted in state.Aborting)
+            Add(aborted.Undelivered!).Resume(now, Decision.Abort, aborted.KnownReason, aborted.Undelivered!.Participants);
         GetVotingStatus(effects);
     }
 
@@ -60,13 +66,15 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         }
 
         _waiters.Tick(now);
+        LimitAborts(now, effects);
         foreach (var coordinator in _active.Values.ToList())
         {
+            HandOver.Tick(now, coordinator, _membership, effects);
             coordinator.Tick(now, effects);
-            CompleteIfDecided(coordinator, effects);
-            var cannotFinish = coordinator.Decision is null && coordinator.Transaction.HasLostAcceptors(_membership);
+            CompleteIfDecided(now, coordinator, effects);
+            var cannotFinish = coordinator.Decision is null && coordinator.Transaction.IsOrphaned(_membership, self);
             if ((coordinator is Resolver || cannotFinish) && now - coordinator.BegunAt >= settings.Patience)
-                _active.Remove(coordinator.Transaction.Id); // a silent participant may never return; a client that still waits asks again
+                Remove(coordinator.Transaction.Id); // a silent participant may never return; a client that still waits asks again
         }
     }
 
@@ -96,7 +104,10 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     {
         CommitProtocol.TwoPhase => new TwoPhase.Coordinator(transaction, settings, state),
         CommitProtocol.ThreePhase => new ThreePhase.Coordinator(transaction, settings, state),
-        _ => new PaxosCommit.Coordinator(self, transaction, settings, state.NextBallot, Backoff),
+        _ => new PaxosCommit.Coordinator(self, transaction, settings, state.NextBallot, Backoff)
+        {
+            IsCoordinatorRemoved = _membership.HasRemoved(transaction.Coordinator),
+        },
     };
 
     /// <summary>Creates the resolver that finds out the outcome of a two-phase or three-phase commit for a client.</summary>
@@ -107,19 +118,21 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         ExponentialBackoff.After(refusals - 1, FirstBackoff * settings.RetryInterval, MaxBackoffIntervals * settings.RetryInterval)
             * _random.NextFraction();
 
+    private bool IsServing => _membership.IsVoter(self) && !_isLeaving;
+
     private void GetVotingStatus(Effects effects) => effects.Send(RoleAddress.Acceptor(self), new GetVotingStatus());
 
     private void Take(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
+        if (from.Role == Role.Participant)
+            _manual.Observe(now, from.Name, message);
         switch (message)
         {
-            case TakeSerial { IsSound: true } take when _membership.IsVoter(self):
+            case TakeSerial { IsSound: true } take when IsServing:
                 OnTakeSerial(take, effects);
                 break;
-            case GetReadiness asked:
-                if (asked.Configuration == _membership.Configuration
-                    && !_active.Values.Any(c => c.Transaction.DependsOnLeavingMember(_membership)))
-                    effects.Send(from, new Ready(asked.Configuration));
+            case GetReadiness asked when asked.Configuration == _membership.Configuration:
+                OnGetReadiness(now, from, effects);
                 break;
             case Run { IsSound: true } run when run.Transaction.Coordinator == self && state.MayHaveAssigned(run.Transaction.Serial):
                 if (HasOnlyVoters(run.Transaction))
@@ -130,24 +143,40 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
             case Ask { IsSound: true } ask when MayExist(ask.Transaction):
                 OnAsk(now, ask, effects);
                 break;
+            case ResolveTransaction { IsSound: true } request when request.Node == self:
+                OnResolve(now, request, effects);
+                break;
+            case Decide { IsHandOver: true, Transaction.IsSound: true } copy when from.Role == Role.Coordinator:
+                if (MayExist(copy.Transaction))
+                    OnHandOver(now, from, copy, effects);
+                break;
+            case HandedOver handed:
+                HandOver.AddHolder(handed.Transaction, from.Node);
+                break;
+            case NeedDecision { IsUrgent: true, Transaction.IsSound: true } inquiry
+                when from.Role == Role.CommitAcceptor && MayExist(inquiry.Transaction):
+                OnUrgentInquiry(now, from, inquiry, effects);
+                break;
             case ITransactionMessage { Transaction.IsSound: true } about when MayExist(about.Transaction):
                 RouteToCoordinator(now, from, about, effects);
                 break;
             case NeedDecision { Transaction: { IsSound: true } invented }:
                 effects.Send(from, new NeverBegun(invented));
                 break;
-            case TransactionRequest or ITransactionMessage:
-                break;
-            default:
-                // The acceptors' answers name instances and a ballot, not a transaction. Each coordinator recognizes its own.
-                foreach (var coordinator in _active.Values.ToList())
-                {
-                    coordinator.Receive(now, from, message, effects);
-                    CompleteIfDecided(coordinator, effects);
-                }
-
+            case not ITransactionMessage when AddresseeOf(message) is { } coordinator:
+                coordinator.Receive(now, from, message, effects);
+                CompleteIfDecided(now, coordinator, effects);
                 break;
         }
+    }
+
+    /// <summary>The receiver of a message that names only an id, or the instances of a transaction.</summary>
+    private Coordinator? AddresseeOf(IMessage message)
+    {
+        if (message is Waiting waiting)
+            return _active.GetValueOrDefault(waiting.Id);
+        return PaxosCommit.VoteValue.NameIn(message) is { } name && _active.TryGetValue(PaxosCommit.VoteValue.IdIn(name), out var active)
+            && PaxosCommit.VoteValue.NameOf(active.Transaction) == name ? active : null;
     }
 
     /// <summary>
@@ -159,7 +188,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
 
     /// <summary>A transaction does not begin with a node that has left since its number was taken: that node may stop any time.</summary>
     private bool HasOnlyVoters(Transaction transaction) =>
-        _membership.Configuration == 0 || transaction.Acceptors.Append(self).All(_membership.IsVoter);
+        !_isLeaving && (_membership.Configuration == 0 || transaction.Acceptors.Append(self).All(_membership.IsVoter));
 
     private void OnTakeSerial(TakeSerial take, Effects effects)
     {
@@ -184,7 +213,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         var coordinator = Add(run.Transaction);
         Await(now, run, coordinator, effects);
         coordinator.Begin(now, run.Operations, run.Timeout, effects);
-        CompleteIfDecided(coordinator, effects);
+        CompleteIfDecided(now, coordinator, effects);
     }
 
     private void OnAsk(TimeSpan now, Ask ask, Effects effects)
@@ -260,7 +289,7 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
             if (!coordinator.Transaction.Equals(transaction))
                 return; // forged: its participants or acceptors differ
             coordinator.Receive(now, from, message, effects);
-            CompleteIfDecided(coordinator, effects);
+            CompleteIfDecided(now, coordinator, effects);
             return;
         }
 
@@ -273,6 +302,16 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
     private void OnUnknown(TimeSpan now, RoleAddress from, ITransactionMessage message, Effects effects)
     {
         var transaction = message.Transaction;
+        if (message is Acknowledged { Decision: Decision.Abort })
+            return;
+        if (message is Acknowledged && transaction.Protocol != CommitProtocol.PaxosCommit && transaction.Coordinator != self)
+        {
+            // The participant still remembers the commit, so others may lack it.
+            if (transaction.IsOrphaned(_membership, self))
+                TryKeep(now, transaction, Decision.Commit, effects);
+            return;
+        }
+
         if (state.Find(transaction) is { } ended)
             AnswerFromOutcome(from, message, ended, effects);
         else if (transaction.Protocol == CommitProtocol.PaxosCommit)
@@ -283,14 +322,24 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
             AnswerAsUnknown(now, from, transaction, effects);
     }
 
-    private static void AnswerFromOutcome(RoleAddress from, ITransactionMessage message, TransactionResult ended, Effects effects)
+    private void AnswerFromOutcome(RoleAddress from, ITransactionMessage message, TransactionResult ended, Effects effects)
     {
         if (from.Role == Role.CommitAcceptor)
-            effects.Send(from, new PaxosCommit.ForgetVotes(message.Transaction, ended.Decision, ended.Reason));
+            ReleaseVotes(from, message, ended, effects);
         else if (message is Acknowledged)
             effects.SendWhenDurable(from, new Forget(ended.Id));
         else if (message is Voted or NeedDecision)
             effects.SendWhenDurable(from, new Decide(message.Transaction, ended.Decision));
+    }
+
+    /// <summary>See the remarks of <see cref="PaxosCommit.Coordinator"/> for who may have votes forgotten.</summary>
+    private void ReleaseVotes(RoleAddress acceptor, ITransactionMessage message, TransactionResult ended, Effects effects)
+    {
+        var transaction = message.Transaction;
+        if (transaction.Coordinator == self || _membership.HasRemoved(transaction.Coordinator))
+            effects.Send(acceptor, new PaxosCommit.ForgetVotes(transaction, ended.Decision, ended.Reason));
+        else if (message is NeedDecision { IsUrgent: true })
+            effects.Send(acceptor, new HandedOver(transaction, _membership.Configuration));
     }
 
     /// <summary>
@@ -309,29 +358,27 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         if (transaction.Protocol != CommitProtocol.TwoPhase)
             return;
         var decide = new Decide(transaction, Decision.Abort);
-        state.Close(TransactionResult.Of(transaction, decide.Decision, "its coordinator had crashed before it had decided"), effects);
+        state.Close(TransactionResult.Of(transaction, decide.Decision, TwoPhase.Coordinator.Crashed), effects);
         effects.SendWhenDurable(from, decide);
         if (!_active.TryGetValue(transaction.Id, out var resolver) || resolver.Transaction.Nonce != transaction.Nonce)
             return;
         resolver.Receive(now, from, decide, effects);
-        CompleteIfDecided(resolver, effects);
+        CompleteIfDecided(now, resolver, effects);
     }
 
     /// <summary>Takes over a transaction of Paxos Commit, which any node can finish.</summary>
     private void Adopt(TimeSpan now, RoleAddress from, ITransactionMessage message, Effects effects)
     {
         var room = from.Role == Role.CommitAcceptor ? RoomForLeftovers : settings.MaxActive;
-        if (from.Role == Role.CommitAcceptor && Load >= room)
-            effects.Send(from, new Waiting(message.Transaction.Id));
-
-        // Participants acknowledge only commits. An abort would end at once, and leave nothing to finish.
-        var needsLeader = message is NeedDecision or Acknowledged { Decision: Decision.Commit };
-        if (!needsLeader || Load >= room || _active.ContainsKey(message.Transaction.Id))
+        if (message is not (NeedDecision or Acknowledged) || Load >= room || _active.ContainsKey(message.Transaction.Id))
             return;
+
+        // Unlike a participant, an acceptor has not found the coordinator silent. It may still be waiting for votes.
+        var asksFirst = from.Role == Role.CommitAcceptor && message.Transaction.Coordinator != self;
         var coordinator = Add(message.Transaction);
-        coordinator.Begin(now, [], TimeSpan.Zero, effects);
+        coordinator.Begin(now, [], asksFirst ? 2 * settings.RetryInterval : TimeSpan.Zero, effects);
         coordinator.Receive(now, from, message, effects);
-        CompleteIfDecided(coordinator, effects);
+        CompleteIfDecided(now, coordinator, effects);
     }
 
     private Coordinator Add(Transaction transaction)
@@ -341,34 +388,45 @@ internal class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters, Commit
         return coordinator;
     }
 
+    private bool Remove(TransactionId id)
+    {
+        HandOver.Remove(id);
+        return _active.Remove(id);
+    }
+
     private void Await(TimeSpan now, TransactionRequest request, Coordinator coordinator, Effects effects)
     {
         var client = RoleAddress.Client(request.Client);
-        if (_waiters.Add(now, coordinator.Transaction.Id, client, request.Number) && coordinator.IsCollecting(now))
+        if (request is Ask ask && coordinator.Decision == Decision.Abort)
+            coordinator.Release(ask.NonParticipants, effects);
+        if (request is Ask && coordinator.Decision is { } decision)
+            effects.SendWhenDurable(client, new Outcome(request.Number, decision, coordinator.Reason));
+        else if (_waiters.Add(now, coordinator.Transaction.Id, client, request.Number)
+            && (coordinator.IsCollecting(now) || coordinator.DelaysAnswer(now)))
             effects.Send(client, new UnderWay(request.Number));
-        CompleteIfDecided(coordinator, effects);
+        CompleteIfDecided(now, coordinator, effects);
     }
 
     /// <summary>Tells the decision to the waiting clients, and removes the transaction if it is over.</summary>
-    private void CompleteIfDecided(Coordinator coordinator, Effects effects)
+    private void CompleteIfDecided(TimeSpan now, Coordinator coordinator, Effects effects)
     {
         var transaction = coordinator.Transaction;
         if (coordinator.IsForgotten)
         {
             foreach (var (client, number) in _waiters.Take(transaction.Id))
                 effects.SendWhenDurable(client, new OutcomeForgotten(number));
-            _active.Remove(transaction.Id);
+            Remove(transaction.Id);
             return;
         }
 
-        if (coordinator.Decision is not { } decision)
+        if (coordinator.Decision is not { } decision || coordinator.DelaysAnswer(now))
             return;
         var outcome = TransactionResult.Of(transaction, decision, coordinator.Reason);
         if (coordinator is Resolver && transaction.Coordinator == self)
             state.Close(outcome, effects);
         foreach (var (client, number) in _waiters.Take(transaction.Id))
             effects.SendWhenDurable(client, new Outcome(number, decision, coordinator.Reason));
-        if (coordinator.IsOver && _active.Remove(transaction.Id))
+        if (coordinator.IsOver && Remove(transaction.Id))
             state.End(outcome, effects);
     }
 }

@@ -4,7 +4,7 @@ using Akka.Consensus.Core.Support;
 namespace Akka.Consensus.Core.AtomicCommit;
 
 /// <summary>
-/// The durable state of a node's coordinators: the commits that some participants have not acknowledged, the outcomes of recent
+/// The durable state of a node's coordinators: the decisions that some participants have not acknowledged, the outcomes of recent
 /// transactions, and the rounds that may have been used. Not thread-safe.
 /// </summary>
 internal class CoordinatorState
@@ -12,6 +12,7 @@ internal class CoordinatorState
     private readonly CommitSettings _settings;
     private readonly SortedDictionary<TransactionId, Transaction> _begun = [];
     private readonly SortedDictionary<TransactionId, CommitDecided> _active = [];
+    private readonly SortedDictionary<TransactionId, AbortDecided> _aborting = [];
     private readonly ForgottenSerials _forgotten = new();
     private readonly ForgottenSerials _checkpointed = new();
     private readonly RecentOutcomes<TransactionId, TransactionResult> _ended;
@@ -35,11 +36,14 @@ internal class CoordinatorState
         }
     }
 
-    /// <summary>The undecided transactions of three-phase commit.</summary>
+    /// <summary>The undecided transactions of two-phase and three-phase commit.</summary>
     public IReadOnlyCollection<Transaction> Begun => _begun.Values;
 
     /// <summary>The commits that some participants have not acknowledged.</summary>
     public IReadOnlyCollection<CommitDecided> Active => _active.Values;
+
+    /// <summary>The aborts that some participants have not acknowledged.</summary>
+    public IReadOnlyCollection<AbortDecided> Aborting => _aborting.Values;
 
     /// <summary>The number of remembered outcomes.</summary>
     public int OutcomeCount => _ended.Count;
@@ -85,10 +89,19 @@ internal class CoordinatorState
     public Ballot NextBallot(Ballot seen, Effects effects) => _rounds.Next(seen, effects);
 
     /// <summary>Stores that a transaction has begun. Send messages about it only when that is durable.</summary>
-    public void Begin(Transaction transaction, Effects effects) => Store(new TransactionBegun(transaction), effects);
+    public virtual void Begin(Transaction transaction, Effects effects) => Store(new TransactionBegun(transaction), effects);
 
-    /// <summary>Stores a commit. Send messages about it only when that is durable.</summary>
-    public virtual void Commit(CommitDecided commit, Effects effects) => Store(commit, effects);
+    /// <summary>Stores a decision for delivery, unless it is stored already. Send messages about it only when that is durable.</summary>
+    public virtual void Decide(Transaction transaction, Decision decision, string? reason, IEnumerable<string> unacknowledged,
+        Effects effects)
+    {
+        if (IsDelivering(transaction.Id, transaction.Nonce))
+            return;
+        IEvent decided = decision == Decision.Commit
+            ? new CommitDecided(transaction, [.. unacknowledged])
+            : new AbortDecided(transaction.Id, transaction.Nonce, transaction.SerialNumber, reason ?? "") { Undelivered = transaction };
+        Store(decided, effects);
+    }
 
     /// <summary>
     /// Stores the outcome of a transaction that needs no acknowledgements. Send messages about it only when that is durable.
@@ -99,14 +112,17 @@ internal class CoordinatorState
             Store(EventOf(outcome), effects);
     }
 
-    /// <summary>Records the end of a transaction. For a stored commit, also stores the end.</summary>
+    /// <summary>Records the end of a transaction. For a stored decision, also stores the end.</summary>
     public void End(TransactionResult ended, Effects effects)
     {
-        if (_active.TryGetValue(ended.Id, out var active) && active.Transaction.Nonce == ended.Nonce)
+        if (IsDelivering(ended.Id, ended.Nonce))
             Store(EventOf(ended), effects);
         else
             _ended.Add(ended);
     }
+
+    private bool IsDelivering(TransactionId id, long nonce) =>
+        _active.GetValueOrDefault(id)?.Transaction.Nonce == nonce || _aborting.GetValueOrDefault(id)?.Nonce == nonce;
 
     private static IEvent EventOf(TransactionResult outcome) => outcome.Decision == Decision.Commit
         ? new CommitEnded(outcome.Id, outcome.Nonce, outcome.Serial)
@@ -120,7 +136,7 @@ internal class CoordinatorState
 
     private void Write(IEvent change, Effects effects)
     {
-        if (_rows < 2 * (_settings.MaxOutcomes + _active.Count + _begun.Count))
+        if (_rows < 2 * (_settings.MaxOutcomes + _active.Count + _aborting.Count + _begun.Count))
             effects.Persist(change);
         else
             Checkpoint(effects);
@@ -129,8 +145,9 @@ internal class CoordinatorState
     private void Checkpoint(Effects effects)
     {
         _checkpointed.Restore(_forgotten.Items);
-        effects.Persist(new CoordinatorCheckpoint(_rounds.LastReserved, [.. _begun.Values], [.. _active.Values], [.. _ended.Items],
-            _forgotten.Items));
+        var kept = new CoordinatorCheckpoint(_rounds.LastReserved, [.. _begun.Values], [.. _active.Values], [.. _ended.Items],
+            _forgotten.Items);
+        effects.Persist(kept with { Aborting = [.. _aborting.Values] });
         _rows = 0;
     }
 
@@ -146,10 +163,16 @@ internal class CoordinatorState
                 _begun.Remove(decided.Transaction.Id);
                 _active[decided.Transaction.Id] = decided;
                 break;
+            case AbortDecided { Undelivered: not null } aborted:
+                _begun.Remove(aborted.Id);
+                _aborting[aborted.Id] = aborted;
+                break;
             case AbortDecided aborted:
+                if (IsDelivering(aborted.Id, aborted.Nonce))
+                    _aborting.Remove(aborted.Id);
                 if (_begun.TryGetValue(aborted.Id, out var undecided) && undecided.Nonce == aborted.Nonce)
                     _begun.Remove(aborted.Id);
-                _ended.Add(new TransactionResult(aborted.Id, aborted.Nonce, aborted.Serial, Decision.Abort, aborted.Reason));
+                _ended.Add(new TransactionResult(aborted.Id, aborted.Nonce, aborted.Serial, Decision.Abort, aborted.KnownReason));
                 break;
             case CommitEnded ended:
                 _active.Remove(ended.Id);
@@ -168,6 +191,7 @@ internal class CoordinatorState
     {
         _begun.Clear();
         _active.Clear();
+        _aborting.Clear();
         _ended.Clear();
         _forgotten.Restore(kept.Forgotten);
         _rows = 0;
@@ -176,6 +200,8 @@ internal class CoordinatorState
             _begun[begun.Id] = begun;
         foreach (var active in kept.Active)
             _active[active.Transaction.Id] = active;
+        foreach (var aborted in kept.Aborting)
+            _aborting[aborted.Id] = aborted;
         foreach (var ended in kept.Ended)
             _ended.Add(ended);
     }

@@ -1,6 +1,6 @@
 namespace Akka.Consensus.Core.AtomicCommit;
 
-/// <summary>A coordinator has begun a three-phase commit. Stored before any participant is asked to prepare.</summary>
+/// <summary>A coordinator has begun a two-phase or three-phase commit. Stored before any participant is asked to prepare.</summary>
 internal sealed record TransactionBegun(Transaction Transaction) : IEvent;
 
 /// <summary>A coordinator decided to commit. Transactions without this event are presumed aborted.</summary>
@@ -9,10 +9,16 @@ internal sealed record TransactionBegun(Transaction Transaction) : IEvent;
 internal sealed record CommitDecided(Transaction Transaction, IReadOnlyList<string> Unacknowledged) : IEvent;
 
 /// <summary>
-/// A transaction was aborted, which needs no acknowledgement. Stored before anyone is told, so that a request resent after a crash does not
-/// run the transaction again.
+/// A transaction was aborted. Stored before anyone is told, so that a request resent after a crash does not run the transaction again.
 /// </summary>
-internal sealed record AbortDecided(TransactionId Id, long Nonce, SerialNumber Serial, string Reason) : IEvent;
+internal sealed record AbortDecided(TransactionId Id, long Nonce, SerialNumber Serial, string Reason) : IEvent
+{
+    /// <summary>The transaction, if participants have yet to acknowledge the abort. Then the event is stored again without it.</summary>
+    public Transaction? Undelivered { get; init; }
+
+    /// <summary>Null if the decision has come from another node, without its reason.</summary>
+    public string? KnownReason => Reason.Length > 0 ? Reason : null;
+}
 
 /// <summary>Every participant has acknowledged a commit, or there was nothing to commit.</summary>
 internal sealed record CommitEnded(TransactionId Id, long Nonce, SerialNumber Serial) : IEvent;
@@ -22,13 +28,17 @@ internal sealed record RoundsReserved(long Round) : IEvent;
 
 /// <summary>A checkpoint of the state of a node's coordinators. Replaces all earlier events.</summary>
 /// <param name="Round">The highest round that may have been used.</param>
-/// <param name="Begun">The undecided transactions of three-phase commit.</param>
+/// <param name="Begun">The undecided transactions of two-phase and three-phase commit.</param>
 /// <param name="Active">The commits that some participants have not acknowledged.</param>
 /// <param name="Ended">The outcomes of recent transactions, oldest first.</param>
 /// <param name="Forgotten">For each coordinator, the serial number up to which transactions may have been forgotten.</param>
 internal sealed record CoordinatorCheckpoint(long Round, IReadOnlyList<Transaction> Begun, IReadOnlyList<CommitDecided> Active,
     IReadOnlyList<TransactionResult> Ended,
-    IReadOnlyList<SerialNumber> Forgotten) : ICheckpoint;
+    IReadOnlyList<SerialNumber> Forgotten) : ICheckpoint
+{
+    /// <summary>The aborts that some participants have not acknowledged.</summary>
+    public IReadOnlyList<AbortDecided> Aborting { get; init; } = [];
+}
 
 /// <summary>A participant is able to commit and to abort: it votes yes.</summary>
 /// <param name="Transaction">The transaction.</param>

@@ -8,7 +8,8 @@ namespace Akka.Consensus.Core.AtomicCommit;
 //   phase 2   coordinator --Decide--> participants --Acknowledged--> coordinator
 //   the end   coordinator --Forget--> participants                              all have acknowledged, so nobody will ask again
 //   doubt     participant --NeedDecision--> coordinator --Decide, Waiting--> participant
-//             participant --NeedDecision--> other participants --Decide, Waiting--> participant      two-phase commit only
+//             participant --NeedDecision--> other participants --Decide, Waiting--> participant      and any voter, after a while
+//   hand-over coordinator --Decide--> other voters --HandedOver--> coordinator    they deliver the decision too
 //   asking    client --Ask--> coordinator --Outcome--> client                       or any other voter, if the coordinator is silent
 //   waiting   client --Run or Ask, resent--> coordinator --UnderWay--> client
 //   made up   node with a transaction that its coordinator never numbered --NeedDecision--> coordinator --NeverBegun--> node
@@ -64,7 +65,11 @@ internal sealed record Run(ClientId Client, long Number, Transaction Transaction
 }
 
 /// <summary>Asks for the outcome of a transaction.</summary>
-internal sealed record Ask(ClientId Client, long Number, Transaction Transaction) : TransactionRequest(Client, Number, Transaction);
+internal sealed record Ask(ClientId Client, long Number, Transaction Transaction) : TransactionRequest(Client, Number, Transaction)
+{
+    /// <summary>The enlisted actors that cannot vote, and so will never acknowledge an abort.</summary>
+    public IReadOnlyList<string> NonParticipants { get; init; } = [];
+}
 
 /// <summary>The outcome of a transaction.</summary>
 /// <param name="Number">The request.</param>
@@ -79,8 +84,8 @@ internal sealed record OutcomeForgotten(long Number) : IReply;
 internal sealed record IdInUse(long Number) : IReply;
 
 /// <summary>
-/// The request was received before, and the transaction is still waiting for votes. This shows the client that the coordinator is alive, so
-/// it need not ask another node.
+/// The request was received before, and the transaction is waiting for participants. This shows the client that the coordinator is alive,
+/// so it need not ask another node.
 /// </summary>
 internal sealed record UnderWay(long Number) : IMessage;
 
@@ -101,7 +106,20 @@ internal sealed record Prepare(Transaction Transaction, Operation Operation) : I
 internal sealed record Voted(Transaction Transaction, Vote Vote, string? Reason) : ITransactionMessage;
 
 /// <summary>The decision, which is final.</summary>
-internal sealed record Decide(Transaction Transaction, Decision Decision) : ITransactionMessage;
+internal sealed record Decide(Transaction Transaction, Decision Decision) : ITransactionMessage
+{
+    /// <summary>Whether the sender has 0.5 or earlier, which neither sends nor expects the acknowledgement of an abort.</summary>
+    public bool IsLegacy { get; init; }
+
+    /// <summary>Whether the receiver, a voter, is to store and deliver the decision. A voter of 0.5 ignores that.</summary>
+    public bool IsHandOver { get; init; }
+}
+
+/// <summary>
+/// To a coordinator: the sender has stored the decision. To an acceptor: a majority of this configuration's voters has, or the transaction
+/// has ended.
+/// </summary>
+internal sealed record HandedOver(Transaction Transaction, long Configuration) : ITransactionMessage;
 
 /// <summary>A participant has durably carried out the decision.</summary>
 internal sealed record Acknowledged(Transaction Transaction, Decision Decision) : ITransactionMessage;
@@ -110,7 +128,11 @@ internal sealed record Acknowledged(Transaction Transaction, Decision Decision) 
 internal sealed record Forget(TransactionId Id) : IMessage;
 
 /// <summary>Asks for the decision: sent by a participant in doubt, another coordinator, or an acceptor with old votes.</summary>
-internal sealed record NeedDecision(Transaction Transaction) : ITransactionMessage;
+internal sealed record NeedDecision(Transaction Transaction) : ITransactionMessage
+{
+    /// <summary>Whether an acceptor asks its own node to hand the transaction over.</summary>
+    public bool IsUrgent { get; init; }
+}
 
 /// <summary>
 /// The sender does not know the decision and never will: it may have forgotten the transaction, or left it as read-only. This alone does

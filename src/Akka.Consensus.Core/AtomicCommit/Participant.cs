@@ -26,8 +26,8 @@ internal enum BranchState
 /// <summary>One transaction of one participant. Each protocol has its own subclass. Not thread-safe.</summary>
 internal abstract class Participant(string name, Transaction transaction, Operation operation, CommitSettings settings)
 {
-    // As for the coordinator's decisions: other nodes may be down for days before all have acknowledged.
-    private const int MaxBackoffIntervals = 32;
+    // After so many repeated acknowledgements, the transaction's own nodes may be gone. Every second one then goes to any voter.
+    private const int RepeatsBeforeAnyVoter = 3;
 
     private int _unanswered;
     private int _repeats;
@@ -135,17 +135,20 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     /// <summary>Handles the passage of time: resends.</summary>
     public void Tick(TimeSpan now, Effects effects)
     {
-        if (now - AskedAt < ExponentialBackoff.After(_repeats, settings.RetryInterval, MaxBackoffIntervals * settings.RetryInterval))
+        if (now - AskedAt < settings.BackoffAfter(_repeats))
             return;
         AskedAt = now;
         if (IsInDoubt)
         {
+            if (AreVotersSilent(now))
+                effects.Send(CoordinatorRole.AnyVoter, new NeedDecision(transaction));
             InquireDecision(now, effects);
         }
         else if (State == BranchState.Done)
         {
+            if (++_repeats > RepeatsBeforeAnyVoter && int.IsEvenInteger(_repeats))
+                ToldBy = CoordinatorRole.AnyVoter;
             SendAcknowledgement(effects);
-            _repeats++;
         }
     }
 
@@ -164,4 +167,14 @@ internal abstract class Participant(string name, Transaction transaction, Operat
     /// running, but has a cost: a participant that has not voted yet refuses, which aborts the transaction.
     /// </summary>
     protected bool IsCoordinatorSilent => _unanswered >= 2;
+
+    /// <summary>Whether no node has answered for so long that those of the transaction may have been replaced.</summary>
+    protected bool AreVotersSilent(TimeSpan now) => IsCoordinatorSilent && now - HeardAt >= settings.SuspicionTimeout;
+
+    /// <summary>A participant that knows the decision tells it, and one that has not voted aborts.</summary>
+    protected void AskOtherParticipants(Effects effects)
+    {
+        foreach (var peer in transaction.Participants.Where(p => p != name))
+            effects.Send(new RoleAddress(Role.Participant, peer), new NeedDecision(transaction));
+    }
 }

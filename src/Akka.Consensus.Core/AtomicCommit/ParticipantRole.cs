@@ -223,11 +223,11 @@ internal partial class ParticipantRole : IRole
     private void OnDecide(TimeSpan now, RoleAddress from, Decide decide, Effects effects)
     {
         var transaction = decide.Transaction;
-        if (_left.Find(transaction.Id, transaction.Nonce) is not null)
+        if (from.Role != Role.Coordinator && _left.Find(transaction.Id, transaction.Nonce) is not null)
             return;
         if (BranchOf(transaction) is not { } branch)
         {
-            // This participant was not asked to prepare, voted no, or has forgotten the transaction.
+            // This participant was not asked to prepare, voted no or read-only, or has forgotten the transaction.
             branch = NewBranch(transaction, Operation.None);
             if (IsNew(transaction))
                 OnDecisionWithoutVote(decide, effects);
@@ -235,7 +235,7 @@ internal partial class ParticipantRole : IRole
         }
 
         branch.AskedAt = now;
-        if (from.Role == Role.Coordinator)
+        if (from.Role == Role.Coordinator && decide is not { IsLegacy: true, Decision: Decision.Abort })
             branch.ToldBy = from;
         branch.Learn(decide.Decision);
         if (branch.State == BranchState.Done)
@@ -380,7 +380,7 @@ internal partial class ParticipantRole : IRole
 
     private static void Acknowledge(Participant branch, Effects effects)
     {
-        if (branch.Decision == Decision.Commit)
+        if (branch.Decision == Decision.Commit || branch.ToldBy is not null)
             branch.SendAcknowledgement(effects);
     }
 }

@@ -27,13 +27,10 @@ internal class Resolver : Coordinator
     }
 
     /// <inheritdoc/>
-    public override bool IsOver => Decision is not null || IsForgotten;
+    protected override IReadOnlyCollection<string> Missing => _unheard;
 
     /// <inheritdoc/>
-    public override IReadOnlyCollection<string> Awaited => _unheard;
-
-    /// <inheritdoc/>
-    public override void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
+    protected override void ReceiveUndecided(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         if (message is Decide decide)
             SetDecision(decide.Decision, decide.Decision == AtomicCommit.Decision.Abort ? "it was not begun, or aborted" : null);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Akka.Consensus.Core.Configuration;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Support;
 
@@ -89,13 +88,12 @@ internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol 
         && Participants.Distinct(StringComparer.Ordinal).Count() == Participants.Length
         && (Protocol == CommitProtocol.PaxosCommit) == (Acceptors.Length > 0) && Acceptors.Distinct().Count() == Acceptors.Length;
 
-    /// <summary>Whether its coordinator or an acceptor is leaving. A transaction keeps the nodes with which it began.</summary>
-    public bool DependsOnLeavingMember(Membership membership) =>
-        Acceptors.Append(Coordinator).Any(n => membership.Find(n)?.Role == MemberRole.Leaving) && !HasLostAcceptors(membership);
+    /// <summary>The nodes of which a majority is needed for the decision.</summary>
+    public ImmutableArray<NodeId> Deciders => Acceptors.IsEmpty ? [Coordinator] : Acceptors;
 
-    /// <summary>Whether a decision would need acceptors that were removed. They answer only if an operator starts them again.</summary>
-    public bool HasLostAcceptors(Membership membership) =>
-        !Acceptors.IsEmpty && 2 * Acceptors.Count(membership.Retired.Contains) >= Acceptors.Length;
+    /// <summary>Whether the decision would need nodes that were removed. The asking node runs, even if it was removed.</summary>
+    public bool IsOrphaned(Membership membership, NodeId self) =>
+        2 * Deciders.Count(node => node != self && membership.HasRemoved(node)) >= Deciders.Length;
 
     /// <inheritdoc/>
     public bool Equals(Transaction? other) => other is not null && (Id, Nonce, Protocol, Coordinator, Serial)

@@ -12,7 +12,7 @@ namespace Akka.Consensus.Core.Members;
 /// <list type="number">
 /// <item>The new nodes become learners, and <see cref="Target"/> names the next voters.</item>
 /// <item>When they have caught up, the stop-sign begins the next <see cref="Configuration"/>.</item>
-/// <item>When a majority of the new voters has the log and the registers, <see cref="Former"/> is cleared.</item>
+/// <item>When a majority of the new voters has the log, the registers and the transactions, <see cref="Former"/> is cleared.</item>
 /// <item>When no transaction needs a leaving member, it is <see cref="Retired"/>.</item>
 /// </list>
 /// </remarks>
@@ -171,6 +171,10 @@ internal sealed record Membership
 
     /// <summary>Whether this node is a voter.</summary>
     public bool IsVoter(NodeId id) => Find(id)?.Role == MemberRole.Voter;
+
+    /// <summary>Whether a node was removed. An incarnation may have been dropped from a full <see cref="Retired"/>.</summary>
+    public bool HasRemoved(NodeId id) =>
+        Retired.Contains(id) || (Retired.Length >= KeptIncarnations && NodeName.IsIncarnation(id) && Find(id) is null);
 
     /// <summary>Tells a node that it may fetch the log, or that it was removed.</summary>
     public MembershipNotice NoticeFor(NodeId id) =>

@@ -6,7 +6,7 @@ using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus.Actors;
 
-/// <summary>The active transactions of the coordinators, acceptors and participants in this process. Thread-safe.</summary>
+/// <summary>The active transactions of the coordinators and participants in this process. Thread-safe.</summary>
 internal sealed class ActiveTransactions : IExtension
 {
     /// <summary>
@@ -18,7 +18,8 @@ internal sealed class ActiveTransactions : IExtension
 
     private readonly ConcurrentDictionary<string, IReadOnlyList<Entry>> _entries = new();
 
-    private sealed record Entry(TransactionId Id, CommitProtocol Protocol, string State, TimeSpan Since, string Awaited);
+    private sealed record Entry(TransactionId Id, CommitProtocol Protocol, string State, TimeSpan Since, string Awaited,
+        bool IsPrecautionary = false);
 
     /// <summary>Gets the instance of an ActorSystem.</summary>
     public static ActiveTransactions Get(ActorSystem system) => system.WithExtension<ActiveTransactions, Provider>();
@@ -36,25 +37,20 @@ internal sealed class ActiveTransactions : IExtension
     /// Replaces the entries of a node's coordinators. The cost grows with the number of transactions, so do not call this for each message.
     /// </summary>
     public void Update(string name, IEnumerable<(Coordinator Coordinator, TimeSpan Since)> coordinators) =>
-        Update(name, [.. coordinators.OrderBy(c => c.Since).Take(MaxItems)
+        Update(name, [.. coordinators.OrderBy(c => (c.Coordinator.IsPrecautionary, c.Since)).Take(MaxItems)
         .Select(c => new Entry(c.Coordinator.Transaction.Id, c.Coordinator.Transaction.Protocol, NameOf(c.Coordinator.Decision), c.Since,
-            Shorten(string.Join(", ", c.Coordinator.Awaited))))]);
+            Shorten(string.Join(", ", c.Coordinator.Awaited)), c.Coordinator.IsPrecautionary))]);
 
-    /// <summary>Replaces the entries of a node's acceptor.</summary>
-    public void Update(string name, IEnumerable<(Transaction Transaction, TimeSpan Since)> votes) =>
-        Update(name, [.. votes.OrderBy(v => v.Since).Take(MaxItems)
-        .Select(v => new Entry(v.Transaction.Id, v.Transaction.Protocol, "votes stored", v.Since,
-            Shorten(string.Join(", ", v.Transaction.Participants))))]);
-
-    /// <summary>Removes the entries of a stopped participant, acceptor or coordinator.</summary>
+    /// <summary>Removes the entries of a stopped participant or coordinator.</summary>
     public void Forget(string name) => _entries.TryRemove(name, out _);
 
     /// <summary>All active transactions.</summary>
     public IReadOnlyList<TransactionStatus> List() =>
         [.. _entries.OrderBy(e => e.Key, StringComparer.Ordinal).SelectMany(e => e.Value.Select(t => StatusOf(e.Key, t)))];
 
-    /// <summary>The oldest active transaction; null if there is none.</summary>
-    public TransactionStatus? Oldest => _entries.Select(e => StatusOf(e.Key, e.Value[0])).MaxBy(t => t.Age);
+    /// <summary>The oldest active transaction that is not <see cref="Coordinator.IsPrecautionary"/>; null if there is none.</summary>
+    public TransactionStatus? Oldest =>
+        _entries.Where(e => !e.Value[0].IsPrecautionary).Select(e => StatusOf(e.Key, e.Value[0])).MaxBy(t => t.Age);
 
     /// <summary>Describes the oldest transaction if it has reached an age; otherwise null.</summary>
     public string? DescribeStuck(TimeSpan age) => Oldest is { } oldest && oldest.Age >= age

@@ -66,6 +66,7 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers
     {
         RegisterRequest => Role.RegisterLearner,
         FetchBackup => Role.Learner,
+        ResolveTransaction => Role.Coordinator,
         ListVotes => Role.RegisterAcceptor,
         _ => Role.Proposer,
     };

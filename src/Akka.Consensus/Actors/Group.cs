@@ -16,6 +16,7 @@ internal sealed class Group : UntypedActor
     private readonly Consensus _consensus;
     private readonly Router _router;
     private readonly VoterCores _cores;
+    private readonly Retirement _retirement;
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
     // The children that must keep running, each with the action that starts it again.
@@ -25,6 +26,7 @@ internal sealed class Group : UntypedActor
     {
         _consensus = consensus;
         _router = router;
+        _retirement = new Retirement(Context.System, consensus, Self, _log);
         var settings = consensus.Settings;
         var quorum = settings.StartsOutside ? Quorum.None : Quorum.Majority(settings.Members);
         _cores = new VoterCores(settings.NodeId, quorum, settings, consensus.StateMachines, Random.Shared)
@@ -43,7 +45,7 @@ internal sealed class Group : UntypedActor
         Supervise(Role.RegisterProposer, _cores.NewRegisterProposer);
         Supervise(Role.RegisterLearner, _cores.NewRegisterLearner);
         var active = ActiveTransactions.Get(Context.System);
-        Supervise(Role.CommitAcceptor, _ => NewCommitAcceptor(active));
+        Supervise(Role.CommitAcceptor, _cores.NewCommitAcceptor);
         Supervise(Role.Coordinator, _ => NewCoordinator(active));
         OpenGateway();
     }
@@ -54,7 +56,7 @@ internal sealed class Group : UntypedActor
     private RoleIncarnation NewAcceptor(ILoggingAdapter log)
     {
         var acceptor = _cores.NewAcceptor();
-        return new RoleIncarnation(acceptor, new AcceptorHooks(acceptor, _consensus, log));
+        return new RoleIncarnation(acceptor, new AcceptorHooks(acceptor, _consensus, _retirement.Begin, log));
     }
 
     private RoleIncarnation NewProposer(ILoggingAdapter log)
@@ -62,12 +64,6 @@ internal sealed class Group : UntypedActor
         var proposer = _cores.NewProposer();
         return new RoleIncarnation(proposer, new LeaderHooks(proposer, _consensus, _router, log,
             new QuorumLog(_consensus.Settings, Context.System.ConsensusLog("quorum"))));
-    }
-
-    private RoleIncarnation NewCommitAcceptor(ActiveTransactions active)
-    {
-        var acceptor = _cores.NewCommitAcceptor();
-        return new RoleIncarnation(acceptor, new CommitAcceptorHooks(acceptor.Votes, _consensus.Settings, active));
     }
 
     private RoleIncarnation NewCoordinator(ActiveTransactions active)
@@ -85,6 +81,9 @@ internal sealed class Group : UntypedActor
                 break;
             case HandOverLeadership:
                 _router.Local(Role.Proposer)?.Forward(message);
+                break;
+            case TransactionHandOver handOver:
+                _router.Local(handOver.Role)?.Forward(message);
                 break;
             case NodeAnnouncement greeting:
                 Announce(greeting);

@@ -117,7 +117,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
             case Seek:
                 SeekVoters();
                 break;
-            case HandOverLeadership:
+            case HandOverLeadership or TransactionHandOver:
                 _group.Forward(message);
                 break;
             case StopVoting:

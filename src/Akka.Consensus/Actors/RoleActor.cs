@@ -211,6 +211,9 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
                     _core.Tick(now, _effects);
                 _hooks.Ticked(now);
                 break;
+            case TransactionHandOver when _core is Core.AtomicCommit.ITransactionHolder holder:
+                Sender.Tell(holder.TryLeave(now));
+                break;
             case JobEnded ended:
                 _core.Receive(now, _self, ended.Result(), _effects);
                 break;

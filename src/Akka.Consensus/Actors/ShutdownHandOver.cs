@@ -4,7 +4,7 @@ using Akka.Consensus.Core.Members;
 namespace Akka.Consensus.Actors;
 
 /// <summary>
-/// Hands over this node's vote and its leadership before it leaves the cluster, so that the others keep their quorum and their leader.
+/// Hands over this node's vote, its leadership and its transactions before it leaves the cluster, so that the others do not depend on it.
 /// </summary>
 internal static class ShutdownHandOver
 {
@@ -29,6 +29,15 @@ internal static class ShutdownHandOver
         }
 
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeClusterShutdown, "consensus-hand-over", () => HandOverAsync(consensus, guardian));
+
+        // The entities have moved by now. The acceptor's transactions are handed over when the group replaces this voter.
+        shutdown.AddTask(CoordinatedShutdown.PhaseClusterLeave, "consensus-hand-over-transactions", async () =>
+        {
+            var end = Clock.Now + shutdown.Timeout(CoordinatedShutdown.PhaseClusterLeave) * 0.7;
+            await new TransactionHandOver(Core.Role.Coordinator).RunAsync(guardian, () => Clock.Now < end && !consensus.Failed.IsCompleted)
+                .ConfigureAwait(false);
+            return Done.Instance;
+        });
     }
 
     /// <summary>Announces the stop, and waits until a learner has taken this node's vote, or none will.</summary>

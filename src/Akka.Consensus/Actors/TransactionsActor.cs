@@ -5,9 +5,12 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Authorization;
 using Akka.Consensus.Core.Support;
 using Akka.Consensus.Serialization;
-using Akka.Consensus.Transactions;
 
 namespace Akka.Consensus.Actors;
+
+/// <param name="Problems">Returns the problems of this process's participants.</param>
+/// <param name="CannotVote">Whether an actor with this name runs in this process, and is not a participant.</param>
+internal sealed record ParticipantChecks(Func<IEnumerable<string>> Problems, Func<string, bool> CannotVote);
 
 /// <summary>
 /// Answers queries for the active transactions of this process. Forwards each query to the other members of the cluster, and to voters that
@@ -30,13 +33,15 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
     private readonly ConsensusSettings _settings;
     private readonly ActiveTransactions _active;
     private readonly Peers _peers;
+    private readonly ParticipantChecks _participants;
     private readonly QueryRateLimit _limit = new();
     private IReadOnlyList<TransactionStatus>? _list;
     private bool _hadProblems;
     private readonly Tunnels _tunnels = new(Context, MaxTunnels, (packet, _) => packet.Message is TransactionList);
 
-    public TransactionsActor(ActiveTransactions active, Peers peers, ConsensusSettings settings)
+    public TransactionsActor(ActiveTransactions active, Peers peers, ConsensusSettings settings, ParticipantChecks participants)
     {
+        _participants = participants;
         _settings = settings;
         _active = active;
         _peers = peers;
@@ -71,7 +76,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
         _tunnels.Sweep();
         var self = _system.Provider.DefaultAddress;
         string?[] found =
-            [_active.DescribeStuck(_settings.TransactionStuckAfter), .. ParticipantProblems.Of(_system).Degrading.Take(MaxProblems)];
+            [_active.DescribeStuck(_settings.TransactionStuckAfter), .. _participants.Problems().Take(MaxProblems)];
         List<string> problems = [.. found.OfType<string>().Select(p => PlainText.Shorten($"On {self}: {p}", ReportedProblems.MaxLength))];
         if (problems.Count == 0 && !_hadProblems)
             return;
@@ -94,7 +99,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
         var self = _system.Provider.DefaultAddress;
         if (asked.Suspects.Count > 0)
         {
-            var found = asked.Suspects.Where(name => NonParticipants.RunsHere(_system, name));
+            var found = asked.Suspects.Where(_participants.CannotVote);
             Sender.Tell(new Packet(packet.From, new TransactionList($"{self}", []) { NonParticipants = [.. found] }));
             return;
         }

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Core.Replica;
@@ -39,6 +40,11 @@ internal static class OperatorMapping
             RequestBody.FetchBackup => new FetchBackup(client, number, node, new LogIndex(from.AtLeast),
                 new FetchSnapshot(new LogIndex(from.FetchBackup.Index), from.FetchBackup.Offset)),
             RequestBody.ListVotes => new ListVotes(client, number, node, MembershipMapping.FromProto(from.ListVotes)),
+            RequestBody.ResolveTransaction when from.ResolveTransaction is var resolve =>
+                new ResolveTransaction(client, number, node, new TransactionId(resolve.Id), (Resolution)resolve.Action)
+                {
+                    IsForced = resolve.IsForced,
+                },
             RequestBody.ManageMachine when from.ManageMachine is var asked =>
                 new ManageMachine(client, number, asked.Request, asked.Name, (MachineAction)asked.Action)
                 {
@@ -63,6 +69,10 @@ internal static class OperatorMapping
         AnswerBody.MayStop => new DrainAnswer(from.Number, from.MayStop),
         AnswerBody.BackupChunk => new BackupChunk(from.Number, LogMapping.Read(from.BackupChunk)),
         AnswerBody.Votes => new VotesListed(from.Number, RegisterMapping.FromProto(from.Votes)),
+        AnswerBody.TransactionReport when from.TransactionReport is var report => new TransactionReport(from.Number,
+            new SerialNumber(new NodeId(CommandMapping.Whole(report.Serial).Coordinator), report.Serial.Value),
+            report.HasDecision ? (Decision)report.Decision : null,
+            [.. report.Participants.Select(p => new ParticipantReport(p.Name, (Knowledge)p.Knowledge))]),
         AnswerBody.IsMachineManaged => new MachineManaged(from.Number, from.IsMachineManaged),
         _ => throw CommandMapping.Unknown("reply to an operator"),
     };
@@ -77,6 +87,11 @@ internal static class OperatorMapping
             FetchBackup(_, _, var node, var atLeast, var (index, offset)) =>
                 new() { Node = node.Value, AtLeast = atLeast.Value, FetchBackup = new() { Index = index.Value, Offset = offset } },
             ListVotes list => new() { Node = list.Node.Value, ListVotes = MembershipMapping.ToProto(list.Page) },
+            ResolveTransaction resolve => new()
+            {
+                Node = resolve.Node.Value,
+                ResolveTransaction = new() { Id = resolve.Id.Value, Action = (int)resolve.Action, IsForced = resolve.IsForced },
+            },
             ManageMachine asked => new()
             {
                 Node = asked.Source?.Value ?? "",
@@ -98,8 +113,21 @@ internal static class OperatorMapping
         BackupChunk backup => new() { BackupChunk = LogMapping.Write(backup.Chunk) },
         VotesListed listed => new() { Votes = RegisterMapping.ToProto(listed.Votes) },
         MachineManaged managed => new() { IsMachineManaged = managed.IsDone },
+        TransactionReport report => new() { TransactionReport = ToProto(report) },
         _ => null,
     };
+
+    private static Proto.TransactionReport ToProto(TransactionReport report)
+    {
+        var proto = new Proto.TransactionReport
+        {
+            Serial = new() { Coordinator = report.Serial.Coordinator.Value, Value = report.Serial.Value },
+            Participants = { report.Participants.Select(p => new Proto.ParticipantReport { Name = p.Name, Knowledge = (int)p.Knowledge }) },
+        };
+        if (report.Decision is { } decision)
+            proto.Decision = (int)decision;
+        return proto;
+    }
 
     private static Proto.MembershipChange ToProto(MembershipChange change) => new()
     {

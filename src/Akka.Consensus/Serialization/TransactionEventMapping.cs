@@ -28,11 +28,7 @@ internal static class TransactionEventMapping
         BranchFinished finished => new Proto.TransactionEvent { BranchFinished = finished.Id.Value },
         BranchForgotten forgotten => new Proto.TransactionEvent { BranchForgotten = forgotten.Id.Value },
         TransactionBegun begun => new Proto.TransactionEvent { Begun = TransactionMapping.ToProto(begun.Transaction) },
-        AbortDecided abort => new Proto.TransactionEvent
-        {
-            AbortDecided = Write(new TransactionResult(abort.Id, abort.Nonce, abort.Serial,
-            Decision.Abort, abort.Reason))
-        },
+        AbortDecided abort => new Proto.TransactionEvent { AbortDecided = Write(abort) },
         PreCommitted preCommitted => new Proto.TransactionEvent { PreCommitted = preCommitted.Id.Value },
         LeftReadOnly left => new Proto.TransactionEvent { LeftReadOnly = Write(left) },
         VotesEnded ended => new Proto.TransactionEvent { VotesEnded = Write(ended) },
@@ -59,12 +55,9 @@ internal static class TransactionEventMapping
         Body.CommitEnded =>
             new CommitEnded(new TransactionId(stored.CommitEnded.Id), (long)stored.CommitEnded.Nonce, FromProto(stored.CommitEnded.Serial)),
         Body.RoundsReserved => new RoundsReserved(stored.RoundsReserved),
-        Body.CoordinatorsKept => new CoordinatorCheckpoint(stored.CoordinatorsKept.Round,
-            [.. stored.CoordinatorsKept.Begun.Select(TransactionMapping.FromProto)], [.. stored.CoordinatorsKept.Active.Select(FromProto)],
-            [.. stored.CoordinatorsKept.Ended.Select(FromProto)], [.. stored.CoordinatorsKept.Forgotten.Select(FromProto)]),
+        Body.CoordinatorsKept => FromProto(stored.CoordinatorsKept),
         Body.Begun => new TransactionBegun(TransactionMapping.FromProto(stored.Begun)),
-        Body.AbortDecided => new AbortDecided(new TransactionId(stored.AbortDecided.Id), (long)stored.AbortDecided.Nonce,
-            FromProto(stored.AbortDecided.Serial), stored.AbortDecided.Reason),
+        Body.AbortDecided => AbortFrom(stored.AbortDecided),
         Body.PreCommitted => new PreCommitted(new TransactionId(stored.PreCommitted)),
         Body.LeftReadOnly => LeftFrom(stored.LeftReadOnly),
         Body.VotesEnded => FromProto(stored.VotesEnded),
@@ -107,11 +100,32 @@ internal static class TransactionEventMapping
     private static CommitDecided FromProto(Proto.DecidedCommit proto) =>
         new(TransactionMapping.FromProto(proto.Transaction), [.. proto.Unacknowledged]);
 
+    private static Proto.EndedTransaction Write(AbortDecided abort)
+    {
+        var proto = Write(new TransactionResult(abort.Id, abort.Nonce, abort.Serial, Decision.Abort, abort.Reason));
+        proto.Undelivered = abort.Undelivered is { } transaction ? TransactionMapping.ToProto(transaction) : null;
+        return proto;
+    }
+
+    private static AbortDecided AbortFrom(Proto.EndedTransaction proto) =>
+        new(new TransactionId(proto.Id), (long)proto.Nonce, FromProto(proto.Serial), proto.Reason)
+        {
+            Undelivered = proto.Undelivered is { } transaction ? TransactionMapping.FromProto(transaction) : null,
+        };
+
+    private static CoordinatorCheckpoint FromProto(Proto.KeptCoordinators proto) =>
+        new(proto.Round, [.. proto.Begun.Select(TransactionMapping.FromProto)], [.. proto.Active.Select(FromProto)],
+            [.. proto.Ended.Where(ended => ended.Undelivered is null).Select(FromProto)], [.. proto.Forgotten.Select(FromProto)])
+        {
+            Aborting = [.. proto.Ended.Where(ended => ended.Undelivered is not null).Select(AbortFrom)],
+        };
+
     private static Proto.KeptCoordinators Write(CoordinatorCheckpoint kept)
     {
         var proto = new Proto.KeptCoordinators { Round = kept.Round };
         proto.Begun.AddRange(kept.Begun.Select(TransactionMapping.ToProto));
         proto.Active.AddRange(kept.Active.Select(Write));
+        proto.Ended.AddRange(kept.Aborting.Select(Write));
         proto.Ended.AddRange(kept.Ended.Select(Write));
         proto.Forgotten.AddRange(kept.Forgotten.Select(Write));
         return proto;

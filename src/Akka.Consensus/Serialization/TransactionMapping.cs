@@ -26,9 +26,14 @@ internal static class TransactionMapping
             UnderWay underWay => new Proto.TransactionMessage { UnderWay = underWay.Number },
             Prepare prepare => new Proto.TransactionMessage { Prepare = ToProto(prepare.Transaction, prepare.Operation) },
             Voted voted => new Proto.TransactionMessage { Voted = Write(voted.Transaction, voted.Vote, voted.Reason) },
-            Decide decide => new Proto.TransactionMessage { Decide = Write(decide.Transaction, decide.Decision) },
+            Decide decide => new Proto.TransactionMessage { Decide = Write(decide) },
+            HandedOver handed => new Proto.TransactionMessage
+            {
+                HandedOver = new() { Transaction = ToProto(handed.Transaction), Configuration = handed.Configuration },
+            },
             Acknowledged done => new Proto.TransactionMessage { Acknowledged = Write(done.Transaction, done.Decision) },
             Forget forget => new Proto.TransactionMessage { Forget = forget.Id.Value },
+            NeedDecision { IsUrgent: true } need => new Proto.TransactionMessage { NeedHandOver = ToProto(need.Transaction) },
             NeedDecision need => new Proto.TransactionMessage { NeedDecision = ToProto(need.Transaction) },
             Unknown unknown => new Proto.TransactionMessage { Unknown = ToProto(unknown.Transaction) },
             NeverBegun never => new Proto.TransactionMessage { NeverBegun = ToProto(never.Transaction) },
@@ -63,7 +68,10 @@ internal static class TransactionMapping
         Body.Run => new Run(new ClientId(from.Run.Client), from.Run.Number, FromProto(from.Run.Transaction),
             [.. from.Run.Operations.Select(FromProto)],
             from.Run.HasTimeoutTicks ? TimeSpan.FromTicks(from.Run.TimeoutTicks) : TimeSpan.MaxValue),
-        Body.Ask => new Ask(new ClientId(from.Ask.Client), from.Ask.Number, FromProto(from.Ask.Transaction)),
+        Body.Ask => new Ask(new ClientId(from.Ask.Client), from.Ask.Number, FromProto(from.Ask.Transaction))
+        {
+            NonParticipants = [.. from.Ask.NonParticipants],
+        },
         Body.Outcome => new Outcome(from.Outcome.Number, from.Outcome.HasDecision ? (Decision)from.Outcome.Decision : null,
             from.Outcome.HasReason ? from.Outcome.Reason : null),
         Body.TakeSerial => new TakeSerial(new ClientId(from.TakeSerial.Client), from.TakeSerial.Number),
@@ -75,7 +83,13 @@ internal static class TransactionMapping
         Body.UnderWay => new UnderWay(from.UnderWay),
         Body.Prepare => new Prepare(FromProto(from.Prepare.Transaction), FromProto(from.Prepare.Operation)),
         Body.Voted => new Voted(FromProto(from.Voted.Transaction), (Vote)from.Voted.Vote, ReasonOf(from.Voted)),
-        Body.Decide => new Decide(FromProto(from.Decide.Transaction), (Decision)from.Decide.Decision),
+        Body.Decide => new Decide(FromProto(from.Decide.Transaction), (Decision)from.Decide.Decision)
+        {
+            IsLegacy = !from.Decide.AcknowledgesAborts,
+            IsHandOver = from.Decide.IsHandOver,
+        },
+        Body.HandedOver => new HandedOver(FromProto(from.HandedOver.Transaction), from.HandedOver.Configuration),
+        Body.NeedHandOver => new NeedDecision(FromProto(from.NeedHandOver)) { IsUrgent = true },
         Body.Acknowledged => new Acknowledged(FromProto(from.Acknowledged.Transaction), (Decision)from.Acknowledged.Decision),
         Body.Forget => new Forget(new TransactionId(from.Forget)),
         Body.NeedDecision => new NeedDecision(FromProto(from.NeedDecision)),
@@ -163,8 +177,13 @@ internal static class TransactionMapping
         return proto;
     }
 
-    private static Proto.AskTransaction Write(Ask ask) =>
-        new() { Client = ask.Client.Value, Number = ask.Number, Transaction = ToProto(ask.Transaction) };
+    private static Proto.AskTransaction Write(Ask ask) => new()
+    {
+        Client = ask.Client.Value,
+        Number = ask.Number,
+        Transaction = ToProto(ask.Transaction),
+        NonParticipants = { ask.NonParticipants },
+    };
 
     private static Proto.TransactionOutcome Write(Outcome outcome)
     {
@@ -188,6 +207,13 @@ internal static class TransactionMapping
 
     private static Proto.TransactionDecision Write(Transaction transaction, Decision decision) =>
         new() { Transaction = ToProto(transaction), Decision = (int)decision };
+
+    private static Proto.TransactionDecision Write(Decide decide)
+    {
+        var proto = Write(decide.Transaction, decide.Decision);
+        (proto.AcknowledgesAborts, proto.IsHandOver) = (!decide.IsLegacy, decide.IsHandOver);
+        return proto;
+    }
 
     /// <summary>Maps the votes of a transaction in a ballot.</summary>
     public static Proto.VotesOfTransaction ToProto(Transaction transaction, Ballot ballot,

@@ -99,10 +99,19 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         }
     }
 
-    private async ValueTask<TransactionOutcome> ExplainAsync(Transaction transaction, TransactionOutcome outcome, CancellationToken stop) =>
-        outcome is Aborted aborted
-            ? await NonParticipants.ExplainAsync(_consensus, transaction, aborted, stop).ConfigureAwait(false)
-            : outcome;
+    private async ValueTask<TransactionOutcome> ExplainAsync(Transaction transaction, TransactionOutcome outcome, CancellationToken stop)
+    {
+        if (outcome is not Aborted aborted
+            || await NonParticipants.FindAsync(_consensus, transaction, aborted, stop).ConfigureAwait(false) is not [_, ..] found)
+            return outcome;
+
+        // Otherwise the coordinator would repeat the abort to them without end. The outcome does not depend on its answer.
+        Task told = _requests.AskAsync(To(transaction.Coordinator),
+            (client, number) => new Ask(client, number, transaction) { NonParticipants = found }, _requests.Settings.RequestTimeout, stop);
+        await told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return new Aborted($"The actor {found[0]} is not a participant. Derive it from TransactionalActor or ParticipantActor. "
+            + "If it only forwards to a participant, enlist that one, or start it with ParticipantActor.Supervised.");
+    }
 
     private async Task<TransactionOutcome> AskToRunAsync(Transaction transaction, IReadOnlyList<Operation> operations,
         TimeSpan? timeout, CancellationToken cancellationToken)

@@ -16,29 +16,16 @@ internal static class NonParticipants
 {
     private const string NoVote = "no vote in time";
 
-    // A reason is truncated, and may end inside a long name.
-    private const int ComparedLength = 200;
-
-    /// <summary>Returns the abort with a better reason, if a process reports one within two retry intervals.</summary>
-    public static async Task<Aborted> ExplainAsync(Consensus consensus, Transaction transaction, Aborted aborted, CancellationToken stop)
+    /// <summary>Returns the enlisted actors that cannot vote, as far as their processes report them within two retry intervals.</summary>
+    public static async Task<string[]> FindAsync(Consensus consensus, Transaction transaction, Aborted aborted, CancellationToken stop)
     {
         if (!aborted.Reason.StartsWith(NoVote, StringComparison.Ordinal))
-            return aborted;
-        var suspects = transaction.Participants
-            .Where(name => aborted.Reason.Contains(name[..Math.Min(name.Length, ComparedLength)], StringComparison.Ordinal)).ToList();
+            return [];
+        var suspects = transaction.Participants;
         var query = new Packet(new RoleAddress(Role.Client, "transactions"),
             new ListTransactions { IsForwarded = true, Suspects = suspects });
-        var asked = consensus.Peers.Participants.RelaysFor(suspects).Select(AskAsync);
-        await foreach (var answer in Task.WhenEach(asked).ConfigureAwait(false))
-        {
-            if (suspects.Intersect(await answer.ConfigureAwait(false)).FirstOrDefault() is { } name)
-            {
-                return new Aborted($"The actor {name} is not a participant. Derive it from TransactionalActor or ParticipantActor. "
-                    + "If it only forwards to a participant, enlist that one, or start it with ParticipantActor.Supervised.");
-            }
-        }
-
-        return aborted;
+        var answers = await Task.WhenAll(consensus.Peers.Participants.RelaysFor(suspects).Select(AskAsync)).ConfigureAwait(false);
+        return [.. suspects.Intersect(answers.SelectMany(names => names))];
 
         async Task<IReadOnlyList<string>> AskAsync(IActorRef relay)
         {

@@ -98,12 +98,5 @@ public abstract partial class ParticipantActor
             Problems.Report($"A transaction has enlisted {MovableParticipants.RouteOf(name)} by an actor path. If the actor moves after "
                 + "its vote, the decision never reaches it. Use EnlistEntity or EnlistSingleton.", degrades: false);
         }
-
-        // Nobody repeats an abort.
-        if (!_isOneJournal && MovableParticipants.StartsOnDemand(Self))
-        {
-            Problems.Report($"After a crash, a participant of {MovableParticipants.RouteOf(name)} can hold the resources of an aborted "
-                + "transaction until its next message. Turn on remember-entities for its region.", degrades: false);
-        }
     }
 }

@@ -61,7 +61,7 @@ internal sealed class ParticipantWiring
         if (to.Role == Role.Participant)
             _consensus.Peers.Participants.Send(to.Name, packet, _self);
         else
-            _consensus.Peers.Find(to.Node, to.Role)?.Tell(packet, _self);
+            _consensus.Peers.Find(to)?.Tell(packet, _self);
     }
 
     /// <summary>Deserializes an operation into the application's type.</summary>

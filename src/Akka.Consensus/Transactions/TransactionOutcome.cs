@@ -10,7 +10,7 @@ public abstract record TransactionOutcome
     }
 }
 
-/// <summary>The transaction is committed: every participant has applied its operation, or will.</summary>
+/// <summary>The transaction is committed: every participant has applied its operation, or is slow or down and will.</summary>
 public sealed record Committed : TransactionOutcome;
 
 /// <summary>The transaction is aborted: no participant applies its operation.</summary>

@@ -27,11 +27,11 @@ public sealed class AwayForEverSpec
 
     public static TheoryData<CommitProtocol> Protocols => [.. Enum.GetValues<CommitProtocol>()];
 
-    [Theory(DisplayName = "Aborts caused by a participant that is down should leave no state and not block other transactions: ")]
+    [Theory(DisplayName = "Aborts caused by a participant that is down should leave bounded state and not block other transactions: ")]
     [MemberData(nameof(Protocols))]
-    public void Aborts_should_leave_nothing_behind(CommitProtocol protocol)
+    public void Aborts_should_leave_little_behind(CommitProtocol protocol)
     {
-        var scene = new Scene(protocol, plan => plan with { Settings = Settings, IsOneJournal = true }).Crash("p3");
+        var scene = new Scene(protocol, plan => plan with { Settings = Settings with { MaxAborts = 1 }, IsOneJournal = true }).Crash("p3");
         for (var i = 1; i <= 3; i++)
         {
             var aborted = scene.Bank.NewTransaction($"a{i}", i, Node, ["p1", "p2", "p3"]);
@@ -45,7 +45,8 @@ public sealed class AwayForEverSpec
         scene.Pass(3);
 
         Assert.Equal([Decision.Abort, Decision.Abort, Decision.Abort, Decision.Commit], scene.Bank.Answers.Select(a => a.Decision!.Value));
-        Assert.Empty(((CoordinatorRole)scene.Bank.Coordinators(Node).Core!).Active);
+        Assert.Equal("a1", Assert.Single(((CoordinatorRole)scene.Bank.Coordinators(Node).Core!).Active).Transaction.Id.Value);
+        scene.Restart("p3").Pass(10);
         Assert.All(["p1", "p2"], name => Assert.Empty(((ParticipantRole)scene.Bank.Participant(name).Core!).Branches));
         Assert.All(scene.Bank.Plan.Acceptors, node => Assert.Empty(((AcceptorRole)scene.Bank.Acceptor(node).Core!).Votes.Open));
     }

@@ -8,13 +8,13 @@ namespace Akka.Consensus.Core.Tests.AtomicCommit;
 /// <summary>
 /// Counts the cost of a commit and compares it with Gray and Lamport, "Consensus on Transaction Commit" (TODS 2006), §3.3 and §5. They
 /// count 3N - 1 messages and N + 1 stable writes for two-phase commit, and (N + 1)(F + 3) - 4 and N + F + 1 for Paxos Commit, which is the
-/// same for F = 0. There are two differences here. The client that begins the transaction is not a participant, so the coordinator asks all
+/// same for F = 0. Three things differ here. The client that begins the transaction is not a participant, so the coordinator asks all
 /// N participants instead of N - 1: one more message. A participant sends its vote to all 2F + 1 acceptors at once, not only to the F + 1
-/// that are needed when nothing fails.
+/// that are needed when nothing fails. And the coordinator, or each acceptor, stores the transaction before any participant prepares.
 /// </summary>
 public sealed class CostSpec
 {
-    [Theory(DisplayName = "Two-phase commit should cost 3N messages and N + 1 writes before the client gets the outcome: ")]
+    [Theory(DisplayName = "Two-phase commit should cost 3N messages and N + 2 writes: ")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(5)]
@@ -23,10 +23,10 @@ public sealed class CostSpec
         var scene = Run(CommitProtocol.TwoPhase, participants, failures: 0);
 
         Assert.Equal(3 * participants, MessagesOfPhases(scene));
-        Assert.Equal(participants + 1, Writes(scene));
+        Assert.Equal(participants + 2, Writes(scene));
     }
 
-    [Theory(DisplayName = "Paxos Commit should cost N(2F + 3) + 2F messages and N + 2F + 1 writes: ")]
+    [Theory(DisplayName = "Paxos Commit should cost N(2F + 3) + 6F messages and N + 4F + 2 writes: ")]
     [InlineData(1, 0)]
     [InlineData(2, 0)]
     [InlineData(5, 0)]
@@ -36,8 +36,8 @@ public sealed class CostSpec
     {
         var scene = Run(CommitProtocol.PaxosCommit, participants, failures);
 
-        Assert.Equal(participants * (2 * failures + 3) + 2 * failures, MessagesOfPhases(scene));
-        Assert.Equal(participants + 2 * failures + 1, Writes(scene));
+        Assert.Equal(participants * (2 * failures + 3) + 6 * failures, MessagesOfPhases(scene));
+        Assert.Equal(participants + 4 * failures + 2, Writes(scene));
     }
 
     [Fact(DisplayName = "Paxos Commit with F = 0 should cost the same as two-phase commit")]
@@ -78,6 +78,7 @@ public sealed class CostSpec
     }
 
     private static int MessagesOfPhases(Scene scene) => Count(scene, m => m is Prepare or Voted or ProposeVote or Collected or Decide
+        or PrepareVotes or Core.SinglePaxos.Promise
         or Core.AtomicCommit.ThreePhase.PreCommit or Core.AtomicCommit.ThreePhase.PreCommitAcknowledged);
 
     /// <summary>Counts messages between nodes only: a message from an acceptor to the leader on the same node is free.</summary>
@@ -86,5 +87,5 @@ public sealed class CostSpec
 
     /// <summary>Counts the writes that a protocol message had to wait for.</summary>
     private static int Writes(Scene scene) =>
-        scene.Durable.Count(d => d.Change is Prepared or PreCommitted or TransactionBegun or CommitDecided or AbortDecided or Accepted);
+        scene.Durable.Count(d => d.Change is Prepared or PreCommitted or TransactionBegun or CommitDecided or VotesPromised or Accepted);
 }

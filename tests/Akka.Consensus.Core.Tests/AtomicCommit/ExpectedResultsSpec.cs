@@ -122,7 +122,7 @@ public sealed class ExpectedResultsSpec
     [Theory(DisplayName = "Paxos Commit should commit with F acceptors down, and not with one more: ")]
     [InlineData(1, 1, "Commit, Commit, Commit")]
     [InlineData(2, 2, "Commit, Commit, Commit")]
-    [InlineData(1, 2, "in doubt, in doubt, in doubt")]
+    [InlineData(1, 2, "Abort, Abort, Abort")]
     public void Paxos_Commit_should_commit_with_F_acceptors_down(int failures, int down, string expected)
     {
         var scene = new Scene(CommitProtocol.PaxosCommit, plan => plan with { Nodes = 2 * failures + 1, Failures = failures });

@@ -97,7 +97,7 @@ public sealed class ForgedTransactionSpec
             new Run(new ClientId("c"), 2, New(protocol), [Operation, Operation], TimeSpan.FromSeconds(5)));
 
         Assert.Equal(New(protocol), Assert.Single(role.Active).Transaction);
-        Assert.Equal(2, _effects.Items.Count(e => e.Message is Prepare));
+        Assert.Contains(_effects.Items, e => e.Message is Prepare or PrepareVotes);
     }
 
     [Fact(DisplayName = "An acceptor should drop votes with a serial number that was never issued, and mark nothing as forgotten")]

@@ -32,13 +32,13 @@ public sealed class TwoPhaseFailuresSpec
 
     // The coordinator fails. If it has not decided, participants that voted yes are blocked. It restarts without a record of the
     // transaction, which means abort.
-    [InlineData("before it asks", "never", "not asked, not asked, not asked", "not asked, not asked, not asked")]
+    [InlineData("before it asks", "never", "not asked, not asked, not asked", "Abort, Abort, Abort")]
     [InlineData("before it has all votes", "never", "in doubt, in doubt, in doubt", "Abort, Abort, Abort")]
     [InlineData("before it tells a commit", "never", "in doubt, in doubt, in doubt", "Commit, Commit, Commit")]
     [InlineData("before it is acknowledged", "never", "Commit, Commit, Commit", "Commit, Commit, Commit")]
 
     // A participant fails. Without its vote, the others abort. With its vote, they commit, and it learns that after its restart.
-    [InlineData("never", "before it votes", "down, Abort, Abort", "not asked, Abort, Abort")]
+    [InlineData("never", "before it votes", "down, Abort, Abort", "Abort, Abort, Abort")]
     [InlineData("never", "before it tells its vote", "down, Abort, Abort", "Abort, Abort, Abort")]
     [InlineData("never", "before it hears the decision", "down, Commit, Commit", "Commit, Commit, Commit")]
     [InlineData("never", "before it acknowledges", "down, Commit, Commit", "Commit, Commit, Commit")]

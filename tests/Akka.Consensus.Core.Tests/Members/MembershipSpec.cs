@@ -89,25 +89,32 @@ public sealed class MembershipSpec
         Assert.Equal(Core.SinglePaxos.QuorumRead.Result.Unclear, Assert.Single(read.Receive(new NodeId("d"), report)).Result);
     }
 
-    [Theory]
-    [InlineData("abc", false)]
-    [InlineData("a", true)]
-    public void A_transaction_should_keep_the_acceptors_that_it_began_with_from_leaving(string acceptors, bool isReady)
+    [Fact]
+    public void A_change_should_wait_until_a_majority_has_the_decision_of_an_unfinished_transaction()
     {
         var (settings, effects) = (new CommitSettings(), new Effects());
         var role = new CoordinatorRole(A, Founded.Voters, settings, new CoordinatorState(A, settings), seed: 1);
-        var transaction = new Transaction(new TransactionId("t"), 1, CommitProtocol.PaxosCommit, A, ["p"], Ids(acceptors), Serial: 1);
+        var transaction = new Transaction(new TransactionId("t"), 1, CommitProtocol.TwoPhase, A, ["p"], [], Serial: 1);
         IMessage[] messages =
         [
             new VotingStatus(IsAdmitted: true), new TakeSerial(Client, 1),
-            new Run(Client, 2, transaction, [Operation.None], TimeSpan.FromSeconds(1)),
+            new Run(Client, 2, transaction, [Operation.None], TimeSpan.MaxValue),
             new VotingStatus(IsAdmitted: true) { Membership = Sealed }, new GetReadiness(Sealed.Configuration),
         ];
 
         foreach (var message in messages)
             role.Receive(TimeSpan.Zero, RoleAddress.Acceptor(A), message, effects);
 
-        Assert.Equal(isReady, effects.Items.Any(e => e.Message is Ready));
+        role.Tick(settings.HandOverDelay, effects);
+        role.Tick(settings.HandOverDelay, effects);
+        role.Receive(settings.HandOverDelay, RoleAddress.Proposer(A), messages[^1], effects);
+        Assert.DoesNotContain(effects.Items, e => e.Message is Ready);
+
+        var copy = effects.Items.First(e => e.Message is Core.AtomicCommit.Decide { IsHandOver: true, Decision: Decision.Abort });
+        role.Receive(settings.HandOverDelay, copy.To, new HandedOver(transaction, Sealed.Configuration), effects);
+        role.Receive(settings.HandOverDelay, RoleAddress.Proposer(A), messages[^1], effects);
+
+        Assert.Contains(effects.Items, e => e.Message is Ready);
     }
 
     private static ImmutableArray<NodeId> Ids(string letters) => [.. letters.Select(letter => new NodeId($"{letter}"))];

@@ -96,8 +96,11 @@ internal enum Excuse
     /// <summary>Liveness: ended transactions are still remembered while a node that must acknowledge them is broken.</summary>
     BrokenNodeDelaysForgetting,
 
-    /// <summary>Liveness: a commit is remembered for a participant that is permanently lost.</summary>
-    CommitAwaitsALostParticipant,
+    /// <summary>Liveness: a decision is remembered for a participant that is permanently lost.</summary>
+    DecisionAwaitsALostParticipant,
+
+    /// <summary>Liveness: two-phase commit blocks if its coordinator has crashed and lost its journal.</summary>
+    TwoPhaseCoordinatorIsLost,
 
     /// <summary>R10: there is a second group. All its voters may bootstrap, were empty, and had reached no member of the first.</summary>
     EmptyNodesReachNoMember,

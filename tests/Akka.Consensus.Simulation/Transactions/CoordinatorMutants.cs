@@ -131,6 +131,12 @@ internal sealed class AbortNotStored : TransactionCores
         {
             // relies on presumed abort alone
         }
+
+        public override void Decide(Transaction transaction, Decision decision, string? reason, IEnumerable<string> unacknowledged,
+            Effects effects) =>
+            base.Decide(transaction, decision, reason, unacknowledged, decision == Decision.Abort ? new Effects() : effects);
+
+        public override void Begin(Transaction transaction, Effects effects) => base.Begin(transaction, new Effects());
     }
 }
 
@@ -141,6 +147,8 @@ internal sealed class CommitNotStored : TransactionCores
 
     private sealed class Wrong(NodeId self, CommitSettings settings) : CoordinatorState(self, settings)
     {
-        public override void Commit(CommitDecided commit, Effects effects) => base.Commit(commit, new Effects());
+        public override void Decide(Transaction transaction, Decision decision, string? reason, IEnumerable<string> unacknowledged,
+            Effects effects) =>
+            base.Decide(transaction, decision, reason, unacknowledged, decision == Decision.Commit ? new Effects() : effects);
     }
 }

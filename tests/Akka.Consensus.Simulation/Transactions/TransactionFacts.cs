@@ -138,6 +138,8 @@ internal sealed class TransactionFacts(World world) : Observer
             case CoordinatorCheckpoint kept:
                 foreach (var active in kept.Active)
                     Coordinate(name, Of(active.Transaction), Decision.Commit);
+                foreach (var aborted in kept.Aborting)
+                    AtCoordinator(name, aborted);
                 foreach (var ended in kept.Ended)
                 {
                     if (Find(ended.Id, ended.Nonce) is { } fact)

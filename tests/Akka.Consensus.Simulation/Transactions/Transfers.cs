@@ -206,7 +206,7 @@ internal sealed class Transfers(Bank bank)
         return !Remains().Any() || World.IsExcused(Excuse.BrokenNodeDelaysForgetting, _healthy.Count < World.Nodes.Count(n => !n.IsLost));
     }
 
-    /// <summary>Describes the leftover state. Only commits that the lost participant has not acknowledged may remain.</summary>
+    /// <summary>Describes the leftover state. Only decisions that the lost participant has not acknowledged may remain.</summary>
     private IEnumerable<string> Remains()
     {
         var healthy = bank.Ledgers.Where(l => !l.Role.Node.IsLost).ToList();
@@ -222,7 +222,7 @@ internal sealed class Transfers(Bank bank)
         return branches.Concat(coordinators).Concat(ledgers).Concat(acceptors);
     }
 
-    /// <summary>Whether a commit is retained for a lost participant.</summary>
-    private bool IsKept(Transaction transaction) => World.IsExcused(Excuse.CommitAwaitsALostParticipant,
-        transaction.Participants.Any(p => p == _plan.Lost) && bank.Facts.Of(transaction).First?.Decision == Decision.Commit);
+    /// <summary>Whether a decision is retained for a lost participant.</summary>
+    private bool IsKept(Transaction transaction) => World.IsExcused(Excuse.DecisionAwaitsALostParticipant,
+        transaction.Participants.Any(p => p == _plan.Lost));
 }

@@ -40,8 +40,7 @@ public sealed class StructureSpec
             ["Elections"],
             ["Transactions", "Administration", "Clustering"],
             ["Lease"],
-            ["Inspection"]),
-        ("Actors", "Transactions"));
+            ["Inspection"]));
 
     [Fact]
     public void A_folder_of_the_maps_should_refer_only_to_those_below_it() => Check(

@@ -38,6 +38,21 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
         await AssertBalancesAsync(here, 60, there, 40);
     }
 
+    [Theory]
+    [MemberData(nameof(Protocols))]
+    public async Task A_caller_should_see_each_outcome_in_its_next_request(CommitProtocol protocol)
+    {
+        var (here, there) = Banks($"own-{protocol}");
+        await here.Ask<string>(new PayIn("ada", 100), Patience);
+
+        for (var sum = 1; sum <= 10; sum++)
+        {
+            Assert.Equal(new Aborted($"ada has only {101 - sum}"), await TransferAsync(protocol, here, there, 1000));
+            Assert.Equal(new Committed(), await TransferAsync(protocol, here, there, 1));
+            Assert.Equal(sum, await there.Ask<long>(new GetBalance("bob"), Patience));
+        }
+    }
+
     [Theory(DisplayName = "A transaction that one participant refuses should change nothing and report the reason")]
     [MemberData(nameof(Protocols))]
     public async Task A_transaction_that_one_participant_refuses_should_change_nothing(CommitProtocol protocol)
@@ -228,7 +243,7 @@ public sealed class AtomicCommitSpec(PatientVoters voters) : IClassFixture<Patie
             await AssertBalanceAsync(there, "bob", ofBob);
     }
 
-    /// <summary>Polls the balance, because the caller learns of a commit before all participants do.</summary>
+    /// <summary>Polls the balance, because the caller does not wait for a participant that is restarting.</summary>
     private static async Task AssertBalanceAsync(IActorRef bank, string account, long expected)
     {
         using var patience = new CancellationTokenSource(Patience);

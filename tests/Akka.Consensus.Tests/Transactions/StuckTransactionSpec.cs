@@ -33,7 +33,6 @@ public sealed class StuckTransactionSpec : ClusteredHosts
         Assert.Equal(new Committed(), await transaction.CommitAsync(Patience));
 
         await UntilAsync(async () => (await SummaryAsync(member)).Problems.Count(NamesIt) == 2);
-        await UntilAsync(() => ActiveTransactions.Get(voter.System()).List().Any(t => t.State == "votes stored"));
         var (checks, ofMember) = (await ChecksAsync(voter), await ChecksAsync(member));
         Assert.Equal(HealthStatus.Degraded, checks[SessionHealthCheck.Name].Status);
         Assert.Equal(HealthStatus.Healthy, checks[QuorumHealthCheck.Name].Status);

@@ -13,7 +13,7 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 /// A vote that waits here is not accepted yet, and may be lost; its participant proposes it again. A message to forget votes may be lost
 /// too; then the acceptor has the transaction finished once more.
 /// </remarks>
-internal class AcceptorRole : Acceptor
+internal class AcceptorRole : Acceptor, ITransactionHolder
 {
     private readonly SortedDictionary<string, SortedDictionary<string, Value>> _bundles = new(StringComparer.Ordinal);
     private readonly Queue<string> _order = new();
@@ -22,6 +22,8 @@ internal class AcceptorRole : Acceptor
     private readonly VoteState _votes;
     private readonly Leftovers _leftovers;
     private Membership _membership = Membership.Unknown;
+    private long? _handOverConfiguration;
+    private bool _isLeaving;
 
     /// <summary>Creates the acceptor of a node.</summary>
     public AcceptorRole(NodeId self, CommitSettings settings)
@@ -36,7 +38,7 @@ internal class AcceptorRole : Acceptor
         _self = self;
         _settings = settings;
         _votes = votes;
-        _leftovers = new Leftovers(settings, votes);
+        _leftovers = new Leftovers(self, settings, votes);
     }
 
     /// <summary>The stored state.</summary>
@@ -85,25 +87,39 @@ internal class AcceptorRole : Acceptor
                 break;
             case PrepareVotes { Transaction.IsSound: true } prepare when IsAdmitted
                 && AllBelongTo(prepare.Transaction, prepare.Prepare.Instances):
-                if (TryBegin(now, from, prepare.Transaction, effects))
-                    base.Receive(now, from, prepare.Prepare, effects);
+                OnPrepare(now, from, prepare, effects);
                 break;
             case AcceptVotes { Transaction.IsSound: true } accept when IsAdmitted
                 && AllBelongTo(accept.Transaction, accept.Accept.Proposals.Select(p => p.Instance)):
                 if (TryBegin(now, from, accept.Transaction, effects))
                     base.Receive(now, from, accept.Accept, effects);
                 break;
-            case Waiting waiting when from.Role == Role.Coordinator:
-                _leftovers.ResetBackoff(waiting.Id);
+            case HandedOver handed when handed.Configuration >= _membership.Configuration:
+                _leftovers.MarkHandedOver(handed.Transaction);
                 break;
-            case GetReadiness asked when asked.Configuration == _membership.Configuration && !_votes.Open.Any(BlocksMemberRemoval):
-                effects.Send(from, new Ready(asked.Configuration));
+            case GetReadiness asked when IsAdmitted && asked.Configuration == _membership.Configuration:
+                if (_handOverConfiguration != asked.Configuration)
+                    _leftovers.HandOver(now, _membership);
+                _handOverConfiguration = asked.Configuration;
+                if (_leftovers.IsHandedOver)
+                    effects.Send(from, new Ready(asked.Configuration));
                 break;
             case VotingStatus status:
                 _membership = status.Membership;
                 base.Receive(now, from, message, effects);
                 break;
         }
+    }
+
+    /// <inheritdoc/>
+    public bool TryLeave(TimeSpan now)
+    {
+        if (!IsAdmitted)
+            return _votes.Open.Count == 0;
+        if (!_isLeaving)
+            _leftovers.HandOver(now, _membership);
+        _isLeaving = true;
+        return _leftovers.IsHandedOver;
     }
 
     /// <summary>The outcome of an ended transaction; null if it is not known to have ended.</summary>
@@ -128,9 +144,22 @@ internal class AcceptorRole : Acceptor
         effects.SendWhenDurable(new RoleAddress(Role.Coordinator, transaction.Coordinator.Value), new Collected(transaction, votes));
     }
 
-    // Only its coordinator can end a transaction here. If that was removed, to wait for it would keep members for ever.
-    private bool BlocksMemberRemoval(Transaction open) =>
-        open.DependsOnLeavingMember(_membership) && _membership.Find(open.Coordinator) is not null;
+    private void OnPrepare(TimeSpan now, RoleAddress from, PrepareVotes prepare, Effects effects)
+    {
+        var transaction = prepare.Transaction;
+        var isRegistration = prepare.Prepare.Ballot == Ballot.Zero && !_votes.Knows(transaction);
+
+        // The hand-over from the former voters may be complete already.
+        if (isRegistration && _membership.Configuration > 0 && !transaction.Acceptors.All(_membership.IsVoter))
+            return;
+        if (!TryBegin(now, from, transaction, effects))
+            return;
+        if (isRegistration)
+            _votes.Register(transaction, effects);
+        else if (prepare.Prepare.Ballot > Ballot.Zero)
+            StoreBundle(transaction, effects); // so that an abort names only the participants that have not voted
+        base.Receive(now, from, prepare.Prepare, effects);
+    }
 
     private static bool AllBelongTo(Transaction transaction, IEnumerable<InstanceId> instances)
     {
@@ -183,7 +212,7 @@ internal class AcceptorRole : Acceptor
             return;
         if (Ended(instance.Name) is { } ended)
         {
-            // A participant may have missed an abort, because aborts are not acknowledged. It knows of a commit.
+            // A participant may have missed an abort that is no longer repeated. It knows of a commit.
             if (ended.Decision == Decision.Abort)
                 effects.SendWhenDurable(from, new Decide(transaction, Decision.Abort));
             return;
@@ -209,9 +238,16 @@ internal class AcceptorRole : Acceptor
             && !transaction.Participants.All(p => box.ContainsKey(p)
                 || State.AcceptedIn(VoteValue.InstanceOf(transaction, p)) is not null))
             return;
-        _bundles.Remove(instance.Name);
         Begin(now, transaction);
-        Store(transaction, [.. box.Select(v => new Proposal(VoteValue.InstanceOf(transaction, v.Key), v.Value)).Where(IsOpen)], effects);
+        StoreBundle(transaction, effects);
+    }
+
+    private void StoreBundle(Transaction transaction, Effects effects)
+    {
+        if (_bundles.Remove(VoteValue.NameOf(transaction), out var bundle)
+            && transaction.Participants.Where(bundle.ContainsKey).Select(p => new Proposal(VoteValue.InstanceOf(transaction, p), bundle[p]))
+                .Where(IsOpen).ToList() is [_, ..] votes)
+            Store(transaction, votes, effects);
     }
 
     /// <summary>Whether the instance has had no promise or vote since this vote arrived.</summary>

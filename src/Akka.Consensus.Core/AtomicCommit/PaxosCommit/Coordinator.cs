@@ -4,11 +4,9 @@ using Akka.Consensus.Core.SinglePaxos;
 namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 
 /// <summary>
-/// A leader of Paxos Commit. The leader of ballot 0 asks the participants to prepare, and counts the votes that the acceptors report. Other
-/// leaders finish transactions that another node began. A leader stores nothing: the acceptors remember the decision.
-/// Only commits are acknowledged. A participant that misses an abort inquires, or proposes its vote again; a node that remembers nothing of
-/// the transaction says so, which has the same effect. So a participant that never returns keeps only those transactions in memory in which
-/// it voted yes.
+/// A leader of Paxos Commit. The leader of ballot 0 registers the transaction with a majority of the acceptors, so that any node can find
+/// and finish it even if all its participants stop. Then it asks the participants to prepare, and counts the votes that the acceptors
+/// report. Other leaders finish transactions that another node began. A leader stores nothing: the acceptors remember the decision.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -17,8 +15,8 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 /// </para>
 /// <para>
 /// Acceptors remember the serial numbers of forgotten transactions, and only the node that assigns the numbers knows which ones exist. So
-/// acceptors forget a transaction's votes only when its own coordinator says so. An acceptor that has kept votes for too long asks that
-/// coordinator. Any other leader decides, and leaves the votes in place.
+/// acceptors forget a transaction's votes only when its own coordinator says so, or has been removed. Until then any other leader decides,
+/// and leaves the votes in place.
 /// </para>
 /// </remarks>
 internal class Coordinator(NodeId self, Transaction transaction, CommitSettings settings, Func<Ballot, Effects, Ballot> nextBallot,
@@ -31,7 +29,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     private readonly Quorum _quorum = Quorum.Majority(transaction.Acceptors);
     private readonly SortedDictionary<InstanceId, HashSet<NodeId>> _voters = [];
     private readonly SortedDictionary<InstanceId, Value> _chosen = [];
-    private readonly SortedSet<string> _unacknowledged = new(transaction.Participants, StringComparer.Ordinal);
+    private readonly HashSet<NodeId> _registered = [];
     private readonly List<RoleAddress> _askers = [];
     private readonly SortedSet<NodeId> _acceptorsThatForgot = [];
     private readonly SortedSet<string> _participantsThatForgot = new(StringComparer.Ordinal);
@@ -41,15 +39,21 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     private TimeSpan? _searchingSince;
     private TimeSpan? _tookOverAt;
     private int _refusals;
+    private bool _isQuestioned;
+
+    /// <summary>Whether the node that began the transaction was removed, so that it begins no further ones.</summary>
+    public bool IsCoordinatorRemoved { private get; init; }
 
     /// <inheritdoc/>
-    public override bool IsOver =>
-        IsForgotten || Decision == AtomicCommit.Decision.Abort || (Decision is not null && _unacknowledged.Count == 0);
-
-    /// <inheritdoc/>
-    public override IReadOnlyCollection<string> Awaited => Decision is not null ? _unacknowledged
-        : _attempt is null ? [.. Transaction.Participants.Where(p => !_chosen.ContainsKey(InstanceOf(p)))]
+    protected override IReadOnlyCollection<string> Missing => _attempt is null && IsRegistered
+        ? [.. Transaction.Participants.Where(p => !_chosen.ContainsKey(InstanceOf(p)))]
         : [.. Transaction.Acceptors.Select(a => $"acceptor {a}")];
+
+    /// <summary>Whether the participants may be asked to prepare.</summary>
+    protected virtual bool IsRegistered => _quorum.IsPhase1(_registered);
+
+    private PrepareVotes Registration =>
+        new(Transaction, new SinglePaxos.Prepare(Ballot.Zero, [.. Transaction.Participants.Select(InstanceOf)]));
 
     /// <summary>Finishes a transaction that another node began. Proposes an abort for each participant without a vote.</summary>
     public void TakeOver(TimeSpan now, Effects effects)
@@ -75,66 +79,64 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     }
 
     /// <inheritdoc/>
-    public override void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
+    protected override void ReceiveUndecided(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         switch (message)
         {
-            case Collected collected when Decision is null:
+            case Collected collected:
                 OnCollected(from.Node, collected);
                 Conclude(now, effects);
                 break;
-            case Promise promise when Decision is null && _attempt is not null:
+            case Promise promise when promise.Ballot == Ballot.Zero:
+                OnRegistered(now, from.Node, promise, effects);
+                break;
+            case Promise promise when _attempt is not null:
                 if (_attempt.Receive(from.Node, promise))
                     SendNow(now, effects);
                 break;
-            case Accepted accepted when Decision is null && _attempt is not null:
+            case Accepted accepted when _attempt is not null:
                 _attempt.Receive(from.Node, accepted);
                 foreach (var (instance, value) in _attempt.TakeChosen())
                     _chosen[instance] = value;
                 Conclude(now, effects);
                 break;
-            case Reject reject when Decision is null && _attempt?.Ballot == reject.Ballot:
+            case Reject reject when reject.Ballot == Ballot.Zero ? IsCollecting(now) : reject.Ballot == _attempt?.Ballot:
                 // Another node is finishing the transaction. Both back off for a random time; otherwise they could outbid each other
                 // forever.
-                _attempt = null;
+                (_attempt, Deadline) = (null, now);
                 _seen = reject.Instances.Max(i => i.Promised);
                 _notBefore = now + backoff(++_refusals);
                 break;
-            case Concluded concluded when Decision is null && concluded.Name == VoteValue.NameOf(Transaction):
+            case Concluded concluded:
                 Decide(now, concluded.Decision, concluded.Reason, effects);
                 break;
-            case Decide decide when Decision is null:
-                Decide(now, decide.Decision, reason: null, effects);
+            case Decide decide:
+                Decide(now, decide.Decision, IsStuck(now) ? "too few of its acceptors responded" : null, effects);
                 break;
-            case Waiting waiting when waiting.Id == Transaction.Id && from == InitialLeader:
+            case Waiting when from == InitialLeader:
                 Deadline = now + _patience;
                 break;
-            case Unknown when Decision is null:
+            case Unknown:
                 OnUnknown(now, from, effects);
                 break;
-            case NeverBegun when Decision is null && from == InitialLeader:
+            case NeverBegun when from == InitialLeader:
                 IsForgotten = true;
                 break;
             case Acknowledged acknowledged:
-                OnAcknowledged(now, from.Name, acknowledged, effects);
+                // If it were told the decision, it would acknowledge again, and each acknowledgement could start another leader.
+                Decide(now, acknowledged.Decision, reason: null, effects, informed: from.Name);
                 break;
-            case NeedDecision when from.Role == Role.CommitAcceptor:
-                // The acceptor has long had all votes that it needs, or has promised another leader's ballot and drops them. To wait for
-                // the timeout is useless then, and there may be none.
-                Deadline = now;
-                if (MayTakeOver(now))
-                    TakeOver(now, effects);
-                effects.Send(from, new Waiting(Transaction.Id));
-                break;
-            case NeedDecision when Decision is { } decision:
-                effects.Send(from, new Decide(Transaction, decision));
+            case NeedDecision when from.Role == Role.CommitAcceptor && IsCollecting(now):
+                // Its answer tells whether it is still waiting for votes.
+                _isQuestioned = true;
+                effects.Send(from, Registration);
                 break;
             case NeedDecision:
                 if (MayTakeOver(now))
                     TakeOver(now, effects);
                 if (from.Role == Role.Coordinator && !_askers.Contains(from))
                     _askers.Add(from);
-                if (!IsStuck(now))
+                if (!IsStuck(now) && from.Role != Role.CommitAcceptor)
                     effects.Send(from, new Waiting(Transaction.Id));
                 break;
         }
@@ -143,15 +145,13 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     /// <inheritdoc/>
     protected override void Send(TimeSpan now, Effects effects)
     {
-        if (Decision is { } decision)
+        if (_attempt is null)
         {
-            foreach (var participant in _unacknowledged)
-                effects.Send(At(participant), new Decide(Transaction, decision));
-        }
-        else if (_attempt is null)
-        {
-            SendPrepare(Awaited, effects);
-            if (Operations.Count == 0 && Deadline > now)
+            if (IsRegistered && Operations.Count > 0)
+                SendPrepare(Missing, effects);
+            else if (IsCollecting(now))
+                SendToAcceptors(Registration, effects);
+            else if (Deadline > now)
                 effects.Send(InitialLeader, new NeedDecision(Transaction));
         }
         else
@@ -159,7 +159,9 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
             foreach (var message in _attempt.Messages())
                 SendToAcceptors(message is SinglePaxos.Prepare prepare
                     ? new PrepareVotes(Transaction, prepare) : new AcceptVotes(Transaction, (Accept)message), effects);
-            if (_acceptorsThatForgot.Count == 0)
+
+            // Without the acceptors, a participant may still know the decision, or abort because it has not voted.
+            if (_acceptorsThatForgot.Count == 0 && !IsStuck(now))
                 return;
             foreach (var participant in Transaction.Participants)
                 effects.Send(At(participant), new NeedDecision(Transaction));
@@ -181,9 +183,22 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     protected virtual bool IsChosen(Quorum quorum, IReadOnlySet<NodeId> voters) => quorum.IsPhase2(voters);
 
     /// <summary>The value to propose for a participant without a vote.</summary>
-    protected virtual Value ValueWithoutVote(string participant) => VoteValue.ToAbort($"no vote in time from {participant}");
+    protected virtual Value ValueWithoutVote(string participant) => VoteValue.ToAbort(NoVoteFrom([participant]));
+
+    /// <inheritdoc/>
+    protected override bool HasVoted(string participant) =>
+        _chosen.TryGetValue(InstanceOf(participant), out var vote) && VoteValue.IsPrepared(vote);
 
     private InstanceId InstanceOf(string participant) => VoteValue.InstanceOf(Transaction, participant);
+
+    private void OnRegistered(TimeSpan now, NodeId acceptor, Promise promise, Effects effects)
+    {
+        // The acceptor has long had all votes that it needs. To wait for the timeout is useless then, and there may be none.
+        if (_isQuestioned && promise.Instances.Any(i => i.Accepted is not null))
+            Deadline = now;
+        if (!IsRegistered && _registered.Add(acceptor) && IsRegistered && _attempt is null)
+            SendNow(now, effects);
+    }
 
     private void OnCollected(NodeId from, Collected collected)
     {
@@ -200,21 +215,20 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     /// <summary>A single no decides. A commit needs a chosen yes from every participant.</summary>
     private void Conclude(TimeSpan now, Effects effects)
     {
-        var no = _chosen.Values.FirstOrDefault(v => !VoteValue.IsPrepared(v));
+        // Before a takeover, only the participant itself can have proposed a no.
+        var (instance, no) = _chosen.FirstOrDefault(chosen => !VoteValue.IsPrepared(chosen.Value));
         if (no is not null)
-            Decide(now, AtomicCommit.Decision.Abort, VoteValue.ReasonOf(no), effects);
+            Decide(now, AtomicCommit.Decision.Abort, VoteValue.ReasonOf(no), effects, informed: _tookOverAt is null ? instance.Part : null);
         else if (_chosen.Count == Transaction.Participants.Length)
             Decide(now, AtomicCommit.Decision.Commit, reason: null, effects);
     }
 
-    private void Decide(TimeSpan now, Decision decision, string? reason, Effects effects)
+    private void Decide(TimeSpan now, Decision decision, string? reason, Effects effects, string? informed = null)
     {
         SetDecision(decision, reason);
-        SendNow(now, effects);
+        Deliver(now, Transaction.Participants.Where(p => p != informed), effects);
         foreach (var asker in _askers)
             effects.Send(asker, new Decide(Transaction, decision));
-        if (decision == AtomicCommit.Decision.Abort)
-            Clear(decision, effects);
     }
 
     /// <summary>
@@ -258,26 +272,15 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
             effects.Send(asker, new Unknown(Transaction));
     }
 
-    private void OnAcknowledged(TimeSpan now, string participant, Acknowledged acknowledged, Effects effects)
+    /// <inheritdoc/>
+    protected override void End(Effects effects)
     {
-        // Removed before the decision is sent. Otherwise the participant would acknowledge it again, and if this node does not remember
-        // the outcome, each acknowledgement would cause the next.
-        var wasAwaited = _unacknowledged.Remove(participant);
-        if (Decision is null)
-        {
-            // Another node has made the decision.
-            Decide(now, acknowledged.Decision, reason: null, effects);
-        }
-
-        if (Decision == AtomicCommit.Decision.Abort || !wasAwaited || _unacknowledged.Count > 0)
-            return;
-        Clear(AtomicCommit.Decision.Commit, effects);
-        foreach (var each in Transaction.Participants)
-            effects.Send(At(each), new Forget(Transaction.Id));
+        Clear(Decision, effects);
+        base.End(effects);
     }
 
     /// <summary>Whether the acceptors may forget the votes when this leader says so.</summary>
-    protected virtual bool MayClear => Transaction.Coordinator == self;
+    protected virtual bool MayClear => Transaction.Coordinator == self || IsCoordinatorRemoved;
 
     private void Clear(Decision? decision, Effects effects)
     {

@@ -1,59 +1,78 @@
-using Akka.Consensus.Core.Support;
+using Akka.Consensus.Core.Members;
 
 namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 
 /// <summary>
-/// The transactions whose votes an acceptor keeps, and since when. If one has not ended for too long, asks its coordinator to finish it;
-/// the coordinator may still be running it, or may have crashed. While the coordinator is down the votes are kept: participants in doubt
-/// ask other nodes themselves. Not thread-safe.
+/// The transactions that an acceptor has stored, and since when. If one has not ended for too long, asks its coordinator to finish it. Also
+/// asks the acceptor's own node, which takes over if that coordinator is silent. Not thread-safe.
 /// </summary>
-internal sealed class Leftovers(CommitSettings settings, VoteState votes)
+internal sealed class Leftovers(NodeId self, CommitSettings settings, VoteState votes)
 {
-    // A participant may be down for days, so retries become rare. And one tick must not start more than the node can finish.
-    private const int LongestWait = 256;
+    // One tick must not start more than the node can finish.
     private const int MaxStarts = 16;
 
-    private readonly PriorityQueue<string, (TimeSpan Due, long Order)> _due = new();
-    private readonly Dictionary<string, int> _tries = [];
-    private long _order;
+    private readonly Queue<(string Name, TimeSpan Due)> _due = new();
+    private readonly HashSet<string> _queued = [];
+    private readonly SortedSet<string> _toHandOver = new(StringComparer.Ordinal);
+    private TimeSpan _handOverAt;
+    private TimeSpan _handOverEnd;
+
+    /// <summary>Whether there are no transactions.</summary>
+    public bool IsEmpty => _due.Count == 0;
+
+    /// <summary>Whether all that <see cref="HandOver"/> has found have ended, are with the present voters, or cannot be decided.</summary>
+    public bool IsHandedOver => _toHandOver.All(name => votes.Find(name) is null);
 
     /// <summary>Adds a transaction whose votes are kept from now on.</summary>
     public void Add(TimeSpan now, Transaction transaction)
     {
         var name = VoteValue.NameOf(transaction);
-        if (_tries.TryAdd(name, 0))
-            _due.Enqueue(name, (now + settings.MaxVoteAge, _order++));
+        if (_queued.Add(name))
+            _due.Enqueue((name, now + settings.MaxVoteAge));
     }
 
-    /// <summary>The coordinator is running the transaction, so it is not down: the back-off starts again.</summary>
-    public void ResetBackoff(TransactionId id)
+    /// <summary>Has the present transactions handed over: see <see cref="DecisionHandOver"/>.</summary>
+    public void HandOver(TimeSpan now, Membership membership)
     {
-        foreach (var transaction in votes.Open.Where(t => t.Id == id))
-            _tries[VoteValue.NameOf(transaction)] = 0;
+        _toHandOver.UnionWith(votes.Open.Where(t => !t.IsOrphaned(membership, self)).Select(VoteValue.NameOf));
+        (_handOverAt, _handOverEnd) = (now + settings.HandOverDelay, now + settings.Patience);
     }
 
-    /// <summary>Whether there are no transactions.</summary>
-    public bool IsEmpty => _due.Count == 0;
+    public void MarkHandedOver(Transaction transaction) => _toHandOver.Remove(VoteValue.NameOf(transaction));
 
     /// <summary>Asks for the transactions to be finished that are due.</summary>
     public void Tick(TimeSpan now, Effects effects)
     {
-        for (var starts = 0; starts < MaxStarts && _due.TryPeek(out var name, out var due) && due.Due <= now;)
+        if (_toHandOver.Count > 0 && now >= _handOverAt)
         {
-            _due.Dequeue();
+            _handOverAt = now + settings.RetryInterval;
+            _toHandOver.RemoveWhere(name => now >= _handOverEnd || votes.Find(name) is null);
+            foreach (var name in _toHandOver)
+                Ask(self, new NeedDecision(votes.Find(name)!) { IsUrgent = true }, effects);
+        }
+
+        for (var starts = 0; starts < MaxStarts && _due.TryPeek(out var next) && next.Due <= now;)
+        {
+            var name = _due.Dequeue().Name;
             if (votes.Find(name) is not { } transaction)
             {
-                _tries.Remove(name);
+                _queued.Remove(name);
                 continue;
             }
 
             starts++;
-            var tries = _tries[name]++;
-            _due.Enqueue(name, (now + ExponentialBackoff.After(tries, settings.MaxVoteAge, LongestWait * settings.MaxVoteAge), _order++));
+            _due.Enqueue((name, now + settings.MaxVoteAge));
             if (votes.Ended(name) is { } ended)
+            {
                 votes.End(transaction, ended, effects);
-            else
-                effects.SendWhenDurable(new RoleAddress(Role.Coordinator, transaction.Coordinator.Value), new NeedDecision(transaction));
+                continue;
+            }
+
+            foreach (var node in new[] { transaction.Coordinator, self }.Distinct())
+                Ask(node, new NeedDecision(transaction), effects);
         }
     }
+
+    private static void Ask(NodeId node, NeedDecision inquiry, Effects effects) =>
+        effects.SendWhenDurable(new RoleAddress(Role.Coordinator, node.Value), inquiry);
 }

@@ -5,17 +5,17 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 // Paxos Commit: each participant's vote is chosen by its own instance of single-decree Paxos. The participant itself proposes the vote at
 // ballot 0, which needs no phase 1. Any node can finish a transaction with a higher ballot. It proposes an abort for each missing vote.
 //
+//   register  leader --PrepareVotes at ballot 0--> acceptors --SinglePaxos Promise--> leader     0.5 answers, but stores nothing
 //   phase 1   leader --Prepare--> participants
 //   phase 2a  participant --ProposeVote--> acceptors
 //   phase 2b  acceptor --Collected--> leader                   all votes of the transaction in one message, stored in one row
 //   phase 2   leader --Decide--> participants --Acknowledged--> leader
 //   recovery  leader --PrepareVotes--> acceptors --SinglePaxos Promise--> leader        all instances of the transaction in one message
 //             leader --AcceptVotes--> acceptors --SinglePaxos Accepted--> leader
-//   the end   leader --ForgetVotes--> acceptors; leader --Forget--> participants        after an abort at once, without acknowledgements
+//   the end   leader --ForgetVotes--> acceptors; leader --Forget--> participants
 //   too late  leader --PrepareVotes, AcceptVotes--> acceptor --Concluded, Unknown--> leader
 //             participant --ProposeVote--> acceptor --Decide, Unknown--> participant
-//   leftovers acceptor that has kept votes for too long --NeedDecision--> the transaction's coordinator
-//             which finishes it once more. Only this coordinator may tell acceptors to forget votes.
+//   leftovers acceptor that has kept votes for too long --NeedDecision--> the transaction's coordinator, and that of its own node
 
 /// <summary>Phase 2a of ballot 0: a participant proposes its own vote.</summary>
 internal sealed record ProposeVote(Transaction Transaction, Vote Vote, string? Reason) : ITransactionMessage;
@@ -23,7 +23,7 @@ internal sealed record ProposeVote(Transaction Transaction, Vote Vote, string? R
 /// <summary>Phase 2b of ballot 0: the acceptor has durably accepted these votes.</summary>
 internal sealed record Collected(Transaction Transaction, IReadOnlyList<Proposal> Votes) : ITransactionMessage;
 
-/// <summary>Phase 1a of a higher ballot, for the instances of one transaction.</summary>
+/// <summary>Phase 1a, for the instances of one transaction. At ballot 0 it only registers the transaction.</summary>
 internal sealed record PrepareVotes(Transaction Transaction, SinglePaxos.Prepare Prepare) : ITransactionMessage;
 
 /// <summary>Phase 2a of a higher ballot, for the instances of one transaction.</summary>

@@ -31,10 +31,12 @@ internal class Participant(string name, Transaction transaction, Operation opera
     /// <summary>
     /// An acceptor forgets a commit only after this participant has acknowledged it. So if it has forgotten the transaction before that, it
     /// was aborted, or the acceptor has never accepted anything for it and never will. If a majority says so, no commit was chosen, and
-    /// none can be.
+    /// none can be. The same holds for one other participant, whose yes a commit needs.
     /// </summary>
     public override void LearnUnknown(RoleAddress from)
     {
+        if (IsInDoubt && from.Role == Role.Participant)
+            Learn(AtomicCommit.Decision.Abort);
         if (!IsInDoubt || from.Role != Role.CommitAcceptor || !Transaction.Acceptors.Contains(from.Node))
             return;
         _acceptorsThatForgot.Add(from.Node);
@@ -52,6 +54,8 @@ internal class Participant(string name, Transaction transaction, Operation opera
     protected override void InquireDecision(TimeSpan now, Effects effects)
     {
         SendVote(Vote.Yes, reason: null, effects);
+        if (AreVotersSilent(now))
+            AskOtherParticipants(effects);
         if (IsCoordinatorSilent)
             effects.Send(NextOtherThan(Transaction.Coordinator), new NeedDecision(Transaction));
         else

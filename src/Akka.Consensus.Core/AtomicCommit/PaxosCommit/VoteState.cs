@@ -91,6 +91,14 @@ internal class VoteState : AcceptorState
     /// <summary>Call this before storing promises or votes of a transaction.</summary>
     public void Begin(Transaction transaction) => _open[VoteValue.NameOf(transaction)] = transaction;
 
+    /// <summary>Stores a transaction that has no promises or votes yet.</summary>
+    public void Register(Transaction transaction, Effects effects)
+    {
+        var registered = new VotesPromised(transaction, Ballot.Zero, [VoteValue.InstanceOf(transaction, transaction.Participants[0])]);
+        effects.Persist(registered);
+        Recover(registered);
+    }
+
     /// <summary>A transaction has ended: stores its outcome, then forgets its votes.</summary>
     public void End(Transaction transaction, VotesEnded ended, Effects effects)
     {

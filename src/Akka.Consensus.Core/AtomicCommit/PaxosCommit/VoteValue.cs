@@ -24,6 +24,19 @@ internal static class VoteValue
     /// <summary>The common name of a transaction's instances. Transactions with the same id have different names.</summary>
     public static string NameOf(Transaction transaction) => $"{transaction.Id}#{transaction.Nonce}";
 
+    /// <summary>The name of the instances in an acceptor's answer; null for other messages.</summary>
+    public static string? NameIn(IMessage answer) => answer switch
+    {
+        Promise { Instances: [var first, ..] } => first.Instance.Name,
+        Accepted { Instances: [var first, ..] } => first.Name,
+        Reject { Instances: [var first, ..] } => first.Instance.Name,
+        Concluded concluded => concluded.Name,
+        _ => null,
+    };
+
+    /// <summary>The id in the name of a transaction's instances.</summary>
+    public static TransactionId IdIn(string name) => new(name[..Math.Max(0, name.LastIndexOf('#'))]);
+
     /// <summary>The instance of a participant.</summary>
     public static InstanceId InstanceOf(Transaction transaction, string participant) => new(NameOf(transaction), participant);
 }

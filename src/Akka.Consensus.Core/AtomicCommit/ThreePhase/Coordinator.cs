@@ -17,31 +17,17 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
     private readonly CommitSettings _settings = settings;
     private readonly SortedSet<string> _unvoted = new(transaction.Participants, StringComparer.Ordinal);
     private readonly SortedSet<string> _uncertain = new(StringComparer.Ordinal);
-    private readonly SortedSet<string> _unacknowledged = new(StringComparer.Ordinal);
     private TimeSpan? _preCommittingSince;
     private bool _hasRecovered;
 
     /// <inheritdoc/>
-    public override bool IsOver => Decision is not null && _unacknowledged.Count == 0;
-
-    /// <inheritdoc/>
-    public override IReadOnlyCollection<string> Awaited =>
-        Decision is not null ? _unacknowledged : _preCommittingSince is null ? _unvoted : _uncertain;
+    protected override IReadOnlyCollection<string> Missing => _preCommittingSince is null ? _unvoted : _uncertain;
 
     /// <inheritdoc/>
     public override void Begin(TimeSpan now, IReadOnlyList<Operation> operations, TimeSpan timeout, Effects effects)
     {
         state.Begin(Transaction, effects);
         base.Begin(now, operations, timeout, effects);
-    }
-
-    /// <inheritdoc/>
-    public override void Recover(TimeSpan now, CommitDecided stored)
-    {
-        base.Recover(now, stored);
-        _unvoted.Clear();
-        _unacknowledged.UnionWith(stored.Unacknowledged);
-        SetDecision(AtomicCommit.Decision.Commit);
     }
 
     /// <inheritdoc/>
@@ -57,43 +43,36 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
         if (Decision is not null || _hasRecovered)
             base.Tick(now, effects);
         else if (_preCommittingSince is { } since && now - since >= _settings.SuspicionTimeout)
-            Commit(effects);
+            Commit(now, effects);
         else if (_preCommittingSince is null && now >= Deadline)
-            Abort($"no vote in time from {string.Join(", ", _unvoted)}", effects);
+            Abort(now, NoVoteFrom(_unvoted), effects);
         else
             base.Tick(now, effects);
     }
 
     /// <inheritdoc/>
-    public override void Receive(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
+    protected override void ReceiveUndecided(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
     {
         switch (message)
         {
-            case Voted voted when Decision is null && !_hasRecovered && _unvoted.Remove(from.Name):
+            case Voted voted when !_hasRecovered && _unvoted.Remove(from.Name):
                 OnVote(now, from.Name, voted, effects);
                 break;
-            case PreCommitAcknowledged when Decision is null && _uncertain.Remove(from.Name):
+            case PreCommitAcknowledged when _uncertain.Remove(from.Name):
                 if (_uncertain.Count == 0)
-                    Commit(effects);
+                    Commit(now, effects);
                 break;
-            case Decide decide when Decision is null:
-                Follow(decide.Decision, effects);
+            case Decide decide:
+                Follow(now, decide.Decision, effects);
                 break;
-            case Unknown when Decision is null && Transaction.Participants.Contains(from.Name):
+            case Unknown when Transaction.Participants.Contains(from.Name):
                 // A participant remembers a commit until this coordinator lets it forget. So a transaction that it has forgotten was
                 // aborted, or never prepared.
-                Abort($"{from.Name} may have forgotten it: it came too late", effects);
+                Abort(now, $"{from.Name} may have forgotten it: it came too late", effects);
                 break;
-            case Acknowledged acknowledged when Decision is null:
-                Follow(acknowledged.Decision, effects);
-                _unacknowledged.Remove(from.Name);
-                break;
-            case Acknowledged when Decision == AtomicCommit.Decision.Commit && _unacknowledged.Remove(from.Name)
-                && _unacknowledged.Count == 0:
-                End(effects);
-                break;
-            case NeedDecision or Voted or PreCommitAcknowledged when Decision is { } decision:
-                effects.SendWhenDurable(from, new Decide(Transaction, decision));
+            case Acknowledged acknowledged:
+                Follow(now, acknowledged.Decision, effects);
+                Release([from.Name], effects);
                 break;
             case NeedDecision when _hasRecovered:
                 effects.Send(from, new NoDecision(Transaction));
@@ -107,11 +86,7 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
     /// <inheritdoc/>
     protected override void Send(TimeSpan now, Effects effects)
     {
-        if (Decision is not null)
-        {
-            SendDecision(_unacknowledged, effects);
-        }
-        else if (_hasRecovered)
+        if (_hasRecovered)
         {
             foreach (var participant in Transaction.Participants)
                 effects.Send(At(participant), new NeedDecision(Transaction));
@@ -127,14 +102,12 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
         }
     }
 
-    /// <inheritdoc/>
-    protected override void SendPrepare(RoleAddress to, Prepare prepare, Effects effects) => effects.SendWhenDurable(to, prepare);
-
     private void OnVote(TimeSpan now, string participant, Voted voted, Effects effects)
     {
         if (voted.Vote == Vote.No)
         {
-            Abort(voted.Reason ?? $"{participant} voted no", effects);
+            Abort(now, voted.Reason ?? $"{participant} voted no", effects);
+            Release([participant], effects);
             return;
         }
 
@@ -148,39 +121,16 @@ internal class Coordinator(Transaction transaction, CommitSettings settings, Coo
     /// <summary>
     /// A participant knows a decision: the participants assumed that this coordinator had crashed, or one of them refused.
     /// </summary>
-    private void Follow(Decision decision, Effects effects)
-    {
-        if (decision == AtomicCommit.Decision.Commit)
-            Commit(effects);
-        else
-            Abort("a participant had aborted", effects);
-    }
+    private void Follow(TimeSpan now, Decision decision, Effects effects) => Decide(now, decision, "a participant had aborted", effects);
 
-    private void Commit(Effects effects)
-    {
-        SetDecision(AtomicCommit.Decision.Commit);
-        _unacknowledged.UnionWith(Transaction.Participants);
-        state.Commit(new CommitDecided(Transaction, [.. _unacknowledged]), effects);
-        SendDecision(_unacknowledged, effects);
-    }
+    private void Commit(TimeSpan now, Effects effects) => Decide(now, AtomicCommit.Decision.Commit, reason: null, effects);
 
-    /// <summary>Aborts need no acknowledgement: a participant that misses the message inquires, and gets the same answer.</summary>
-    private void Abort(string reason, Effects effects)
-    {
-        SetDecision(AtomicCommit.Decision.Abort, reason);
-        state.Close(TransactionResult.Of(Transaction, AtomicCommit.Decision.Abort, Reason), effects);
-        SendDecision(Transaction.Participants, effects);
-    }
+    private void Abort(TimeSpan now, string reason, Effects effects) => Decide(now, AtomicCommit.Decision.Abort, reason, effects);
 
-    private void SendDecision(IEnumerable<string> participants, Effects effects)
+    private void Decide(TimeSpan now, Decision decision, string? reason, Effects effects)
     {
-        foreach (var participant in participants)
-            effects.SendWhenDurable(At(participant), new Decide(Transaction, Decision!.Value));
-    }
-
-    private void End(Effects effects)
-    {
-        foreach (var participant in Transaction.Participants)
-            effects.SendWhenDurable(At(participant), new Forget(Transaction.Id));
+        SetDecision(decision, reason);
+        state.Decide(Transaction, decision, Reason, Transaction.Participants, effects);
+        Deliver(now, Transaction.Participants, effects);
     }
 }

@@ -182,12 +182,6 @@ internal class Participant(string name, Transaction transaction, Operation opera
             AskOtherParticipants(effects);
     }
 
-    private void AskOtherParticipants(Effects effects)
-    {
-        foreach (var peer in OtherParticipants)
-            effects.Send(At(peer), new NeedDecision(Transaction));
-    }
-
     private void Decide(Decision decision)
     {
         _hasDecided = true;

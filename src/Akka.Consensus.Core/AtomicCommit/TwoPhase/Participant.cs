@@ -16,9 +16,7 @@ internal sealed class Participant(string name, Transaction transaction, Operatio
     {
         var asksOthers = IsCoordinatorSilent;
         base.InquireDecision(now, effects);
-        if (!asksOthers)
-            return;
-        foreach (var peer in Transaction.Participants.Where(p => p != Name))
-            effects.Send(new RoleAddress(Role.Participant, peer), new NeedDecision(Transaction));
+        if (asksOthers)
+            AskOtherParticipants(effects);
     }
 }

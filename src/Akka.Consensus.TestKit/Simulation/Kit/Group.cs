@@ -87,6 +87,8 @@ internal sealed class Group(World world, string name = "")
             return;
         }
 
+        if (to == Core.AtomicCommit.CoordinatorRole.AnyVoter)
+            to = world.Random.Pick([.. _recipients.Keys.Where(address => address.Role == Core.Role.Coordinator)]);
         world.Trace.Sent(from.Address, to, message, name);
         if (Find(to) is not { } target)
         {

@@ -8,7 +8,7 @@ using Akka.Event;
 namespace Akka.Consensus.Actors.Hooks;
 
 /// <summary>The hooks of an acceptor: records how far the log is chosen and who the members are, and logs this node's part.</summary>
-internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, ILoggingAdapter log) : RoleHooks
+internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, Action retire, ILoggingAdapter log) : RoleHooks
 {
     private readonly AdmissionWatch _admission = new(consensus.Settings, log);
     private bool _isSuperseded;
@@ -57,7 +57,7 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, ILog
         WarnOfBootstrap(after);
         _isRemoved = acceptor.IsRemoved;
         if (_isRemoved && consensus.Settings.Name.Length > 0)
-            GiveUpId();
+            retire();
         else if (_isRemoved)
             log.Warning("{0} was removed from the group and can be stopped. Its id cannot be reused.", self);
         else if (after.Find(self)?.Role == MemberRole.Learner && before.Find(self)?.Role != MemberRole.Learner)
@@ -76,14 +76,5 @@ internal sealed class AcceptorHooks(Acceptor acceptor, Consensus consensus, ILog
         log.Warning("{0} nodes may bootstrap a group of {1} voters. If {1} of them start with empty data directories while the others are "
             + "unreachable, they create a second group. Set akka.consensus.bootstrap-nodes (--bootstrap-nodes) to {2}.", allowed.Count,
             settings.Voters, string.Join(",", allowed.Select(name => new NodeId(name)).Order(NodeName.Order).Take(settings.Voters)));
-    }
-
-    /// <summary>The id is a part of the cluster's roles, so a new one needs a new ActorSystem.</summary>
-    private void GiveUpId()
-    {
-        NodeIdentity.MarkRemoved(consensus.Settings.DataDirectory, consensus.Settings.NodeId);
-        var reason = $"{consensus.Settings.NodeId} was removed from the group. Restart this process to rejoin under a new id.";
-        log.Warning("{0}", reason);
-        consensus.Fail(reason);
     }
 }

@@ -123,6 +123,9 @@ internal sealed class Peers
     /// <summary>The <see cref="Inlet"/> of a voter's role; null if the voter's address is unknown.</summary>
     public IActorRef? Find(NodeId node, Role role) => Find(node) is { } address ? Routes.At(address, role) : null;
 
+    /// <summary>The same for an address, which may stand for the coordinators of any voter.</summary>
+    public IActorRef? Find(Core.RoleAddress to) => to == Core.AtomicCommit.CoordinatorRole.AnyVoter ? Any(to.Role) : Find(to.Node, to.Role);
+
     /// <summary>The connection to an address was closed. <see cref="Any"/> avoids its voter for an election timeout.</summary>
     /// <returns>The voter at that address; null if none is known.</returns>
     public NodeId? Disconnected(NodeAddress address)

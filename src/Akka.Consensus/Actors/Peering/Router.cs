@@ -146,7 +146,7 @@ internal sealed class Router(NodeId self, Peers peers, JournalHold hold)
     {
         if (to.Role == Role.Client)
             return _clients.TryGetValue(to.Name, out var client) && MayServe(client.Reference) ? client.Reference : null;
-        return IsOwn(to) ? Local(to.Role) : peers.Find(to.Node, to.Role);
+        return IsOwn(to) ? Local(to.Role) : peers.Find(to);
     }
 
     /// <summary>
