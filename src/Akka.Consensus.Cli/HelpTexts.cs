@@ -33,6 +33,7 @@ internal static class HelpTexts
         "release" => Release,
         "decide" => Decide,
         "transactions" => Transactions,
+        "transactions resolve" => OperatorHelpTexts.ResolveTransaction,
         "bench" => Bench,
         "bench locks" => BenchLocks,
         "bench capacity" => BenchCapacity,

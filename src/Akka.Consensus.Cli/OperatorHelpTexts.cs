@@ -74,6 +74,19 @@ internal static class OperatorHelpTexts
         After 75 the outcome is unknown, so repeat the command.
         """;
 
+    public const string ResolveTransaction = """
+        Examples:
+          akka-consensus transactions resolve order-17             shows what each participant knows
+          akka-consensus transactions resolve order-17 --commit
+          akka-consensus transactions resolve order-17 --abandon   for a participant that no longer exists
+
+        Use --commit or --abort if the journal with the decision is permanently lost. Its node must have been removed from the group. The
+        command never contradicts a decision that a participant or member reports. It cannot know what the caller was told, so check the
+        application's records first. It needs the operator secret, if the group has one.
+
+        Exit codes: 0 success; 1 refused; 64 invalid usage; 75 cluster unreachable, or no quorum.
+        """;
+
     public const string Backup = """
         The file holds the state machines and Paxos maps at one index, the decided registers, the members and the epoch of the tokens.
         It is read from followers, and replaces an earlier backup only when it is complete. Keep it as private as the group's data.

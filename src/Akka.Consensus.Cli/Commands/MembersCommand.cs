@@ -160,7 +160,7 @@ internal static class MembersCommand
                 return $"{voter.Id} to vote";
             return !group.IsChanging && group.Members.FirstOrDefault(m => m.Role == MemberRole.Leaving) is { } leaving
                 ? $"{leaving.Id} to leave{(leaving.Answers ? ", after the transactions that began with it: see `transactions`" : "")}"
-                : "a majority of the new voters to have the log and the registers";
+                : "a majority of the new voters to have the log, the registers and the transactions";
         }
     }
 }

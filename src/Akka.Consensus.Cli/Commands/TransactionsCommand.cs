@@ -12,7 +12,7 @@ internal static class TransactionsCommand
     {
         var json = ClusterQuery.JsonOption();
         var command = new Command("transactions",
-            "List the transactions in progress, and what each waits for.") { json };
+            "List the transactions in progress, and what each waits for.") { json, ResolveTransactionCommand.Create() };
         var access = AccessOptions.Of(command);
         command.SetAction(parsed => RunAsync(access.From(parsed), parsed.GetValue(json)));
         return command;

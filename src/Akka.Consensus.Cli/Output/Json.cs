@@ -101,6 +101,10 @@ internal sealed record DecidedJson(string Name, string? Value);
 internal sealed record TransactionJson(string Id, string Protocol, string Process, string Place, string State, double Seconds,
     string Awaited);
 
+internal sealed record ParticipantJson(string Name, string State);
+
+internal sealed record ResolvedTransactionJson(string Id, string State, IReadOnlyList<ParticipantJson> Participants);
+
 internal sealed record TransactionsJson(int Count, IReadOnlyList<string> Answered, IReadOnlyList<TransactionJson> Transactions);
 
 internal sealed record CopyJson(string Node, string State, long? Position);
@@ -176,6 +180,7 @@ internal sealed record CompareJson(
 [JsonSerializable(typeof(ReleaseJson))]
 [JsonSerializable(typeof(DecidedJson))]
 [JsonSerializable(typeof(TransactionsJson))]
+[JsonSerializable(typeof(ResolvedTransactionJson))]
 [JsonSerializable(typeof(CopiesJson))]
 [JsonSerializable(typeof(DiscardedListJson))]
 [JsonSerializable(typeof(MapEntryJson))]

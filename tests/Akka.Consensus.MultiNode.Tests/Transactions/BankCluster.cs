@@ -42,6 +42,9 @@ public sealed class BankCluster : IAsyncLifetime
     /// <summary>Restarts a node.</summary>
     public void Start(string node) => _cluster.Restart(node);
 
+    /// <summary>Runs a command of the CLI.</summary>
+    internal Task<Ended> RunAsync(string command) => _cluster.RunAsync(command.Split(' '));
+
     /// <summary>Kills a node with SIGKILL and waits until it has exited.</summary>
     public Task KillAsync(string node) => _cluster.KillAsync(node);
 

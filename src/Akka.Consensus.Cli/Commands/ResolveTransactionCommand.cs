@@ -1,0 +1,79 @@
+using System.CommandLine;
+using Akka.Consensus.Administration;
+using Akka.Consensus.Core.AtomicCommit;
+
+namespace Akka.Consensus.Cli;
+
+/// <summary><c>transactions resolve</c>: shows what the participants know of a transaction, and ends it.</summary>
+internal static class ResolveTransactionCommand
+{
+    public static Command Create()
+    {
+        var id = new Argument<string>("ID") { Description = "The transaction's id." };
+        (Option<bool> Flag, Resolution Action)[] actions =
+        [
+            (new("--commit") { Description = "Commit the transaction." }, Resolution.Commit),
+            (new("--abort") { Description = "Abort the transaction." }, Resolution.Abort),
+            (new("--abandon") { Description = "Stop repeating the decision to participants that do not respond." }, Resolution.Abandon),
+        ];
+        var force = new Option<bool>("--force") { Description = "Decide even if a participant or member cannot confirm that it is safe." };
+        var json = ClusterQuery.JsonOption();
+        var command = new Command("resolve", "End a transaction whose coordinator or participant is permanently lost.") { id };
+        foreach (var option in actions.Select(a => a.Flag).Concat([force, json]))
+            command.Add(option);
+        var access = AccessOptions.Of(command);
+        command.SetAction(parsed =>
+        {
+            var transaction = new TransactionId(parsed.GetRequiredValue(id));
+            if (!transaction.IsSound)
+                throw new CliException($"A transaction id has 1 to {TransactionId.MaxLength} characters.", ExitCodes.Usage);
+            var action = Array.FindAll(actions, a => parsed.GetValue(a.Flag)) switch
+            {
+                [] => Resolution.Show,
+                [var one] => one.Action,
+                _ => throw new CliException("Give only one of --commit, --abort and --abandon.", ExitCodes.Usage),
+            };
+            return ClusterQuery.AskAsync(access.From(parsed), (ClusterConnection connection, CancellationToken stop) =>
+                RunAsync(new TransactionAdmin(connection.System, ClusterQuery.Patience), transaction, action, parsed.GetValue(force),
+                    parsed.GetValue(json), stop));
+        });
+        return command;
+    }
+
+    private static async Task<int> RunAsync(TransactionAdmin admin, TransactionId id, Resolution action, bool isForced, bool json,
+        CancellationToken stop)
+    {
+        var found = await admin.InspectAsync(id, stop);
+        var participants = found.Report.Participants.Select(p => new ParticipantJson(p.Name, NameOf(p.Knowledge))).ToList();
+        if (!json && participants.Count > 0)
+            TextTable.Write(Terminal.Out, [["PARTICIPANT", "STATE"], .. participants.Select(p => new[] { p.Name, p.State })]);
+        if (action != Resolution.Show)
+            await admin.ResolveAsync(found, action, isForced, stop);
+        var state = (action, found.Report.Decision) switch
+        {
+            (Resolution.Commit, _) or (_, Decision.Commit) => "committed",
+            (Resolution.Abort, _) or (_, Decision.Abort) => "aborted",
+            _ => "undecided",
+        };
+        var next = action switch
+        {
+            Resolution.Show => found.Report.Decision is null ? " End it with --commit or --abort." : "",
+            Resolution.Abandon => " Participants that do not respond are no longer told.",
+            _ => " The voters deliver the decision.",
+        };
+        Terminal.Out.Line(json
+            ? Json.Text(new ResolvedTransactionJson(id.Value, state, participants))
+            : $"The transaction is {state}.{next}");
+        return ExitCodes.Success;
+    }
+
+    private static string NameOf(Knowledge knowledge) => knowledge switch
+    {
+        Knowledge.InDoubt => "in doubt",
+        Knowledge.PreCommitted => "pre-committed",
+        Knowledge.Committed => "committed",
+        Knowledge.Aborted => "aborted",
+        Knowledge.NoRecord => "no record",
+        _ => "no response",
+    };
+}
