@@ -84,6 +84,14 @@ internal sealed class Fleet : Observer
             if (proposer.Core is AdministeredLeader { StopAdvice: Advice.Wait })
                 Later(20 * Schedule.Millisecond, Poll);
             else
+                HandOverTransactions(tries: 70);
+        }
+
+        void HandOverTransactions(int tries)
+        {
+            if (tries > 0 && !_cluster.TryLeave(pod, Role.Coordinator))
+                Later(50 * Schedule.Millisecond, () => HandOverTransactions(tries - 1));
+            else
                 Later(World.Random.Between(1, Schedule.Second), Exit);
         }
 

@@ -88,16 +88,25 @@ internal sealed class MembersCluster : Observer
     public string AddParticipant(Observations seen)
     {
         var node = World.AddNode($"p{World.Nodes.Count + 1}");
-        var address = new RoleAddress(Role.Participant, node.Name);
-        Group.Add(node, address, () => new ParticipantRole(node.Name, new CommitSettings(), isOneJournal: true), outcome =>
+        AddParticipant(node, node.Name, seen);
+        return node.Name;
+    }
+
+    public void AddParticipant(Node node, string name, Observations seen)
+    {
+        var address = new RoleAddress(Role.Participant, name);
+        Group.Add(node, address, () => new ParticipantRole(name, new CommitSettings(), isOneJournal: true), outcome =>
         {
             if (outcome is FinishBranch finish)
                 seen.Decide(World, finish.Transaction.Id, finish.Decision);
             else if (outcome is PrepareBranch { Transaction.Id: var id })
                 Group.Role(address).Call<ParticipantRole>((core, now, effects) => core.Answer(now, id, Vote.Yes, null, effects));
         });
-        return node.Name;
     }
+
+    /// <summary>Asks a role to hand over its transactions, and returns whether it has.</summary>
+    public bool TryLeave(Node node, Role role) =>
+        !node.IsPaused && RoleOf(node, role).Core is ITransactionHolder holder && Cores.TryLeave(holder, node.Now);
 
     /// <summary>Whether every member but the leaving ones has applied the log up to an index.</summary>
     public bool HaveAllApplied(long index) => Membership.Members.Where(m => m.Role != MemberRole.Leaving)
@@ -145,7 +154,7 @@ internal sealed class MembersCluster : Observer
         Add(Role.RegisterProposer, () => new SinglePaxos.Proposer(id, quorum, limits, World.Random.Next()));
         Add(Role.RegisterLearner, () => new SinglePaxos.Learner(id, limits));
         Add(Role.CommitAcceptor, () => new AcceptorRole(id, commit));
-        Add(Role.Coordinator, () => new CoordinatorRole(id, quorum.Members, commit, new CoordinatorState(id, commit), World.Random.Next()));
+        Add(Role.Coordinator, () => Cores.NewCoordinators(id, quorum, commit, World.Random.Next()));
 
         void Add(Role role, Func<IRole> create) => Group.Add(node, new RoleAddress(role, node.Name), create);
     }

@@ -1,5 +1,6 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
+using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Leader;
 using Akka.Consensus.Core.Members;
@@ -28,6 +29,11 @@ internal class MembersCores : LogCores
     public virtual MachineSupervisor NewSupervisor(NodeId self, GroupSettings settings) => new(self, settings, locale: "");
 
     public virtual RegisterAcceptor NewRegisterAcceptor(NodeId self, int pageSize) => new(self, new Acceptor(self), default, pageSize);
+
+    public virtual CoordinatorRole NewCoordinators(NodeId self, Quorum founders, CommitSettings settings, ulong seed) =>
+        new(self, founders.Members, settings, new CoordinatorState(self, settings), seed);
+
+    public virtual bool TryLeave(ITransactionHolder role, TimeSpan now) => role.TryLeave(now);
 
     /// <summary>Whether an operator is told that a change is done.</summary>
     public virtual bool IsDone(MembershipChange change, MembersAnswer answer) =>

@@ -19,6 +19,7 @@ internal sealed class MembersSubject : Subject
         Liveness.Rule(MembersRun.Changes), Liveness.Rule(TemplateRun.Settles), Liveness.Rule(TemplateRun.RollsOut),
         FleetRun.Quorum, FleetRun.Sessions, FleetRun.Probation, FleetRun.Drills, FleetRun.Learners, FleetRun.Settles,
         FleetRun.GivesUp, FleetRun.Leaving, Liveness.Rule(FleetRun.Replaced), Liveness.Rule(FleetRun.Grants), FleetRun.Tolerance, "L10",
+        FleetBank.Decided, FleetBank.Cleared,
         "A1", "A2", "A3", "A4", "A5", "A6", "A7", "A8",
         Liveness.Rule(MembersMachines.Flagged), Liveness.Rule(MembersMachines.Equal),
     ];
@@ -73,6 +74,13 @@ internal sealed class MembersSubject : Subject
         New("slow leader gives way to slow voters", FleetFlaw.SlowLeaderAlwaysGivesWay, FleetEpisode.SlowDisks, FleetRun.Sessions),
         New("ballot gets one election timeout", FleetFlaw.FixedPatience, FleetEpisode.SlowElection, Liveness.Rule(FleetRun.Grants)),
         New("voters become fewer for a restart", FleetFlaw.ShrinksForARestart, FleetEpisode.Roll, FleetRun.Tolerance),
+        New("participants prepare before the acceptors know the transaction", HandOverFlaw.NotRegistered),
+        New("beginning of a two-phase commit not stored", HandOverFlaw.BeginningNotStored),
+        New("abort not repeated", HandOverFlaw.AbortSentOnce),
+        New("change of voters does not wait for transactions", HandOverFlaw.ChangeDoesNotWait),
+        New("decision counts as handed over without a copy", HandOverFlaw.CopiesNotAwaited),
+        New("node leaves without handing over", HandOverFlaw.LeavesWithoutHandOver),
+        New("copied decision never ends", HandOverFlaw.NeverEnds, FleetBank.Cleared),
         New("slow state machine in the learner", new MachinesInTheLearner(), Trouble.Slow, "A1"),
         New("large state saved in the learner", new MachinesInTheLearner(), Trouble.Large, "A1"),
         New("missing state machine halts the learner", new MachinesInTheLearner(), Trouble.Missing, "A1"),
@@ -96,11 +104,13 @@ internal sealed class MembersSubject : Subject
         New("retirement ignored", new OperatorIgnored(), Trouble.Abandoned, Liveness.Rule(MembersMachines.Equal)),
     ];
 
-    /// <summary>In every fifth run the nodes have names, unless it is calm. Every twentieth is that of a fleet.</summary>
+    /// <summary>In every fifth run the nodes have names, unless it is calm. Every tenth is that of a fleet.</summary>
     public override RunResult Run(RunRequest request)
     {
         if (request.Seed % 20 == 19)
             return new FleetRun(request, new MembersCores()).Run(request.Seed);
+        if (request.Seed % 20 == 9)
+            return new FleetRun(request, new MembersCores()).RunWithBank(request.Seed);
         return request.Seed % 5 == 2 && PlanOf(request) is { Machines: not { IsCalm: true } } plan
             ? new TemplateRun(request, plan, new MembersCores()).Run(request.Seed)
             : Run(request, new MembersCores());
@@ -110,6 +120,9 @@ internal sealed class MembersSubject : Subject
 
     private static Mutant New(string name, FleetFlaw flaw, FleetEpisode episode, string oracle) =>
         new(name, r => new FleetRun(r, new WrongFleet(flaw)).Run(r.Seed, episode), Seeds: 100, oracle);
+
+    private static Mutant New(string name, HandOverFlaw flaw, string oracle = FleetBank.Decided) =>
+        new(name, r => new FleetRun(r, new WrongHandOver(flaw)).RunWithBank(r.Seed), Seeds: 200, oracle);
 
     private static Mutant Named(string name, MembersCores cores, string oracle) =>
         new(name, r => new TemplateRun(r, MembersPlan.Of(r), cores).Run(r.Seed), Seeds: 400, oracle);

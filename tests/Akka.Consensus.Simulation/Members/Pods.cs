@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.MultiPaxos;
 using Akka.Consensus.Simulation.Kit;
@@ -22,6 +23,7 @@ internal sealed class Pods
     private readonly MembersCluster _cluster;
     private readonly bool _listsBootstrapNodes;
     private readonly List<Node> _pods = [];
+    private readonly HashSet<Node> _removed = [];
 
     public Pods(MembersCluster cluster, int voters, bool listsBootstrapNodes)
     {
@@ -83,16 +85,24 @@ internal sealed class Pods
 
     private void RejoinIfRemoved(Node node, Acceptor acceptor)
     {
-        if (!acceptor.IsRemoved || !_pods.Contains(node))
+        if (!acceptor.IsRemoved || !_pods.Contains(node) || !_removed.Add(node))
             return;
         var isNewcomer = !acceptor.Membership.IsKnown;
-        World.Schedule.After(1, () =>
+        World.Schedule.After(1, Rejoin);
+
+        void Rejoin()
         {
             if (!_pods.Contains(node))
                 return;
+            if (!_cluster.TryLeave(node, Role.CommitAcceptor) || !_cluster.TryLeave(node, Role.Coordinator))
+            {
+                World.Schedule.After(50 * Schedule.Millisecond, Rejoin);
+                return;
+            }
+
             if (isNewcomer)
                 World.Probes.Hit(MembersProbe.NewcomerWasToldOfItsRemoval);
             Wipe(node).Start();
-        });
+        }
     }
 }
