@@ -87,7 +87,7 @@ internal enum Excuse
     /// <summary>AC3, AC6, P8: another transaction has the same id.</summary>
     TransactionIdIsReused,
 
-    /// <summary>P8: a message is about a transaction that the attacker invented, and follows from the attacker's own claims.</summary>
+    /// <summary>P8, AC2: a message or decision is about a transaction that the attacker invented, and follows from its claims.</summary>
     TransactionIsInvented,
 
     /// <summary>Money: the sum is wrong while a participant is down or partitioned, and so may be in doubt.</summary>

@@ -170,6 +170,9 @@ internal sealed class TransactionFacts(World world) : Observer
 
     private void Coordinate(string name, Fact fact, Decision decision)
     {
+        // The attacker stores no votes, and claims any decision.
+        if (world.IsExcused(Excuse.TransactionIsInvented, Attacker.HasInvented(fact.Transaction)))
+            return;
         if (!fact.Coordinated.TryAdd(name, decision) && fact.Coordinated[name] != decision)
             world.Violate("AC4",
                 $"the coordinator of {name} decides {decision} in {TransactionKey.Of(fact.Transaction)}, and had decided otherwise");
