@@ -59,6 +59,7 @@ internal static class ResolveTransactionCommand
         {
             Resolution.Show => found.Report.Decision is null ? " End it with --commit or --abort." : "",
             Resolution.Abandon => " Participants that do not respond are no longer told.",
+            _ when found.Report.Decision is null => " The voters deliver the decision. Never start a copy of the lost journal.",
             _ => " The voters deliver the decision.",
         };
         Terminal.Out.Line(json

@@ -44,9 +44,14 @@ internal sealed class ActiveTransactions : IExtension
     /// <summary>Removes the entries of a stopped participant or coordinator.</summary>
     public void Forget(string name) => _entries.TryRemove(name, out _);
 
-    /// <summary>All active transactions.</summary>
+    /// <summary>All active transactions, oldest first. Precautionary aborts are last, so they displace nothing from an answer.</summary>
     public IReadOnlyList<TransactionStatus> List() =>
-        [.. _entries.OrderBy(e => e.Key, StringComparer.Ordinal).SelectMany(e => e.Value.Select(t => StatusOf(e.Key, t)))];
+    [
+        .. from place in _entries
+           from entry in place.Value
+           orderby entry.IsPrecautionary, entry.Since
+           select StatusOf(place.Key, entry),
+    ];
 
     /// <summary>The oldest active transaction that is not <see cref="Coordinator.IsPrecautionary"/>; null if there is none.</summary>
     public TransactionStatus? Oldest =>

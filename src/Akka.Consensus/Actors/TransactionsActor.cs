@@ -104,9 +104,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
             return;
         }
 
-        _list ??= Pieces.Of(_active.List().OrderByDescending(t => t.Age), t => t.Size, maxItems: ActiveTransactions.MaxItems)
-            .FirstOrDefault()
-            ?? [];
+        _list ??= Pieces.Of(_active.List(), t => t.Size, maxItems: ActiveTransactions.MaxItems).FirstOrDefault() ?? [];
         Sender.Tell(new Packet(packet.From, new TransactionList(self.ToString(), _list)));
         if (asked.IsForwarded)
             return;

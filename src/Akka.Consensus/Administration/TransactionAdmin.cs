@@ -27,7 +27,16 @@ internal sealed class TransactionAdmin(ActorSystem system, TimeSpan timeout)
     public async Task<TransactionFindings> InspectAsync(TransactionId id, CancellationToken cancellation)
     {
         var members = (await _client.ListAsync(cancellation).ConfigureAwait(false)).Membership.Members.Select(m => m.Id).ToList();
-        var replies = await Task.WhenAll(members.Select(node => InspectAsync(node, id, cancellation))).ConfigureAwait(false);
+        IReply?[] replies;
+
+        // The members may know the transaction only from the next inquiry of a participant.
+        for (var end = Clock.Now + timeout; ; await Task.Delay(PollInterval, cancellation).ConfigureAwait(false))
+        {
+            replies = await Task.WhenAll(members.Select(node => InspectAsync(node, id, cancellation))).ConfigureAwait(false);
+            if (Clock.Now >= end || !replies.All(reply => reply is TransactionReport { Decision: null, Participants: [] }))
+                break;
+        }
+
         var reports = replies.OfType<TransactionReport>().ToList();
         var decision = reports.Find(report => report.Decision is not null)?.Decision;
         var holders = members.Where((_, i) => replies[i] is TransactionReport { Participants.Count: > 0 }).ToList();

@@ -28,7 +28,7 @@ internal sealed record TransactionList(string Process, IReadOnlyList<Transaction
 /// <summary>An active transaction, as one process sees it.</summary>
 /// <param name="Id">The transaction.</param>
 /// <param name="Protocol">The commit protocol.</param>
-/// <param name="Place">The coordinator, acceptor or participant that reports it.</param>
+/// <param name="Place">The coordinator or participant that reports it.</param>
 /// <param name="State">The transaction's state there.</param>
 /// <param name="Age">How long it has been there, since the last restart of the process.</param>
 /// <param name="Awaited">The nodes or participants that it is waiting for.</param>

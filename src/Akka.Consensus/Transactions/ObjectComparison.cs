@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Akka.Util;
 
 namespace Akka.Consensus.Transactions;
@@ -11,10 +12,10 @@ namespace Akka.Consensus.Transactions;
 /// </summary>
 internal sealed class ObjectComparison(ObjectComparison.Scope scope)
 {
-    private static readonly ConcurrentDictionary<(FieldInfo, Scope), bool> Skipped = [];
+    private static readonly ConcurrentDictionary<(ObjectShape, Scope), FieldInfo[]> Compared = [];
 
     private readonly Stack<(object? Left, object? Right, FieldInfo? Field)> _pending = new();
-    private readonly Dictionary<object, HashSet<object>> _seen = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<Visit> _seen = [];
 
     /// <summary>What counts as content.</summary>
     internal enum Scope
@@ -46,10 +47,14 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
     // The field behind a property is named <Property>k__BackingField.
     private static string NameOf(FieldInfo field) => field.Name.TrimStart('<').Split('>')[0];
 
-    private static bool Skips((FieldInfo Field, Scope Scope) key)
+    private static FieldInfo[] FieldsOf((ObjectShape Shape, Scope Scope) key) =>
+        Array.FindAll(key.Shape.ContentFields, field => !Skips(field, key.Scope));
+
+    private static bool IsLazy(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(Lazy<>);
+
+    private static bool Skips(FieldInfo field, Scope scope)
     {
-        var (field, scope) = key;
-        if (field.FieldType.Name == typeof(Lazy<>).Name || (scope != Scope.All && field.IsDefined(typeof(NonSerializedAttribute))))
+        if (scope != Scope.All && (IsLazy(field.FieldType) || field.IsDefined(typeof(NonSerializedAttribute))))
             return true;
         return scope == Scope.Operation && field.DeclaringType!.GetMember(NameOf(field)).Append(field).SelectMany(m => m.CustomAttributes)
             .Any(attribute => attribute.AttributeType.Name.Contains("Ignore", StringComparison.Ordinal));
@@ -85,8 +90,17 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
             return left.Equals(right);
         if (left is ReadOnlyMemory<byte> memory && right is ReadOnlyMemory<byte> otherMemory)
             return memory.Span.SequenceEqual(otherMemory.Span);
-        if (!type.IsValueType && !IsFirstVisit(left, right))
+        if (!type.IsValueType && !_seen.Add(new Visit(left, right)))
             return true;
+        if (IsLazy(type) && type == right.GetType())
+        {
+            // Its factory may be expensive, so it runs only for a value that may have been changed.
+            var value = type.GetProperty(nameof(Lazy<>.Value))!;
+            if (type.GetProperty(nameof(Lazy<>.IsValueCreated))!.GetValue(left) is true && !ObjectCopy.IsImmutable(value.GetValue(left)))
+                _pending.Push((value.GetValue(left), value.GetValue(right), field));
+            return true;
+        }
+
         if (shape.IsCollection && !(ObjectShape.Of(right.GetType()).IsCollection && ItemsMatch(left, right, field)))
             return false;
 
@@ -99,7 +113,7 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         // The inner structure of another library's collection depends on its history.
         if (shape.IsOpaque || (scope != Scope.All && type.IsGenericType && left is IEnumerable && left.Equals(right)))
             return true;
-        foreach (var part in shape.ContentFields.Where(part => !Skipped.GetOrAdd((part, scope), Skips)))
+        foreach (var part in Compared.GetOrAdd((shape, scope), FieldsOf))
             _pending.Push((part.GetValue(left), part.GetValue(right), type.IsValueType ? field ?? part : part));
         return true;
     }
@@ -124,10 +138,10 @@ internal sealed class ObjectComparison(ObjectComparison.Scope scope)
         }
     }
 
-    private bool IsFirstVisit(object left, object right)
+    private readonly record struct Visit(object Left, object Right)
     {
-        if (!_seen.TryGetValue(left, out var partners))
-            _seen[left] = partners = new HashSet<object>(ReferenceEqualityComparer.Instance);
-        return partners.Add(right);
+        public bool Equals(Visit other) => ReferenceEquals(Left, other.Left) && ReferenceEquals(Right, other.Right);
+
+        public override int GetHashCode() => HashCode.Combine(RuntimeHelpers.GetHashCode(Left), RuntimeHelpers.GetHashCode(Right));
     }
 }

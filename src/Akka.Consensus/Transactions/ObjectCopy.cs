@@ -6,7 +6,8 @@ using System.Runtime.CompilerServices;
 namespace Akka.Consensus.Transactions;
 
 /// <summary>Copies the mutable parts of an object graph, and shares the rest. It needs no serializer.</summary>
-internal sealed class ObjectCopy
+/// <param name="sharesChoices">Whether <see cref="ObjectShape.Choices"/> keep their identity.</param>
+internal sealed class ObjectCopy(bool sharesChoices)
 {
     // A deeper graph may be a cycle, and counts as mutable.
     private const int MaxDepth = 200;
@@ -22,7 +23,14 @@ internal sealed class ObjectCopy
     private readonly Dictionary<object, object> _copies = new(ReferenceEqualityComparer.Instance);
     private readonly Stack<object> _shallow = new();
 
-    public static T Of<T>(T value) => IsImmutable(value) ? value : (T)new ObjectCopy().CopyAll(value!);
+    public static T Of<T>(T value) => IsImmutable(value) ? value : (T)new ObjectCopy(sharesChoices: true).CopyAll(value!);
+
+    /// <summary>A copy only for comparisons, and the number of its objects.</summary>
+    public static (object Copy, int Size) Baseline(object value)
+    {
+        var copier = new ObjectCopy(sharesChoices: false);
+        return (copier.CopyAll(value), copier._copies.Count);
+    }
 
     /// <summary>Whether nothing that a value refers to can change.</summary>
     public static bool IsImmutable(object? value) => Inspect(value, depth: 0) is not null;
@@ -34,8 +42,7 @@ internal sealed class ObjectCopy
             return 0;
         var type = value.GetType();
         var shape = ObjectShape.Of(type);
-        var isRoot = depth == 0; // a static root is an initial state
-        if (shape.IsShared || (!isRoot && shape.Choices.Any(choice => ReferenceEquals(choice.GetValue(null), value))))
+        if (shape.IsShared)
             return 0;
         if (!shape.IsReadOnly || depth > MaxDepth || shape.FrozenFlag?.GetValue(value) is false)
             return null;
@@ -95,6 +102,10 @@ internal sealed class ObjectCopy
     private object? Copy(object? value, int depth = 1)
     {
         if (value is null || Inspect(value, depth) is not null)
+            return value;
+
+        // A static root is an initial state.
+        if (sharesChoices && depth > 0 && ObjectShape.Of(value.GetType()).Choices.Any(choice => choice.GetValue(null) == value))
             return value;
         if (_copies.TryGetValue(value, out var copy))
             return copy;

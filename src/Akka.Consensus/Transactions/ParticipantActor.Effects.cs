@@ -92,8 +92,11 @@ public abstract partial class ParticipantActor
             OnVoteLost(lost.Id);
     }
 
-    private void Send(RoleAddress to, IMessage message) =>
-        _wiring.Send(message is ITransactionMessage about ? Role.NameIn(about.Transaction) : _wiring.Name, to, message);
+    private void Send(RoleAddress to, IMessage message)
+    {
+        var about = message is Waiting waiting ? Role.Find(waiting.Id)?.Transaction : (message as ITransactionMessage)?.Transaction;
+        _wiring.Send(about is null ? _wiring.Name : Role.NameIn(about), to, message);
+    }
 
     private void Complete(FinishBranch finish)
     {

@@ -81,8 +81,8 @@ internal static class Operations
     /// <summary>Describes what a value has lost in serialization; null if it has lost nothing.</summary>
     public static string? FindLoss(object value, object? readBack, ObjectComparison.Scope scope) =>
         ObjectComparison.FindDifference(value, readBack, scope) is { } member
-            ? $"{value.GetType().Name} does not survive serialization: {member} differs afterwards. Use public properties or another "
-                + "serializer. Mark a field that is only a cache with [NonSerialized]."
+            ? $"{value.GetType().Name} does not survive serialization: {member} differs afterwards. Use public properties with setters "
+                + "and exact types, or another serializer. Mark a field that is only a cache with [NonSerialized]."
             : null;
 
     /// <summary>Serializes an operation for messages and the journal.</summary>

@@ -9,6 +9,7 @@ internal sealed class StateFold<TState>
 {
     private readonly TState _first;
     private readonly TState _firstCopy;
+    private readonly object? _baseline;
     private TState _rehearsed;
     private bool _isRehearsing;
     private bool _hasRun;
@@ -20,17 +21,21 @@ internal sealed class StateFold<TState>
         State = _first = first;
         _isRehearsing = isProtected && !ObjectCopy.IsImmutable(first);
         _rehearsed = _firstCopy = _isRehearsing ? ObjectCopy.Of(first) : first;
+        if (_isRehearsing)
+            (_baseline, CopiedObjects) = ObjectCopy.Baseline(first!);
     }
+
+    /// <summary>The number of objects in each copy of the first state.</summary>
+    public int CopiedObjects { get; }
 
     /// <summary>The result so far. It is undefined after an exception.</summary>
     public TState State { get; private set; }
 
     /// <summary>Whether the latest function has changed the original, although it had left the copy unchanged.</summary>
-    public bool IsFirstChanged => _isRehearsing && IsCopyChanged;
-
-    private bool IsCopyChanged => ObjectComparison.FindDifference(_first, _firstCopy, ObjectComparison.Scope.All) is not null;
+    public bool IsFirstChanged => _isRehearsing && ChangeOf(_first) is not null;
 
     /// <summary>Runs a function. It may change its argument, but does so at most once.</summary>
+    /// <exception cref="EntityStateException">The function has changed a part that the copy shares with the original.</exception>
     public TState Add(Func<TState, object, TState> function, object argument)
     {
         // The copy has missed a change of the original, so the fold must not continue there.
@@ -42,6 +47,13 @@ internal sealed class StateFold<TState>
         return State = function(State, argument);
     }
 
+    private string? ChangeOf(TState state) => ObjectComparison.FindDifference(state, _baseline, ObjectComparison.Scope.All);
+
+    private bool IsCopyChanged() => ChangeOf(_first) is { } member
+        ? throw new EntityStateException($"A trial has changed {member} in place, through a delegate, a static instance or another "
+            + "object that cannot be copied. Return a new state from Apply.")
+        : ChangeOf(_firstCopy) is not null;
+
     /// <returns>Whether the function has changed the copy.</returns>
     private bool Rehearse(Func<TState, object, TState> function, object argument)
     {
@@ -52,13 +64,13 @@ internal sealed class StateFold<TState>
         catch (Exception)
         {
             // Not in a filter, which would run before the function's finally blocks.
-            _isRehearsing = !IsCopyChanged;
+            _isRehearsing = !IsCopyChanged();
             if (_isRehearsing)
                 return false;
             throw;
         }
 
-        _isRehearsing = !IsCopyChanged;
+        _isRehearsing = !IsCopyChanged();
         return !_isRehearsing;
     }
 }

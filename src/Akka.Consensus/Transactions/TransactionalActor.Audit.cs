@@ -76,7 +76,7 @@ public abstract partial class TransactionalActor<TState>
         {
             TakeSnapshotSoon();
         }
-        else if ((events.HasFormerEvents && _ignoredEvent is null) || LossOf(fold.State) is not null)
+        else if ((events.HasFormerEvents && _ignoredEvent is null) || IsLossyCopyOf(fold.State))
         {
             Log.Warning("{0} recovers from its events, because its snapshot is incomplete: {1} differs.", PersistenceId, member);
             _replay = fold;
@@ -87,6 +87,19 @@ public abstract partial class TransactionalActor<TState>
         {
             _snapshotProblem = $"Its snapshot and its events give different states: {member} differs. Unless a change of Apply explains "
                 + "that, stop the actor and delete its snapshots, so that it recovers from its events.";
+        }
+    }
+
+    /// <summary>Whether serialization alone turns this state into that of the snapshot.</summary>
+    private bool IsLossyCopyOf(TState replayed)
+    {
+        try
+        {
+            return ObjectComparison.FindDifference(Read(Write(replayed!)), State, ObjectComparison.Scope.State) is null;
+        }
+        catch (Exception)
+        {
+            return false;
         }
     }
 

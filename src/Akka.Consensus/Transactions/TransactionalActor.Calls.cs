@@ -8,7 +8,21 @@ public abstract partial class TransactionalActor<TState>
     // Each prepared operation doubles the number of possible outcomes.
     private const int MaxCombined = 3;
 
-    private StateFold<TState> Fold(TState state) => new(state, MayChangeStateInPlace);
+    // From about this size, the copies take longer than the rest of a transaction.
+    private const int ManyObjects = 1000;
+
+    private StateFold<TState> Fold(TState state)
+    {
+        var fold = new StateFold<TState>(state, MayChangeStateInPlace);
+        if (fold.CopiedObjects > ManyObjects)
+        {
+            Problems.Report($"{GetType().Name} copies more than {ManyObjects} objects for each operation, because its state has mutable "
+                + $"parts such as arrays. If Check and Apply never change them, override {nameof(MayChangeStateInPlace)} with false.",
+                degrades: false);
+        }
+
+        return fold;
+    }
 
     private TState ApplyTo(TState state, object operation) => WithState(state, () => Apply(state, operation));
 

@@ -1,9 +1,12 @@
 using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Consensus.Administration;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Tests.Clustering;
 using Akka.Consensus.Tests.Hosting;
 using Akka.Consensus.Transactions;
+using Microsoft.Extensions.Hosting;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;
@@ -37,6 +40,8 @@ public sealed class DepartingCoordinatorSpec : ClusteredHosts
         var (other, coordinator) = await CommitAsync();
         await LocalGroup.AbortAsync(coordinator);
         await ConsensusMembers.Get(other).ChangeAsync(MemberChange.Remove("shop-2")).WaitAsync(Patience);
+        var found = await new TransactionAdmin(other, Patience).InspectAsync(new TransactionId("t"), default);
+        Assert.Equal(Knowledge.InDoubt, Assert.Single(found.Report.Participants).Knowledge);
 
         var returned = (await StartAsync(hocon: Seed(FirstAddress), options: NodeNamed("shop-2"))).System();
         Assert.Contains("was removed", await Consensus.Get(returned).Failed.WaitAsync(Patience), StringComparison.Ordinal);
@@ -49,14 +54,17 @@ public sealed class DepartingCoordinatorSpec : ClusteredHosts
     private async Task<(ActorSystem Other, ActorSystem Coordinator)> CommitAsync()
     {
         Voters = 3;
-        var hosts = new[] { await StartAsync(hocon: Patient), await StartAsync(hocon: Patient), await StartAsync(hocon: Patient) };
+        var account = Props.Create(() => new Unreachable(_reachable.Task, _decided));
+        var hosts = new[] { await StartBankAsync("bank"), await StartBankAsync("any"), await StartBankAsync("any") };
         await UntilUpAsync(hosts);
-        var (other, coordinator) = (hosts[0].System(), (ExtendedActorSystem)hosts[2].System());
-        other.ActorOf(Props.Create(() => new Unreachable(_reachable.Task, _decided)), "account");
-        var transaction = AtomicCommit.Get(coordinator).Begin(new() { Protocol = CommitProtocol.TwoPhase });
-        transaction.Enlist(coordinator.Provider.ResolveActorRef($"{FirstAddress}/user/account"), "work");
+        var (other, coordinator) = (hosts[0].System(), hosts[2].System());
+        var transaction = AtomicCommit.Get(coordinator).Begin(new() { Id = "t", Protocol = CommitProtocol.TwoPhase });
+        transaction.EnlistSingleton("account", "work");
         Assert.Equal(new Committed(), await transaction.CommitAsync(Patience));
         return (other, coordinator);
+
+        Task<IHost> StartBankAsync(string role) => StartAsync(
+            akka => akka.WithSingleton<Unreachable>("account", account, new ClusterSingletonOptions { Role = "bank" }), Patient, role);
     }
 
     private sealed class Unreachable(Task reachable, TaskCompletionSource<Decision> decided) : ParticipantActor

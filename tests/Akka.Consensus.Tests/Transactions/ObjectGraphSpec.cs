@@ -27,6 +27,7 @@ public sealed class ObjectGraphSpec
         Check(new ConcurrentDictionary<string, int> { ["a"] = 0 }, s => ++s["a"]);
         Check(new SortedDictionary<string, int> { ["a"] = 0 }, s => ++s["a"]);
         Check(new LinkedList<int>(new int[20_000]), s => ++s.Last!.Value);
+        Check(Tuple.Create(new Lazy<Cell>(() => new Cell())), s => ++s.Item1.Value.Value);
         Check(new StringBuilder(), s => s.Append('a').Length);
         Check(new JsonObject { ["a"] = 0 }, s => (int)(s["a"] = (int)s["a"]! + 1));
         Check(new[] { ImmutableList<int>.Empty }, s => (s[0] = s[0].Add(1)).Count);
@@ -39,6 +40,23 @@ public sealed class ObjectGraphSpec
             var result = new StateFold<T>(first, isProtected: true).Add((state, _) => increment(state) > 0 ? state : default!, "");
             Assert.Equal((typeof(T), 1, 2), (typeof(T), increment(first), increment(result)));
         }
+    }
+
+    [Fact]
+    public void A_change_that_passes_through_the_copy_to_the_original_should_be_refused()
+    {
+        var (cell, bag) = (new Cell(), new ConcurrentBag<int> { 1 });
+
+        Check((Cell: cell, Add: new Action(() => cell.Value++)), s => s.Add());
+        Check(Tuple.Create(Cell.Open), s => s.Item1.Value++);
+        Check(bag, s => s.Add(2));
+
+        static void Check<T>(T first, Action<T> change) => Assert.Throws<EntityStateException>(() =>
+            new StateFold<T>(first, isProtected: true).Add((state, _) =>
+            {
+                change(state);
+                return state;
+            }, ""));
     }
 
     [Fact]
