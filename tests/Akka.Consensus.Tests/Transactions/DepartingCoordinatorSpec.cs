@@ -17,7 +17,7 @@ public sealed class DepartingCoordinatorSpec : ClusteredHosts
 {
     private const string Patient = """
         akka.consensus.client { request-timeout = 30s, retry-interval = 5s }
-        akka.coordinated-shutdown.phases.cluster-leave.timeout = 30s
+        akka.coordinated-shutdown { phases.cluster-leave.timeout = 30s, run-by-actor-system-terminate = off }
         """;
 
     private readonly TaskCompletionSource _reachable = new();
@@ -28,7 +28,7 @@ public sealed class DepartingCoordinatorSpec : ClusteredHosts
     {
         var (_, coordinator) = await CommitAsync();
 
-        await coordinator.Terminate();
+        await CoordinatedShutdown.Get(coordinator).Run(CoordinatedShutdown.UnknownReason.Instance);
         _reachable.SetResult();
 
         Assert.Equal(Decision.Commit, await _decided.Task.WaitAsync(Patience));
@@ -43,7 +43,7 @@ public sealed class DepartingCoordinatorSpec : ClusteredHosts
         var found = await new TransactionAdmin(other, Patience).InspectAsync(new TransactionId("t"), default);
         Assert.Equal(Knowledge.InDoubt, Assert.Single(found.Report.Participants).Knowledge);
 
-        var returned = (await StartAsync(hocon: Seed(FirstAddress), options: NodeNamed("shop-2"))).System();
+        var returned = (await StartAsync(hocon: $"{Patient}\n{Seed(FirstAddress)}", options: NodeNamed("shop-2"))).System();
         Assert.Contains("was removed", await Consensus.Get(returned).Failed.WaitAsync(Patience), StringComparison.Ordinal);
         await LocalGroup.AbortAsync(returned);
         _reachable.SetResult();
