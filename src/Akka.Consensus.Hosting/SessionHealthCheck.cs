@@ -1,3 +1,4 @@
+using Akka.Consensus.Actors;
 using Akka.Consensus.Lease;
 using Akka.Consensus.Locks;
 using Akka.Hosting;
@@ -25,7 +26,7 @@ public sealed class SessionHealthCheck : IAkkaHealthCheck
             ?? Locks.Session.Admission.Of(context.ActorSystem).SecondCluster;
         if (ofCluster is not null)
             return Task.FromResult(HealthCheckResult.Degraded($"{session.Description} {ofCluster}", data: session.Data));
-        if (Transactions.ParticipantProblems.Of(context.ActorSystem).Degrading.FirstOrDefault() is { } problem)
+        if (ParticipantProblems.Of(context.ActorSystem).Degrading.FirstOrDefault() is { } problem)
             session = HealthCheckResult.Degraded($"{session.Description} {problem}", data: session.Data);
         var stuckAfter = Consensus.Get(context.ActorSystem).Settings.TransactionStuckAfter;
         if (Actors.ActiveTransactions.Get(context.ActorSystem).DescribeStuck(stuckAfter) is { } stuck)

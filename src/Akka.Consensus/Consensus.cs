@@ -7,7 +7,6 @@ using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.StateMachines;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Telemetry;
-using Akka.Consensus.Transactions;
 
 namespace Akka.Consensus;
 
@@ -69,9 +68,7 @@ public sealed class Consensus : IExtension
         }
 
         var active = ActiveTransactions.Get(system);
-        var checks = new ParticipantChecks(() => ParticipantProblems.Of(system).Degrading, name => NonParticipants.RunsHere(system, name));
-        Transactions = system.SystemActorOf(Props.Create(() => new TransactionsActor(active, Peers, Settings, checks)),
-            TransactionsActor.Name);
+        Transactions = system.SystemActorOf(Props.Create(() => new TransactionsActor(active, Peers, Settings)), TransactionsActor.Name);
         var guardian = system.SystemActorOf(Props.Create(() => new Guardian(this, isVoter)), "consensus");
         IActorRef[] watched = [guardian, Transactions];
         system.SystemActorOf(Props.Create(() => new Watchdog(this, isVoter, watched)), "consensus-watchdog");

@@ -69,6 +69,10 @@ internal sealed record Ask(ClientId Client, long Number, Transaction Transaction
 {
     /// <summary>The enlisted actors that cannot vote, and so will never acknowledge an abort.</summary>
     public IReadOnlyList<string> NonParticipants { get; init; } = [];
+
+    /// <inheritdoc/>
+    public override bool IsSound =>
+        base.IsSound && NonParticipants.Count <= Transaction.Participants.Length && NonParticipants.All(Transaction.Participants.Contains);
 }
 
 /// <summary>The outcome of a transaction.</summary>

@@ -8,10 +8,6 @@ using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus.Actors;
 
-/// <param name="Problems">Returns the problems of this process's participants.</param>
-/// <param name="CannotVote">Whether an actor with this name runs in this process, and is not a participant.</param>
-internal sealed record ParticipantChecks(Func<IEnumerable<string>> Problems, Func<string, bool> CannotVote);
-
 /// <summary>
 /// Answers queries for the active transactions of this process. Forwards each query to the other members of the cluster, and to voters that
 /// have not joined it. Is also the relay to this process's participants: see <see cref="ParticipantRoutes"/>.
@@ -33,15 +29,13 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
     private readonly ConsensusSettings _settings;
     private readonly ActiveTransactions _active;
     private readonly Peers _peers;
-    private readonly ParticipantChecks _participants;
     private readonly QueryRateLimit _limit = new();
     private IReadOnlyList<TransactionStatus>? _list;
     private bool _hadProblems;
     private readonly Tunnels _tunnels = new(Context, MaxTunnels, (packet, _) => packet.Message is TransactionList);
 
-    public TransactionsActor(ActiveTransactions active, Peers peers, ConsensusSettings settings, ParticipantChecks participants)
+    public TransactionsActor(ActiveTransactions active, Peers peers, ConsensusSettings settings)
     {
-        _participants = participants;
         _settings = settings;
         _active = active;
         _peers = peers;
@@ -76,7 +70,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
         _tunnels.Sweep();
         var self = _system.Provider.DefaultAddress;
         string?[] found =
-            [_active.DescribeStuck(_settings.TransactionStuckAfter), .. _participants.Problems().Take(MaxProblems)];
+            [_active.DescribeStuck(_settings.TransactionStuckAfter), .. ParticipantProblems.Of(_system).Degrading.Take(MaxProblems)];
         List<string> problems = [.. found.OfType<string>().Select(p => PlainText.Shorten($"On {self}: {p}", ReportedProblems.MaxLength))];
         if (problems.Count == 0 && !_hadProblems)
             return;
@@ -99,7 +93,7 @@ internal sealed class TransactionsActor : UntypedActor, IWithTimers
         var self = _system.Provider.DefaultAddress;
         if (asked.Suspects.Count > 0)
         {
-            var found = asked.Suspects.Where(_participants.CannotVote);
+            var found = asked.Suspects.Where(name => EnlistedActors.CannotVote(_system, name));
             Sender.Tell(new Packet(packet.From, new TransactionList($"{self}", []) { NonParticipants = [.. found] }));
             return;
         }

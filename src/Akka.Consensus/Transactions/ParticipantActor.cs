@@ -25,7 +25,7 @@ namespace Akka.Consensus.Transactions;
 /// another way.
 /// </para>
 /// </remarks>
-public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTimers
+public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTimers, IParticipant
 {
     // Akka's default is files below the working directory, which nobody chose. Events must not be deleted in exchange for such snapshots.
     private const string DefaultSnapshotStore = "akka.persistence.snapshot-store.local";

@@ -1,9 +1,9 @@
 using Akka.Configuration;
+using Akka.Consensus.Actors;
 using Akka.Consensus.Cli;
 using Akka.Consensus.Cli.Lab.Demo.Transfer;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.MultiNode.Tests.Transactions;
-using Akka.Consensus.Transactions;
 using Xunit;
 
 namespace Akka.Consensus.MultiNode.Tests;

@@ -16,6 +16,9 @@ namespace Akka.Consensus.Tests.Clustering;
 /// <summary>A spec with hosts that call <c>WithConsensusClustering</c> and have no seed nodes. The first ones vote.</summary>
 public abstract class ClusteredHosts : IAsyncLifetime
 {
+    /// <summary>With this setting, an aborted system does not leave its cluster first, which takes seconds.</summary>
+    protected const string AbruptEnd = "akka.coordinated-shutdown.run-by-actor-system-terminate = off\n";
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-");
     private readonly List<IHost> _hosts = [];
     private readonly int _port = FreePorts.Take(5);

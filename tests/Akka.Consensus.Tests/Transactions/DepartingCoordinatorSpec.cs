@@ -15,9 +15,9 @@ namespace Akka.Consensus.Tests.Transactions;
 [Trait("Tier", "gate")]
 public sealed class DepartingCoordinatorSpec : ClusteredHosts
 {
-    private const string Patient = """
+    private const string Patient = AbruptEnd + """
         akka.consensus.client { request-timeout = 30s, retry-interval = 5s }
-        akka.coordinated-shutdown { phases.cluster-leave.timeout = 30s, run-by-actor-system-terminate = off }
+        akka.coordinated-shutdown.phases.cluster-leave.timeout = 30s
         """;
 
     private readonly TaskCompletionSource _reachable = new();

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus.Actors;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Transactions;
 using Microsoft.Data.Sqlite;

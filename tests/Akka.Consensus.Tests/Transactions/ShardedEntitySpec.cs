@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
-using Akka.Consensus.Transactions;
+using Akka.Consensus.Actors;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Transactions;

@@ -19,7 +19,7 @@ namespace Akka.Consensus.Tests.Transactions;
 [Collection(nameof(Recording))]
 public sealed class StuckTransactionSpec : ClusteredHosts
 {
-    private const string Settings = "akka.consensus { group = stuck, transactions.stuck-after = 200ms }";
+    private const string Settings = AbruptEnd + "akka.consensus { group = stuck, transactions.stuck-after = 200ms }";
     private const string Oldest = "akka.consensus.transaction.oldest";
 
     [Fact]

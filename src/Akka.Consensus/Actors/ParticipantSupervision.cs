@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Pattern;
 
-namespace Akka.Consensus.Transactions;
+namespace Akka.Consensus.Actors;
 
 /// <summary>
 /// Restarts a participant that has stopped. When a persistent actor fails to write or read its journal, Akka stops it, whatever its

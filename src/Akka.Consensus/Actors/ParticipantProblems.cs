@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Core.Support;
 
-namespace Akka.Consensus.Transactions;
+namespace Akka.Consensus.Actors;
 
 /// <summary>The problems of this process's participants. Each is logged once, because thousands of entities may share it.</summary>
 internal sealed class ParticipantProblems(ActorSystem system) : IExtension
