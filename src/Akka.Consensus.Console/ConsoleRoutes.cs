@@ -93,7 +93,7 @@ internal sealed class ConsoleRoutes(IServiceProvider services)
         Inspector.ReadAsync(read, CancellationToken.None);
 
     private Task<Reading<Page<Locks.LockStatus>>> SearchAsync(string prefix, string after) =>
-        ReadAsync(source => source.SearchAsync(prefix, after));
+        ReadAsync(source => prefix.Length > 0 ? source.SearchAsync(prefix, after) : ListPages.ReadLocksAsync(source, after));
 
     private Task<Reading<Overview>> ReadOverviewAsync() => ReadAsync(async source =>
     {

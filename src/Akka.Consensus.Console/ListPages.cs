@@ -19,6 +19,23 @@ internal static class ListPages
         <input id="prefix" name="prefix" type="search" value="{prefix}" maxlength="512"><button>Search</button></form>
         """;
 
+    /// <summary>A page of all locks. The library's own come last: the leases of shards alone can fill many pages.</summary>
+    public static async Task<Page<LockStatus>> ReadLocksAsync(ConsensusInspector.Source source, string after)
+    {
+        const string Own = "akka.";
+        if (IsOwn(after))
+            return await source.SearchAsync(Own, after).ConfigureAwait(false);
+        var page = await source.SearchAsync("", after).ConfigureAwait(false);
+        page = page with { Items = [.. page.Items.Where(held => !IsOwn(held.Name))] };
+        if (page.Next is { } next && IsOwn(next))
+            page = Append(await source.SearchAsync("", after: Own + char.MaxValue).ConfigureAwait(false));
+        return page.Next is null ? Append(await source.SearchAsync(Own, after: "").ConfigureAwait(false)) : page;
+
+        static bool IsOwn(string name) => name.StartsWith(Own, StringComparison.Ordinal);
+
+        Page<LockStatus> Append(Page<LockStatus> more) => more with { Items = [.. page.Items, .. more.Items] };
+    }
+
     public static Html Locks(Page<LockStatus> page, string prefix) => $"""
         {Table("Locks", "Lock|Holder|Mode|Holders#|Waiting#|Token", page.Items,
             l => [LockLink(l.Name), Who(Words.Who(l)), Words.Of(l.Mode, l.Permits), l.Holders, l.Waiting, l.Token],
