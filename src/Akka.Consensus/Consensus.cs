@@ -67,6 +67,7 @@ public sealed class Consensus : IExtension
                 BeginDrill(system, cluster);
         }
 
+        ReplayFilterCheck.Start(system);
         var active = ActiveTransactions.Get(system);
         Transactions = system.SystemActorOf(Props.Create(() => new TransactionsActor(active, Peers, Settings)), TransactionsActor.Name);
         var guardian = system.SystemActorOf(Props.Create(() => new Guardian(this, isVoter)), "consensus");

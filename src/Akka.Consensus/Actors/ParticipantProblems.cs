@@ -24,6 +24,8 @@ internal sealed class ParticipantProblems(ActorSystem system) : IExtension
     {
         if (_degrades.TryAdd(problem, degrades))
             system.ConsensusLog().Warning("{0}", problem);
+        else if (degrades)
+            _degrades[problem] = true;
     }
 
     public void Resolve(string problem) => _degrades.TryRemove(problem, out _);

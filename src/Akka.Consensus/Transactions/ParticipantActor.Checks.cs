@@ -77,15 +77,11 @@ public abstract partial class ParticipantActor
                 degrades: true);
         }
 
-        // Akka.Persistence.Sql has one writer id per process, so the filter takes a participant that returns for an outdated writer.
-        var filter = $"{plugin}.replay-filter.mode";
-        var mode = config.GetString(filter, config.GetString("akka.persistence.journal-plugin-fallback.replay-filter.mode"));
-        if (Role.StableName is null || mode is "off" or "warn" || !type.StartsWith("Akka.Persistence.Sql.", StringComparison.Ordinal))
+        if (Role.StableName is null || ReplayFilterCheck.FindProblem(config, plugin) is not { } problem)
             return true;
-        Problems.Report("An entity or singleton that takes part in transactions cannot recover after it has returned to an earlier "
-            + $"node, because Akka's replay filter rejects its events. Set {filter} = off.", degrades: true);
+        Problems.Report(problem, degrades: true);
         if (hasGaps)
-            _log.Error("{0} is stopping, because some of its events were not replayed. Set {1} = off.", PersistenceId, filter);
+            _log.Error("{0} is stopping, because some of its events were not replayed. {1}", PersistenceId, problem);
         return !hasGaps;
     }
 
