@@ -23,7 +23,7 @@ internal static class ContentionPages
         var more = (contention?.Blockers.Count ?? 0) - blockers.Count;
         return $"""
             <div class="notice {(summary.IsHealthy ? "good" : reading.IsConfirmed ? "warn" : "bad")}"><strong>{summary.Health}</strong>
-            {Join(summary.Problems.Concat(summary.Downed.Select(Diagnosis.Of)), line => $"<br>{line}")}</div>
+            {Join(summary.Problems.Concat(summary.Notices).Concat(summary.Downed.Select(Diagnosis.Of)), line => $"<br>{line}")}</div>
             <h2>Root blockers</h2>
             {Table("Root blockers", WithActions("Lock|Holder|Held for#|Waiting#|Time waited#|Share", mayAct), blockers,
                 blocker => Cells(blocker, blockers[0].Waited), Diagnosis.Of(contention))}

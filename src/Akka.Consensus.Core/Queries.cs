@@ -70,6 +70,9 @@ internal sealed record VoterStatus(NodeId Node, bool IsHeard, string? Location, 
 
     /// <summary>The voter's failure domain; empty if it is not known.</summary>
     public string Zone { get; init; } = "";
+
+    /// <summary>Whether the voter has reported that its settings allow it to bootstrap a group.</summary>
+    public bool MayBootstrap { get; init; }
 }
 
 /// <summary>What a node knows about the group.</summary>

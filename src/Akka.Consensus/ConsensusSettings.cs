@@ -68,6 +68,7 @@ public sealed class ConsensusSettings
         Limits = new GroupSettings
         {
             Release = ProductVersion.Version,
+            MayBootstrap = Name.Length > 0 && !Join && (BootstrapNodes.IsEmpty || BootstrapNodes.Contains(Name)),
             ElectionTimeout = Positive(config, "election-timeout"),
             SwapsUnresponsiveVoters = swaps,
             AutoReplaceAfter = swaps || SettingValues.ParseSwitch(config.GetString("auto-replace-after", "")) == false

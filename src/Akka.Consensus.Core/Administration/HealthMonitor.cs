@@ -40,7 +40,11 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
             Observe(now);
         if (!_wasReady && members.Autopilot.ManagesMembers)
             _wasReady = Status(now, id: 0).Health == MemberHealth.Healthy;
-        return new HealthReport(leader.Applied, IsHalted, leader.IsServing ? Verdicts(now) : []) { Release = settings.Release };
+        return new HealthReport(leader.Applied, IsHalted, leader.IsServing ? Verdicts(now) : [])
+        {
+            Release = settings.Release,
+            MayBootstrap = settings.MayBootstrap,
+        };
     }
 
     /// <summary>The members, and the health of each. Call this only while the node serves as the leader.</summary>
@@ -66,9 +70,12 @@ internal sealed class HealthMonitor(NodeId self, GroupSettings settings, LeaderR
             Voters = [.. status.Voters.Select(voter => voter with
             {
                 Health = HealthOf(voter.Node, voter.IsHeard),
-                Zone = (voter.Node == self ? leader.Election.Health : leader.Election.HealthReportOf(voter.Node))?.Zone ?? "",
+                Zone = ReportOf(voter.Node)?.Zone ?? "",
+                MayBootstrap = ReportOf(voter.Node) is { MayBootstrap: true },
             })],
         };
+
+        HealthReport? ReportOf(NodeId node) => node == self ? leader.Election.Health : leader.Election.HealthReportOf(node);
 
         // A verdict may be older than this process, so what the node knows about itself comes first.
         MemberHealth HealthOf(NodeId node, bool isHeard)

@@ -38,6 +38,9 @@ internal sealed record HealthReport(LogIndex Applied, bool IsHalted, IReadOnlyLi
 
     /// <inheritdoc cref="Hello.Zone"/>
     public string Zone { get; init; } = "";
+
+    /// <summary>Whether the node's settings allow it to bootstrap a group; false before release 0.6.</summary>
+    public bool MayBootstrap { get; init; }
 }
 
 /// <summary>The health of a member according to the leader.</summary>

@@ -64,6 +64,9 @@ internal sealed record GroupSettings : QueryLimits
     /// <summary>This node's version of the product. It is only shown to operators, and may differ between nodes.</summary>
     public string Release { get; init; } = "";
 
+    /// <summary>Whether this node has a name, and may bootstrap a group if it loses its data. It is only reported.</summary>
+    public bool MayBootstrap { get; init; }
+
     /// <summary>How long a voter may be silent before a learner takes its place; null for ever.</summary>
     public TimeSpan? AutoReplaceAfter { get; init; }
 

@@ -39,6 +39,12 @@ internal static class Diagnosis
             problems, status, contention);
     }
 
+    public static IReadOnlyList<string> NoticesOf(GroupStatus status) =>
+        string.Join(", ", status.Members.Where(m => m.MayBootstrap).Select(m => NodeName.Of(new Core.NodeId(m.Id)))) is [_, ..] names
+            ? [$"Bootstrapping is still allowed on {names}. Nodes that start with empty data directories could create a second group. "
+                + "Set akka.consensus.join = on (node --join) on every node, in a rolling restart."]
+            : [];
+
     public static string Of(Contention? contention) => contention switch
     {
         null => "Lock contention is shown after all voters are upgraded.",

@@ -10,6 +10,7 @@ internal static class GroupLines
     [
         summary.Health,
         .. summary.Problems,
+        .. summary.Notices,
         .. summary.Downed.Select(Diagnosis.Of),
         Diagnosis.Of(summary.Contention) + (summary.Contention is { Blockers.Count: > 0 } ? " See akka-consensus blockers." : ""),
     ];

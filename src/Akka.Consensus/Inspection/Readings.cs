@@ -81,6 +81,9 @@ public sealed record GroupSummary(bool IsHealthy, string Health, IReadOnlyList<s
     /// until the member that made it stops.
     /// </summary>
     public IReadOnlyList<DownedMember> Downed { get; init; } = [];
+
+    /// <summary>Risks in the group's settings, with what to do. They do not affect <see cref="IsHealthy"/>.</summary>
+    public IReadOnlyList<string> Notices => Diagnosis.NoticesOf(Status);
 }
 
 /// <summary>A decision to down a member of an Akka cluster.</summary>

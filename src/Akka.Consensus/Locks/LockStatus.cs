@@ -146,4 +146,7 @@ public sealed record MemberStatus(string Id, string? Address, bool Reachable, bo
 
     /// <summary>The voter's <c>akka.consensus.zone</c>; null if it has none, or has not reported it.</summary>
     public string? Zone { get; init; }
+
+    /// <summary>Whether the voter has reported that its settings allow it to bootstrap a group.</summary>
+    internal bool MayBootstrap { get; init; }
 }

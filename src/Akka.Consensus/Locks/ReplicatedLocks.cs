@@ -187,6 +187,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
         {
             Health = status.HealthOf(v),
             Zone = v.Zone.Length > 0 ? v.Zone : null,
+            MayBootstrap = v.MayBootstrap,
         });
         return new GroupStatus(Client.Settings.Group, leader, leader is null ? null : status.Leader.ToString(), status.Node.Value,
             [.. members])

@@ -249,8 +249,8 @@ internal static class AnswerMapping
 
     private static Proto.VoterStatus ToProto(VoterStatus voter)
     {
-        var proto =
-            new Proto.VoterStatus { Node = voter.Node.Value, IsHeard = voter.IsHeard, IsMember = voter.IsMember, Zone = voter.Zone };
+        var proto = new Proto.VoterStatus { Node = voter.Node.Value, IsHeard = voter.IsHeard, IsMember = voter.IsMember };
+        (proto.Zone, proto.MayBootstrap) = (voter.Zone, voter.MayBootstrap);
         if (voter.Location is { } location)
             proto.Location = location;
         if (voter.Health is { } health)
@@ -263,5 +263,6 @@ internal static class AnswerMapping
         {
             Health = voter.HasHealth ? HealthMapping.FromProto(voter.Health) : null,
             Zone = voter.Zone,
+            MayBootstrap = voter.MayBootstrap,
         };
 }

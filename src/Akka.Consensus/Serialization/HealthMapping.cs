@@ -12,6 +12,7 @@ internal static class HealthMapping
         IsHalted = report.IsHalted,
         Release = report.Release,
         Zone = report.Zone,
+        MayBootstrap = report.MayBootstrap,
         Verdicts = { report.Verdicts.Select(v => new Proto.HealthVerdict { Member = v.Member.Value, Health = (int)v.Health }) },
     };
 
@@ -21,6 +22,7 @@ internal static class HealthMapping
     {
         Release = report.Release,
         Zone = report.Zone,
+        MayBootstrap = report.MayBootstrap,
     };
 
     /// <summary>A later release may know further values. A heartbeat must not be refused for that.</summary>
