@@ -48,7 +48,11 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
         }
         catch (Exception missing) when (missing is ConsensusUnavailableException or ConsensusOverloadedException or ObjectDisposedException)
         {
-            return Result(context.Registration.FailureStatus, $"No quorum of the voters responded. {missing.Message}", tolerated: 0);
+            // A timeout alone does not tell which side was slow.
+            return Result(context.Registration.FailureStatus, consensus.View.LacksQuorum
+                ? "No quorum of the voters responded. This node cannot reach a majority of them."
+                : $"The quorum could not be confirmed. {missing.Message} Either this process is overloaded or still starting, or the "
+                    + "group is unavailable. See `akka-consensus status`.", tolerated: null);
         }
     }
 
@@ -84,15 +88,15 @@ public sealed class QuorumHealthCheck : IAkkaHealthCheck
             await Task.Delay(Pause, cancellation).ConfigureAwait(false);
         }
 
-        return Answered("The voter on this node does not respond. See its log.", tolerated: 0);
+        return Answered("The voter on this node does not respond. See its log.", tolerated: null);
     }
 
     // Not degraded, which ASP.NET Core answers with 200: a rollout would go on to the next voter, and take the majority away.
-    private static HealthCheckResult Answered(string? fault, int tolerated) => fault is null
+    private static HealthCheckResult Answered(string? fault, int? tolerated) => fault is null
         ? Result(HealthStatus.Healthy, "A quorum is available.", tolerated)
         : Result(HealthStatus.Unhealthy, $"A quorum is available, but this node is not part of it. {fault}", tolerated);
 
-    private static HealthCheckResult Result(HealthStatus status, string description, int tolerated) => new(status,
-        $"{description} {HealthReading.ToleranceSentence(tolerated)}",
-        data: new Dictionary<string, object> { ["toleratedFailures"] = tolerated });
+    private static HealthCheckResult Result(HealthStatus status, string description, int? tolerated) => new(status,
+        tolerated is { } known ? $"{description} {HealthReading.ToleranceSentence(known)}" : description,
+        data: new Dictionary<string, object> { ["toleratedFailures"] = tolerated ?? 0 });
 }

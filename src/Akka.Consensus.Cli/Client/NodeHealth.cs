@@ -121,7 +121,8 @@ internal sealed record NodeHealth(NodeAddress Contact, string? Node, string? Lea
 
         NodeHealth Found(string says, int exitCode) =>
             new(contact, node, leader, string.Join(' ',
-                [says, HealthReading.ToleranceSentence(tolerated), .. SecondGroup.Problems(status.ForeignMembers)]), exitCode)
+                [exitCode == ExitCodes.Unavailable || leader is null ? says : $"{says} {HealthReading.ToleranceSentence(tolerated)}",
+                    .. SecondGroup.Problems(status.ForeignMembers)]), exitCode)
             {
                 ToleratedFailures = tolerated,
                 Warnings = [.. status.Warnings(), .. status.TransactionProblems],

@@ -40,8 +40,9 @@ internal sealed class DowningCheck(Config config, string role, ILoggingAdapter l
         if (_hasWarned)
         {
             log.Warning("In a network partition, the downing strategy {0} can shut down the side that has the majority of the voters, "
-                + "after which no lock is granted. Call WithConsensusClustering() on every member, or select ConsensusDowningProvider in "
-                + "akka.cluster.downing-provider-class.", strategy);
+                + "after which no lock is granted. If you are adding or removing Akka.Consensus, finish this rolling restart unchanged. "
+                + "To keep the library, wait until `akka-consensus status` is healthy, and then add WithConsensusClustering() (in HOCON: "
+                + "ConsensusDowningProvider) in a separate rolling restart.", strategy);
         }
     }
 }

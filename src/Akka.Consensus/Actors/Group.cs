@@ -61,9 +61,13 @@ internal sealed class Group : UntypedActor
 
     private RoleIncarnation NewProposer(ILoggingAdapter log)
     {
-        var proposer = _cores.NewProposer();
+        var (proposer, system) = (_cores.NewProposer(), Context.System);
         return new RoleIncarnation(proposer, new LeaderHooks(proposer, _consensus, _router, log,
-            new QuorumLog(_consensus.Settings, Context.System.ConsensusLog("quorum"))));
+            new QuorumLog(_consensus.Settings, system.ConsensusLog("quorum"), IsBeingRemovedAsync)));
+
+        async Task<bool> IsBeingRemovedAsync(QuorumView view) => !DowningCheck.HasOurProvider(system)
+            && !view.Unreachable.Any(_consensus.Peers.IsUp)
+            && await PlainMembers.FindAsync(system, 2 * _consensus.Settings.Limits.ElectionTimeout).ConfigureAwait(false) is [_, ..];
     }
 
     private RoleIncarnation NewCoordinator(ActiveTransactions active)

@@ -65,6 +65,9 @@ internal sealed class NodeView(ConsensusSettings settings)
     /// <summary>What a node with a name last waited for, before it was in a group; null for other nodes.</summary>
     public string? Waits { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether this member of the group reaches neither a leader nor a majority of the voters.</summary>
+    public bool LacksQuorum { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether the node is shutting down. The proposer reads it, so that this survives a restart of that role.</summary>
     public bool IsStopping { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

@@ -5,7 +5,7 @@ using Akka.Event;
 namespace Akka.Consensus.Actors;
 
 /// <summary>Logs refused messages, at most once a minute, because a sender may send many. Not thread-safe.</summary>
-internal sealed class RefusalLog(ILoggingAdapter log)
+internal sealed class RefusalLog(ILoggingAdapter log, Peering.Senders? senders = null)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
@@ -15,6 +15,8 @@ internal sealed class RefusalLog(ILoggingAdapter log)
     /// <summary>Counts a refused message, and logs if it is time.</summary>
     public void Log(Packet packet, IActorRef sender)
     {
+        if (senders?.IsTooEarly(packet, sender) == true)
+            return;
         _unsaid++;
         var now = Clock.Now;
         if (_saidAt is { } before && now - before < Interval)

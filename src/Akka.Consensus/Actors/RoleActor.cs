@@ -49,7 +49,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         _backlog = new Backlog(consensus.Settings.NodeId, consensus.Settings.MaxBacklog, () => cell.NumberOfMessages);
         (PersistenceId, JournalPluginId, SnapshotPluginId) = PersistenceOf(consensus.Settings.Group, role);
         _meter = new RoleMeter(consensus.Settings, RolePaths.NameOf(role));
-        _refusals = new RefusalLog(_log);
+        _refusals = new RefusalLog(_log, consensus.Peers.Senders);
         _slowTickInterval = consensus.Settings.Limits.ElectionTimeout / 4;
         _snapshots = new SnapshotWriter(SaveSnapshot);
         _sweeper = new JournalSweeper(DeleteMessages);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Locks.Session;
 
 namespace Akka.Consensus.Clustering;
@@ -23,7 +24,7 @@ internal static class Migration
             ? 2 * peers.Members.Except(peers.MembersWithoutNode).Count() <= group.Voters.Length
             : !consensus.IsVoter || KnowsNoGroup(consensus);
         return lacksNodes && !consensus.Failed.IsCompleted && Cluster.Cluster.Get(system).SelfMember.Status == MemberStatus.Up
-            && (await FindPlainMembersAsync(system).ConfigureAwait(false)).Count > 0;
+            && (await PlainMembers.FindAsync(system, Patience).ConfigureAwait(false)).Count > 0;
     }
 
     /// <summary>
@@ -61,26 +62,8 @@ internal static class Migration
 
     private static async Task<ActorPath?> FindUnleasedAsync(ActorSystem system)
     {
-        var paths = (await FindPlainMembersAsync(system).ConfigureAwait(false))
+        var paths = (await PlainMembers.FindAsync(system, Patience).ConfigureAwait(false))
             .SelectMany(_ => LeaseCheck.Of(system).Singletons, (member, path) => new RootActorPath(member) / path.Elements);
-        return (await IdentifyAsync(system, paths).ConfigureAwait(false)).Find(answer => answer.Exists).Path;
-    }
-
-    /// <summary>The members that have responded that they do not run this library.</summary>
-    private static async Task<List<Address>> FindPlainMembersAsync(ActorSystem system)
-    {
-        var guardians = Consensus.Get(system).Peers.MembersWithoutNode.Select(member => new RootActorPath(member) / "system" / "consensus");
-        return [.. (await IdentifyAsync(system, guardians).ConfigureAwait(false)).Where(a => !a.Exists).Select(a => a.Path.Address)];
-    }
-
-    /// <returns>Only the paths for which a response has arrived in time.</returns>
-    private static async Task<List<(ActorPath Path, bool Exists)>> IdentifyAsync(ActorSystem system, IEnumerable<ActorPath> paths)
-    {
-        var asked = paths.Select(AskAsync).ToList();
-        await ((Task)Task.WhenAll(asked)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return [.. asked.Where(answer => answer.IsCompletedSuccessfully).Select(answer => answer.Result)];
-
-        async Task<(ActorPath, bool)> AskAsync(ActorPath path) => (path,
-            await system.ActorSelection(path).Ask(new Identify(0), Patience).ConfigureAwait(false) is ActorIdentity { Subject: { } });
+        return (await PlainMembers.IdentifyAsync(system, paths, Patience).ConfigureAwait(false)).Find(answer => answer.Exists).Path;
     }
 }

@@ -47,7 +47,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     {
         _isOneJournal = isOneJournal;
         _wiring = new ParticipantWiring(Context);
-        _refusals = new RefusalLog(_log);
+        _refusals = new RefusalLog(_log, Consensus.Get(Context.System).Peers.Senders);
         Role = new ParticipantRole(_wiring.Name, _wiring.Settings.Commit, isOneJournal) { StableName = _wiring.StableName };
         var store = Context.System.Settings.Config.GetString("akka.persistence.snapshot-store.plugin");
         int? interval = store is DefaultSnapshotStore or "" ? null : _wiring.Settings.ParticipantSnapshotInterval;

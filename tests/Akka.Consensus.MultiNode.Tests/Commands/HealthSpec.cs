@@ -43,7 +43,9 @@ public sealed class HealthSpec(HealedCluster healed) : HealedSpec(healed)
 
         await cluster.KillAsync("node-3");
 
-        AssertUnhealthy(await HealthOfAsync(cluster, "node-1"), "node-1", "node-1, node-2, node-3, it reaches only node-1");
+        var alone = await HealthOfAsync(cluster, "node-1");
+        AssertUnhealthy(alone, "node-1", "node-1, node-2, node-3, it reaches only node-1");
+        Assert.DoesNotContain("tolerate", alone.ToString(), StringComparison.Ordinal);
     }
 
     [Fact(DisplayName = "The first node of a new group should be unhealthy with exit code 1, and log which nodes it waits for")]

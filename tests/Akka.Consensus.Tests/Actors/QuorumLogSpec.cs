@@ -10,6 +10,7 @@ public sealed class QuorumLogSpec
 {
     private readonly RecordedLog _log = new();
     private TimeSpan _now;
+    private bool _isBeingRemoved;
 
     [Fact]
     public void An_outage_should_be_logged_once_however_long_it_lasts()
@@ -18,6 +19,18 @@ public sealed class QuorumLogSpec
 
         _log.ShouldBe("^WARNING The voter b is unreachable", "^WARNING The voter c", "^ERROR The quorum is lost.* Start b, c",
             "^INFO The voter b is reachable", "^INFO The quorum is available again after 3602 s");
+    }
+
+    [Theory]
+    [InlineData(5, "^WARNING The quorum is lost.* expected")]
+    [InlineData(0, "^ERROR There is no quorum.* Start b, c")]
+    public void The_removal_of_the_library_should_explain_only_a_quorum_that_was_there(int secondsWithQuorum, string line)
+    {
+        _isBeingRemoved = true;
+
+        Run("", (secondsWithQuorum, "", "b"), (60, "bc", null));
+
+        Assert.Matches(line, _log.All.Last());
     }
 
     [Fact]
@@ -71,7 +84,8 @@ public sealed class QuorumLogSpec
     private QuorumLog Run(string settings, params (int Seconds, string Down, string? Leader)[] phases)
     {
         var quorum = new QuorumLog(ConsensusSettings.Create(ConfigurationFactory
-            .ParseString($"akka.consensus {{ node-id = a \n {settings} }}").WithFallback(Consensus.DefaultConfig())), _log);
+            .ParseString($"akka.consensus {{ node-id = a \n {settings} }}").WithFallback(Consensus.DefaultConfig())), _log,
+            _ => Task.FromResult(_isBeingRemoved));
         foreach (var view in phases.SelectMany(phase => Enumerable.Repeat(View(phase.Down, phase.Leader), phase.Seconds)))
             quorum.Watch(_now += TimeSpan.FromSeconds(1), view);
         return quorum;

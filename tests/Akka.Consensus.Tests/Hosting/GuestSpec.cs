@@ -174,6 +174,7 @@ public sealed class GuestSpec : IDisposable
         await UntilAsync(() => host.Warnings.Contains("end") && (hasOurDowning || host.Warnings.Count() > 1));
 
         Assert.Equal(hasOurDowning ? 0 : 1, host.Warnings.Count(w => w.Contains("WithConsensusClustering", StringComparison.Ordinal)));
+        Assert.Equal(!hasOurDowning, host.Warnings.Any(w => w.Contains("in a separate rolling restart", StringComparison.Ordinal)));
         Assert.Equal(hasOurDowning ? "lease-majority" : "keep-majority",
             host.System.Settings.Config.GetString("akka.cluster.split-brain-resolver.active-strategy"));
     }

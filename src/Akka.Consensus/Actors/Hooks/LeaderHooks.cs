@@ -120,7 +120,8 @@ internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, 
                 Former = _proposer.Membership.Former,
                 HasLearners = _proposer.Membership.Members.Length > voters.Length,
             };
-        _otherGroups.Observe(now, hasQuorum: _proposer.HasLeader || 2 * voters.Count(id => election.Hears(now, id)) > voters.Length);
+        consensus.View.LacksQuorum = view.Leader is null && view.Reachable < view.Majority;
+        _otherGroups.Observe(now, hasQuorum: !consensus.View.LacksQuorum);
         if (_isShuttingDown)
             quorum.WatchShutdown(view, staying: voters.Count(id => election.IsAliveAndUndrained(now, id)));
         else

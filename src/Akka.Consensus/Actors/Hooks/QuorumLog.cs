@@ -24,7 +24,7 @@ internal sealed record QuorumView(ImmutableArray<NodeId> Voters, ImmutableArray<
 }
 
 /// <summary>Logs each lasting change of the voters' reachability and of the quorum once. Not thread-safe.</summary>
-internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log)
+internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log, Func<QuorumView, Task<bool>> isBeingRemoved)
 {
     private readonly Dictionary<NodeId, Episode> _unreachable = [];
     private readonly Episode _noMajority = new();
@@ -61,10 +61,23 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log)
         if (_hasWarnedOfStop || !isNeeded || view is { Voters.Length: 1, HasLearners: false })
             return;
         _hasWarnedOfStop = true;
-        log.Warning("The group loses its quorum when this node stops: {0} of {1} voters will remain, and {2} are needed. All locks will be "
-            + "lost unless enough voters return within session-ttl. To scale down, first {3} while all nodes are running.", staying,
-            view.Voters.Length, view.Majority,
-            settings.Name.Length > 0 ? "lower akka.consensus.voters (--voters)" : "run `akka-consensus members remove`");
+        var step = settings.Name.Length > 0 ? "lower akka.consensus.voters (--voters)" : "run `akka-consensus members remove`";
+        _ = ReportLossAsync(view, isError: false,
+            $"The group loses its quorum when this node stops: {staying} of {view.Voters.Length} voters will remain, and {view.Majority} "
+            + "are needed. All locks will be lost unless enough voters return within session-ttl.",
+            $"To scale down, first {step} while all nodes are running.");
+    }
+
+    /// <summary>The rolling restart that removes this library must lose the quorum.</summary>
+    private async Task ReportLossAsync(QuorumView view, bool isError, string loss, string remedy)
+    {
+        if (_lastQuorumAt is not null && await isBeingRemoved(view).ConfigureAwait(false))
+            log.Warning("{0} This is expected while Akka.Consensus is being removed: finish the rolling restart. Otherwise see "
+                + "`akka-consensus status`.", loss);
+        else if (isError)
+            log.Error("{0} {1}", loss, remedy);
+        else
+            log.Warning("{0} {1}", loss, remedy);
     }
 
     private void WatchVoters(TimeSpan now, QuorumView view, TimeSpan patience)
@@ -99,9 +112,10 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log)
         var hasMajority = view.Reachable >= view.Majority;
         if (_noMajority.IsDue(now, view.Leader is null && (!hasMajority || _noMajority.IsReported), patience))
         {
-            log.Error("{0}: this node reaches {1} of {2} voters, and needs {3}. It cannot grant locks or renew sessions. Start {4}, or "
-                + "check the network.", _lastQuorumAt is null ? "There is no quorum" : "The quorum is lost", view.Reachable,
-                view.Voters.Length, view.Majority, string.Join(", ", view.Unreachable));
+            _ = ReportLossAsync(view, isError: true,
+                $"{(_lastQuorumAt is null ? "There is no quorum" : "The quorum is lost")}: this node reaches {view.Reachable} of "
+                + $"{view.Voters.Length} voters, and needs {view.Majority}. It cannot grant locks or renew sessions.",
+                $"Start {string.Join(", ", view.Unreachable)}, or check the network.");
         }
 
         if (_noLeader.IsDue(now, view.Leader is null && (hasMajority || _noLeader.IsReported), 5 * Timeout))

@@ -80,6 +80,9 @@ internal sealed class Peers
     /// <summary>The addresses of the cluster's members, as this node currently sees them.</summary>
     public IEnumerable<NodeAddress> Members => State.Members.Select(m => m.Address);
 
+    /// <summary>Whether this process has yet to learn the members of its cluster.</summary>
+    public bool AwaitsMembers => _system.Settings.HasCluster && State.Members.IsEmpty;
+
     /// <summary>The reachable members that run no node. They may lack this library, and would log each of its messages.</summary>
     public IEnumerable<NodeAddress> MembersWithoutNode =>
         State.Members.Where(m => !m.HasRole(_settings.Role)).Except(State.Unreachable).Select(m => m.Address);
@@ -108,6 +111,9 @@ internal sealed class Peers
         else
             _members.TryRemove(node, out _);
     }
+
+    /// <summary>False once a voter begins to leave the cluster. One that has crashed is up until it is downed.</summary>
+    public bool IsUp(NodeId node) => _members.ContainsKey(node);
 
     /// <summary>Adds a voter's address and membership, which the core does not know.</summary>
     /// <remarks>Clients send their secrets to this address. So with a group key it is one that the voter has proven.</remarks>

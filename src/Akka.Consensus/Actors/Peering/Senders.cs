@@ -29,7 +29,7 @@ internal sealed class Senders(Peers peers, ConsensusSettings settings)
             return Origin.Elsewhere;
         var isThere = from.Role switch
         {
-            Role.Participant => packet.IsSealed || ((MovableParticipants.IsName(from.Name) || IsAt(from.Name, sender)) && IsMembers(place)),
+            Role.Participant => packet.IsSealed || (MayBe(from.Name, sender) && IsMembers(place)),
             Role.Client => packet.Message is CoordinatorRequest && (packet.IsSealed || IsMembers(place)),
 
             // A voter forwards it with the client as its sender, so it does not tell where the voter is.
@@ -49,6 +49,14 @@ internal sealed class Senders(Peers peers, ConsensusSettings settings)
             _ => Origin.ItsVoter,
         };
     }
+
+    /// <summary>Whether a message was refused only because this process knows no members yet. Its sender repeats it.</summary>
+    public bool IsTooEarly(Packet packet, IActorRef sender) => !settings.HasGroupKey && peers.AwaitsMembers && packet.From.Role switch
+    {
+        Role.Participant => MayBe(packet.From.Name, sender) && SenderCheck.Passes(packet.From, Origin.ItsParticipant, packet.Message),
+        Role.Client => packet.Message is CoordinatorRequest { IsProven: true },
+        _ => false,
+    };
 
     /// <summary>Whether a refused message is that of a second process with a node's id.</summary>
     /// <param name="packet">The message.</param>
@@ -82,6 +90,8 @@ internal sealed class Senders(Peers peers, ConsensusSettings settings)
     /// </summary>
     private bool IsMembers(NodeAddress address) => address.HasGlobalScope
         && (peers.Members.Contains(address) || peers.Places.Contains(address));
+
+    private static bool MayBe(string participant, IActorRef sender) => MovableParticipants.IsName(participant) || IsAt(participant, sender);
 
     /// <summary>Whether the sender is the actor with this path.</summary>
     private static bool IsAt(string path, IActorRef sender) =>

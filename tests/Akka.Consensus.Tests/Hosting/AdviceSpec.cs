@@ -1,0 +1,167 @@
+using Akka.Actor;
+using Akka.Cluster.Sharding;
+using Akka.Consensus.Actors;
+using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Core;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Hosting;
+using Akka.Consensus.Inspection;
+using Akka.Consensus.Serialization;
+using Akka.Hosting;
+using Manual;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Xunit;
+
+namespace Akka.Consensus.Tests.Hosting;
+
+/// <summary>What the log, the health check and the status tell an application that has only <c>WithConsensus</c>.</summary>
+public sealed class AdviceSpec : IAsyncLifetime
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-");
+    private readonly int _seed = FreePorts.Take(3);
+    private readonly List<LoggedHost> _hosts = [];
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await Task.WhenAll(_hosts.Select(host => LocalGroup.AbortAsync(host.System)));
+        foreach (var host in _hosts)
+            await host.DisposeAsync();
+        _folder.Delete(recursive: true);
+    }
+
+    [Theory]
+    [Trait("Tier", "gate")]
+    [InlineData(false, false, "expected while Akka.Consensus is being removed")]
+    [InlineData(true, false, "Start b, or check the network")]
+    [InlineData(false, true, "Start b, or check the network")]
+    public async Task A_lost_quorum_should_be_expected_only_in_a_roll_without_the_library(bool hasLibrary, bool crashes, string advice)
+    {
+        var last = await StartAsync(Voter("a", "b"));
+        var leaving = await StartAsync(Voter("b", "a"));
+        await StartAsync(hasLibrary ? new ConsensusOptions() : null);
+        await UntilAsync(() => Cluster.Cluster.Get(last.System).State.Members.Count(m => m.Status == Cluster.MemberStatus.Up) == 3);
+        await Voting.EachVoterVotesAsync(last.System);
+
+        await (crashes
+            ? LocalGroup.AbortAsync(leaving.System)
+            : CoordinatedShutdown.Get(leaving.System).Run(CoordinatedShutdown.ClrExitReason.Instance));
+
+        await UntilAsync(() => Lines(last, "The quorum is lost").Count > 0);
+        Assert.Contains(advice, Lines(last, "The quorum is lost")[^1], StringComparison.Ordinal);
+        Assert.Matches("^No quorum(?!.*tolerate)", await CheckAsync(last));
+    }
+
+    [Fact]
+    public async Task A_check_that_only_timed_out_should_not_judge_the_group()
+    {
+        var client = await StartAsync(new ConsensusOptions());
+
+        Assert.Matches("^The quorum could not be confirmed(?!.*tolerate).*this process", await CheckAsync(client));
+    }
+
+    [Theory]
+    [InlineData("repair-by-discard-old", 1)]
+    [InlineData("off", 0)]
+    public async Task Shards_on_the_SQL_journal_should_cause_one_warning_of_the_replay_filter(string mode, int warnings)
+    {
+        const string Remedy = "akka.persistence.journal.sql.replay-filter.mode = off";
+        var host = await StartAsync(new ConsensusOptions(), $$"""
+            akka.cluster.sharding { state-store-mode = ddata, distributed-data.durable.keys = [], retry-interval = 200ms }
+            akka.persistence.journal.plugin = akka.persistence.journal.sql
+            akka.persistence.journal.sql {
+              provider-name = SQLite.MS, connection-string = "Data Source={{_folder}}/events.db;Pooling=false"
+              replay-filter.mode = {{mode}}
+            }
+            """);
+        await UntilAsync(() => Cluster.Cluster.Get(host.System).SelfMember.Status == Cluster.MemberStatus.Up);
+        var sharding = ClusterSharding.Get(host.System);
+        Assert.Empty(Lines(host, Remedy));
+
+        var region = await sharding.StartAsync("account", id => Props.Create<Samples.Account>(id), sharding.Settings,
+            HashCodeMessageExtractor.Create(1, message => message as string));
+
+        await UntilAsync(() => Lines(host, Remedy).Count == warnings);
+        Assert.Empty(ParticipantProblems.Of(host.System).Degrading);
+
+        await region.Ask<long>("ada", Patience);
+        host.System.EventStream.Publish(new Event.Warning("test", typeof(AdviceSpec), "end"));
+        await UntilAsync(() => host.Warnings.Contains("end"));
+        Assert.Equal((warnings, warnings), (Lines(host, Remedy).Count, ParticipantProblems.Of(host.System).Degrading.Count()));
+    }
+
+    [Theory]
+    [InlineData(false, nameof(NeedDecision))]
+    [InlineData(true, nameof(Waiting))]
+    public async Task A_voter_should_warn_of_a_forged_participant_but_of_a_stranger_only_after_its_join(bool hasJoined, string reported)
+    {
+        var voter = await StartAsync(Voter("a"), hasJoined ? "" : "akka.cluster.seed-nodes = []");
+        var stranger = (ExtendedActorSystem)(await StartAsync(new ConsensusOptions(), "akka.cluster.seed-nodes = []")).System;
+        await Voting.EachVoterVotesAsync(voter.System);
+        await UntilAsync(() => Consensus.Get(voter.System).Peers.Members.Any() == hasJoined);
+        var address = Cluster.Cluster.Get(voter.System).SelfAddress;
+        var coordinator = stranger.Provider.ResolveActorRef(address + RolePaths.PathOf("default", Role.Coordinator));
+        var (entity, forged) = ("entity:account/ada", $"{address}/user/bank");
+        var transaction = new Transaction(new TransactionId("x"), 1, CommitProtocol.TwoPhase, new("a"), [entity, forged], [], Serial: 1);
+
+        // Only the first refusal of a minute is logged.
+        coordinator.Tell(new Packet(new RoleAddress(Role.Participant, entity), new Waiting(transaction.Id)), stranger.Guardian);
+        coordinator.Tell(new Packet(new RoleAddress(Role.Participant, forged), new NeedDecision(transaction)), stranger.Guardian);
+
+        await UntilAsync(() => Lines(voter, "were refused").Count > 0);
+        Assert.Contains($"was a {reported} ", Lines(voter, "were refused")[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Tier", "gate")]
+    public async Task The_status_should_name_the_voters_that_may_bootstrap_and_stay_healthy()
+    {
+        foreach (var name in (string[])["a", "b"])
+            await StartAsync(new ConsensusOptions { Name = name, Voters = 2, DataDirectory = $"{_folder}/{name}" });
+        await UntilAsync(() => _hosts.TrueForAll(host => Consensus.Get(host.System).Peers.Identity.Membership.IsKnown));
+        await Voting.EachVoterVotesAsync(_hosts[0].System);
+        var locks = ReplicatedLocks.Get((await StartAsync(new ConsensusOptions())).System);
+        await locks.ListAsync(timeout: Patience);
+
+        await UntilAsync(async () => (await new ConsensusInspector(locks).GetSummaryAsync()).Value is { IsHealthy: true } summary
+            && GroupLines.Of(summary).Any(line => line.Contains("still allowed on a, b. ", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("name = a, bootstrap-nodes = [a, b, c]", true)]
+    [InlineData("name = d, bootstrap-nodes = [a, b, c]", false)]
+    [InlineData("name = a, join = on", false)]
+    [InlineData("node-id = a, members = [a]", false)]
+    public void A_node_should_report_whether_its_settings_allow_a_bootstrap(string settings, bool isAllowed)
+    {
+        var config = Configuration.ConfigurationFactory.ParseString($"akka.consensus {{ {settings} }}");
+
+        Assert.Equal(isAllowed, ConsensusSettings.Create(config.WithFallback(Consensus.DefaultConfig())).Limits.MayBootstrap);
+    }
+
+    private static List<string> Lines(LoggedHost host, string text) =>
+        [.. host.Warnings.Where(line => line.Contains(text, StringComparison.Ordinal))];
+
+    private static async Task<string?> CheckAsync(LoggedHost host)
+    {
+        var context = new AkkaHealthCheckContext(host.System)
+        {
+            Registration = new HealthCheckRegistration(QuorumHealthCheck.Name, _ => null!, HealthStatus.Unhealthy, []),
+        };
+        return (await new QuorumHealthCheck(TimeSpan.FromMilliseconds(50)).CheckHealthAsync(context)).Description;
+    }
+
+    private ConsensusOptions Voter(params string[] members) =>
+        new() { NodeId = members[0], Members = [.. members.Order(StringComparer.Ordinal)], DataDirectory = $"{_folder}/{members[0]}" };
+
+    /// <summary>Without options, the host runs plain Akka.</summary>
+    private async Task<LoggedHost> StartAsync(ConsensusOptions? options, string hocon = "")
+    {
+        _hosts.Add(await LoggedHost.StartAsync(_seed + _hosts.Count, _seed, akka => (options is null ? akka : akka.WithConsensus(options))
+            .AddHocon($"akka.cluster {{ {TestCluster.Swift} }}\n{hocon}", HoconAddMode.Prepend)
+            .AddHocon("akka.coordinated-shutdown.run-by-actor-system-terminate = off", HoconAddMode.Prepend)
+            .AddHocon(Persistence.Sql.SqlPersistence.DefaultConfiguration, HoconAddMode.Append)));
+        return _hosts[^1];
+    }
+}
