@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using Akka.Actor.Internal;
 using Akka.Consensus.Client;
+using Akka.Consensus.Internals;
 
 namespace Akka.Consensus.DistributedLock;
 
@@ -18,8 +18,8 @@ internal static class Blocking
     /// </summary>
     public static bool IsOnActor => Actor is not null;
 
-    private static ActorCell? Actor => InternalCurrentActorCellKeeper.Current is { IsTerminated: false } cell
-        && cell.Props.Type.Assembly.GetName().Name != TestKit ? cell : null;
+    private static IActorContext? Actor => LocalActors.Current is { } actor && !actor.Self.HasStopped()
+        && actor.Props.Type.Assembly.GetName().Name != TestKit ? actor : null;
 
     /// <summary>Blocks until a call returns its result.</summary>
     /// <exception cref="InvalidOperationException">This thread is processing an actor's message. No request was sent.</exception>

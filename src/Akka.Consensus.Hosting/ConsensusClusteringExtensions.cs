@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Clustering;
+using Akka.Consensus.Clustering.Leases;
 using Akka.Hosting;
 
 namespace Akka.Consensus.Hosting;

@@ -1,3 +1,4 @@
+using Akka.Consensus.Clustering.Joining;
 using Akka.Hosting;
 
 namespace Akka.Consensus.Hosting;
@@ -35,7 +36,7 @@ public static class ConsensusLeaseExtensions
         ArgumentNullException.ThrowIfNull(option);
         var limit = Durations.Wait(option.QuorumTimeout ?? UsualQuorumTimeout, nameof(option.QuorumTimeout));
         option.Apply(builder);
-        return builder.StartActors((system, _) => Clustering.JoinCheck.Of(system).Start())
+        return builder.StartActors((system, _) => JoinCheck.Of(system).Start())
             .AddStartup((system, _) => QuorumWatch.Start(system, limit));
     }
 

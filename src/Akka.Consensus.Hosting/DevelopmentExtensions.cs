@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus.Clustering.Leases;
 using Akka.Hosting;
 
 namespace Akka.Consensus.Hosting;
@@ -56,7 +57,7 @@ public static class DevelopmentExtensions
 
     private static void WarnOfMissingRoles(ActorSystem system)
     {
-        foreach (var role in Clustering.LeaseCheck.Of(system).NeededRoles.Except(Cluster.Cluster.Get(system).SelfRoles))
+        foreach (var role in LeaseCheck.Of(system).NeededRoles.Except(Cluster.Cluster.Get(system).SelfRoles))
         {
             system.ConsensusLog().Warning("A singleton or a shard region needs the cluster role '{0}', which this node lacks, so its "
                 + "requests will time out. Set the roles with WithClustering, before WithConsensusForDevelopment.", role);

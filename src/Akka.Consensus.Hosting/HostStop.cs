@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Clustering;
 using Akka.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -19,7 +19,7 @@ internal static class HostStop
                 is null or CoordinatedShutdown.ClusterDowningReason or CoordinatedShutdown.ClusterLeavingReason)
             {
                 Stop("this node was downed or removed from the cluster. "
-                    + $"{Admission.Of(system).DownReason ?? "The other members have logged the reason."} Restart the process to rejoin.");
+                    + $"{MemberState.Of(system).DownReason ?? "The other members have logged the reason."} Restart the process to rejoin.");
             }
         });
 

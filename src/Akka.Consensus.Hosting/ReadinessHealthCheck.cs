@@ -1,3 +1,4 @@
+using Akka.Consensus.Clustering.Joining;
 using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -23,7 +24,7 @@ internal sealed class ReadinessHealthCheck : IAkkaHealthCheck
             _wasReady = true;
         else if (_wasReady && !Consensus.Get(context.ActorSystem).Failed.IsCompleted)
             return HealthCheckResult.Degraded(result.Description, data: result.Data);
-        else if (await Clustering.Migration.IsUnderWayAsync(context.ActorSystem).ConfigureAwait(false))
+        else if (await Migration.IsUnderWayAsync(context.ActorSystem).ConfigureAwait(false))
             return HealthCheckResult.Degraded($"Too few members run a consensus node. {result.Description}", data: result.Data);
         return result;
     }

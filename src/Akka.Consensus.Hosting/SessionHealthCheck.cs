@@ -1,5 +1,8 @@
 using Akka.Consensus.Actors;
-using Akka.Consensus.Lease;
+using Akka.Consensus.Clustering;
+using Akka.Consensus.Clustering.Joining;
+using Akka.Consensus.Clustering.Leases;
+using Akka.Consensus.Clustering.Workarounds;
 using Akka.Consensus.Locks;
 using Akka.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -8,9 +11,9 @@ namespace Akka.Consensus.Hosting;
 
 /// <summary>
 /// The check <c>akka.consensus.session</c>. Healthy while the process's session is held, or if there is none, because then no lock is held.
-/// Degraded while the session is suspended, because the cluster has not responded for half its time to live, and while the lease
-/// of a singleton or a shard stays refused, or the application has two Akka clusters or may be in the wrong one, or a participant of
-/// transactions may lose or has lost a vote, or cannot recover, or a transaction is stuck in this process. Sends no request.
+/// Degraded while the session is suspended, because the cluster has not responded for half its time to live. Also degraded by a lease
+/// that stays refused, a second or wrong Akka cluster, an unrecognized version of Akka.NET, a stuck transaction, or a participant that
+/// cannot recover or may lose a vote. Sends no request.
 /// </summary>
 public sealed class SessionHealthCheck : IAkkaHealthCheck
 {
@@ -21,19 +24,19 @@ public sealed class SessionHealthCheck : IAkkaHealthCheck
     public Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(context);
-        var session = Of(ReplicatedLocks.Get(context.ActorSystem).Session);
-        var ofCluster = Clustering.JoinCheck.Of(context.ActorSystem).Problem
-            ?? Locks.Session.Admission.Of(context.ActorSystem).SecondCluster;
-        if (ofCluster is not null)
-            return Task.FromResult(HealthCheckResult.Degraded($"{session.Description} {ofCluster}", data: session.Data));
-        if (ParticipantProblems.Of(context.ActorSystem).Degrading.FirstOrDefault() is { } problem)
-            session = HealthCheckResult.Degraded($"{session.Description} {problem}", data: session.Data);
-        var stuckAfter = Consensus.Get(context.ActorSystem).Settings.TransactionStuckAfter;
-        if (Actors.ActiveTransactions.Get(context.ActorSystem).DescribeStuck(stuckAfter) is { } stuck)
-            session = HealthCheckResult.Degraded($"{session.Description} {stuck}", data: session.Data);
-        return Task.FromResult(RefusedLeases.Of(context.ActorSystem).Problems.ToList() is [var first, ..] refused
-            ? HealthCheckResult.Degraded($"{session.Description} Refused leases: {refused.Count}. {first}", data: session.Data)
-            : session);
+        var system = context.ActorSystem;
+        var session = Of(ReplicatedLocks.Get(system).Session);
+        string?[] problems =
+        [
+            JoinCheck.Of(system).Problem ?? MemberState.Of(system).SecondCluster,
+            LeaseOwners.Of(system).Problem,
+            ParticipantProblems.Of(system).Degrading.FirstOrDefault(),
+            Actors.ActiveTransactions.Get(system).DescribeStuck(Consensus.Get(system).Settings.TransactionStuckAfter),
+            RefusedLeases.Of(system).Problems.ToList() is [var first, ..] refused ? $"Refused leases: {refused.Count}. {first}" : null,
+            Workaround.ProblemOf(system),
+        ];
+        var text = string.Join(' ', problems.OfType<string>());
+        return Task.FromResult(text.Length > 0 ? HealthCheckResult.Degraded($"{session.Description} {text}", data: session.Data) : session);
     }
 
     internal static HealthCheckResult Of(SessionState state)

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Consensus.Clustering;
+using Akka.Consensus.Clustering.Joining;
 
 namespace Akka.Consensus.Cli;
 

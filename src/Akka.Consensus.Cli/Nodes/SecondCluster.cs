@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Consensus.Client;
-using Akka.Consensus.Clustering;
+using Akka.Consensus.Clustering.Joining;
 using Akka.Consensus.Core;
 
 namespace Akka.Consensus.Cli;

@@ -25,8 +25,9 @@ internal static class ClusterLocks
     /// <summary>The value of <see cref="Downed"/> from a witness that has proof. It needs no failure detector.</summary>
     public const string Exited = "Its process has exited.";
 
-    // Version 0.4 writes "up", and reads only the length of this word.
+    // Version 0.4 always writes the second word, and reads only its length.
     private const string Up = "Up";
+    private const string UpWithoutRetention = "up";
 
     public static bool IsReserved(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
 
@@ -52,7 +53,7 @@ internal static class ClusterLocks
     public static string Formation(string system) => $"{Prefix}formation/{system}";
 
     /// <summary>The value with which a member holds its own lock. It names the member's consensus node, if it has one.</summary>
-    public static string ValueOf(NodeId? node) => node is null ? Up : $"{Up} {node}";
+    public static string ValueOf(NodeId? node, bool retains = true) => $"{(retains ? Up : UpWithoutRetention)} {node}".TrimEnd();
 
     /// <summary>Reads a value of <see cref="ValueOf"/>.</summary>
     public static NodeId? NodeIn(string value) => value.Length > Up.Length ? new NodeId(value[(Up.Length + 1)..]) : null;

@@ -80,10 +80,11 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
 
     private Registry? Current => _grantsInRegistry == _grants ? _registry : null;
 
-    /// <summary>Whether this member describes the cluster for operators: of the reachable ones that can, it has registered first.</summary>
+    /// <summary>Whether this member describes the cluster for operators: of the reachable ones, it has registered first.</summary>
+    /// <remarks>Members that do not retain system messages come last: they may have version 0.4, which describes nothing.</remarks>
     public bool IsPublisher(IReadOnlyList<ClusterMember> others) => IsAdmitted && _registry is { } registry
-        && others.Where(m => m is { IsUnreachable: false, IsGoing: false }).Append(self)
-            .Where(m => registry.Members.GetValueOrDefault(m.Id).RetainsMessages).MinBy(m => registry.Members[m.Id].Token.Value) == self;
+        && others.Where(m => m is { IsUnreachable: false, IsGoing: false }).Append(self).Where(m => registry.Members.ContainsKey(m.Id))
+            .MinBy(m => (!registry.Members[m.Id].RetainsMessages, registry.Members[m.Id].Token.Value)) == self;
 
     /// <summary>A lock of <see cref="TakeLock"/> was granted.</summary>
     public void Granted(long operation)
@@ -126,7 +127,7 @@ internal class DowningRule(ClusterMember self, DowningSettings settings, DeadLin
     {
         if (_isDown)
             return;
-        var holdsOwn = _locks.Want(now, _ownLock, ClusterLocks.ValueOf(self.Node), waits: true, effects);
+        var holdsOwn = _locks.Want(now, _ownLock, ClusterLocks.ValueOf(self.Node, settings.RetainsMessages), waits: true, effects);
         if (!holdsOwn || !isConfirmed || now - _steppedAt > settings.SessionTimeToLive / 2)
             _confirmedSince = now;
         _steppedAt = now;

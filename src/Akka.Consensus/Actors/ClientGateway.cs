@@ -5,6 +5,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.SinglePaxos;
+using Akka.Consensus.Internals;
 using Akka.Consensus.Serialization;
 using Akka.Event;
 using RoleAddress = Akka.Consensus.Core.RoleAddress;
@@ -25,7 +26,6 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers
     private readonly RoleAddress _self;
     private readonly int _limit;
     private readonly LatencySampler _latency;
-    private readonly ActorCell _cell = (ActorCell)Context;
     private readonly Tunnels _tunnels;
     private readonly RefusalLog _refusals = new(Context.GetLogger());
 
@@ -50,13 +50,13 @@ internal sealed class ClientGateway : UntypedActor, IWithTimers
     {
         if (message is Tick)
             _tunnels.Sweep();
-        else if (message is GetLatencyReport && _cell.NumberOfMessages < _limit)
+        else if (message is GetLatencyReport && Context.MailboxLength() < _limit)
             Sender.Tell(_latency.Report());
         else if (message is Packet { Message: CoordinatorRequest } fromOutside)
             _refusals.Log(fromOutside, Sender);
         else if (message is not Packet { Message: ClientMessage { IsSound: true } asked } packet)
             Unhandled(message);
-        else if (_cell.NumberOfMessages >= _limit)
+        else if (Context.MailboxLength() >= _limit)
             Sender.Tell(new Packet(_self, new Overloaded(Taken: 0)).Local().For(RoleAddress.Client(asked.Client)).ForOutside());
         else if (_router.MayRelayFor(Sender))
             _router.Local(RoleFor(asked))?.Tell(message, _tunnels.To(Sender, packet.IsSealed));

@@ -14,33 +14,30 @@ internal static class EnlistedActors
 {
     /// <summary>Whether an actor with this name runs in this process, and cannot vote.</summary>
     public static bool CannotVote(ExtendedActorSystem system, string name) =>
-        Find(system, name).OfType<ActorRefWithCell>().Any(actor => !MayVote(actor, MovableParticipants.IsName(name)));
+        Find(system, name).Any(actor => !MayVote(actor, MovableParticipants.IsName(name)));
 
     private static IEnumerable<IActorRef> Find(ExtendedActorSystem system, string name)
     {
-        var (root, self) = (system.Provider.RootGuardian, system.Provider.DefaultAddress);
+        var self = system.Provider.DefaultAddress;
         if (!MovableParticipants.IsName(name))
-            return ActorPath.TryParse(name, out var path) && path.Address == self ? [root.GetChild(path.Elements)] : [];
+            return ActorPath.TryParse(name, out var path) && path.Address == self ? [system.FindLocal(path.Elements)] : [];
         var parts = name.Split(':', 2)[1].Split('/', 2);
-        var shards = ChildrenOf(AkkaSharding.FindRegion(system, Uri.UnescapeDataString(parts[0])));
-        var entities = shards.Select(shard => shard.GetSingleChild(Uri.EscapeDataString(parts[1])));
-        return entities.Concat(ChildrenOf(root.GetChild(parts[1].Split('/')))).Where(actor => MovableParticipants.NameOf(actor) == name);
+        var shards = AkkaSharding.FindRegion(system, Uri.UnescapeDataString(parts[0])).Children();
+        var entities = shards.Select(shard => shard.Child(Uri.EscapeDataString(parts[1])));
+        return entities.Concat(system.FindLocal(parts[1].Split('/')).Children()).Where(actor => MovableParticipants.NameOf(actor) == name);
     }
 
-    private static bool MayVote(ActorRefWithCell actor, bool isMovable)
+    private static bool MayVote(IActorRef actor, bool isMovable)
     {
         // The Props of a factory may name only a base class.
-        var type = actor.Underlying.Props.Type;
-        if (type.IsAssignableTo(typeof(IParticipant)) || type.IsAssignableFrom(typeof(UntypedPersistentActor)))
+        var type = actor.ActorType();
+        if (type is null || type.IsAssignableTo(typeof(IParticipant)) || type.IsAssignableFrom(typeof(UntypedPersistentActor)))
             return true;
 
         // A supervisor has no child during its back-off.
-        var (isSupervisor, children) = (type.IsAssignableTo(typeof(BackoffSupervisorBase)), ChildrenOf(actor).ToList());
+        var (isSupervisor, children) = (type.IsAssignableTo(typeof(BackoffSupervisorBase)), actor.Children().ToList());
         return (isSupervisor && children.Count == 0) || children.Exists(child => HasParentsName(child) && MayVote(child, isMovable));
 
         bool HasParentsName(IActorRef child) => ParticipantSupervision.IsSupervised(child) || (isSupervisor && isMovable);
     }
-
-    private static IEnumerable<ActorRefWithCell> ChildrenOf(IActorRef? actor) =>
-        (actor as ActorRefWithCell)?.Children.OfType<ActorRefWithCell>() ?? [];
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Clustering.Workarounds;
 using Akka.Consensus.Core;
 using Akka.Consensus.Journal;
 using Akka.Event;
@@ -54,8 +55,9 @@ internal sealed class Guardian : UntypedActor, IWithTimers
             typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationEvent));
         var peers = _consensus.Peers;
-        if (_consensus.Settings.MonitorsConnections)
-            Context.ActorOf(Props.Create(() => new ConnectionMonitor(peers)));
+        var monitored = () => peers.Routes.IsSilent ? null : peers.Discovery.Candidates.Concat(peers.Members);
+        if (_consensus.Settings.MonitorsConnections && Workaround.Connections.IsOn(Context.System))
+            Context.ActorOf(Props.Create<ConnectionMonitor>(monitored, DowningCheck.HasOurProvider(Context.System)));
         if (!_group.IsNobody() && !peers.Identity.IsDrill)
             Timers.StartPeriodicTimer(Seek.Instance, Seek.Instance, SeekInterval);
     }

@@ -6,6 +6,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Replica;
 using Akka.Consensus.Core.Support;
+using Akka.Consensus.Internals;
 using Akka.Consensus.Journal;
 using Akka.Consensus.Serialization;
 using Akka.Consensus.Threads;
@@ -45,8 +46,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
         _consensus = consensus;
         _router = router;
         _self = new RoleAddress(role, consensus.Settings.NodeId.Value);
-        var cell = (ActorCell)Context;
-        _backlog = new Backlog(consensus.Settings.NodeId, consensus.Settings.MaxBacklog, () => cell.NumberOfMessages);
+        _backlog = new Backlog(consensus.Settings.NodeId, consensus.Settings.MaxBacklog, Context.MailboxLength);
         (PersistenceId, JournalPluginId, SnapshotPluginId) = PersistenceOf(consensus.Settings.Group, role);
         _meter = new RoleMeter(consensus.Settings, RolePaths.NameOf(role));
         _refusals = new RefusalLog(_log, consensus.Peers.Senders);

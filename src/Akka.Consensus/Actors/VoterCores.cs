@@ -1,3 +1,4 @@
+using Akka.Consensus.Clustering.Joining;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.AtomicCommit;

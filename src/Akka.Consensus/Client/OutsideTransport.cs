@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
+using Akka.Consensus.Internals;
 using Akka.Consensus.Remoting;
 using Akka.Consensus.Serialization;
 using NodeAddress = Akka.Actor.Address;
@@ -93,7 +94,7 @@ internal sealed class OutsideTransport : IClientTransport
 
         Bypass!.End(received.From);
         if (ActorPath.TryParse(received.Recipient, out var path))
-            _system.Provider.RootGuardian.GetChild(path.Elements).Tell(received.Packet, GatewayOf(received.From));
+            _system.FindLocal(path.Elements).Tell(received.Packet, GatewayOf(received.From));
     }
 
     private IActorRef Resolve(NodeAddress node, string path)

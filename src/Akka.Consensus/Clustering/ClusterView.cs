@@ -31,9 +31,6 @@ internal sealed class ClusterView(Cluster.Cluster cluster)
 
     public bool IsReachable(Member member) => !_unreachable.Contains(IdOf(member.UniqueAddress));
 
-    public ClusterMember Describe(Member member, ConsensusSettings settings) =>
-        new(IdOf(member.UniqueAddress), settings.VoterWith(member.Roles));
-
     public Member? Find(string id) => _members.GetValueOrDefault(id);
 
     public string? IdAt(Address address) => _members.FirstOrDefault(m => m.Value.Address == address).Key;
@@ -58,27 +55,14 @@ internal sealed class ClusterView(Cluster.Cluster cluster)
         }
     }
 
-    /// <summary>
-    /// The events that subscribers lack to arrive at the gossip's state. Akka never announces that a quarantined member is reachable
-    /// again, although it is once the member that quarantined it is removed. Routers would leave it out permanently.
-    /// </summary>
-    public IEnumerable<ClusterEvent.IReachabilityEvent> MissingEvents(ClusterEvent.CurrentClusterState state)
-    {
-        foreach (var member in state.Members.Where(m => m.UniqueAddress != cluster.SelfUniqueAddress))
-        {
-            var isUnreachable = state.Unreachable.Contains(member);
-            if (isUnreachable != _unreachable.Contains(IdOf(member.UniqueAddress)))
-                yield return isUnreachable ? new ClusterEvent.UnreachableMember(member) : new ClusterEvent.ReachableMember(member);
-        }
-    }
-
     public List<ClusterMember> Others(ConsensusSettings settings) =>
     [
-        .. _members.Where(m => m.Value.UniqueAddress != cluster.SelfUniqueAddress).Select(m => Describe(m.Value, settings) with
-        {
-            IsUnreachable = _unreachable.Contains(m.Key),
-            IsSuspectedHere = !cluster.FailureDetector.IsAvailable(m.Value.Address),
-            IsGoing = m.Value.Status is MemberStatus.Exiting or MemberStatus.Down,
-        }),
+        .. _members.Where(m => m.Value.UniqueAddress != cluster.SelfUniqueAddress)
+            .Select(m => new ClusterMember(m.Key, settings.VoterWith(m.Value.Roles))
+            {
+                IsUnreachable = _unreachable.Contains(m.Key),
+                IsSuspectedHere = !cluster.FailureDetector.IsAvailable(m.Value.Address),
+                IsGoing = m.Value.Status is MemberStatus.Exiting or MemberStatus.Down,
+            }),
     ];
 }

@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Consensus.Clustering.Workarounds;
+using Akka.Consensus.Internals;
 
 namespace Akka.Consensus.Clustering;
 
@@ -29,7 +31,8 @@ public sealed class ConsensusDowningProvider : IDowningProvider
     public TimeSpan DownRemovalMargin { get; }
 
     /// <inheritdoc/>
-    public Props DowningActorProps => Props.Create<DowningActor>(_cluster, _defersSeeds && Internals.AkkaSeeds.TryDefer());
+    public Props DowningActorProps =>
+        Props.Create<ClusteringGuardian>(_cluster, _defersSeeds && Workaround.SeedNodes.IsOn(_cluster.System) && AkkaSeeds.TryDefer());
 
     internal static bool IsUsedBy(ActorSystem system) => Actors.DowningCheck.HasOurProvider(system);
 }

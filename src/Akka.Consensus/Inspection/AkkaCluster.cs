@@ -1,4 +1,4 @@
-using Akka.Consensus.Clustering;
+using Akka.Consensus.Clustering.Downing;
 using Akka.Consensus.Core.Downing;
 
 namespace Akka.Consensus.Inspection;

@@ -1,4 +1,5 @@
 using Akka.Consensus.Clustering;
+using Akka.Consensus.Clustering.Downing;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Members;
@@ -93,7 +94,7 @@ internal sealed class MemberRemoval(IReplicatedLocks locks, string target, bool 
             await Task.Delay(Interval, stop).ConfigureAwait(false);
 
             // This process cannot observe its own removal.
-            if (locks is ReplicatedLocks { System: { } system } && Locks.Session.Admission.Of(system).DownReason is not null)
+            if (locks is ReplicatedLocks { System: { } system } && MemberState.Of(system).DownReason is not null)
                 return $"The request for {member.Name} is in the log. This process is leaving the cluster.";
             if (await ReadMembersAsync(stop).ConfigureAwait(false) is not { } members)
             {

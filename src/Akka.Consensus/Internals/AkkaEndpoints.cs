@@ -112,8 +112,7 @@ internal static class AkkaEndpoints
 
     private static ActorCell? ManagerOf(ActorSystem system) => SystemActor(system, "endpointManager");
 
-    private static ActorCell? SystemActor(ActorSystem system, string name) =>
-        CellOf(((ExtendedActorSystem)system).SystemGuardian.GetChild([name]));
+    private static ActorCell? SystemActor(ActorSystem system, string name) => CellOf(system.FindLocal("system", name));
 
     private static ActorCell? CellOf(IActorRef actor) => (actor as ActorRefWithCell)?.Underlying as ActorCell;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using Akka.Actor;
-using Akka.Actor.Internal;
 
 namespace Akka.Consensus.Internals;
 
@@ -14,11 +13,12 @@ internal static class AkkaSeeds
     private static readonly FieldInfo? Seeds =
         typeof(Cluster.Cluster).Assembly.GetType("Akka.Cluster.ClusterCoreDaemon")?.GetField("_seedNodes", Private);
 
+    public static bool AreKnown => Instance is not null && Seeds?.FieldType == typeof(ImmutableList<Address>);
+
     /// <summary>Works only while the cluster's daemon asks for the downing actor, which it does just before it would join.</summary>
     public static bool TryDefer()
     {
-        if (InternalCurrentActorCellKeeper.Current is not { } cell || Instance?.GetValue(cell) is not { } daemon
-            || daemon.GetType() != Seeds?.DeclaringType || Seeds.FieldType != typeof(ImmutableList<Address>))
+        if (LocalActors.Current is not { } cell || Instance!.GetValue(cell) is not { } daemon || daemon.GetType() != Seeds!.DeclaringType)
             return false;
         Seeds.SetValue(daemon, ImmutableList<Address>.Empty);
         return true;

@@ -1,3 +1,4 @@
+using System.Reflection;
 using Akka.Actor;
 
 namespace Akka.Consensus.Internals;
@@ -9,161 +10,106 @@ namespace Akka.Consensus.Internals;
 /// <param name="RemembersEntities">Whether a shard restarts its entities without a message.</param>
 internal sealed record ShardingSettings(string? Role, bool HasLease, string? Journal, bool RemembersEntities);
 
-/// <summary>A shard's hand-off that is in progress.</summary>
-/// <param name="Worker">The coordinator's child that conducts it.</param>
-/// <param name="From">The region that the shard leaves.</param>
-/// <param name="RegionTerminated">The message that tells the worker that this region has terminated.</param>
-internal sealed record ShardHandOff(IActorRef Worker, IActorRef From, object RegionTerminated);
-
-/// <summary>All that this library knows about Akka.Cluster.Sharding, which it does not reference.</summary>
+/// <summary>
+/// The public API of Akka.Cluster.Sharding, which this package does not reference. Only a region's settings and message extractor have no
+/// such API. They are found by their types among the arguments of its Props.
+/// </summary>
 internal static class AkkaSharding
 {
     private const string Package = "Akka.Cluster.Sharding";
-    private const string Role = "Role";
-    private const string Lease = "LeaseSettings";
-    private const string Mode = "StateStoreMode";
-    private const string Journal = "JournalPluginId";
-    private const string Remember = "RememberEntities";
+    private const string ProxySuffix = "Proxy";
 
+    private static readonly Type? ExtensionType = TypeOf("ClusterSharding");
     private static readonly Type? SettingsType = TypeOf("ClusterShardingSettings");
-    private static readonly Type? ShardType = TypeOf("Shard");
     private static readonly Type? RegionType = TypeOf("ShardRegion");
     private static readonly Type? EnvelopeType = TypeOf("ShardingEnvelope");
     private static readonly Type? ExtractorType = TypeOf("IMessageExtractor");
-    private static readonly Type? WorkerType = TypeOf("ShardCoordinator+RebalanceWorker");
-    private static readonly Type? RegionTerminatedType = TypeOf("ShardCoordinator+RebalanceWorker+ShardRegionTerminated");
-    private static readonly Type? HandOffType = TypeOf("ShardCoordinator+HandOff");
-    private static readonly Type? ShardStoppedType = TypeOf("ShardCoordinator+ShardStopped");
-    private static readonly Type? BeginHandOffType = TypeOf("ShardCoordinator+BeginHandOff");
-    private static readonly Type? GetHomeType = TypeOf("ShardCoordinator+GetShardHome");
-    private static readonly Type? HomeType = TypeOf("ShardCoordinator+ShardHome");
-    private static readonly Type? StopperType = TypeOf("ShardRegion+HandOffStopper");
+    private static readonly MethodInfo? GetRegion = ExtensionType?.GetMethod("ShardRegion", [typeof(string)]);
+    private static readonly MethodInfo? GetTypeNames = ExtensionType?.GetProperty("ShardTypeNames")?.GetMethod;
+    private static readonly MethodInfo? GetShardId = ExtractorType?.GetMethod("ShardId", [typeof(string), typeof(object)]);
+    private static readonly MethodInfo? GetMessage = ExtractorType?.GetMethod("EntityMessage", [typeof(object)]);
+    private static readonly FieldInfo?[] Fields = Array.ConvertAll(
+        ["Role", "LeaseSettings", "StateStoreMode", "JournalPluginId", "RememberEntities"], name => SettingsType?.GetField(name));
 
-    /// <summary>False if the application has a version of the package whose shards and regions are not recognized.</summary>
-    public static bool IsKnown { get; } = TypeOf("ClusterSharding") is null || (HostsEntities(ShardType) && HostsEntities(RegionType)
-        && Array.TrueForAll([Role, Lease, Mode, Journal, Remember], name => SettingsType!.GetField(name) is not null));
+    /// <summary>Null if the application does not have the package.</summary>
+    public static Assembly? Assembly => ExtensionType?.Assembly;
 
-    /// <summary>Null unless the actor is a shard.</summary>
-    public static ShardingSettings? OfShard(Props props) => props.Type == ShardType ? SettingsIn(props) : null;
+    /// <summary>False if the application has a version of the package whose regions are not recognized.</summary>
+    public static bool IsKnown { get; } = Assembly is null || (Takes(RegionType, SettingsType, ExtractorType)
+        && Array.TrueForAll<object?>([EnvelopeType, GetRegion, GetTypeNames, GetShardId, GetMessage, .. Fields], part => part is not null));
 
-    /// <summary>Null unless the actor is a shard region. A proxy has no entity Props, and does not count.</summary>
-    public static ShardingSettings? OfRegion(Props props) =>
-        props.Type == RegionType && props.Arguments.OfType<Func<string, Props>>().Any() ? SettingsIn(props) : null;
+    public static Type? TypeOf(string name) => Type.GetType($"{Package}.{name}, {Package}");
 
-    /// <summary>The role of a shard region or its proxy; null for other actors.</summary>
-    public static string? RoleOf(Props props) => props.Type == RegionType ? SettingsIn(props)?.Role : null;
+    /// <summary>Whether a constructor has exactly one parameter of each of these types, in any position.</summary>
+    public static bool Takes(Type? actor, params Type?[] types) => actor is not null
+        && actor.GetConstructors().Any(c => Array.TrueForAll(types, type => c.GetParameters().Count(p => p.ParameterType == type) == 1));
 
-    /// <summary>Whether the coordinator of a shard or a region loses its state in a failover.</summary>
-    public static bool UsesInMemoryJournal(ActorRefWithCell actor)
+    /// <summary>The entity types for which this process has a region, and not only a proxy.</summary>
+    public static IEnumerable<string> TypeNames(ActorSystem system) => Call(GetTypeNames, ExtensionOf(system)) as IEnumerable<string> ?? [];
+
+    /// <summary>This process's region or proxy for an entity type; null if it has neither.</summary>
+    public static IActorRef? FindRegion(ActorSystem system, string type) => Call(GetRegion, ExtensionOf(system), type) as IActorRef;
+
+    /// <summary>The shard regions of this process, without the proxies.</summary>
+    public static IEnumerable<IActorRef> Regions(ActorSystem system) =>
+        TypeNames(system).Select(type => FindRegion(system, type)).OfType<IActorRef>();
+
+    /// <summary>Whether an actor is a running region or proxy of this process.</summary>
+    public static bool IsRegion(IActorRef? actor) => RegionType is not null && actor.ActorType() == RegionType;
+
+    /// <summary>The id of an entity or a shard, or the entity type of a region that is not a proxy.</summary>
+    public static string IdOf(IActorRef actor) => Uri.UnescapeDataString(actor.Path.Name);
+
+    /// <summary>The entity type of a region or a proxy.</summary>
+    public static string TypeNameOf(ActorSystem system, IActorRef region) =>
+        IdOf(region) is var name && name.EndsWith(ProxySuffix, StringComparison.Ordinal) && !TypeNames(system).Contains(name)
+            ? name[..^ProxySuffix.Length]
+            : name;
+
+    /// <summary>Null unless the actor is a running region or proxy.</summary>
+    public static ShardingSettings? SettingsOf(IActorRef? region) =>
+        IsKnown && IsRegion(region) && region.Argument(SettingsType!) is { } settings
+        && Array.ConvertAll(Fields, f => f!.GetValue(settings)) is [var role, var lease, var mode, var journal, var remembers]
+            ? new(role as string, lease is not null, $"{mode}" == "Persistence" ? $"{journal}" : null, remembers is true)
+            : null;
+
+    /// <summary>Whether the coordinator of a region loses its state in a failover.</summary>
+    public static bool UsesInMemoryJournal(ActorSystem system, IActorRef region)
     {
         const string InMemory = "akka.persistence.journal.inmem";
-        var config = actor.Underlying.System.Settings.Config;
-        var plugin = SettingsIn(actor.Underlying.Props)?.Journal;
-        return (plugin == "" ? config.GetString("akka.persistence.journal.plugin", InMemory) : plugin) == InMemory;
+        var plugin = SettingsOf(region)?.Journal;
+        return (plugin == "" ? system.Settings.Config.GetString("akka.persistence.journal.plugin", InMemory) : plugin) == InMemory;
     }
-
-    /// <summary>The id of a shard, which its actor's name encodes.</summary>
-    public static string IdOf(IActorRef shard) => Uri.UnescapeDataString(shard.Path.Name);
 
     /// <summary>The singleton manager of a region's coordinator.</summary>
     public static ActorPath CoordinatorOf(ActorPath region) => region.Parent / $"{region.Name}Coordinator";
 
-    /// <summary>Empty unless the singleton is a shard coordinator that runs in this process.</summary>
-    public static IEnumerable<ShardHandOff> HandOffsOf(ExtendedActorSystem system, ActorPath singleton)
-    {
-        if (system.Provider.RootGuardian.GetChild([.. singleton.Elements, "coordinator"]) is not ActorRefWithCell coordinator
-            || RegionTerminatedType?.GetConstructor([typeof(IActorRef)]) is not { } terminated)
-            yield break;
-        foreach (var child in coordinator.Children.OfType<ActorRefWithCell>())
-        {
-            var props = child.Underlying.Props;
-            if (props.Type == WorkerType && props.Arguments?.OfType<IActorRef>().ToList() is [var region])
-                yield return new ShardHandOff(child, region, terminated.Invoke([region]));
-        }
-    }
-
-    /// <summary>The response of a shard that has stopped; null unless the message requests its hand-off.</summary>
-    public static object? ConfirmationOf(object message) =>
-        message.GetType() == HandOffType && Field(message, "Shard") is string id ? ShardStopped(id) : null;
-
-    /// <summary>The response that a shard owes while it stops its entities for a hand-off; null at other times.</summary>
-    public static (IActorRef Worker, object Message)? PendingConfirmationOf(ActorRefWithCell shard) =>
-        (shard.GetSingleChild("HandOffStopper") as ActorRefWithCell)?.Underlying.Props is
-        { Arguments: [_, string id, IActorRef worker, ..] } props && props.Type == StopperType && ShardStopped(id) is { } message
-            ? (worker, message)
-            : null;
-
-    /// <summary>The message that makes a region forget where a shard runs.</summary>
-    public static object? BeginHandOff(string shardId) => Create(BeginHandOffType, shardId);
-
-    /// <summary>The message that makes a region stop a shard gracefully.</summary>
-    public static object? HandOff(string shardId) => Create(HandOffType, shardId);
-
-    /// <summary>The message that asks a coordinator for a shard's region. It allocates a shard that has none.</summary>
-    public static object? GetShardHome(string shardId) => Create(GetHomeType, shardId);
-
-    /// <summary>Null unless the message is the response to <see cref="GetShardHome"/>.</summary>
-    public static IActorRef? RegionIn(object message) => message.GetType() == HomeType ? Field(message, "Ref") as IActorRef : null;
-
-    /// <summary>The entity type of a shard, a region or a proxy; null for other actors.</summary>
-    public static string? TypeNameOf(Props props) =>
-        props.Type == RegionType || props.Type == ShardType ? props.Arguments?.FirstOrDefault() as string : null;
-
-    /// <summary>This process's region or proxy for an entity type; null if it has neither.</summary>
-    public static ActorRefWithCell? FindRegion(ExtendedActorSystem system, string typeName)
-    {
-        var guardian = system.Settings.Config.GetString("akka.cluster.sharding.guardian-name", "sharding");
-        return new[] { typeName, $"{typeName}Proxy" }.Select(name => system.SystemGuardian.GetChild([guardian, Uri.EscapeDataString(name)]))
-            .OfType<ActorRefWithCell>().FirstOrDefault(region => TypeNameOf(region.Underlying.Props) == typeName);
-    }
-
-    /// <summary>Addresses a message to an entity. Null if the region's extractor cannot handle it, which would restart the shard.</summary>
-    public static object? TryWrap(Props region, string entityId, object message)
-    {
-        var envelope = Wrap(entityId, message);
-        var isDelivered = ReferenceEquals(Extract(region, "EntityMessage", [typeof(object)], [message]), message);
-        return isDelivered && ShardFor(region, entityId, envelope) is not null ? envelope : null;
-    }
-
     /// <summary>Puts a message into a ShardingEnvelope.</summary>
     public static object Wrap(string entityId, object message) => Activator.CreateInstance(EnvelopeType!, entityId, message)!;
 
-    /// <summary>The shard that a region's extractor chooses; null if it cannot handle the message.</summary>
-    public static string? ShardFor(Props region, string entityId, object message) =>
-        Extract(region, "ShardId", [typeof(string), typeof(object)], [entityId, message]) is string { Length: > 0 } shard ? shard : null;
+    /// <summary>Whether a region's extractor passes this message on in a ShardingEnvelope. A failure would restart the shard.</summary>
+    public static bool CanRoute(IActorRef region, string entityId, object message) =>
+        ReferenceEquals(Call(GetMessage, region.Argument(ExtractorType!), message), message)
+        && ShardFor(region, entityId, Wrap(entityId, message)) is not null;
 
-    private static object? Extract(Props region, string method, Type[] parameters, object[] arguments)
+    /// <summary>The shard that a region's extractor chooses; null if it cannot handle the message.</summary>
+    public static string? ShardFor(IActorRef region, string entityId, object message) =>
+        Call(GetShardId, region.Argument(ExtractorType!), entityId, message) is string { Length: > 0 } shard ? shard : null;
+
+    // ClusterSharding.Get would start the extension in an application that does not use it.
+    private static object? ExtensionOf(ActorSystem system) =>
+        ExtensionType is not null && system.TryGetExtension(ExtensionType, out var extension) ? extension : null;
+
+    /// <returns>Null if there is no target, or if the method throws.</returns>
+    private static object? Call(MethodInfo? method, object? target, params object[] arguments)
     {
-        if (region.Arguments?.FirstOrDefault(ExtractorType!.IsInstanceOfType) is not { } extractor)
-            return null;
         try
         {
-            return ExtractorType.GetMethod(method, parameters)!.Invoke(extractor, arguments);
+            return target is null ? null : method?.Invoke(target, arguments);
         }
-        catch (System.Reflection.TargetInvocationException)
+        catch (TargetInvocationException)
         {
             return null;
         }
-    }
-
-    private static Type? TypeOf(string name) => Type.GetType($"{Package}.{name}, {Package}");
-
-    private static object? ShardStopped(string id) => Create(ShardStoppedType, id);
-
-    private static object? Create(Type? message, string shardId) => message?.GetConstructor([typeof(string)])?.Invoke([shardId]);
-
-    private static object? Field(object message, string name) => message.GetType().GetField(name)?.GetValue(message);
-
-    private static bool HostsEntities(Type? actor) => actor is not null && actor.GetConstructors().Any(constructor =>
-        constructor.GetParameters().Count(p => p.ParameterType == SettingsType || p.ParameterType == typeof(Func<string, Props>)) == 2);
-
-    private static ShardingSettings? SettingsIn(Props props)
-    {
-        if (!IsKnown || SettingsType is null || Array.Find(props.Arguments, SettingsType.IsInstanceOfType) is not { } settings)
-            return null;
-        return new ShardingSettings(Read(Role), Read(Lease) is not null, Read(Mode) == "Persistence" ? Read(Journal) ?? "" : null,
-            Read(Remember) == bool.TrueString);
-
-        string? Read(string field) => settings.GetType().GetField(field)!.GetValue(settings)?.ToString();
     }
 }

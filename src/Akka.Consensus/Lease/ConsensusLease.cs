@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Core.Locks;
-using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Names;
 using Akka.Coordination;
 
@@ -73,11 +73,13 @@ public sealed class ConsensusLease : Coordination.Lease
     /// <c>lease-operation-timeout</c>.</returns>
     /// <exception cref="LeaseTimeoutException">The cluster did not answer within the timeout, despite retries. If it grants the lease
     /// later, the lease is released.</exception>
-    /// <exception cref="LeaseException">The locks cannot be used: they are misconfigured, or closed.</exception>
+    /// <exception cref="LeaseException">The locks are misconfigured or closed, or a singleton or shard is not recognized.</exception>
     public override Task<bool> Acquire(Action<Exception>? leaseLostCallback)
     {
         var caller = LeaseOwners.Of(_system).Caller;
-        return HolderFor(caller).Acquire(caller, leaseLostCallback);
+        return LeaseOwners.Of(_system).FindRefusal(caller, Settings) is { } refusal
+            ? Task.FromException<bool>(new LeaseException(refusal))
+            : HolderFor(caller).Acquire(caller, leaseLostCallback);
     }
 
     /// <summary>Releases the lease. Further calls have no effect. Needs no thread of the caller's dispatcher.</summary>

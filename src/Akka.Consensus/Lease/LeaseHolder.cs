@@ -1,6 +1,6 @@
 using Akka.Actor;
+using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Core.Locks;
-using Akka.Consensus.Locks.Session;
 using Akka.Coordination;
 
 namespace Akka.Consensus.Lease;

@@ -1,4 +1,6 @@
 using Akka.Actor;
+using Akka.Consensus.Clustering.Joining;
+using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Core.Client;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
@@ -45,7 +47,7 @@ internal sealed class LeaseLock(ActorSystem system, string lease, string? unique
             var client = await ClientAsync(timeout.Token).ConfigureAwait(false);
             var isOfCluster = owner is { IsShard: true } or { IsSingletonManager: true };
             if (isOfCluster)
-                await Clustering.JoinCheck.Of(system).Passed.WaitAsync(timeout.Token).ConfigureAwait(false);
+                await JoinCheck.Of(system).Passed.WaitAsync(timeout.Token).ConfigureAwait(false);
             var granted = await AskAsync(client, queues: owner is { HasNoMargin: true }, timeout.Token).ConfigureAwait(false);
             if (granted is null && isOfCluster)
                 _ = RefusedLeases.Of(system).AddAsync(owner!, _request, client.Settings.Core.SessionTimeToLive);
@@ -76,7 +78,8 @@ internal sealed class LeaseLock(ActorSystem system, string lease, string? unique
     {
         while (true)
         {
-            await Admission.Of(system).WaitAsync(timeout).ConfigureAwait(false);
+            if (queues || !LeaseGate.Of(system).IsOpen)
+                await LeaseGate.Of(system).WaitForMemberLockAsync(timeout).ConfigureAwait(false);
             var mayBlockItself = _isUnanswered && await client.HasUnfinishedAsync(Name).WaitAsync(timeout).ConfigureAwait(false);
             _isUnanswered = true;
             var answer = await client.AcquireAsync(_request with { Waits = queues }, queues ? Standby : LockOptions.Default,
@@ -84,7 +87,7 @@ internal sealed class LeaseLock(ActorSystem system, string lease, string? unique
             switch (answer)
             {
                 // A waiter moves on to the next session, in which this member may not be admitted.
-                case { Handle: { } early } when !Admission.Of(system).IsOpen:
+                case { Handle: { } early } when !LeaseGate.Of(system).IsOpen:
                     await early.ReleaseAsync(timeout).ConfigureAwait(false);
                     break;
                 case { Handle: { State: not LockState.Lost } granted }:

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus.Internals;
 using Akka.Event;
 
 namespace Akka.Consensus.Locks;
@@ -213,7 +214,7 @@ internal sealed class BrokerActor(IReplicatedLocks locks, int maxOperations) : U
     {
         var reason = Sender switch
         {
-            IInternalActorRef { IsLocal: false } =>
+            _ when Sender.IsRemote() =>
                 "Only local actors can own locks through this broker. Use the broker of your own ActorSystem.",
             { Path.Elements: ["temp", ..] } =>
                 "An Ask cannot own a lock, because its temporary actor stops after the first reply. Use Tell from the owning actor.",

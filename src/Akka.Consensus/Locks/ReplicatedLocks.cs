@@ -23,7 +23,7 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
         _broker = new Lazy<IActorRef>(StartBroker(system));
         var recorder = Locks.Witness.SessionRecorder.Of(system);
         Client.Current.OnOpened = recorder.Opened;
-        SessionShutdown.BeforeLeaving(system, Client, Consensus.Get(system).Settings.LeaveTimeout, recorder.Closed);
+        Shutdown.Register(system, Client, Consensus.Get(system).Settings.LeaveTimeout, recorder.Closed);
     }
 
     /// <summary>The locks of a session. The broker starts on first use. Without an ActorSystem it is <c>Nobody</c>.</summary>
@@ -35,6 +35,8 @@ public sealed class ReplicatedLocks : IReplicatedLocks, IExtension
 
     /// <summary>The session that carries all requests.</summary>
     internal SessionClient Client { get; }
+
+    internal SessionShutdown Shutdown { get; } = new();
 
     /// <inheritdoc/>
     public SessionState Session => Client.Current.State;

@@ -1,7 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
-using Akka.Actor.Internal;
 using Akka.Configuration;
+using Akka.Consensus.Internals;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Snapshot;
 using Akka.Serialization;
@@ -74,7 +74,7 @@ public sealed class RefusingSerializer : Serializer
     // inside its actors, and Akka.Delivery joins chunks inside its own. A store works in its actor, in a stream, or in a task.
     // An actor of another system does not count: Akka.TestKit leaves its own as the current one on threads of the pool.
     private NewtonSoftJsonSerializer? ForCaller() => !_isForWire
-        && (InternalCurrentActorCellKeeper.Current is not { } actor || actor.System != system || MayBeStore(actor.Props.Type))
+        && (LocalActors.Current is not { } actor || actor.System != system || MayBeStore(actor.Props.Type))
         ? _stored
         : null;
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Tools.Client;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Cluster.Tools.Singleton;
+using Akka.Consensus.Internals;
 using Akka.Remote;
 using Akka.Remote.Serialization;
 using Akka.Serialization;
@@ -105,14 +106,14 @@ internal sealed class SelectionScreen(ExtendedActorSystem actors) : Serializer(a
     private List<string?>? FindTypesAlong(SelectionPathElement[] elements)
     {
         var types = new List<string?>();
-        var actor = system.Provider.RootGuardian;
+        var actor = system.FindLocal();
         foreach (var name in elements.Cast<SelectChildName>().Select(element => element.Name))
         {
             // Comparing the name rules out other spellings of the same actor, such as one with its uid.
-            if (actor.GetChild([name]) is not ActorRefWithCell child || child.Path.Name != name)
+            actor = actor.Child(name);
+            if (actor.ActorType() is not { } type || actor.Path.Name != name)
                 return null;
-            types.Add(child.Underlying.Props.Type?.FullName);
-            actor = child;
+            types.Add(type.FullName);
         }
 
         return types;

@@ -3,6 +3,7 @@ using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.Support;
+using Akka.Consensus.Internals;
 
 namespace Akka.Consensus.Transactions;
 
@@ -22,7 +23,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
     public void Enlist(IActorRef participant, object operation)
     {
         ArgumentNullException.ThrowIfNull(participant);
-        if (participant is ActorRefWithCell local && Internals.AkkaSharding.TypeNameOf(local.Underlying.Props) is { } type)
+        if (AkkaSharding.IsRegion(participant) && AkkaSharding.TypeNameOf(system, participant) is var type)
             throw new ArgumentException($"The shard region '{type}' is not a participant. Use EnlistEntity.", nameof(participant));
         var name = MovableParticipants.SingletonOf(system, participant) ?? ParticipantWiring.NameOf(system, participant);
         Add(name, operation, nameof(participant));
@@ -33,7 +34,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         ArgumentNullException.ThrowIfNull(region);
         ArgumentException.ThrowIfNullOrEmpty(entityId);
         ArgumentNullException.ThrowIfNull(operation);
-        Add(MovableParticipants.EntityOf(region, entityId, operation), operation, nameof(entityId));
+        Add(MovableParticipants.EntityOf(system, region, entityId, operation), operation, nameof(entityId));
     }
 
     public void EnlistSingleton(string name, object operation)

@@ -1,7 +1,7 @@
-using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Internals;
 
 namespace Akka.Consensus.Transactions;
 
@@ -32,9 +32,7 @@ public abstract partial class ParticipantActor
         var owner = shard ?? Context.Parent;
         var expires = Role.StableName is not null && (shard is null || !isPermanent);
         Problems.ReportEntity(PersistenceId, problem,
-            isOver: () => HasStopped(owner) || (expires && HasStopped(self) && Clock.Now - since > ProblemLifetime));
-
-        static bool HasStopped(IActorRef actor) => actor is ActorRefWithCell { Underlying.IsTerminated: true };
+            isOver: () => owner.HasStopped() || (expires && self.HasStopped() && Clock.Now - since > ProblemLifetime));
     }
 
     /// <returns>Whether the participant may start.</returns>

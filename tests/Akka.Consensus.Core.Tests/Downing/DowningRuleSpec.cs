@@ -37,6 +37,21 @@ public sealed class DowningRuleSpec
     }
 
     [Theory]
+    [InlineData("up", true)]
+    [InlineData("Up", false)]
+    public void A_member_without_retention_should_say_so_and_describe_the_cluster_only_if_no_other_retains(string theirs, bool describes)
+    {
+        _rule = new DowningRule(Self, Settings with { RetainsMessages = false });
+        List<HeldLock> held = [new(ClusterLocks.Member(Other.Id), default, default, "", Waiting: 0) { Value = theirs, Token = new(999) }];
+        var other = Other with { IsUnreachable = false };
+
+        Assert.DoesNotContain(Run(other, MemberHealth.Healthy, held), step => step.Outcome is DownMember);
+
+        Assert.Equal("up", held.Single(taken => taken.Name == ClusterLocks.Member(Self.Id)).Value);
+        Assert.Equal(describes, _rule.IsPublisher([other]));
+    }
+
+    [Theory]
     [InlineData(false, "seed:1#8", true)]
     [InlineData(true, "seed:1#8", false)]
     [InlineData(true, "seed:1#7", true)]

@@ -1,4 +1,4 @@
-using Akka.Consensus.Clustering;
+using Akka.Consensus.Clustering.Joining;
 using Akka.Consensus.Locks;
 using Xunit;
 

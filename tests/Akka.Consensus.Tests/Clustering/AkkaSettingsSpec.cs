@@ -2,8 +2,11 @@ using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
+using Akka.Consensus.Core.Downing;
+using Akka.Consensus.Internals;
 using Akka.Consensus.Tests.Hosting;
 using Akka.Coordination;
+using Akka.Hosting;
 using Akka.Management;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -120,6 +123,34 @@ public sealed class AkkaSettingsSpec : ClusteredHosts
         var warnings = Warnings.Where(line => line.Contains("in-memory journal", StringComparison.Ordinal));
         await UntilAsync(warnings.Any);
         Assert.Contains("'default'", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Akkas_default_timeout_for_system_messages_should_cause_a_warning()
+    {
+        const string Key = "akka.remote.initial-system-message-delivery-timeout";
+
+        await StartAsync(akka => akka.AddHocon($"{Key} = 3m", HoconAddMode.Prepend));
+
+        await UntilAsync(() => Warnings.Any(line => line.Contains($"Set {Key} = 1d", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_member_without_workarounds_should_tell_its_peers_and_be_healthy()
+    {
+        var host = await StartAsync(hocon: $"akka.consensus.akka-workarounds = off\n{Seed(NextAddress)}");
+        var locks = ReplicatedLocks.Get(host.System());
+
+        await UntilAsync(async () => (await ValuesAsync(ClusterLocks.ViewPrefix)).Any());
+
+        Assert.False(ClusterLocks.RetainsMessages(Assert.Single(await ValuesAsync(ClusterLocks.MemberPrefix))));
+        var guardian = host.System().FindLocal("system", "cluster", "core", "daemon", "downingProvider");
+        Assert.Equal(["downing", "view"], guardian.Children().Select(child => child.Path.Name).Order());
+        var health = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        Assert.Equal(HealthStatus.Healthy, health.Entries["akka.consensus.session"].Status);
+
+        async Task<IEnumerable<string>> ValuesAsync(string prefix) =>
+            (await locks.ListAsync()).Where(held => held.Name.StartsWith(prefix, StringComparison.Ordinal)).Select(held => held.Value!);
     }
 
     [Fact]

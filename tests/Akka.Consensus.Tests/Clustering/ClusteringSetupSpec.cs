@@ -3,7 +3,7 @@ using Akka.Cluster.Hosting;
 using Akka.Cluster.Sharding;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
-using Akka.Consensus.Clustering;
+using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Hosting;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;

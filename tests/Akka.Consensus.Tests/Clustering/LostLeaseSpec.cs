@@ -23,9 +23,11 @@ public sealed class LostLeaseSpec : ClusteredHosts
     [InlineData(true, true)]
     [InlineData(false, false)]
     [InlineData(false, true)]
-    public async Task No_queued_message_should_begin_after_a_loss(bool isSingleton, bool isHandingOver)
+    [InlineData(true, false, "off")]
+    [InlineData(false, false, "off")]
+    public async Task No_queued_message_should_begin_after_a_loss(bool isSingleton, bool isHandingOver, string workarounds = "on")
     {
-        var host = await StartAsync(AddActors, NoPhaseTimeouts);
+        var host = await StartAsync(AddActors, $"{NoPhaseTimeouts}\nakka.consensus.akka-workarounds = {workarounds}");
         var actor = await (isSingleton ? Find<Runner>(host) : Find<ShardRegion>(host)).Ask<IActorRef>("a", Patience);
         var child = await actor.Ask<IActorRef>((IActorContext c) => c.Sender.Tell(c.ActorOf<Runner>()), Patience);
         var successor = isHandingOver ? await StartAsync(AddActors) : host;

@@ -1,6 +1,6 @@
 using Akka.Actor;
+using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Core.Downing;
-using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Tests.Hosting;
 using Microsoft.Extensions.Hosting;
 using Xunit;
@@ -60,7 +60,7 @@ public sealed class SeedNodesSpec : ClusteredHosts
     }
 
     private static Task UntilAdmittedAsync(params IHost[] hosts) =>
-        Task.WhenAll(hosts.Select(host => Admission.Of(host.System()).WaitForMemberLockAsync(default))).WaitAsync(Patience);
+        Task.WhenAll(hosts.Select(host => LeaseGate.Of(host.System()).WaitForMemberLockAsync(default))).WaitAsync(Patience);
 
     private async Task RunAndCrashAsync(int voters)
     {

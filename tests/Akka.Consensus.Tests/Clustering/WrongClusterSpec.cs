@@ -3,8 +3,9 @@ using Akka.Cluster.Hosting;
 using Akka.Consensus.Administration;
 using Akka.Consensus.Client;
 using Akka.Consensus.Clustering;
+using Akka.Consensus.Clustering.Joining;
+using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Hosting;
-using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Tests.Hosting;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
@@ -60,7 +61,7 @@ public sealed class WrongClusterSpec : ClusteredHosts
         CoordinatedShutdown.Get(restored.System()).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "delay", () => mayStop.Task);
         var id = Consensus.Get(restored.System()).Settings.NodeId;
         ClusterOf(restored).Join(ClusterOf(client).SelfAddress);
-        await UntilAsync(() => Admission.Of(restored.System()).DownReason is not null);
+        await UntilAsync(() => MemberState.Of(restored.System()).DownReason is not null);
 
         // A client repeats an unanswered request through the gateway.
         var locks = client.System().WithExtension<ReplicatedLocks, ReplicatedLocksProvider>();
@@ -117,13 +118,13 @@ public sealed class WrongClusterSpec : ClusteredHosts
 
     private async Task AssertLeavesAsync(IHost intruder, IHost member, string reason)
     {
-        var (cluster, admission) = (ClusterOf(intruder), Admission.Of(intruder.System()));
+        var (cluster, state) = (ClusterOf(intruder), MemberState.Of(intruder.System()));
         cluster.Join(ClusterOf(member).SelfAddress);
 
         await Task.WhenAny(cluster.System.WhenTerminated, _singletonRan.Task).WaitAsync(Patience);
 
         Assert.False(_singletonRan.Task.IsCompleted);
-        Assert.Contains(reason, admission.DownReason, StringComparison.Ordinal);
+        Assert.Contains(reason, state.DownReason, StringComparison.Ordinal);
     }
 
     /// <summary>No other member has its role, so the singleton is due as soon as this one is up.</summary>
@@ -134,7 +135,7 @@ public sealed class WrongClusterSpec : ClusteredHosts
 
     private async Task<ConsensusOptions> RestoreAsync(IHost original, bool isDrill)
     {
-        await Admission.Of(original.System()).WaitForMemberLockAsync(default).WaitAsync(Patience);
+        await LeaseGate.Of(original.System()).WaitForMemberLockAsync(default).WaitAsync(Patience);
         var backup = await Backup.TakeAsync(new OperatorClient(Requests.Get(original.System()), Patience), _ => { }, default);
         var options = NodeNamed("copy");
         await using var offline = new OfflineNode(TestHost.ConfigurationOf(akka => akka.WithConsensus(options)));

@@ -1,6 +1,6 @@
-using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Clustering.Workarounds;
 using Xunit;
-using Step = Akka.Consensus.Actors.Peering.ConnectionCheck.Step;
+using Step = Akka.Consensus.Clustering.Workarounds.ConnectionCheck.Step;
 
 namespace Akka.Consensus.Tests.Remoting;
 

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Actors.Peering;
+using Akka.Consensus.Clustering.Workarounds;
 using Akka.Consensus.Remoting;
 using Akka.Event;
 using Akka.Remote;
@@ -107,11 +108,12 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("on", 1)]
-    [InlineData("off", 0)]
-    public async Task The_monitor_should_have_a_switch(string value, int monitors)
+    [InlineData("connection-monitor = on", 1)]
+    [InlineData("connection-monitor = off", 0)]
+    [InlineData("akka-workarounds = off", 0)]
+    public async Task The_monitor_should_have_a_switch(string setting, int monitors)
     {
-        var node = Start("cluster", settings: $"akka.consensus.connection-monitor = {value}");
+        var node = Start("cluster", settings: $"akka.consensus.{setting}");
         Consensus.Get(node);
 
         var guardian = (ActorRefWithCell)await node.ActorSelection("/system/consensus").ResolveOne(Patience);

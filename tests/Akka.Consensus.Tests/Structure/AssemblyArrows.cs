@@ -10,15 +10,17 @@ namespace Akka.Consensus.Tests.Structure;
 /// </remarks>
 internal static class AssemblyArrows
 {
-    public static HashSet<Arrow> Of(string assemblyPath)
+    public static HashSet<Arrow> Of(string assemblyPath) => Of(assemblyPath, target => target.Scope == target.Module);
+
+    /// <summary>The references to certain types, which may be in other assemblies.</summary>
+    public static HashSet<Arrow> Of(string assemblyPath, Predicate<TypeReference> isTarget)
     {
         using var module = ModuleDefinition.ReadModule(assemblyPath);
         return
         [
             .. from type in module.GetTypes()
                from reference in OfType(type).SelectMany(Parts)
-               // The scope of a type from another assembly is that assembly.
-               where reference.Scope == module
+               where isTarget(reference)
                let arrow = new Arrow(Outermost(type), Outermost(reference))
                where arrow.From != arrow.To && IsWritten(arrow.From) && IsWritten(arrow.To)
                select arrow,

@@ -61,7 +61,7 @@ internal sealed class Layers(string project, params string[][] folders)
     {
         var folderOf = arrows.SelectMany(arrow => new[] { arrow.From, arrow.To }).Distinct()
             .Where(type => type.Namespace == project || type.Namespace.StartsWith(project + ".", StringComparison.Ordinal))
-            .ToDictionary(type => type, type => type.Namespace == project ? Top : type.Namespace[(project.Length + 1)..].Split('.')[0]);
+            .ToDictionary(type => type, type => type.Namespace == project ? Top : FolderOf(type.Namespace[(project.Length + 1)..]));
         if (!HasApi)
             return folderOf;
 
@@ -71,6 +71,9 @@ internal sealed class Layers(string project, params string[][] folders)
             folderOf[rising.From] = folderOf[rising.To];
         return folderOf;
     }
+
+    // A subfolder belongs to its parent, unless it is listed itself.
+    private string FolderOf(string path) => RankOf(path) == Lowest ? path.Split('.')[0] : path;
 
     private int RankOf(string folder) => Array.FindIndex(folders, line => line.Contains(folder));
 }

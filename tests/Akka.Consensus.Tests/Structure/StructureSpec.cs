@@ -1,3 +1,7 @@
+using Akka.Actor;
+using Akka.Annotations;
+using Akka.Consensus.Internals;
+using Mono.Cecil;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Structure;
@@ -5,6 +9,16 @@ namespace Akka.Consensus.Tests.Structure;
 /// <summary>Which folders may refer to which. The listed exceptions should be removed, and no new ones added.</summary>
 public sealed class StructureSpec
 {
+    private const string Internals = "Akka.Consensus.Internals";
+    private const string Workarounds = "Akka.Consensus.Clustering.Workarounds";
+
+    // An executor, a serializer, a journal and a hosted service cannot be written without the types that Akka passes to them.
+    private static readonly string[] Plugins =
+    [
+        "ThreadsExecutorConfigurator", "SystemMessageScreen", "SelectionScreen", "SqlJournalTable", "PluginEvents", "PluginThread",
+        "JournalLog", "StopOrder",
+    ];
+
     [Fact]
     public void A_folder_of_the_cores_should_refer_only_to_those_below_it() => Check(
         "Akka.Consensus.Core.dll",
@@ -33,7 +47,7 @@ public sealed class StructureSpec
             ["Tls"],
             ["Remoting"],
             ["Serialization"],
-            ["Journal"],
+            ["Journal", "Clustering.Workarounds"],
             ["Actors"],
             ["Client"],
             ["Locks"],
@@ -74,9 +88,48 @@ public sealed class StructureSpec
     public void A_folder_of_the_test_kit_should_refer_only_to_those_below_it() =>
         Check("Akka.Consensus.TestKit.dll", new Layers("Akka.Consensus.Simulation", [""], ["Kit"]));
 
+    [Fact]
+    public void Only_two_folders_should_use_the_internal_types_of_Akka()
+    {
+        string[] packages = ["", ".Hosting", ".Replication", ".DistributedLock"];
+
+        var users = packages.SelectMany(package => AssemblyArrows.Of(PathOf($"Akka.Consensus{package}.dll"), IsInternalToAkka))
+            .Where(arrow => arrow.From.Namespace is not (Internals or Workarounds)).Select(arrow => arrow.From.Name);
+
+        Assert.Equal(Plugins.Order(), users.Distinct().Order());
+    }
+
+    [Theory]
+    [InlineData(nameof(AkkaEndpoints))]
+    [InlineData(nameof(ShardingProtocol))]
+    public void Only_workarounds_should_use(string privatePart)
+    {
+        var users = AssemblyArrows.Of(PathOf("Akka.Consensus.dll"), target => target.Name == privatePart);
+
+        Assert.Equal([Workarounds], users.Select(arrow => arrow.From.Namespace).Distinct());
+    }
+
+    [Fact]
+    public void The_session_should_know_nothing_of_the_Akka_cluster()
+    {
+        var users = AssemblyArrows.Of(PathOf("Akka.Consensus.dll"),
+            target => target.Namespace == Internals || target.Scope.Name.StartsWith("Akka.Cluster", StringComparison.Ordinal));
+
+        Assert.DoesNotContain(users, arrow => arrow.From.Namespace == "Akka.Consensus.Locks.Session");
+    }
+
+    /// <summary>These types are public only for Akka's own packages. Most say so with an attribute or their namespace.</summary>
+    private static bool IsInternalToAkka(TypeReference reference) =>
+        reference.Scope.Name.Split('.') is ["Akka"] or ["Akka", not "Consensus", ..]
+        && Type.GetType($"{reference.FullName.Replace('/', '+')}, {reference.Scope.Name}", throwOnError: true) is { } type
+        && (type.IsDefined(typeof(InternalApiAttribute), inherit: false) || type.Namespace!.Split('.')[^1] is "Internal" or "SysMsg"
+            || type == typeof(ActorCell) || type.IsAssignableTo(typeof(ActorRefWithCell)));
+
+    private static string PathOf(string assembly) => Path.Combine(AppContext.BaseDirectory, assembly);
+
     private static void Check(string assembly, Layers layers, params (string From, string To)[] known)
     {
-        var problems = layers.Judge(AssemblyArrows.Of(Path.Combine(AppContext.BaseDirectory, assembly)), known);
+        var problems = layers.Judge(AssemblyArrows.Of(PathOf(assembly)), known);
         Assert.True(problems.Count == 0, string.Join('\n', problems));
     }
 }

@@ -22,70 +22,67 @@ internal static class MovableParticipants
     public static string RouteOf(string name) => IsEntity(name) ? name.Split('/', 2)[0] : name;
 
     /// <summary>The name of a local entity or singleton, also below a back-off supervisor; null for other actors.</summary>
-    public static string? NameOf(IActorRef actor)
-    {
-        if (Outermost(actor) is not { Parent: ActorRefWithCell parent } outer)
-            return null;
-        return AkkaSharding.OfShard(parent.Underlying.Props) is null
-            ? SingletonOf(parent)
-            : NameOf(AkkaSharding.TypeNameOf(parent.Underlying.Props)!, Uri.UnescapeDataString(outer.Path.Name));
-    }
+    public static string? NameOf(IActorRef actor) => ShardOf(actor)?.Parent() is { } region
+        ? NameOf(AkkaSharding.IdOf(region), AkkaSharding.IdOf(Outermost(actor)))
+        : SingletonOf(Outermost(actor).Parent());
 
     /// <summary>Whether a local actor is an entity that only a message starts again.</summary>
-    public static bool StartsOnDemand(IActorRef actor) =>
-        Outermost(actor)?.Parent is ActorRefWithCell shard && AkkaSharding.OfShard(shard.Underlying.Props) is { RemembersEntities: false };
+    public static bool StartsOnDemand(IActorRef actor) => AkkaSharding.SettingsOf(ShardOf(actor)?.Parent()) is { RemembersEntities: false };
 
     /// <summary>The shard of a local entity; null for other actors.</summary>
-    public static ActorRefWithCell? ShardOf(IActorRef actor) =>
-        Outermost(actor)?.Parent is ActorRefWithCell shard && AkkaSharding.OfShard(shard.Underlying.Props) is not null ? shard : null;
+    public static IActorRef? ShardOf(IActorRef actor) =>
+        Outermost(actor).Parent() is { } shard && AkkaSharding.IsRegion(shard.Parent()) ? shard : null;
 
     /// <summary>Whether a local entity runs in another shard than the one that gets the messages of its transactions.</summary>
     public static bool IsInOtherShard(IActorRef actor)
     {
-        if (ShardOf(actor) is not { Parent: ActorRefWithCell region } shard)
+        if (ShardOf(actor) is not { } shard)
             return false;
-        var id = Uri.UnescapeDataString(Outermost(actor)!.Path.Name);
-        return AkkaSharding.ShardFor(region.Underlying.Props, id, AkkaSharding.Wrap(id, Unreadable.Packet)) is { } expected
+        var id = AkkaSharding.IdOf(Outermost(actor));
+        return AkkaSharding.ShardFor(shard.Parent()!, id, AkkaSharding.Wrap(id, Unreadable.Packet)) is { } expected
             && expected != AkkaSharding.IdOf(shard);
     }
 
     /// <exception cref="ArgumentException">Messages of transactions cannot reach the entity through this actor.</exception>
-    public static string EntityOf(IActorRef region, string entityId, object operation)
+    public static string EntityOf(ActorSystem system, IActorRef region, string entityId, object operation)
     {
-        if (region is not ActorRefWithCell { Underlying.Props: var props } || AkkaSharding.TypeNameOf(props) is not { } type)
+        if (!AkkaSharding.IsKnown)
+            throw new NotSupportedException($"The shard regions of {LocalActors.AkkaVersion} are not recognized. Upgrade Akka.Consensus.");
+        var type = AkkaSharding.TypeNameOf(system, region);
+        if (!AkkaSharding.IsRegion(region))
             throw new ArgumentException($"{region.Path} is not a running shard region or region proxy of this process.", nameof(region));
         object[] messages = [AkkaSharding.Wrap(entityId, Unreadable.Packet), AkkaSharding.Wrap(entityId, operation), operation];
-        if (messages.Select(message => AkkaSharding.ShardFor(props, entityId, message)).OfType<string>().Distinct().Count() > 1)
+        if (messages.Select(message => AkkaSharding.ShardFor(region, entityId, message)).OfType<string>().Distinct().Count() > 1)
         {
             throw new ArgumentException($"The message extractor of '{type}' chooses the shard of '{entityId}' by the message, so the "
                 + "entity could run twice. Let ShardId depend only on the entity id.", nameof(region));
         }
 
-        return AkkaSharding.TryWrap(props, entityId, Unreadable.Packet) is not null ? NameOf(type, entityId) : throw new ArgumentException(
+        return AkkaSharding.CanRoute(region, entityId, Unreadable.Packet) ? NameOf(type, entityId) : throw new ArgumentException(
             $"The message extractor of '{type}' cannot route a ShardingEnvelope to '{entityId}'. Let EntityMessage return unknown messages "
             + "unchanged, and let ShardId depend only on the entity id.", nameof(region));
     }
 
     /// <summary>The name of the singleton of a local manager or proxy; null for other actors.</summary>
-    public static string? SingletonOf(IActorRef actor) => (actor as ActorRefWithCell)?.Underlying.Props.Arguments switch
+    public static string? SingletonOf(IActorRef? actor)
     {
-        [string manager, ClusterSingletonProxySettings proxy] => SingletonOf(proxy.Role, manager),
-        [Props, _, ClusterSingletonManagerSettings settings] => SingletonOf(settings.Role, actor.Path.ToStringWithoutAddress()),
-        _ => null,
-    };
+        if (TargetOf(actor) is ({ } proxy, { } manager))
+            return SingletonOf(proxy.Role, manager);
+        return actor.SingletonSettings() is { } settings ? SingletonOf(settings.Role, actor!.Path.ToStringWithoutAddress()) : null;
+    }
 
     /// <summary>Like <see cref="SingletonOf(IActorRef)"/>. A proxy needs no role if every member has the manager's.</summary>
     public static string? SingletonOf(ExtendedActorSystem system, IActorRef actor) =>
-        (actor as ActorRefWithCell)?.Underlying.Props.Arguments is [string path, ClusterSingletonProxySettings { Role: null or "" }]
-            ? SingletonOf(system.Provider.RootGuardian.GetChild(path.Trim('/').Split('/'))) ?? SingletonOf(actor)
+        TargetOf(actor) is ({ Role: null or "" }, { } path)
+            ? SingletonOf(system.FindLocal(path.Trim('/').Split('/'))) ?? SingletonOf(actor)
             : SingletonOf(actor);
 
     /// <summary>The name of the singleton whose manager is <c>/user/NAME</c>; null without a local manager or top-level proxy.</summary>
     public static string? FindSingleton(ExtendedActorSystem system, string name)
     {
-        if (SingletonOf(system.Guardian.GetChild(name.Split('/'))) is { } own)
+        if (SingletonOf(system.FindLocal(["user", .. name.Split('/')])) is { } own)
             return own;
-        var found = ((ActorRefWithCell)system.Guardian).Children.Select(SingletonOf).Distinct();
+        var found = system.FindLocal("user").Children().Select(SingletonOf).Distinct();
         return found.Where(singleton => singleton?.Split('/', 2)[1] == $"user/{name}").ToList() is [var only] ? only : null;
     }
 
@@ -95,17 +92,18 @@ internal static class MovableParticipants
         var parts = name.Split('/', 2);
         if (IsEntity(name))
         {
+            // Transactions from before an upgrade of Akka.NET still need their decisions, even if the extractor cannot be tried.
             if (AkkaSharding.FindRegion(system, Uri.UnescapeDataString(parts[0][Entity.Length..])) is not { } region
-                || parts[1].Length == 0 || AkkaSharding.TryWrap(region.Underlying.Props, parts[1], packet) is not { } envelope)
+                || parts[1].Length == 0 || (AkkaSharding.IsKnown && !AkkaSharding.CanRoute(region, parts[1], packet)))
                 return false;
-            region.Tell(envelope, sender);
+            region.Tell(AkkaSharding.Wrap(parts[1], packet), sender);
             return true;
         }
 
-        var manager = system.Provider.RootGuardian.GetChild(parts[1].Split('/')) as ActorRefWithCell;
-        if (manager?.Underlying.Props.Arguments is not [.., ClusterSingletonManagerSettings settings] || SingletonOf(manager) != name)
+        var manager = system.FindLocal(parts[1].Split('/'));
+        if (manager.SingletonSettings() is not { } settings || SingletonOf(manager) != name)
             return false;
-        var singleton = manager.GetSingleChild(settings.SingletonName);
+        var singleton = manager.Child(settings.SingletonName);
         singleton.Tell(packet, sender);
         return !singleton.IsNobody();
     }
@@ -116,8 +114,11 @@ internal static class MovableParticipants
 
     private static string SingletonOf(string? role, string manager) => $"{Singleton}{Uri.EscapeDataString(role ?? "")}/{manager.Trim('/')}";
 
-    private static ActorRefWithCell? Outermost(IActorRef actor) => actor is ActorRefWithCell { Parent: ActorRefWithCell parent }
-        && typeof(BackoffSupervisorBase).IsAssignableFrom(parent.Underlying.Props.Type)
-        ? Outermost(parent)
-        : actor as ActorRefWithCell;
+    private static (ClusterSingletonProxySettings?, string? Manager) TargetOf(IActorRef? proxy) =>
+        proxy.ActorType() == typeof(ClusterSingletonProxy)
+            ? (proxy.Argument<ClusterSingletonProxySettings>(), proxy.Argument<string>())
+            : default;
+
+    private static IActorRef Outermost(IActorRef actor) =>
+        actor.Parent() is { } parent && typeof(BackoffSupervisorBase).IsAssignableFrom(parent.ActorType()) ? Outermost(parent) : actor;
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Consensus.Internals;
 using Akka.Consensus.Serialization;
 
 namespace Akka.Consensus.Actors.Peering;
@@ -29,7 +30,7 @@ internal sealed class Tunnels(IActorContext context, int most, Func<Packet, IAct
     /// <param name="isMember">Whether it has the group key. It then accepts only sealed answers.</param>
     public IActorRef To(IActorRef client, bool isMember = false)
     {
-        if (client is IActorRefScope { IsLocal: true })
+        if (!client.IsRemote())
             return client;
         if (_tunnels.TryGetValue(client, out var known))
             return Use(client, known.Tunnel);

@@ -6,7 +6,7 @@ using Akka.Consensus.Actors.Peering;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Names;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Clustering.Joining;
 
 /// <summary>How an application with our downing provider comes to its Akka cluster. Used once.</summary>
 internal sealed class ApplicationJoin(ExtendedActorSystem system, Cluster.Cluster cluster, bool areSeedsDeferred)

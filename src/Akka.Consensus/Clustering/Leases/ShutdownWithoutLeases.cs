@@ -1,9 +1,8 @@
 using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Internals;
-using Akka.Consensus.Locks.Session;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Clustering.Leases;
 
 /// <summary>
 /// Keeps a graceful shutdown from waiting for leases. Without a quorum, a singleton manager waits for its lease, and a region for its
@@ -16,15 +15,15 @@ internal sealed class ShutdownWithoutLeases(ActorSystem system)
     // With a quorum, a lease that is free is granted well within this time.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
-    private bool HasLostAll => !Admission.Of(system).IsOpen && !LeaseOwners.Of(system).All.Any(owner => owner.IsHolding);
+    private bool HasLostAll => !LeaseGate.Of(system).IsOpen && !LeaseOwners.Of(system).All.Any(owner => owner.IsHolding);
 
-    private IEnumerable<IActorRef> WaitingManagers => HasLostAll || Admission.Of(system).IsLastMember
+    private IEnumerable<IActorRef> WaitingManagers => HasLostAll || MemberState.Of(system).IsLast
         ? LeaseOwners.Of(system).All.Where(o => o.IsSingletonManager && Clock.Now - o.WaitingSince >= Patience).Select(o => o.Actor)
         : [];
 
     // Entities whose leases are still valid may work off their mailboxes.
-    private IEnumerable<IActorRef> WaitingRegions => LeaseCheck.Of(system).Regions
-        .Where(region => !LeaseOwners.Of(system).All.Any(owner => owner.IsHolding && owner.Actor.Parent.Equals(region)))
+    private IEnumerable<IActorRef> WaitingRegions => AkkaSharding.Regions(system)
+        .Where(region => !LeaseOwners.Of(system).All.Any(owner => owner.IsHolding && region.Equals(owner.Actor.Parent())))
         .Where(region => HasLostAll || WaitingManagers.Any(manager => manager.Path == AkkaSharding.CoordinatorOf(region.Path)));
 
     public void Register()

@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Consensus.Actors.Peering;
-using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Clustering.Leases;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Clustering.Joining;
 
 /// <summary>Recognizes a rolling restart that adds this library to a running cluster, or removes it.</summary>
 internal static class Migration
@@ -33,15 +33,15 @@ internal static class Migration
     /// </summary>
     public static async Task RefuseSingleRollAsync(ActorSystem system)
     {
-        var (consensus, cluster, admission) = (Consensus.Get(system), Cluster.Cluster.Get(system), Admission.Of(system));
-        while (consensus.Settings.ContactPoints.IsEmpty && !cluster.IsTerminated && !admission.IsOpen)
+        var (consensus, cluster, state) = (Consensus.Get(system), Cluster.Cluster.Get(system), MemberState.Of(system));
+        while (consensus.Settings.ContactPoints.IsEmpty && !cluster.IsTerminated && !LeaseGate.Of(system).IsOpen)
         {
             await Task.Delay(Interval).ConfigureAwait(false);
             if (!LacksNodes(consensus, cluster) || await FindUnleasedAsync(system).ConfigureAwait(false) is not { } running)
                 continue;
-            admission.DownReason = $"{running} runs without a lease, and too few members run a consensus node to grant any. Add "
+            state.DownReason = $"{running} runs without a lease, and too few members run a consensus node to grant any. Add "
                 + "Akka.Consensus in two rolling restarts: first only WithConsensus, and then also WithConsensusClustering.";
-            system.ConsensusLog().Error("This node leaves the cluster. {0}", admission.DownReason);
+            system.ConsensusLog().Error("This node leaves the cluster. {0}", state.DownReason);
             cluster.Leave(cluster.SelfAddress);
             return;
         }

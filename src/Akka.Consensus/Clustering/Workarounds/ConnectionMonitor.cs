@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Consensus.Internals;
 using Akka.Event;
 
-namespace Akka.Consensus.Actors.Peering;
+namespace Akka.Consensus.Clustering.Workarounds;
 
 /// <summary>Closes the connections whose messages Akka.Remote discards or never reads. Akka then connects again.</summary>
 /// <remarks>
@@ -13,8 +13,12 @@ namespace Akka.Consensus.Actors.Peering;
 /// <c>Quarantine</c> is not used, because it discards the sequence numbers of system messages, and the peer would quarantine this node.
 /// </para>
 /// </remarks>
-internal sealed class ConnectionMonitor(Peers peers) : UntypedActor, IWithTimers
+/// <param name="peers">The addresses of members and possible voters; null when this process is about to exit.</param>
+/// <param name="hasOurProvider">Whether the cluster uses our downing provider.</param>
+internal sealed class ConnectionMonitor(Func<IEnumerable<Address>?> peers, bool hasOurProvider) : UntypedActor, IWithTimers
 {
+    private const string Tick = "tick";
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     // Akka's default for a silent connection. A shorter timeout applies to the transport's heartbeats, which a busy process still sends.
@@ -28,19 +32,12 @@ internal sealed class ConnectionMonitor(Peers peers) : UntypedActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart()
-    {
-        if (AkkaEndpoints.AreKnown(_system))
-            Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, Interval);
-        else
-            _log.Warning("The connection monitor does not work with this version of Akka.Remote. Upgrade Akka.Consensus.");
-    }
+    protected override void PreStart() => Timers.StartPeriodicTimer(Tick, Tick, Interval);
 
     protected override void OnReceive(object message)
     {
-        if (message is not Tick || peers.Routes.IsSilent)
+        if (message is not Tick || peers()?.Concat(_cluster.Settings.SeedNodes).ToHashSet() is not { } nodes)
             return;
-        var nodes = peers.Discovery.Candidates.Concat(_cluster.Settings.SeedNodes).Concat(peers.Members).ToHashSet();
         var endpoints = AkkaEndpoints.Find(_system).Where(endpoint => nodes.Contains(endpoint.Peer)).ToList();
         _checks = endpoints.ToDictionary(e => e.Reader, e => _checks.GetValueOrDefault(e.Reader) ?? new ConnectionCheck(SilenceTicks()));
         endpoints.ForEach(Advance);
@@ -85,7 +82,7 @@ internal sealed class ConnectionMonitor(Peers peers) : UntypedActor, IWithTimers
     private int SilenceTicks()
     {
         // Akka's resolver would down the member now. Ours may keep it, and TCP's back-off would then almost double the outage.
-        if (DowningCheck.HasOurProvider(_system))
+        if (hasOurProvider)
             return (int)Math.Ceiling(_system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after") / Interval);
 
         // Akka's deadline is the pause plus one interval, and it checks the deadline once in each interval.

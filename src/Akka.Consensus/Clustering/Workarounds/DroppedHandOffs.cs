@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Consensus.Internals;
 using Akka.Event;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Clustering.Workarounds;
 
 /// <summary>
 /// Confirms the hand-off of a shard that stopped without processing the request: it lost its lease, could not read its remembered
@@ -14,6 +14,13 @@ namespace Akka.Consensus.Clustering;
 /// </remarks>
 internal sealed class DroppedHandOffs : UntypedActor
 {
+    /// <summary>Call this before a shard is stopped with its children, one of which may owe the confirmation.</summary>
+    public static void BeforeStop(IActorRef shard)
+    {
+        if (ShardingProtocol.RequesterOf(shard) is { } requester)
+            _ = Task.Run(() => ConfirmAsync(shard, AkkaSharding.IdOf(shard), requester));
+    }
+
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
@@ -25,7 +32,10 @@ internal sealed class DroppedHandOffs : UntypedActor
     protected override void OnReceive(object message)
     {
         // A failed connection causes dead letters too, but only a local actor's termination proves that its children have stopped.
-        if (message is AllDeadLetters { Recipient: LocalActorRef shard } letter && AkkaSharding.ConfirmationOf(letter.Message) is { } reply)
-            shard.WatchAsync().PipeTo(letter.Sender, success: _ => reply);
+        if (message is AllDeadLetters { Recipient: LocalActorRef shard } letter && ShardingProtocol.ShardIn(letter.Message) is { } id)
+            _ = ConfirmAsync(shard, id, letter.Sender);
     }
+
+    private static Task ConfirmAsync(IActorRef shard, string id, IActorRef requester) =>
+        shard.WatchAsync().PipeTo(requester, success: _ => ShardingProtocol.ShardStopped(id));
 }

@@ -1,12 +1,13 @@
 using System.Diagnostics;
 using Akka.Actor;
+using Akka.Consensus.Clustering.Leases;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks;
 using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Names;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Clustering.Joining;
 
 /// <summary>The steps by which a process joins or forms an Akka cluster. Not thread-safe.</summary>
 /// <param name="system">The ActorSystem that is to join.</param>
@@ -66,7 +67,7 @@ internal sealed class ClusterJoiner(ActorSystem system, IReadOnlyList<Address> a
             return false;
         announce();
         _cluster.Join(_cluster.SelfAddress);
-        await Admission.Of(system).WaitForMemberLockAsync(formation.Lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await LeaseGate.Of(system).WaitForMemberLockAsync(formation.Lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return true;
     }
 

@@ -1,38 +1,35 @@
 using Akka.Actor;
-using Akka.Cluster.Tools.Singleton;
 using Akka.Consensus.Actors;
+using Akka.Consensus.Clustering.Workarounds;
 using Akka.Consensus.Internals;
+using Akka.Consensus.Locks;
 
-namespace Akka.Consensus.Locks.Session;
+namespace Akka.Consensus.Clustering.Leases;
 
 /// <summary>An actor that uses a lease: a singleton manager, a shard, or one of the application's own. Thread-safe.</summary>
 internal sealed class LeaseOwner
 {
     private readonly Lock _gate = new();
-    private readonly Admission _admission;
+    private readonly ExtendedActorSystem _system;
     private readonly string? _singletonName;
     private volatile LockHandle? _lastGrant;
     private TimeSpan? _waitingSince;
 
-    public LeaseOwner(ActorRefWithCell actor, Admission admission)
+    public LeaseOwner(ExtendedActorSystem system, IActorRef actor)
     {
-        (Actor, _admission) = (actor, admission);
-        var props = actor.Underlying.Props;
-        var shard = AkkaSharding.OfShard(props);
-        var singleton = props.Type == typeof(ClusterSingletonManager)
-            ? props.Arguments.OfType<ClusterSingletonManagerSettings>().Single()
-            : null;
-        (IsShard, _singletonName) = (shard is not null, singleton?.SingletonName);
+        var (shard, singleton) = (AkkaSharding.SettingsOf(actor.Parent()), actor.SingletonSettings());
+        (_system, Actor, IsShard, _singletonName) = (system, actor, shard is not null, singleton?.SingletonName);
+        HasNoMargin = (IsShard || IsSingletonManager) && DowningCheck.HasOurProvider(system);
 
         // Akka's name of a lease omits the role, and joins a shard's type and id with a hyphen. An application that selects the lease
         // itself may rely on those names. Our provider gives it to every actor unasked.
         var role = singleton?.Role ?? shard?.Role ?? "";
         var isAmbiguous = role.Length > 0 || (IsShard && (actor.Path.Parent.Name + actor.Path.Name).Contains('-'));
-        if (isAmbiguous && DowningCheck.HasOurProvider(actor.Underlying.System))
+        if (isAmbiguous && HasNoMargin)
             UniqueName = $"{actor.Path.Address.System}@{role}{actor.Path.ToStringWithoutAddress()}";
     }
 
-    public ActorRefWithCell Actor { get; }
+    public IActorRef Actor { get; }
 
     public bool IsShard { get; }
 
@@ -45,7 +42,7 @@ internal sealed class LeaseOwner
     /// Whether only the lease keeps this singleton or shard apart from its successor. Akka releases a lease before the actors under it have
     /// stopped, and lets them work off their mailboxes after a loss. It relies on the removal margin, which our downing provider lacks.
     /// </summary>
-    public bool HasNoMargin => (IsShard || IsSingletonManager) && _admission.IsRequired;
+    public bool HasNoMargin { get; }
 
     public LockHandle? LastGrant => _lastGrant;
 
@@ -62,7 +59,7 @@ internal sealed class LeaseOwner
     }
 
     // A singleton manager has a further child, which never stops.
-    private IEnumerable<IActorRef> Users => HasNoMargin ? Actor.Children.Where(child => IsShard || child.Path.Name == _singletonName) : [];
+    private IEnumerable<IActorRef> Users => HasNoMargin ? Actor.Children().Where(c => IsShard || c.Path.Name == _singletonName) : [];
 
     public void BeginWaiting()
     {
@@ -88,23 +85,18 @@ internal sealed class LeaseOwner
         {
             if (lost != _lastGrant || !HasNoMargin)
                 return;
-
-            // The child that would confirm a hand-off is stopped too, and Akka would block the shard for handoff-timeout.
-            if (IsShard && AkkaSharding.PendingConfirmationOf(Actor) is var (worker, confirmation))
-                _ = Task.Run(() => Actor.WatchAsync().PipeTo(worker, success: _ => confirmation));
-
-            // The region would restart the shard without asking. If a new coordinator has allocated it elsewhere by then, the region fails,
-            // with all its shards. With a durable coordinator the region keeps the allocation, and recovers without waiting for it.
-            if (IsShard && AkkaSharding.UsesInMemoryJournal(Actor) && AkkaSharding.BeginHandOff(AkkaSharding.IdOf(Actor)) is { } forget)
-                Actor.Parent.Tell(forget, ActorRefs.Nobody);
-
-            // A stop overtakes the mailbox. Akka passes it on to the children only after their parent's current message.
-            var pending = new Stack<IActorRef>(IsShard ? [Actor] : Users);
-            while (pending.TryPop(out var next))
+            try
             {
-                ((IInternalActorRef)next).Stop();
-                foreach (var child in (next as ActorRefWithCell)?.Children ?? [])
-                    pending.Push(child);
+                if (IsShard && Workaround.Shards.IsOn(_system))
+                {
+                    DroppedHandOffs.BeforeStop(Actor);
+                    new StrayShards(_system, Actor).BeforeStop();
+                }
+            }
+            finally
+            {
+                foreach (var user in IsShard ? [Actor] : Users)
+                    user.StopTree();
             }
         }
     }

@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.Downing;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Clustering.Joining;
 
 /// <summary>
 /// Finds out who listens at an address before this process joins through it. The <see cref="JoinCheck"/> alone would be safe, but a wrong

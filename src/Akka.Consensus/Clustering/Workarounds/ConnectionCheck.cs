@@ -1,4 +1,4 @@
-namespace Akka.Consensus.Actors.Peering;
+namespace Akka.Consensus.Clustering.Workarounds;
 
 /// <summary>
 /// Decides when to close one connection to a peer: when messages keep arriving on it, Akka discards them, and it delivers none from that

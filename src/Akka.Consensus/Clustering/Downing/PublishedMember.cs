@@ -2,7 +2,7 @@ using Akka.Cluster;
 using Akka.Consensus.Core.Sessions;
 using Akka.Consensus.Core.Support;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Clustering.Downing;
 
 /// <summary>A member of an Akka cluster, as another member describes it in the value of a lock.</summary>
 /// <param name="Id">See <see cref="Core.Downing.ClusterLocks"/>.</param>

@@ -4,7 +4,7 @@ using Akka.Consensus.Core;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Locks;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Clustering.Joining;
 
 /// <summary>
 /// Decides which node forms the Akka cluster. Akka leaves this to the first seed node. Without that node, a majority could elect a leader,

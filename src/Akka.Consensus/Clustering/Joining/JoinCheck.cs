@@ -7,7 +7,7 @@ using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Locks.Session;
 using Akka.Consensus.Names;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Clustering.Joining;
 
 /// <summary>
 /// The shell of the <see cref="JoinRule"/>. However this process has come into its Akka cluster, its singletons and shards get no lease
@@ -37,7 +37,7 @@ internal sealed class JoinCheck(ExtendedActorSystem system) : IExtension
 
     private SessionClient Client => system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client;
 
-    public static JoinCheck Of(ActorSystem system) => system.WithExtension<JoinCheck, Provider>();
+    public static JoinCheck Of(ActorSystem system) => SystemExtension<JoinCheck>.Of(system, s => new(s));
 
     /// <summary>Does nothing the second time, or without Akka.Cluster.</summary>
     public void Start()
@@ -113,7 +113,7 @@ internal sealed class JoinCheck(ExtendedActorSystem system) : IExtension
                     _passed.SetResult();
                     return;
                 case JoinVerdict.Leave leave:
-                    Problem = Admission.Of(system).DownReason = $"This node has joined the wrong Akka cluster. {leave.Reason} {Remedy}";
+                    Problem = MemberState.Of(system).DownReason = $"This node has joined the wrong Akka cluster. {leave.Reason} {Remedy}";
                     system.ConsensusLog().Error("Leaving the cluster. {0}", Problem);
                     OwnCluster.Leave(OwnCluster.SelfAddress);
                     return;
@@ -169,10 +169,5 @@ internal sealed class JoinCheck(ExtendedActorSystem system) : IExtension
             var (hasResponded, theirs) = await AffiliationActor.AskAsync(system, member.Address).ConfigureAwait(false);
             return new MemberResponse(ClusterName.OfMember(name, member.UniqueAddress), member.IsOlderThan(self), hasResponded, theirs);
         }
-    }
-
-    private sealed class Provider : ExtensionIdProvider<JoinCheck>
-    {
-        public override JoinCheck CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

@@ -1,17 +1,17 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Consensus.Actors;
-using Akka.Consensus.Clustering;
+using Akka.Consensus.Clustering.Workarounds;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.Sessions;
-using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Names;
 
-namespace Akka.Consensus.Lease;
+namespace Akka.Consensus.Clustering.Leases;
 
 /// <summary>
 /// The singletons and shards of this process that do not run, because another holder keeps their lease. Akka only retries. Thread-safe.
 /// </summary>
-internal sealed class RefusedLeases(ActorSystem system) : IExtension
+internal sealed class RefusedLeases(ExtendedActorSystem system) : IExtension
 {
     // An owner that stops asking does not always release, so a refusal also ends by its age.
     private static readonly TimeSpan Recent = TimeSpan.FromSeconds(30);
@@ -27,7 +27,7 @@ internal sealed class RefusedLeases(ActorSystem system) : IExtension
         .Where(entry => entry.Value.WaitingSince == entry.Key.WaitingSince && Clock.Now - entry.Value.Last < Recent)
         .Select(entry => entry.Value.Problem).OfType<string>();
 
-    public static RefusedLeases Of(ActorSystem system) => system.WithExtension<RefusedLeases, Provider>();
+    public static RefusedLeases Of(ActorSystem system) => SystemExtension<RefusedLeases>.Of(system, s => new(s));
 
     /// <summary>
     /// Records a refusal, and looks for <see cref="StrayShards"/>. Warns once, when the session of a crashed holder would have expired.
@@ -39,7 +39,7 @@ internal sealed class RefusedLeases(ActorSystem system) : IExtension
         if (!_refusals.TryGetValue(owner, out var refusal) || refusal.WaitingSince != since)
             _refusals.AddOrUpdate(owner, refusal = new Refusal(since));
         refusal.Last = Clock.Now;
-        if (owner is { IsShard: true, HasNoMargin: true } && refusal.Last >= refusal.NextRepair)
+        if (owner is { IsShard: true, HasNoMargin: true } && refusal.Last >= refusal.NextRepair && Workaround.Shards.IsOn(system))
         {
             refusal.NextRepair = refusal.Last + RepairInterval;
             _ = RepairAsync(owner, request);
@@ -61,8 +61,17 @@ internal sealed class RefusedLeases(ActorSystem system) : IExtension
         try
         {
             // A holder in shared mode is a shard of another role.
-            if (await FindHolderAsync(request).ConfigureAwait(false) is { Mode: LockMode.Exclusive } held)
-                await new StrayShards(shard).RepairAsync(new SessionId(held.Session)).ConfigureAwait(false);
+            if (await FindHolderAsync(request).ConfigureAwait(false) is not { Mode: LockMode.Exclusive } held)
+                return;
+            var (cluster, name) = (Cluster.Cluster.Get(system), ClusterName.Of(system));
+            var client = system.WithExtension<ReplicatedLocks, ReplicatedLocksProvider>().Client;
+            var members = await ClusterView.ReadMembersAsync(cluster).ConfigureAwait(false);
+            var registry = await RegistryReader.TryReadAsync(client, name).ConfigureAwait(false);
+            var id = registry?.Members.FirstOrDefault(member => member.Value.Session == new SessionId(held.Session)).Key;
+            var holder = members.FirstOrDefault(member => ClusterName.OfMember(name, member.UniqueAddress) == id)?.Address;
+            var strays = new StrayShards(system, shard.Actor);
+            if (holder is not null && holder != cluster.SelfAddress)
+                await strays.RepairAsync(holder, members, isWaiting: () => shard.WaitingSince is not null).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
@@ -100,10 +109,5 @@ internal sealed class RefusedLeases(ActorSystem system) : IExtension
         public TimeSpan NextRepair { get; set; } = Clock.Now + FirstRepair;
 
         public string? Problem { get; set; }
-    }
-
-    private sealed class Provider : ExtensionIdProvider<RefusedLeases>
-    {
-        public override RefusedLeases CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

@@ -4,7 +4,7 @@ using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Akka.Consensus.Internals;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Clustering.Leases;
 
 /// <summary>
 /// Finds singletons and shard regions without a lease. A member can be downed while it still runs, so only a lease keeps their successors
@@ -19,21 +19,19 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
 
     private readonly ConcurrentDictionary<string, bool> _reported = [];
 
-    /// <summary>The shard regions of this process, without the proxies.</summary>
-    public IEnumerable<ActorRefWithCell> Regions => TopActors().Where(actor => AkkaSharding.OfRegion(actor.Underlying.Props) is not null);
-
     /// <summary>The paths at which the singletons and shard coordinators of this process would run.</summary>
     public IEnumerable<ActorPath> Singletons =>
         from manager in TopActors()
-        from settings in manager.Underlying.Props.Arguments.OfType<ClusterSingletonManagerSettings>()
+        let settings = manager.Argument<ClusterSingletonManagerSettings>()
+        where settings is not null
         select manager.Path / settings.SingletonName;
 
     /// <summary>The roles on which this process expects singletons and shards.</summary>
-    public IEnumerable<string> NeededRoles => TopActors().Select(actor => actor.Underlying.Props)
-        .Select(props => AkkaSharding.RoleOf(props) ?? props.Arguments.OfType<ClusterSingletonProxySettings>().FirstOrDefault()?.Role ?? "")
+    public IEnumerable<string> NeededRoles => TopActors()
+        .Select(actor => AkkaSharding.SettingsOf(actor)?.Role ?? actor.Argument<ClusterSingletonProxySettings>()?.Role ?? "")
         .Where(role => role.Length > 0);
 
-    public static LeaseCheck Of(ActorSystem system) => system.WithExtension<LeaseCheck, Provider>();
+    public static LeaseCheck Of(ActorSystem system) => SystemExtension<LeaseCheck>.Of(system, s => new(s));
 
     /// <summary>The sections whose <c>use-lease</c> applies to singletons, shards, their coordinators, and daemon processes.</summary>
     public static IEnumerable<string> SectionsIn(Config config)
@@ -48,8 +46,8 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
     {
         if (!AkkaSharding.IsKnown)
         {
-            throw new ConsensusConfigurationException($"{nameof(ConsensusDowningProvider)} does not recognize the shards of this version "
-                + "of Akka.Cluster.Sharding, so it cannot stop them when their leases are lost. Upgrade Akka.Consensus.");
+            throw new ConsensusConfigurationException($"{nameof(ConsensusDowningProvider)} does not recognize the shard regions of "
+                + $"{LocalActors.AkkaVersion}, so it cannot stop shards whose leases are lost. Upgrade Akka.Consensus.");
         }
 
         if (SectionsIn(config).FirstOrDefault(section => config.GetString($"{section}.use-lease", "").Length == 0) is { } unleased)
@@ -71,7 +69,8 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
     {
         foreach (var problem in FindUnleased().Select(Describe).Where(IsNew))
             system.ConsensusLog().Error("{0}", problem);
-        foreach (var region in Regions.Where(AkkaSharding.UsesInMemoryJournal).Select(region => region.Path.Name).Where(IsNew))
+        var inMemory = AkkaSharding.Regions(system).Where(region => AkkaSharding.UsesInMemoryJournal(system, region));
+        foreach (var region in inMemory.Select(region => region.Path.Name).Where(IsNew))
         {
             system.ConsensusLog().Warning("The coordinator of the shard region '{0}' keeps its state in the in-memory journal. After a "
                 + "failover it allocates running shards again, which are unavailable until they have moved. Set StateStoreMode.DData "
@@ -85,23 +84,12 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
         $"{unleased.ToStringWithoutAddress()} has no lease, so with {nameof(ConsensusDowningProvider)} it can run on two nodes at once. "
         + "Create its settings from the ActorSystem's configuration, and do not remove their LeaseSettings.";
 
-    private IEnumerable<ActorPath> FindUnleased() => TopActors().Where(actor => LacksLease(actor.Underlying.Props)).Select(a => a.Path);
+    private IEnumerable<ActorPath> FindUnleased() =>
+        TopActors().Where(actor => actor.Argument<ClusterSingletonManagerSettings>() is { LeaseSettings: null })
+            .Concat(AkkaSharding.Regions(system).Where(r => AkkaSharding.SettingsOf(r) is { HasLease: false })).Select(a => a.Path);
 
-    private IEnumerable<ActorRefWithCell> TopActors()
-    {
-        var extended = (ExtendedActorSystem)system;
-        var top = ChildrenOf(extended.Guardian).Concat(ChildrenOf(extended.SystemGuardian)).ToList();
-        return top.Concat(top.SelectMany(ChildrenOf));
-    }
+    private IEnumerable<IActorRef> TopActors() => ChildrenOf(system.FindLocal("user")).Concat(ChildrenOf(system.FindLocal("system")))
+        .SelectMany(top => ChildrenOf(top).Prepend(top));
 
-    private static IEnumerable<ActorRefWithCell> ChildrenOf(IActorRef actor) =>
-        (actor as ActorRefWithCell)?.Children.Take(MaxChildren).OfType<ActorRefWithCell>() ?? [];
-
-    private static bool LacksLease(Props props) => AkkaSharding.OfRegion(props) is { HasLease: false }
-        || props.Arguments.Any(argument => argument is ClusterSingletonManagerSettings { LeaseSettings: null });
-
-    private sealed class Provider : ExtensionIdProvider<LeaseCheck>
-    {
-        public override LeaseCheck CreateExtension(ExtendedActorSystem system) => new(system);
-    }
+    private static IEnumerable<IActorRef> ChildrenOf(IActorRef actor) => actor.Children().Take(MaxChildren);
 }

@@ -1,9 +1,8 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.Consensus.Actors;
 using Akka.Consensus.Internals;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Clustering.Workarounds;
 
 /// <summary>Makes Akka.Remote keep the system messages for an unreachable member, so that watchers get their <c>Terminated</c>.</summary>
 /// <remarks>
@@ -18,10 +17,12 @@ namespace Akka.Consensus.Clustering;
 /// </remarks>
 internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedActor, IWithTimers
 {
+    private const string Tick = "tick";
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
-    private readonly ClusterView _view = new(cluster);
-    private readonly HashSet<string> _discarding = [];
+    private readonly HashSet<UniqueAddress> _members = [];
+    private readonly HashSet<UniqueAddress> _discarding = [];
 
     // Read by Akka's endpoint actors.
     private volatile HashSet<Address> _staying = [];
@@ -30,15 +31,8 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
 
     protected override void PreStart()
     {
-        if (!AkkaEndpoints.AreKnown(Context.System))
-        {
-            Context.System.ConsensusLog().Error("This version of Akka.Remote is not supported. After a network outage, watchers may get "
-                + "no Terminated, and singletons may stay unreachable. Upgrade Akka.Consensus.");
-            return;
-        }
-
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
-        Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, Interval);
+        Timers.StartPeriodicTimer(Tick, Tick, Interval);
     }
 
     protected override void PostStop()
@@ -51,21 +45,23 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
     {
         switch (message)
         {
+            case ClusterEvent.IMemberEvent { Member: { Status: MemberStatus.Exiting or MemberStatus.Down or MemberStatus.Removed } gone }:
+                _members.Remove(gone.UniqueAddress);
+                _discarding.Remove(gone.UniqueAddress);
+                break;
             case ClusterEvent.IMemberEvent happened:
-                _view.Observe(happened);
-                if (happened is ClusterEvent.MemberRemoved)
-                    _discarding.Remove(_view.IdOf(happened.Member.UniqueAddress));
+                _members.Add(happened.Member.UniqueAddress);
                 break;
             case Peer { Retains: true } peer:
-                _discarding.Remove(peer.Id);
+                _discarding.Remove(peer.Member);
                 break;
             case Peer peer:
-                _discarding.Add(peer.Id);
+                _discarding.Add(peer.Member);
                 break;
         }
 
         if (message is not Tick)
-            _staying = [.. _view.Members.Where(IsCovered).Select(member => member.Address)];
+            _staying = [.. _members.Except(_discarding).Select(member => member.Address)];
         foreach (var endpoint in AkkaEndpoints.Find(Context.System))
             Cover(endpoint.Supervisor, endpoint.Peer, (akkas, failure) => akkas.Decide(new IOException(failure.Message)));
 
@@ -73,9 +69,6 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
         foreach (var (peer, owner) in AkkaEndpoints.FindInbound(Context.System))
             Cover(owner, peer, (_, _) => Directive.Stop);
     }
-
-    private bool IsCovered(Member member) =>
-        member.Status is not (MemberStatus.Exiting or MemberStatus.Down) && !_discarding.Contains(_view.IdOf(member.UniqueAddress));
 
     private void Cover(ActorCell supervisor, Address peer, Func<IDecider, Exception, Directive> asClosed)
     {
@@ -85,7 +78,7 @@ internal sealed class SystemMessageRetention(Cluster.Cluster cluster) : UntypedA
         bool IsTransient(Exception failure) => AkkaEndpoints.MayBeNetworkFailure(failure) && _staying.Contains(peer);
     }
 
-    public sealed record Peer(string Id, bool Retains) : INoSerializationVerificationNeeded;
+    public sealed record Peer(UniqueAddress Member, bool Retains) : INoSerializationVerificationNeeded;
 
     private sealed class Retaining(SupervisorStrategy akkas, Predicate<Exception> isTransient,
         Func<IDecider, Exception, Directive> asClosed) : OneForOneStrategy

@@ -1,22 +1,26 @@
+using Akka.Actor;
 using Akka.Consensus.Core.Downing;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Locks.Session;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Clustering.Downing;
 
 /// <summary>
 /// Keeps a description of each member in the log, where operators can read it without reaching the application. Each is a lock named
-/// <c>PUBLISHER/NUMBER/MEMBER</c>. The value of a held lock cannot change, so a new description gets a new number. Not thread-safe.
+/// <c>PUBLISHER/NUMBER/MEMBER</c>. The value of a held lock cannot change, so a new description gets a new number.
 /// </summary>
+/// <param name="client">The session that holds the locks.</param>
 /// <param name="publisher">The uid of this member.</param>
-internal sealed class ViewPublisher(long publisher)
+internal sealed class ViewPublisher(SessionClient client, int publisher) : UntypedActor
 {
     private readonly Dictionary<(string Id, string Value), (CancellationTokenSource Drop, Task Ended)> _held = [];
     private long _number;
 
-    public void Publish(SessionClient client, List<PublishedMember> members)
+    protected override void OnReceive(object message)
     {
-        var wanted = members.Select(member => (member.Id, Value: member.ToValue())).ToHashSet();
+        if (message is not View view)
+            return;
+        var wanted = view.Members.Select(member => (member.Id, Value: member.ToValue())).ToHashSet();
         foreach (var entry in wanted.Where(entry => !_held.ContainsKey(entry)))
         {
             var drop = new CancellationTokenSource();
@@ -27,7 +31,7 @@ internal sealed class ViewPublisher(long publisher)
         Drop(_held.Where(held => !wanted.Contains(held.Key) || held.Value.Ended.IsCompleted).Select(held => held.Key));
     }
 
-    public void Withdraw() => Drop(_held.Keys);
+    protected override void PostStop() => Drop(_held.Keys);
 
     private void Drop(IEnumerable<(string, string)> entries)
     {
@@ -37,4 +41,7 @@ internal sealed class ViewPublisher(long publisher)
             _held.Remove(entry);
         }
     }
+
+    /// <summary>What to publish; empty while another member does it.</summary>
+    public sealed record View(List<PublishedMember> Members) : INoSerializationVerificationNeeded, Event.IDeadLetterSuppression;
 }

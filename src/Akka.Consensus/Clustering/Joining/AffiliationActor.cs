@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Consensus.Core.Downing;
 
-namespace Akka.Consensus.Clustering;
+namespace Akka.Consensus.Clustering.Joining;
 
 /// <summary>
 /// Reports the <see cref="Affiliation"/> of this process to others. A cluster role could not do that: it is fixed before the group is

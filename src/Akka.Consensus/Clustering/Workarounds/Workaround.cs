@@ -1,0 +1,40 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Consensus.Internals;
+
+namespace Akka.Consensus.Clustering.Workarounds;
+
+/// <summary>A correction of Akka's behavior, as docs/reference/akka-workarounds.md names it. Safety depends on none. Thread-safe.</summary>
+internal sealed class Workaround(string name, Predicate<ActorSystem> isRecognized)
+{
+    public static readonly Workaround Connections = new("connection monitor", AkkaEndpoints.AreKnown);
+    public static readonly Workaround SystemMessages = new("system message retention", AkkaEndpoints.AreKnown);
+    public static readonly Workaround SeedNodes = new("deferred seed nodes", _ => AkkaSeeds.AreKnown);
+    public static readonly Workaround Shards = new("hand-off confirmation, stray shards", _ => ShardingProtocol.IsKnown);
+    public static readonly Workaround ClusterEvents = new("cluster events", _ => true);
+
+    /// <summary>Names the workarounds that this process needs, but cannot use; null if there are none.</summary>
+    public static string? ProblemOf(ActorSystem system) =>
+        Checks.Of(system).Where(check => !check.Value).Select(check => check.Key).Order().ToList() is [_, ..] off ? Describe(off) : null;
+
+    /// <summary>Checks Akka at the first call, which is made when the node starts.</summary>
+    public bool IsOn(ActorSystem system)
+    {
+        // The cluster starts before ConsensusSettings has added the default and rejected an invalid value.
+        if (SettingValues.ParseSwitch(system.Settings.Config.GetString("akka.consensus.akka-workarounds", "on") ?? "") == false)
+            return false;
+        var checks = Checks.Of(system);
+        if (!checks.ContainsKey(name) && checks.TryAdd(name, isRecognized(system)) && !checks[name])
+            system.ConsensusLog().Warning("{0}", Describe([name]));
+        return checks[name];
+    }
+
+    private static string Describe(List<string> off) =>
+        $"Parts of {LocalActors.AkkaVersion} are not recognized, so these workarounds are off: {string.Join(", ", off)}. Locks and leases "
+        + "are still safe, but recovery from a fault may be slow or need a restart. Upgrade Akka.Consensus, or use an earlier Akka.NET.";
+
+    private sealed class Checks : ConcurrentDictionary<string, bool>, IExtension
+    {
+        public static Checks Of(ActorSystem system) => SystemExtension<Checks>.Of(system, _ => new());
+    }
+}
