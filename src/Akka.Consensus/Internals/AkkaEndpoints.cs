@@ -1,5 +1,6 @@
 using System.Reflection;
 using Akka.Actor;
+using Akka.Remote.Transport;
 
 namespace Akka.Consensus.Internals;
 
@@ -23,6 +24,7 @@ internal static class AkkaEndpoints
     private static readonly PropertyInfo? ConnectionState = ConnectionType?.GetProperty("StateData");
     private static readonly PropertyInfo? AwaitedReader = RemoteType("Transport.AssociatedWaitHandler")?.GetProperty("HandlerListener");
     private static readonly PropertyInfo? Disassociation = RemoteType("InvalidAssociation")?.GetProperty("DisassociationInfo");
+    private static readonly FieldInfo? Stash = RemoteType("EndpointManager")?.GetField("_stashedInbound", Private);
     private static readonly MethodInfo? ConfirmUid = SupervisorType?.GetProperty("UidConfirmed")?.SetMethod;
     private static readonly PropertyInfo? Instance = typeof(ActorCell).GetProperty("Actor", Private);
     private static readonly PropertyInfo? Strategy = typeof(ActorBase).GetProperty("SupervisorStrategyInternal", Private);
@@ -35,7 +37,7 @@ internal static class AkkaEndpoints
             SupervisorType, WriterType, ReaderType, ShutDownType, ConnectionState, AwaitedReader, Disassociation, ConfirmUid, Instance,
             Strategy?.SetMethod, Behavior,
         ],
-        part => part is not null);
+        part => part is not null) && Stash?.FieldType == typeof(Dictionary<IActorRef, List<InboundAssociation>>);
 
     /// <summary>The peers to which a connection is open.</summary>
     public static IEnumerable<Endpoint> Find(ActorSystem system)
@@ -59,14 +61,16 @@ internal static class AkkaEndpoints
         select (peer, owner);
 
     /// <summary>
-    /// The connections that this node has opened, that have no reader, and for which no writer is waiting. A connection whose reader is
+    /// The opened or stashed connections that have no reader, although no writer is connecting to their peer. A connection whose reader is
     /// just being created may be among them. Stopping the actor closes the connection.
     /// </summary>
     public static IEnumerable<(Address Peer, ActorCell Connection)> FindAbandoned(ActorSystem system) =>
         from transport in SystemActor(system, "transports")?.GetChildren() ?? []
         from connection in ChildrenOf(CellOf(transport), ConnectionType)
-        let peer = connection.Props.Arguments?.OfType<Address>().FirstOrDefault() // an inbound connection has none
-        where peer is not null && AwaitsReader(connection) && !IsConnecting(system, peer)
+        let reader = ReaderAwaitedBy(connection)
+        where reader is { IsCompleted: false }
+        let peer = connection.Props.Arguments?.OfType<Address>().FirstOrDefault() ?? FindStashed(system, reader)?.RemoteAddress
+        where peer is not null && !IsConnecting(system, peer)
         select (peer, connection);
 
     /// <summary>Whether a reader discards what it receives. That is its only behavior besides the initial one.</summary>
@@ -99,10 +103,26 @@ internal static class AkkaEndpoints
 
     private static Type? RemoteType(string name) => typeof(Remote.RemoteSettings).Assembly.GetType($"Akka.Remote.{name}");
 
-    private static bool AwaitsReader(ActorCell connection)
+    private static Task? ReaderAwaitedBy(ActorCell connection)
     {
         var state = Instance!.GetValue(connection) is { } actor ? ConnectionState!.GetValue(actor) : null;
-        return state?.GetType() == AwaitedReader!.DeclaringType && AwaitedReader.GetValue(state) is Task { IsCompleted: false };
+        return state?.GetType() == AwaitedReader!.DeclaringType ? AwaitedReader.GetValue(state) as Task : null;
+    }
+
+    // Akka stashes an inbound connection until its own attempt to connect to that peer has ended.
+    private static AssociationHandle? FindStashed(ActorSystem system, Task reader)
+    {
+        var stash = ManagerOf(system) is { } cell && Instance!.GetValue(cell) is { } manager ? Stash!.GetValue(manager) : null;
+        try
+        {
+            return (stash as Dictionary<IActorRef, List<InboundAssociation>>)?.Values.SelectMany(all => all ?? [])
+                .Select(inbound => inbound?.Association).FirstOrDefault(handle => handle?.ReadHandlerSource.Task == reader);
+        }
+        catch (Exception race) when (race is InvalidOperationException or IndexOutOfRangeException)
+        {
+            // The manager is changing the stash on its own thread, which also explains the nulls.
+            return null;
+        }
     }
 
     // A writer creates its reader when it gets its connection. The transport's form of the address has another protocol.

@@ -19,6 +19,8 @@ namespace Akka.Consensus.Tests.Remoting;
 /// </summary>
 public sealed class CrossedConnectionsSpec : IAsyncLifetime
 {
+    private const string Patient = "akka.remote { handshake-timeout = 5m, dot-netty.tcp.connection-timeout = 5m }";
+
     private readonly List<ExtendedActorSystem> _systems = [];
     private readonly ConcurrentQueue<AssociationEvent> _events = [];
 
@@ -82,7 +84,6 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
     [InlineData(true)]
     public async Task A_peer_should_reach_a_node_that_gave_up_on_it_during_the_handshake(bool hasOurTransport)
     {
-        const string Patient = "akka.remote { handshake-timeout = 5m, dot-netty.tcp.connection-timeout = 5m }";
         using var front = new TcpListener(IPAddress.Loopback, 0);
         front.Start();
         var port = FreePorts.Take(1);
@@ -105,6 +106,39 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
 
         await UntilRespondsAsync(peer, node);
         await relay.WaitAsync(Patience);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_peer_should_reach_a_node_that_was_just_quarantining_its_predecessor(bool hasOurTransport)
+    {
+        using var front = new TcpListener(IPAddress.Loopback, 0);
+        front.Start();
+        var port = FreePorts.Take(1);
+        var behindFront = $"akka.remote.dot-netty.tcp.public-port = {((IPEndPoint)front.LocalEndpoint).Port}\n";
+        var predecessor = Start("remote", hasOurTransport: false, behindFront);
+        var peer = Start("remote", hasOurTransport: false, $"{behindFront}akka.remote.dot-netty.tcp.port = {port}");
+        var node = Start("cluster", hasOurTransport, Patient);
+        CollectEventsOf(peer);
+        await predecessor.ActorSelection($"{node.Provider.DefaultAddress}/user").ResolveOne(Patience);
+        var manager = (ActorRefWithCell)node.SystemGuardian.GetChild(["endpointManager"]);
+        var formerEndpoint = Assert.Single(manager.Children);
+
+        // Akka gets the quarantine, a message for that address and the peer's connection before the former endpoint has stopped.
+        manager.Suspend();
+        ((IRemoteActorRefProvider)node.Provider).Quarantine(peer.Provider.DefaultAddress, AddressUidExtension.Uid(predecessor));
+        node.ActorSelection($"{peer.Provider.DefaultAddress}/user").Tell(new Identify(1), node.Guardian);
+        peer.ActorSelection($"{node.Provider.DefaultAddress}/user").Tell(new Identify(1), peer.Guardian);
+        await UntilAsync(() => _events.Any(e => e is AssociatedEvent) && manager.Underlying.NumberOfMessages >= 3);
+        manager.Resume();
+        await formerEndpoint.WatchAsync().WaitAsync(Patience);
+        using var accepted = await front.AcceptTcpClientAsync().WaitAsync(Patience);
+        _ = RelayAsync(accepted, port);
+        Consensus.Get(node);
+
+        await UntilRespondsAsync(peer, node);
+        await UntilRespondsAsync(node, peer);
     }
 
     [Theory]
@@ -132,7 +166,9 @@ public sealed class CrossedConnectionsSpec : IAsyncLifetime
         await UntilAsync(() =>
         {
             node.ActorSelection($"{peer.Provider.DefaultAddress}/user").Tell(new Identify(1), asker);
-            return !answers.IsEmpty;
+
+            // While the address is gated, the local dead letters respond, without a subject.
+            return answers.Any(answer => answer.Subject is not null);
         });
     }
 

@@ -46,7 +46,8 @@ internal sealed class ConnectionMonitor(Func<IEnumerable<Address>?> peers, bool 
 
     /// <summary>
     /// When Akka.Cluster removes a member, it stops the writer for that address, but not a handshake that is in progress. If a new process
-    /// completes that handshake, it writes to a connection that nobody will read. That process is not a member yet, so this applies to
+    /// completes that handshake, it writes to a connection that nobody will read. Also, the end of that writer unregisters its successor,
+    /// and Akka may then leave the new process's own connection in its stash. That process is not a member yet, so this applies to
     /// every address. Closing loses nothing that Akka could still deliver.
     /// </summary>
     private void CloseAbandoned()
