@@ -22,9 +22,6 @@ internal class KnownGroup
     /// <summary>The stamp of the client's group; null before its first answer.</summary>
     public Stamp? Own { get; private set; }
 
-    /// <summary>The epoch of the client's group.</summary>
-    public int Epoch => Own?.Epoch ?? 0;
-
     /// <summary>Judges the stamp of an answer, and remembers the group.</summary>
     public Kinship Meet(Stamp? stamp, IMessage answer)
     {

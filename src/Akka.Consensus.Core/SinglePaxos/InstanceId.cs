@@ -12,18 +12,6 @@ internal readonly record struct InstanceId(string Name, string Part = "") : ICom
         return names != 0 ? names : string.CompareOrdinal(Part, other.Part);
     }
 
-    /// <summary>Ordinal order by name, then part.</summary>
-    public static bool operator <(InstanceId left, InstanceId right) => left.CompareTo(right) < 0;
-
-    /// <summary>Ordinal order by name, then part.</summary>
-    public static bool operator >(InstanceId left, InstanceId right) => left.CompareTo(right) > 0;
-
-    /// <summary>Ordinal order by name, then part.</summary>
-    public static bool operator <=(InstanceId left, InstanceId right) => left.CompareTo(right) <= 0;
-
-    /// <summary>Ordinal order by name, then part.</summary>
-    public static bool operator >=(InstanceId left, InstanceId right) => left.CompareTo(right) >= 0;
-
     /// <inheritdoc/>
     public override string ToString() => Part.Length == 0 ? Name : $"{Name}/{Part}";
 }

@@ -22,7 +22,7 @@ internal sealed class ActiveTransactions : IExtension
         bool IsPrecautionary = false);
 
     /// <summary>Gets the instance of an ActorSystem.</summary>
-    public static ActiveTransactions Get(ActorSystem system) => system.WithExtension<ActiveTransactions, Provider>();
+    public static ActiveTransactions Get(ActorSystem system) => SystemExtension<ActiveTransactions>.Of(system, _ => new());
 
     /// <summary>
     /// Replaces the entries of a participant. The cost grows with the number of transactions, so do not call this for each message.
@@ -90,11 +90,4 @@ internal sealed class ActiveTransactions : IExtension
         Decision.Abort => "aborted",
         _ => "undecided",
     };
-
-    /// <summary>Creates the extension.</summary>
-    internal sealed class Provider : ExtensionIdProvider<ActiveTransactions>
-    {
-        /// <inheritdoc/>
-        public override ActiveTransactions CreateExtension(ExtendedActorSystem system) => new();
-    }
 }

@@ -18,7 +18,7 @@ internal sealed class ParticipantProblems(ActorSystem system) : IExtension
     /// <summary>The problems that degrade the health check.</summary>
     public IEnumerable<string> Degrading => _degrades.Where(problem => problem.Value).Select(problem => problem.Key).Concat(OfEntities());
 
-    public static ParticipantProblems Of(ActorSystem system) => system.WithExtension<ParticipantProblems, Provider>();
+    public static ParticipantProblems Of(ActorSystem system) => SystemExtension<ParticipantProblems>.Of(system, s => new(s));
 
     public void Report(string problem, bool degrades)
     {
@@ -58,10 +58,5 @@ internal sealed class ParticipantProblems(ActorSystem system) : IExtension
                 listed.Add($"At least {_entities.Count} participants have problems with their recovery. The log names them.");
             return listed;
         }
-    }
-
-    private sealed class Provider : ExtensionIdProvider<ParticipantProblems>
-    {
-        public override ParticipantProblems CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

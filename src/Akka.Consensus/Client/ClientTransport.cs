@@ -44,29 +44,24 @@ internal sealed class ClientTransports : IExtension
     /// <exception cref="ConsensusConfigurationException">
     /// The ActorSystem is not a member of a cluster, and no contact points are configured.
     /// </exception>
-    public static ClientTransports Get(ActorSystem system) => system.WithExtension<ClientTransports, Provider>();
+    public static ClientTransports Get(ActorSystem system) => SystemExtension<ClientTransports>.Of(system, Create);
 
-    /// <summary>Creates the extension.</summary>
-    internal sealed class Provider : ExtensionIdProvider<ClientTransports>
+    private static ClientTransports Create(ExtendedActorSystem system)
     {
-        /// <inheritdoc/>
-        public override ClientTransports CreateExtension(ExtendedActorSystem system)
+        var consensus = Consensus.Get(system);
+        var settings = consensus.Settings;
+        if (settings.ContactPoints.IsEmpty)
         {
-            var consensus = Consensus.Get(system);
-            var settings = consensus.Settings;
-            if (settings.ContactPoints.IsEmpty)
-            {
-                return system.Settings.HasCluster
-                    ? new ClientTransports(new MemberTransport(consensus.Peers, settings, text => system.ConsensusLog().Error("{0}", text)))
-                    : throw new ConsensusConfigurationException(
-                        "This ActorSystem is not a member of a cluster. "
-                        + "Set akka.consensus.client.contact-points to the addresses of some voters.");
-            }
-
-            var transport = new OutsideTransport(system, settings);
-            transport.Finder = system.SystemActorOf(
-                Props.Create(() => new VoterFinder(transport)).WithDispatcher("akka.consensus.dispatcher"), "consensus-contact");
-            return new ClientTransports(transport);
+            return system.Settings.HasCluster
+                ? new ClientTransports(new MemberTransport(consensus.Peers, settings, text => system.ConsensusLog().Error("{0}", text)))
+                : throw new ConsensusConfigurationException(
+                    "This ActorSystem is not a member of a cluster. "
+                    + "Set akka.consensus.client.contact-points to the addresses of some voters.");
         }
+
+        var transport = new OutsideTransport(system, settings);
+        transport.Finder = system.SystemActorOf(
+            Props.Create(() => new VoterFinder(transport)).WithDispatcher("akka.consensus.dispatcher"), "consensus-contact");
+        return new ClientTransports(transport);
     }
 }

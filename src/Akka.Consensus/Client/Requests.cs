@@ -29,7 +29,7 @@ internal sealed class Requests : IExtension
     public ConsensusSettings Settings { get; }
 
     /// <summary>Gets the extension of an ActorSystem.</summary>
-    public static Requests Get(ActorSystem system) => system.WithExtension<Requests, Provider>();
+    public static Requests Get(ActorSystem system) => SystemExtension<Requests>.Of(system, Create);
 
     /// <summary>Sends a request to one target, until an answer arrives or the timeout expires.</summary>
     public Task<IReply?> AskAsync(RoleAddress to, Func<ClientId, long, NumberedRequest> request, TimeSpan timeout,
@@ -73,19 +73,14 @@ internal sealed class Requests : IExtension
         return await _end.WaitUnlessTerminatedAsync(result.Task).ConfigureAwait(false);
     }
 
-    /// <summary>Creates the extension.</summary>
-    internal sealed class Provider : ExtensionIdProvider<Requests>
+    private static Requests Create(ExtendedActorSystem system)
     {
-        /// <inheritdoc/>
-        public override Requests CreateExtension(ExtendedActorSystem system)
+        var (settings, transport) = (Consensus.Get(system).Settings, ClientTransports.Get(system).Transport);
+        return new Requests(settings, ClientRuntime.Real, system.WhenTerminated, limit =>
         {
-            var (settings, transport) = (Consensus.Get(system).Settings, ClientTransports.Get(system).Transport);
-            return new Requests(settings, ClientRuntime.Real, system.WhenTerminated, limit =>
-            {
-                var props = Props.Create(() => new RequestClientActor(settings, transport, limit));
-                var actor = system.SystemActorOf(props.WithDispatcher("akka.consensus.dispatcher"), "consensus-requests");
-                return message => actor.Tell(message);
-            });
-        }
+            var props = Props.Create(() => new RequestClientActor(settings, transport, limit));
+            var actor = system.SystemActorOf(props.WithDispatcher("akka.consensus.dispatcher"), "consensus-requests");
+            return message => actor.Tell(message);
+        });
     }
 }

@@ -7,10 +7,5 @@ internal sealed class FencingFormat : IExtension
 {
     private FencingFormat(ExtendedActorSystem system) => system.Settings.InjectTopLevelFallback(ReferenceConfig.Read());
 
-    public static FencingFormat AddTo(ActorSystem system) => system.WithExtension<FencingFormat, Provider>();
-
-    private sealed class Provider : ExtensionIdProvider<FencingFormat>
-    {
-        public override FencingFormat CreateExtension(ExtendedActorSystem system) => new(system);
-    }
+    public static FencingFormat AddTo(ActorSystem system) => SystemExtension<FencingFormat>.Of(system, s => new(s));
 }

@@ -62,7 +62,7 @@ internal sealed class JournalExtension : IExtension
     /// <summary>Gets the extension of an ActorSystem. The first call opens the journal. Thread-safe.</summary>
     /// <param name="system">The ActorSystem. Its configuration must include the library's defaults.</param>
     /// <exception cref="JournalException">The journal cannot be used. Later calls throw the same exception.</exception>
-    public static JournalExtension Get(ActorSystem system) => system.WithExtension<JournalExtension, Provider>();
+    public static JournalExtension Get(ActorSystem system) => SystemExtension<JournalExtension>.Of(system, Open);
 
     private static JournalExtension Open(ExtendedActorSystem system)
     {
@@ -110,12 +110,5 @@ internal sealed class JournalExtension : IExtension
         {
             _closed.SetException(failure);
         }
-    }
-
-    /// <summary>Creates the extension.</summary>
-    internal sealed class Provider : ExtensionIdProvider<JournalExtension>
-    {
-        /// <inheritdoc />
-        public override JournalExtension CreateExtension(ExtendedActorSystem system) => Open(system);
     }
 }

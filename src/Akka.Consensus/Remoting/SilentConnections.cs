@@ -9,20 +9,14 @@ namespace Akka.Consensus;
 /// </summary>
 public static class SilentConnections
 {
-    private const string Pause = "akka.remote.transport-failure-detector.acceptable-heartbeat-pause";
-    private static readonly TimeSpan LongestAcceptablePause = TimeSpan.FromSeconds(10);
-
     /// <summary>
     /// Closes a connection after 5 s of silence, and gives up an attempt to connect, including Akka's handshake, after 10 s. The
     /// <c>akka-consensus</c> tool and <c>WithConsensusThreads</c> use it. It applies to the application's connections too: messages to a
     /// process that pauses for longer are lost. Add it before the ActorSystem is created.
     /// </summary>
-    public static Config Config { get; } = ConfigurationFactory.ParseString($$"""
-        {{Pause}} = 4s
+    public static Config Config { get; } = ConfigurationFactory.ParseString("""
+        akka.remote.transport-failure-detector.acceptable-heartbeat-pause = 4s
         akka.remote.transport-failure-detector.heartbeat-interval = 1s
         akka.remote.dot-netty.tcp.connection-timeout = 10s
         """);
-
-    /// <summary>Whether Akka.Remote closes a silent connection within seconds.</summary>
-    internal static bool AreClosedSoon(Config system) => system.GetTimeSpan(Pause, TimeSpan.Zero) <= LongestAcceptablePause;
 }

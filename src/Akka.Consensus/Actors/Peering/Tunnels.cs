@@ -22,9 +22,6 @@ internal sealed class Tunnels(IActorContext context, int most, Func<Packet, IAct
 
     private readonly Dictionary<IActorRef, (IActorRef Tunnel, TimeSpan UsedAt)> _tunnels = [];
 
-    /// <summary>The number of tunnels.</summary>
-    public int Count => _tunnels.Count;
-
     /// <summary>The return path to a client. A client in this process is its own return path.</summary>
     /// <param name="client">The client.</param>
     /// <param name="isMember">Whether it has the group key. It then accepts only sealed answers.</param>

@@ -28,7 +28,7 @@ internal sealed class SessionRecorder(ExtendedActorSystem system, ConsensusSetti
     private volatile SessionFile? _latest;
 
     /// <summary>The first call closes the predecessors' sessions, so make it as soon as the settings are complete.</summary>
-    public static SessionRecorder Of(ActorSystem system) => system.WithExtension<SessionRecorder, Provider>();
+    public static SessionRecorder Of(ActorSystem system) => SystemExtension<SessionRecorder>.Of(system, Create);
 
     public void Opened(SessionId session, ClientSecret secret)
     {
@@ -128,14 +128,11 @@ internal sealed class SessionRecorder(ExtendedActorSystem system, ConsensusSetti
         }
     }
 
-    private sealed class Provider : ExtensionIdProvider<SessionRecorder>
+    private static SessionRecorder Create(ExtendedActorSystem system)
     {
-        public override SessionRecorder CreateExtension(ExtendedActorSystem system)
-        {
-            // The extension Consensus has the same settings and check, but a voter's start takes half a second.
-            var settings = ConsensusSettings.Create(system.Settings.Config);
-            TransportCheck.Require(system);
-            return new SessionRecorder(system, settings).Start();
-        }
+        // The extension Consensus has the same settings and check, but a voter's start takes half a second.
+        var settings = ConsensusSettings.Create(system.Settings.Config);
+        TransportCheck.Require(system);
+        return new SessionRecorder(system, settings).Start();
     }
 }
