@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Consensus.Internals;
 
 namespace Akka.Consensus.Actors;
 
@@ -40,16 +41,9 @@ internal sealed class ReplayFilterCheck(List<string> problems) : UntypedActor, I
 
     protected override void OnReceive(object message)
     {
-        if (message is Tick)
-        {
-            // Each region has a coordinator's manager beside it. A proxy has none.
-            var guardian = Context.System.Settings.Config.GetString("akka.cluster.sharding.guardian-name", "sharding");
-            Context.ActorSelection($"/system/{guardian}/*Coordinator").Tell(new Identify(0));
-        }
-        else if (message is ActorIdentity { Subject: not null })
-        {
-            Timers.CancelAll();
-            problems.ForEach(problem => ParticipantProblems.Of(Context.System).Report(problem, degrades: false));
-        }
+        if (!AkkaSharding.TypeNames(Context.System).Any())
+            return;
+        Timers.CancelAll();
+        problems.ForEach(problem => ParticipantProblems.Of(Context.System).Report(problem, degrades: false));
     }
 }
