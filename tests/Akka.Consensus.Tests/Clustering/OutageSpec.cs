@@ -1,12 +1,16 @@
 using System.Text.RegularExpressions;
 using Akka.Actor;
+using Akka.Consensus.Core.Downing;
+using Akka.Consensus.Core.Locks;
+using Akka.Consensus.Locks.Session;
+using Akka.Consensus.Names;
 using Akka.Consensus.Tests.Hosting;
 using Akka.Remote;
 using Xunit;
 
 namespace Akka.Consensus.Tests.Clustering;
 
-/// <summary>Akka expects that an unreachable member is downed. These members are not.</summary>
+/// <summary>Akka expects that exactly the unreachable members are downed. Our provider decides differently.</summary>
 [Trait("Tier", "gate")]
 public sealed class OutageSpec : ClusteredHosts
 {
@@ -55,6 +59,24 @@ public sealed class OutageSpec : ClusteredHosts
         cluster.Down(Cluster.Cluster.Get(other.System()).SelfAddress);
 
         await UntilAsync(() => cluster.State is { Members.Count: 2, Unreachable.Count: 0 });
+    }
+
+    [Fact]
+    public async Task A_member_whose_exit_is_proven_should_be_removed_without_the_failure_detector()
+    {
+        const string Settings = AbruptEnd + """
+            akka.cluster.failure-detector { acceptable-heartbeat-pause = 1h, expected-response-after = 1h }
+            """;
+        var staying = await StartAsync(hocon: $"{Settings}\nakka.consensus.client.session-ttl = 10s");
+        var crashing = await StartAsync(hocon: Settings);
+        await UntilUpAsync(staying, crashing);
+        var proof = new Acquire(ClusterLocks.Downed(ClusterName.OfMember("shop", ClusterOf(crashing).SelfUniqueAddress)), Waits: true);
+        await LocalGroup.AbortAsync(crashing.System());
+
+        var client = ((ReplicatedLocks)ReplicatedLocks.Get(staying.System())).Client;
+        _ = ReservedLock.HoldAsync(client, proof, ClusterLocks.Exited, granted: _ => { }, CancellationToken.None);
+
+        await UntilAsync(() => ClusterOf(staying).State.Members.Count == 1);
     }
 
     private (TcpProxy Proxy, string Settings) BehindProxy()
