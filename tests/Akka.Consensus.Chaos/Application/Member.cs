@@ -26,6 +26,7 @@ internal sealed class Member(Layout layout, int index)
         akka.persistence.journal {
           plugin = "akka.persistence.journal.sql"
           sql { provider-name = "SQLite.MS", connection-string = "Data Source=events.db", auto-initialize = on }
+          sql.replay-filter.mode = off
         }
         """;
 
