@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Consensus.Clustering;
 using Akka.Consensus.Clustering.Leases;
+using Akka.Consensus.Clustering.Workarounds;
 using Akka.Hosting;
 
 namespace Akka.Consensus.Hosting;
@@ -56,6 +57,10 @@ public static class ConsensusClusteringExtensions
 
         if (present.GetStringList(SeedsKey, []) is { Count: > 0 } seeds)
             settings.Add("akka.consensus.seed-nodes", seeds.ToList());
+
+        // Without the workaround, only an empty list keeps Akka from joining before the log and the seeds have been checked.
+        if (Workaround.AreOff(present))
+            settings.Add(SeedsKey, new List<string>());
         return settings.ToConfig();
     }
 

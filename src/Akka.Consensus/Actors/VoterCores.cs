@@ -1,4 +1,3 @@
-using Akka.Consensus.Clustering.Joining;
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.Administration;
 using Akka.Consensus.Core.AtomicCommit;

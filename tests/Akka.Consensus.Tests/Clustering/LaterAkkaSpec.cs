@@ -6,7 +6,6 @@ using Akka.Consensus.Hosting;
 using Akka.Consensus.Lease;
 using Akka.Consensus.Tests.Hosting;
 using Akka.Coordination;
-using Akka.Event;
 using Akka.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

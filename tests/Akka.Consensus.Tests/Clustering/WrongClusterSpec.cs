@@ -91,14 +91,17 @@ public sealed class WrongClusterSpec : ClusteredHosts
         await UntilUpAsync(staging);
     }
 
-    [Fact]
-    public async Task A_new_member_should_not_join_a_drill()
+    [Theory]
+    [InlineData("on")]
+    [InlineData("off")]
+    public async Task A_new_member_should_not_join_a_drill(string workarounds)
     {
         var original = await StartAsync();
         var drill = await StartAsync(options: await RestoreAsync(original, isDrill: true));
         await UntilUpAsync(drill);
+        var seed = Seed($"{ClusterOf(drill).SelfAddress}");
 
-        var member = await StartAsync(hocon: Seed($"{ClusterOf(drill).SelfAddress}"), options: new());
+        var member = await StartAsync(hocon: $"{seed}\nakka.consensus.akka-workarounds = {workarounds}", options: new());
 
         await UntilAsync(() => ClusterOf(member).State.Members.Count > 0
             || Warnings.Any(line => line.Contains("That process is a restore drill", StringComparison.Ordinal)));

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Consensus.Internals;
-using Akka.Consensus.Names;
 
 namespace Akka.Consensus.Clustering.Workarounds;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Consensus.Internals;
 
 namespace Akka.Consensus.Clustering.Workarounds;
@@ -7,11 +8,16 @@ namespace Akka.Consensus.Clustering.Workarounds;
 /// <summary>A correction of Akka's behavior, as docs/reference/akka-workarounds.md names it. Safety depends on none. Thread-safe.</summary>
 internal sealed class Workaround(string name, Predicate<ActorSystem> isRecognized)
 {
+    private const string Switch = "akka.consensus.akka-workarounds";
+
     public static readonly Workaround Connections = new("connection monitor", AkkaEndpoints.AreKnown);
     public static readonly Workaround SystemMessages = new("system message retention", AkkaEndpoints.AreKnown);
     public static readonly Workaround SeedNodes = new("deferred seed nodes", _ => AkkaSeeds.AreKnown);
     public static readonly Workaround Shards = new("hand-off confirmation, stray shards", _ => ShardingProtocol.IsKnown);
     public static readonly Workaround ClusterEvents = new("cluster events", _ => true);
+
+    /// <summary>The cluster starts before <see cref="ConsensusSettings"/> has added the default and rejected an invalid value.</summary>
+    public static bool AreOff(Config config) => SettingValues.ParseSwitch(config.GetString(Switch, "on") ?? "") == false;
 
     /// <summary>Names the workarounds that this process needs, but cannot use; null if there are none.</summary>
     public static string? ProblemOf(ActorSystem system) =>
@@ -20,8 +26,7 @@ internal sealed class Workaround(string name, Predicate<ActorSystem> isRecognize
     /// <summary>Checks Akka at the first call, which is made when the node starts.</summary>
     public bool IsOn(ActorSystem system)
     {
-        // The cluster starts before ConsensusSettings has added the default and rejected an invalid value.
-        if (SettingValues.ParseSwitch(system.Settings.Config.GetString("akka.consensus.akka-workarounds", "on") ?? "") == false)
+        if (AreOff(system.Settings.Config))
             return false;
         var checks = Checks.Of(system);
         if (!checks.ContainsKey(name) && checks.TryAdd(name, isRecognized(system)) && !checks[name])
