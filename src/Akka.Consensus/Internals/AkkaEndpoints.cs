@@ -31,13 +31,15 @@ internal static class AkkaEndpoints
     private static readonly FieldInfo? State = typeof(ActorCell).GetField("_state", Private);
     private static readonly MethodInfo? Behavior = State?.FieldType.GetMethod("GetCurrentBehavior");
 
-    /// <summary>Whether this version of Akka.NET has all these parts. Call nothing else otherwise.</summary>
-    public static bool AreKnown(ActorSystem system) => ManagerOf(system) is not null && Array.TrueForAll<object?>(
-        [
-            SupervisorType, WriterType, ReaderType, ShutDownType, ConnectionState, AwaitedReader, Disassociation, ConfirmUid, Instance,
-            Strategy?.SetMethod, Behavior,
-        ],
-        part => part is not null) && Stash?.FieldType == typeof(Dictionary<IActorRef, List<InboundAssociation>>);
+    /// <summary>Whether this version of Akka.NET has the parts to find endpoints, and to change how they handle a failure.</summary>
+    public static bool AreKnown(ActorSystem system) => Array.TrueForAll<object?>(
+        [ManagerOf(system), SupervisorType, WriterType, ReaderType, ShutDownType, Disassociation, Instance, Strategy?.SetMethod],
+        part => part is not null);
+
+    /// <summary>Whether it also has the parts to inspect and close connections.</summary>
+    public static bool AreConnectionsKnown(ActorSystem system) => AreKnown(system)
+        && Array.TrueForAll<object?>([ConnectionState, AwaitedReader, ConfirmUid, Behavior], part => part is not null)
+        && Stash?.FieldType == typeof(Dictionary<IActorRef, List<InboundAssociation>>);
 
     /// <summary>The peers to which a connection is open.</summary>
     public static IEnumerable<Endpoint> Find(ActorSystem system)

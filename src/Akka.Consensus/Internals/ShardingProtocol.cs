@@ -38,7 +38,7 @@ internal static class ShardingProtocol
 
     /// <summary>Who waits for a shard while it stops its entities for a hand-off; null at other times.</summary>
     public static IActorRef? RequesterOf(IActorRef shard) =>
-        shard.Child("HandOffStopper") is var stopper && stopper.ActorType() == StopperType ? stopper.Argument<IActorRef>() : null;
+        shard.Children().FirstOrDefault(child => child.ActorType() == StopperType).Argument<IActorRef>();
 
     private static object? Read(FieldInfo field, object? owner) => owner?.GetType() == field.DeclaringType ? field.GetValue(owner) : null;
 

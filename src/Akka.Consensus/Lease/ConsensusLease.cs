@@ -26,6 +26,7 @@ public sealed class ConsensusLease : Coordination.Lease
     private const string TimeoutKey = "akka.coordination.lease.consensus.heartbeat-timeout";
 
     private readonly ExtendedActorSystem _system;
+    private readonly bool _isCreatedByAkka;
 
     // Akka has one object for each name, which two shards of one process may share. The key is empty for all other callers.
     private readonly ConcurrentDictionary<string, LeaseHolder> _holders = new(concurrencyLevel: 1, capacity: 1);
@@ -38,7 +39,8 @@ public sealed class ConsensusLease : Coordination.Lease
     public ConsensusLease(LeaseSettings settings, ExtendedActorSystem system)
         : base(FollowSession(settings, system))
     {
-        _system = system;
+        // After its grant, a shard runs the application's factory of Props, which may create leases too.
+        (_system, _isCreatedByAkka) = (system, LeaseOwners.Of(system).Caller is { IsAkkas: true, LastGrant: null });
         _ = LeaseName.ToLock(settings.LeaseName);
         var timeToLive = TimeToLiveIn(system);
         if (settings.TimeoutSettings.OperationTimeout <= TimeSpan.Zero || settings.TimeoutSettings.OperationTimeout > Durations.Day)
@@ -77,7 +79,7 @@ public sealed class ConsensusLease : Coordination.Lease
     public override Task<bool> Acquire(Action<Exception>? leaseLostCallback)
     {
         var caller = LeaseOwners.Of(_system).Caller;
-        return LeaseOwners.Of(_system).FindRefusal(caller, Settings) is { } refusal
+        return LeaseOwners.Of(_system).FindRefusal(caller, Settings, _isCreatedByAkka) is { } refusal
             ? Task.FromException<bool>(new LeaseException(refusal))
             : HolderFor(caller).Acquire(caller, leaseLostCallback);
     }
@@ -89,7 +91,7 @@ public sealed class ConsensusLease : Coordination.Lease
     public override Task<bool> Release()
     {
         var caller = LeaseOwners.Of(_system).Caller;
-        return HolderFor(caller).Release(caller);
+        return (caller is null && _holders.Values.ToList() is [var only] ? only : HolderFor(caller)).Release(caller);
     }
 
     /// <summary>Whether the lease is certainly held, by the client's own deadline. Sends no request.</summary>

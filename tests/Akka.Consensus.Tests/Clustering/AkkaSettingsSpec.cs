@@ -92,7 +92,7 @@ public sealed class AkkaSettingsSpec : ClusteredHosts
 
         long[] tokens = [await TokenAsync<Runner>("item-1"), await TokenAsync<ShardRegion>("1"), await TokenAsync<Runner>(new('x', 500))];
 
-        Assert.Distinct(tokens);
+        Assert.Distinct([.. tokens, await TokenAsync<Runner>("\ud83d")]);
 
         async Task<long> TokenAsync<TKey>(string id) => await (await Find<TKey>(host).Ask<IActorRef>(id, Patience))
             .Ask<long>((IActorContext context) => context.Sender.Tell(context.GetFencingToken().Value), Patience);

@@ -32,13 +32,15 @@ public sealed class LaterAkkaSpec : ClusteredHosts
         ("Akka.Cluster.Sharding", "Shard")).RunAsync(RunWithRenamedTypesAsync);
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task An_actor_whose_lease_is_acquired_on_another_thread_should_never_start(bool isSingleton)
+    [InlineData(true, typeof(PoolLease))]
+    [InlineData(false, typeof(PoolLease))]
+    [InlineData(true, typeof(LatePoolLease))]
+    [InlineData(false, typeof(LatePoolLease))]
+    public async Task An_actor_whose_lease_is_acquired_on_another_thread_should_never_start(bool isSingleton, Type lease)
     {
         var hosts = await StartTwoAsync(akka =>
         {
-            akka.AddHocon($"{LeasePath}.lease-class = \"{typeof(PoolLease).AssemblyQualifiedName}\"", HoconAddMode.Prepend);
+            akka.AddHocon($"{LeasePath}.lease-class = \"{lease.AssemblyQualifiedName}\"", HoconAddMode.Prepend);
             AddRegion(isSingleton ? AddSingleton(akka) : akka);
         });
 
@@ -51,6 +53,20 @@ public sealed class LaterAkkaSpec : ClusteredHosts
         await AssertOwnLeasesWorkAsync(hosts);
         Assert.DoesNotContain(await ReplicatedLocks.Get(hosts[0].System()).ListAsync(), held => PoolLease.IsAffected(held.Name));
         Assert.False(answer.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_recognized_shard_should_run_under_another_lease_name_and_release_it_from_another_thread()
+    {
+        var host = await StartAsync(akka => akka
+            .AddHocon($"{LeasePath}.lease-class = \"{typeof(PoolLease).AssemblyQualifiedName}\"", HoconAddMode.Prepend)
+            .WithShardRegion<ShardRegion>("many", _ => Props.Create<Runner>(), ByText, InDistributedData), AbruptEnd);
+        var entity = await Find<ShardRegion>(host).Ask<ActorRefWithCell>("with-hyphen", Patience);
+
+        entity.Parent.Stop();
+
+        await UntilAsync(async () =>
+            !(await ReplicatedLocks.Get(host.System()).ListAsync()).Any(held => held.Name.EndsWith("hyphen", StringComparison.Ordinal)));
     }
 
     private static async Task RunWithRenamedTypesAsync()
@@ -115,12 +131,12 @@ public sealed class LaterAkkaSpec : ClusteredHosts
     {
         var entity = await FindOnlyInstanceAsync<ShardRegion>(hosts, "b");
 
-        Assert.True(await AcquireAsync(hosts[0].System(), "shop-shard-backup-1"));
+        Assert.True(await AcquireAsync(hosts[0].System(), "shop-shard-many-backup-1"));
         Assert.True(await entity.Ask<bool>(
-            (IActorContext c) => { _ = AcquireAsync(c.System, "shop-shard-backup-2").PipeTo(c.Sender); }, Patience));
+            (IActorContext c) => { _ = AcquireAsync(c.System, "shop-shard-many-backup-2").PipeTo(c.Sender); }, Patience));
 
         static Task<bool> AcquireAsync(ActorSystem system, string name) =>
-            LeaseProvider.Get(system).GetLease(name, LeasePath, "application").Acquire();
+            LeaseProvider.Get(system).GetLease(name, LeasePath, Cluster.Cluster.Get(system).SelfAddress.HostPort()).Acquire();
     }
 
     /// <summary>Asks through every member, and returns the reference that is local to the instance.</summary>
@@ -157,12 +173,21 @@ public sealed class LaterAkkaSpec : ClusteredHosts
         return hosts;
     }
 
+    /// <summary>Keeps the names, but creates even the lease on a thread of the pool.</summary>
+    private sealed class LatePoolLease(LeaseSettings settings, ExtendedActorSystem system) : PoolLease(settings, system)
+    {
+        private readonly Lazy<ConsensusLease> _lease = new(() => new(settings, system));
+
+        protected override ConsensusLease Inner => _lease.Value;
+    }
+
     /// <summary>Acquires for the singleton and one shard on a thread of the pool, as Akka would after an <c>await</c>.</summary>
-    private sealed class PoolLease(LeaseSettings settings, ExtendedActorSystem system) : Coordination.Lease(settings)
+    private class PoolLease(LeaseSettings settings, ExtendedActorSystem system) : Coordination.Lease(settings)
     {
         public const string Attempt = "A lease is acquired on a thread of the pool.";
 
-        private readonly ConsensusLease _lease = new(settings, system);
+        protected virtual ConsensusLease Inner { get; } =
+            new(new LeaseSettings($"new-{settings.LeaseName}", "new", settings.TimeoutSettings, settings.LeaseConfig), system);
 
         public static bool IsAffected(string name) =>
             name.EndsWith(OfSingleton, StringComparison.Ordinal) || name.EndsWith(OfShard, StringComparison.Ordinal);
@@ -172,13 +197,13 @@ public sealed class LaterAkkaSpec : ClusteredHosts
         public override Task<bool> Acquire(Action<Exception>? leaseLostCallback)
         {
             if (!IsAffected(Settings.LeaseName))
-                return _lease.Acquire(leaseLostCallback);
+                return Inner.Acquire(leaseLostCallback);
             system.Log.Warning(Attempt);
-            return Task.Run(() => _lease.Acquire(leaseLostCallback));
+            return Task.Run(() => Inner.Acquire(leaseLostCallback));
         }
 
-        public override Task<bool> Release() => _lease.Release();
+        public override Task<bool> Release() => Task.Run(() => Inner.Release());
 
-        public override bool CheckLease() => _lease.CheckLease();
+        public override bool CheckLease() => Inner.CheckLease();
     }
 }

@@ -32,6 +32,12 @@ internal static class DowningSetup
                 + "Set {1} = 1d on every member.", Durations.Text(timeout), DeliveryTimeout);
         }
 
+        if (Workaround.AreOff(config))
+        {
+            log.Warning("akka.consensus.akka-workarounds is off. After a network outage, proxies and watchers on any member may miss that "
+                + "an actor has stopped. If a singleton or a shard then stays unreachable, restart this member.");
+        }
+
         return new DowningSettings(settings.Client.SessionTimeToLive, config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after"))
         {
             MayShareName = mayShareName,

@@ -77,6 +77,14 @@ internal sealed class LeaseCheck(ActorSystem system) : IExtension
                 + "(akka.cluster.sharding.state-store-mode = ddata), or use a journal that all members share.", region);
         }
 
+        // No package of ours depends on Sharding, so NuGet does not raise its version with that of Akka.
+        var version = AkkaSharding.Assembly?.GetName().Version;
+        if (version < new Version(1, 5, 74) && AkkaSharding.TypeNames(system).Any() && IsNew($"{version}"))
+        {
+            system.ConsensusLog().Warning("With Akka.Cluster.Sharding {0}, a shard can be unavailable for handoff-timeout after its member "
+                + "has stopped. Upgrade that package, or Akka.Cluster.Hosting, to 1.5.74 or later.", version!.ToString(3));
+        }
+
         bool IsNew(string finding) => _reported.TryAdd(finding, true);
     }
 

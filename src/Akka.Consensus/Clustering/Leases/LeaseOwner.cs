@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster.Tools.Singleton;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Clustering.Workarounds;
 using Akka.Consensus.Internals;
@@ -17,7 +18,8 @@ internal sealed class LeaseOwner
 
     public LeaseOwner(ExtendedActorSystem system, IActorRef actor)
     {
-        var (shard, singleton) = (AkkaSharding.SettingsOf(actor.Parent()), actor.SingletonSettings());
+        var hostsEntities = actor.Argument<Func<string, Props>>() is not null;
+        var (shard, singleton) = (hostsEntities ? AkkaSharding.SettingsOf(actor.Parent()) : null, actor.SingletonSettings());
         (_system, Actor, IsShard, _singletonName) = (system, actor, shard is not null, singleton?.SingletonName);
         HasNoMargin = (IsShard || IsSingletonManager) && DowningCheck.HasOurProvider(system);
 
@@ -30,6 +32,10 @@ internal sealed class LeaseOwner
     }
 
     public IActorRef Actor { get; }
+
+    /// <summary>Whether the actor is part of Cluster Singleton or Cluster Sharding, recognized or not.</summary>
+    public bool IsAkkas => Actor.ActorType()?.Assembly is { } assembly
+        && (assembly == AkkaSharding.Assembly || assembly == typeof(ClusterSingletonManager).Assembly);
 
     public bool IsShard { get; }
 

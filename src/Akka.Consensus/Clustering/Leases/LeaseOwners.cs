@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using Akka.Cluster.Tools.Singleton;
 using Akka.Consensus.Actors;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Internals;
@@ -24,12 +23,14 @@ internal sealed class LeaseOwners(ExtendedActorSystem system) : IExtension
     public static LeaseOwners Of(ActorSystem system) => SystemExtension<LeaseOwners>.Of(system, s => new(s));
 
     /// <summary>
-    /// Why a lease must not be granted; null if it may. With our provider, the actors under a lost lease must be stopped. So if either the
-    /// name or the caller shows that Akka asks for a singleton or a shard, both must be as expected.
+    /// Why a lease must not be granted; null if it may. With our provider, the actors under a lost lease must be stopped. So a lease that
+    /// belongs to a singleton or a shard, by its creator, its caller or its name, is granted only to a caller that is recognized as one.
     /// </summary>
-    public string? FindRefusal(LeaseOwner? caller, LeaseSettings lease)
+    public string? FindRefusal(LeaseOwner? caller, LeaseSettings lease, bool isCreatedByAkka)
     {
-        if (!DowningCheck.HasOurProvider(system) || lease.LeaseName == ExpectedName(caller) || !(HasAkkasName(lease) || IsAkkas(caller)))
+        if (caller is { HasNoMargin: true } || !DowningCheck.HasOurProvider(system))
+            return null;
+        if (!isCreatedByAkka && caller is not { IsAkkas: true } && !HasAkkasName(lease))
             return null;
         return Problem = $"The lease '{lease.LeaseName}' is refused, because its singleton or shard is not recognized in "
             + $"{LocalActors.AkkaVersion}, and could not be stopped if the lease were lost. Upgrade Akka.Consensus, or use an earlier "
@@ -51,17 +52,10 @@ internal sealed class LeaseOwners(ExtendedActorSystem system) : IExtension
     /// <summary>Completes when no singleton or entity runs any more.</summary>
     public Task WhenAllStoppedAsync() => Task.WhenAll(All.Select(owner => owner.WhenStoppedAsync()));
 
-    private static bool IsAkkas(LeaseOwner? caller) => caller?.Actor.ActorType()?.Assembly is { } assembly
-        && (assembly == AkkaSharding.Assembly || assembly == typeof(ClusterSingletonManager).Assembly);
-
     private bool HasAkkasName(LeaseSettings lease) => lease.OwnerName == system.Provider.DefaultAddress.HostPort()
-        && AkkaSharding.TypeNames(system).Select(type => $"shard-{type}-").Append("singleton-akka://")
-            .Any(kind => lease.LeaseName.StartsWith($"{system.Name}-{kind}", StringComparison.Ordinal));
+        && (lease.LeaseName.StartsWith($"{system.Name}-singleton-akka://", StringComparison.Ordinal)
+            || AkkaSharding.Regions(system).Any(region => IsOfShardIn(region, lease.LeaseName)));
 
-    private string? ExpectedName(LeaseOwner? caller) => caller switch
-    {
-        { IsShard: true, Actor: var shard } => $"{system.Name}-shard-{AkkaSharding.IdOf(shard.Parent()!)}-{AkkaSharding.IdOf(shard)}",
-        { IsSingletonManager: true } => $"{system.Name}-singleton-{caller.Actor.Path}",
-        _ => null,
-    };
+    private bool IsOfShardIn(IActorRef region, string lease) => lease.Split($"{system.Name}-shard-{AkkaSharding.IdOf(region)}-", 2)
+        is ["", var id] && !region.Child(Uri.EscapeDataString(id)).IsNobody();
 }

@@ -10,7 +10,7 @@ internal sealed class Workaround(string name, Predicate<ActorSystem> isRecognize
 {
     private const string Switch = "akka.consensus.akka-workarounds";
 
-    public static readonly Workaround Connections = new("connection monitor", AkkaEndpoints.AreKnown);
+    public static readonly Workaround Connections = new("connection monitor", AkkaEndpoints.AreConnectionsKnown);
     public static readonly Workaround SystemMessages = new("system message retention", AkkaEndpoints.AreKnown);
     public static readonly Workaround SeedNodes = new("deferred seed nodes", _ => AkkaSeeds.AreKnown);
     public static readonly Workaround Shards = new("hand-off confirmation, stray shards", _ => ShardingProtocol.IsKnown);
