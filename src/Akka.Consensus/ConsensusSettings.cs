@@ -61,8 +61,7 @@ public sealed class ConsensusSettings
         FounderMaps = ReadFounderMaps(config, Members);
         MaxBacklog = AtLeastOne(config, "max-backlog");
         PublishEvents = config.GetSwitch("publish-events", Section);
-        _ = config.GetSwitch("akka-workarounds", Section); // only validated: Workaround needs it earlier
-        MonitorsConnections = config.GetSwitch("connection-monitor", Section);
+        MonitorsConnections = config.GetSwitch("akka-workarounds", Section) && config.GetSwitch("connection-monitor", Section);
         MinBackoff = Positive(config, "restart.min-backoff");
         MaxBackoff = Positive(config, "restart.max-backoff");
         var swaps = config.GetString("auto-replace-after", "").Equals("auto", StringComparison.OrdinalIgnoreCase);
