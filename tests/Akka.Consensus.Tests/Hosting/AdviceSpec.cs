@@ -44,11 +44,16 @@ public sealed class AdviceSpec : IAsyncLifetime
         await UntilAsync(() => Cluster.Cluster.Get(last.System).State.Members.Count(m => m.Status == Cluster.MemberStatus.Up) == 3);
         await Voting.EachVoterVotesAsync(last.System);
 
+        // A quorum counts as lost only if a tick has seen it, and the next tick resets this flag.
+        var view = Consensus.Get(last.System).View;
+        view.LacksQuorum = true;
+        await UntilAsync(() => !view.LacksQuorum);
+
         await (crashes
             ? LocalGroup.AbortAsync(leaving.System)
             : CoordinatedShutdown.Get(leaving.System).Run(CoordinatedShutdown.ClrExitReason.Instance));
 
-        await UntilAsync(() => Lines(last, "The quorum is lost").Count > 0);
+        await UntilAsync(() => Lines(last, "The quorum is lost").Count > 0, () => string.Join('\n', last.Warnings));
         Assert.Contains(advice, Lines(last, "The quorum is lost")[^1], StringComparison.Ordinal);
         Assert.Matches("^No quorum(?!.*tolerate)", await CheckAsync(last));
     }
