@@ -1,0 +1,76 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Text.Json;
+using Akka.Consensus.Bank.Members;
+using Akka.Consensus.TestKit.Nodes;
+
+namespace Akka.Consensus.Bank.Driver;
+
+/// <summary>What a deployment has used since its start.</summary>
+internal sealed record Usage(double MemberMs, double DatabaseMs, long SqlCommits, long EntityRows, long VoterRows);
+
+/// <summary>The members of one system and their database, in a temporary folder. The callers run in the first member.</summary>
+internal sealed class Deployment(string system, CancellationToken stop) : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-bank-").FullName;
+    private readonly List<Process> _members = [];
+    private Database? _database;
+
+    public string System => system;
+
+    public async Task StartAsync(string hocon, string npgsql)
+    {
+        _database = new Database(_folder);
+        var connection = $"{_database.Connection};No Reset On Close=true;Max Auto Prepare=8;Maximum Pool Size=16;{npgsql}";
+        var port = FreePorts.Take(MemberSetup.Count);
+        var groupKey = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
+        for (var index = 0; index < MemberSetup.Count; index++)
+        {
+            var setup = JsonSerializer.Serialize(new MemberSetup(system, index, port, connection, hocon, groupKey));
+            _members.Add(Process.Start(new ProcessStartInfo(Path.ChangeExtension(typeof(Member).Assembly.Location, null))
+            {
+                ArgumentList = { Member.Command, setup },
+                WorkingDirectory = _folder,
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+            })!);
+
+            // The first member creates the tables, and is the primary silo of Orleans.
+            if (index == 0)
+                await AskAsync<bool>(_members[0], "prepare");
+        }
+
+        await Task.WhenAll(_members.Select(member => AskAsync<bool>(member, "join")));
+    }
+
+    public Task<LoadResult> LoadAsync(string row, double seconds) => AskAsync<LoadResult>(_members[0], $"load {row} {seconds}", seconds);
+
+    public Task<long> SumAsync() => AskAsync<long>(_members[0], "sum");
+
+    public async Task<Usage> UsageAsync() => new(
+        _members.Sum(member => ProcessorTime.Milliseconds(member.Id)),
+        _database!.ProcessIds().Sum(ProcessorTime.Milliseconds),
+        _database.Query("SELECT txid_current()").Single(),
+        _database.Query(await AskAsync<string>(_members[0], "rows-query")).Single(),
+        (await Task.WhenAll(_members.Select(member => AskAsync<long>(member, "voter-rows")))).Sum());
+
+    public void Dispose()
+    {
+        _members.ForEach(member => member.Kill());
+        foreach (var member in _members)
+        {
+            member.WaitForExit();
+            member.Dispose();
+        }
+
+        _database?.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private async Task<T> AskAsync<T>(Process member, string command, double seconds = 0)
+    {
+        await member.StandardInput.WriteLineAsync(command);
+        var answer = await member.StandardOutput.ReadLineAsync().WaitAsync(Member.Patience + TimeSpan.FromSeconds(seconds), stop);
+        return JsonSerializer.Deserialize<T>(answer ?? throw new InvalidOperationException($"A member has exited during '{command}'."))!;
+    }
+}

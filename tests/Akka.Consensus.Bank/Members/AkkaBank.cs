@@ -1,0 +1,94 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Cluster.Hosting;
+using Akka.Cluster.Sharding;
+using Akka.Consensus.Core.AtomicCommit;
+using Akka.Consensus.Hosting;
+using Akka.Consensus.Transactions;
+using Akka.Hosting;
+using Akka.Persistence.Sql;
+using Akka.Remote.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Akka.Consensus.Bank.Members;
+
+/// <summary>Sharded accounts on the production setup with embedded voters. Like Orleans, it runs without TLS.</summary>
+internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBank
+{
+    private const string Loopback = "127.0.0.1";
+
+    private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(30);
+
+    private ActorSystem _system = null!;
+    private IActorRef _accounts = null!;
+
+    public string RowsQuery => "SELECT coalesce(max(ordering), 0) FROM journal";
+
+    private string Hocon => $$"""
+        # The shards are spread evenly from the start.
+        akka.cluster.min-nr-of-members = {{MemberSetup.Count}}
+        akka.cluster.sharding.distributed-data.durable.keys = []
+        akka.persistence.journal {
+          plugin = akka.persistence.journal.sql
+          sql { provider-name = PostgreSQL, connection-string = "{{setup.Connection}}", replay-filter.mode = off }
+        }
+        akka.persistence.snapshot-store {
+          plugin = akka.persistence.snapshot-store.sql
+          sql { provider-name = PostgreSQL, connection-string = "{{setup.Connection}}" }
+        }
+        """;
+
+    public async Task StartAsync(HostApplicationBuilder builder)
+    {
+        builder.Services.AddAkka("bank", Configure);
+        var host = builder.Build();
+        await host.StartAsync();
+        _system = host.Services.GetRequiredService<ActorSystem>();
+        _accounts = await ActorRegistry.For(_system).GetAsync<AccountActor>();
+    }
+
+    // The plugins create their tables for the first actor that recovers.
+    public Task CreateTablesAsync() => _system.ActorOf(Props.Create<AccountActor>("unused")).Ask<long>("balance", Member.Patience);
+
+    public Task<int> CountMembersAsync() =>
+        Task.FromResult(Cluster.Cluster.Get(_system).State.Members.Count(member => member.Status == MemberStatus.Up));
+
+    public async Task<bool> TransferAsync(int from, int to)
+    {
+        var transfer = AtomicCommit.Get(_system).Begin(new() { Protocol = protocol });
+        transfer.EnlistEntity(_accounts, $"{from}", new Deposit(-1));
+        transfer.EnlistEntity(_accounts, $"{to}", new Deposit(1));
+        return await transfer.CommitAsync(CommitTimeout) switch
+        {
+            Committed => true,
+            Aborted => false,
+            var unknown => throw new InvalidOperationException($"A transfer has ended with {unknown}."),
+        };
+    }
+
+    public Task<long> BalanceAsync(int account) => _accounts.Ask<long>(new ShardingEnvelope($"{account}", "balance"), Member.Patience);
+
+    private void Configure(AkkaConfigurationBuilder akka) => akka
+        .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory())
+        .AddHocon(Hocon, HoconAddMode.Prepend)
+        .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
+        .WithCustomSerializer("deposit", [typeof(Deposit)], system => new DepositSerializer(system))
+        .WithRemoting(Loopback, setup.FirstPort + setup.Index)
+        .WithClustering()
+        .WithConsensus(new ConsensusOptions
+        {
+            Name = $"bank-{setup.Index}",
+            DataDirectory = $"bank-{setup.Index}",
+            GroupKey = setup.GroupKey,
+            BootstrapNodes = [.. Enumerable.Range(0, MemberSetup.Count).Select(index => $"bank-{index}")],
+            Peers = [.. Enumerable.Range(setup.FirstPort, MemberSetup.Count).Select(port => $"{Loopback}:{port}")],
+        })
+        .WithConsensusClustering()
+        .WithConsensusThreads() // TLS would select them.
+        .WithHardenedSerialization()
+        .WithShardRegion<AccountActor>("account", number => Props.Create<AccountActor>(number),
+            HashCodeMessageExtractor.Create(maxNumberOfShards: 30, _ => null),
+            new ShardOptions { StateStoreMode = StateStoreMode.DData, ShouldPassivateIdleEntities = false })
+        .AddHocon(setup.Hocon, HoconAddMode.Prepend);
+}

@@ -1,0 +1,87 @@
+using System.Diagnostics.Metrics;
+using System.Globalization;
+using System.Text.Json;
+using Akka.Consensus.Core.AtomicCommit;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Akka.Consensus.Bank.Members;
+
+internal sealed record MemberSetup(string System, int Index, int FirstPort, string Connection, string Hocon, string GroupKey)
+{
+    public const int Count = 3;
+}
+
+/// <summary>One process of the bank. It answers each line of its standard input with a line of JSON.</summary>
+internal static class Member
+{
+    public const string Command = "member";
+
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    public static readonly Dictionary<string, Func<MemberSetup, IBank>> Systems = new()
+    {
+        ["orleans"] = setup => new OrleansBank(setup),
+        ["two-phase"] = setup => new AkkaBank(setup, CommitProtocol.TwoPhase),
+        ["paxos"] = setup => new AkkaBank(setup, CommitProtocol.PaxosCommit),
+    };
+
+    private static long _voterRows;
+
+    public static async Task RunAsync(MemberSetup setup)
+    {
+        var answers = Console.Out;
+        Console.SetOut(Console.Error);
+        using var listener = CountVoterRows();
+        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Logging.AddSimpleConsole(options => options.SingleLine = true).SetMinimumLevel(LogLevel.Warning);
+        var bank = Systems[setup.System](setup);
+        await bank.StartAsync(builder);
+
+        // Reading the console blocks, and must not take a thread from the pool.
+        while (await Task.Factory.StartNew(Console.ReadLine, TaskCreationOptions.LongRunning) is { } line)
+            await answers.WriteLineAsync(JsonSerializer.Serialize(await AnswerAsync(bank, line)));
+    }
+
+    private static async Task<object> AnswerAsync(IBank bank, string command)
+    {
+        switch (command.Split(' '))
+        {
+            case ["prepare"]:
+                await bank.CreateTablesAsync();
+                return true;
+            case ["join"]:
+                while (await bank.CountMembersAsync() < MemberSetup.Count)
+                    await Task.Delay(100);
+                return true;
+            case ["load", var row, var seconds]:
+                return await Load.Rows[row].RunAsync(bank, TimeSpan.FromSeconds(double.Parse(seconds, CultureInfo.InvariantCulture)));
+            case ["sum"]:
+                var sum = 0L;
+                foreach (var accounts in Enumerable.Range(0, Load.HotAccount + 1).Chunk(64))
+                    sum += (await Task.WhenAll(accounts.Select(bank.BalanceAsync))).Sum();
+                return sum;
+            case ["rows-query"]:
+                return bank.RowsQuery;
+            case ["voter-rows"]:
+                return Interlocked.Read(ref _voterRows);
+            default:
+                throw new ArgumentException($"There is no command '{command}'.", nameof(command));
+        }
+    }
+
+    private static MeterListener CountVoterRows()
+    {
+        var listener = new MeterListener
+        {
+            InstrumentPublished = (instrument, self) =>
+            {
+                if (instrument.Name == "akka.consensus.journal.write.duration")
+                    self.EnableMeasurementEvents(instrument);
+            },
+        };
+        listener.SetMeasurementEventCallback<double>((_, _, _, _) => Interlocked.Increment(ref _voterRows));
+        listener.Start();
+        return listener;
+    }
+}
