@@ -40,6 +40,21 @@ internal sealed record CommitSettings
     /// <summary>How long a transaction has to end by itself before it is handed over.</summary>
     public TimeSpan HandOverDelay { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>The maximum number of attempts that wait at one participant.</summary>
+    public int MaxQueued { get; init; } = 1024;
+
+    /// <summary>How long an attempt waits for a younger one before it wounds it. Most holders have ended by then.</summary>
+    public TimeSpan WoundDelay { get; init; } = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>For how long a participant keeps the receipt of a repeatable request, at least.</summary>
+    public TimeSpan IdRetention { get; init; } = TimeSpan.FromMinutes(10);
+
+    /// <summary>With receipts of this size, a participant refuses further repeatable requests.</summary>
+    public long MaxReceiptBytes { get; init; } = 64 * 1024 * 1024;
+
+    /// <summary>Receipts up to this size stay beyond the retention, because a caller may repeat its request after a long outage.</summary>
+    public long MinReceiptBytes { get; init; } = 64 * 1024;
+
     /// <summary>Permits an operator to end transactions.</summary>
     public AcceptedSecret OperatorSecret { get; init; }
 

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.AtomicCommit;
@@ -9,6 +10,8 @@ namespace Akka.Consensus.Core.AtomicCommit;
 internal abstract class Coordinator(Transaction transaction, CommitSettings settings)
 {
     private readonly SortedSet<string> _unacknowledged = new(StringComparer.Ordinal);
+    private readonly VoteDetail?[] _details = new VoteDetail?[transaction.Participants.Length];
+    private readonly Dictionary<string, TimeSpan> _respondedAt = [];
     private TimeSpan _sentAt;
     private TimeSpan _answerAt;
     private int _repeats;
@@ -23,6 +26,12 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
 
     /// <summary>The reason for an abort; otherwise null.</summary>
     public string? Reason => Decision == AtomicCommit.Decision.Abort ? _reason : null;
+
+    /// <inheritdoc cref="Run.Request"/>
+    public RequestTag? Request { private get; set; }
+
+    /// <inheritdoc cref="Run.MaxSilence"/>
+    public TimeSpan MaxSilence { private get; set; }
 
     /// <summary>Whether the coordinator has finished.</summary>
     public virtual bool IsOver => IsForgotten || (Decision is not null && _unacknowledged.Count == 0);
@@ -47,6 +56,9 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
 
     /// <summary>The participants that remember a commit until all have acknowledged it.</summary>
     protected virtual IEnumerable<string> Committers => transaction.Participants;
+
+    /// <summary>The participant whose vote aborts the transaction.</summary>
+    protected string? Objector { private get; set; }
 
     /// <summary>When the transaction is aborted if votes are missing.</summary>
     protected TimeSpan Deadline { get => _isHurried ? TimeSpan.MinValue : field; set; }
@@ -86,6 +98,21 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     /// <summary>Ends the wait for votes at the next tick.</summary>
     public void Hurry() => _isHurried = true;
 
+    /// <summary>Ends an attempt's wait for votes if a participant seems to be down.</summary>
+    public void CheckSilence(TimeSpan now)
+    {
+        if (Request is not null && IsCollecting(now) && now - BegunAt >= MaxSilence
+            && Missing.Any(participant => now - _respondedAt.GetValueOrDefault(participant, BegunAt) >= MaxSilence))
+            Deadline = now;
+    }
+
+    /// <summary>The answer to a client.</summary>
+    public Outcome OutcomeFor(long number) => new(number, Decision, Reason)
+    {
+        Details = _details.Where((_, i) => Decision == AtomicCommit.Decision.Commit || transaction.Participants[i] == Objector)
+            .OfType<VoteDetail>().ToArray(),
+    };
+
     /// <summary>Stops waiting for the acknowledgements of some participants.</summary>
     public void Release(IEnumerable<string> participants, Effects effects)
     {
@@ -119,6 +146,12 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     {
         if (Decision is not { } decision)
         {
+            if (message is Preparing)
+                _respondedAt[from.Name] = now;
+            if (message is Voted { Detail: { } detail })
+                AddDetail(detail);
+            if (message is Voted { Vote: Vote.No })
+                Objector = from.Name;
             ReceiveUndecided(now, from, message, effects);
             return;
         }
@@ -137,6 +170,13 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
 
     /// <summary>The address of a participant.</summary>
     protected static RoleAddress At(string participant) => new(Role.Participant, participant);
+
+    /// <summary>Keeps what a vote tells the client.</summary>
+    protected void AddDetail(VoteDetail detail)
+    {
+        if (detail.Participant < _details.Length)
+            _details[detail.Participant] = detail;
+    }
 
     /// <summary>Whether this coordinator has seen a participant's vote.</summary>
     protected virtual bool HasVoted(string participant) => !Missing.Contains(participant);
@@ -194,13 +234,16 @@ internal abstract class Coordinator(Transaction transaction, CommitSettings sett
     {
         for (var i = 0; i < Operations.Count; i++)
         {
-            if (awaited.Contains(transaction.Participants[i]))
-                effects.SendWhenDurable(At(transaction.Participants[i]), new Prepare(transaction, Operations[i]));
+            // Frequent repeats would overload a participant with a long queue.
+            var participant = transaction.Participants[i];
+            var isQueued = _respondedAt.TryGetValue(participant, out var at) && _sentAt - at < 3 * settings.RetryInterval;
+            if (awaited.Contains(participant) && !isQueued)
+                effects.SendWhenDurable(At(participant), new Prepare(transaction, Operations[i], Request));
         }
     }
 
     /// <summary>The reason for an abort at the deadline.</summary>
     protected string NoVoteFrom(IEnumerable<string> participants) => _isHurried
         ? "a voter stopped or was replaced before all participants had voted"
-        : $"no vote in time from {string.Join(", ", participants)}";
+        : Abort.NoVote + string.Join(", ", participants);
 }

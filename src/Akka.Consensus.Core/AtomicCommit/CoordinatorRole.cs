@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Members;
 using Akka.Consensus.Core.Support;
 
@@ -70,6 +71,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         foreach (var coordinator in _active.Values.ToList())
         {
             HandOver.Tick(now, coordinator, _membership, effects);
+            coordinator.CheckSilence(now);
             coordinator.Tick(now, effects);
             CompleteIfDecided(now, coordinator, effects);
             var cannotFinish = coordinator.Decision is null && coordinator.Transaction.IsOrphaned(_membership, self);
@@ -118,6 +120,8 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         ExponentialBackoff.After(refusals - 1, FirstBackoff * settings.RetryInterval, MaxBackoffIntervals * settings.RetryInterval)
             * _random.NextFraction();
 
+    private bool IsFull => _active.Count >= settings.MaxActive && Load >= settings.MaxActive;
+
     private bool IsServing => _membership.IsVoter(self) && !_isLeaving;
 
     private void GetVotingStatus(Effects effects) => effects.Send(RoleAddress.Acceptor(self), new GetVotingStatus());
@@ -130,6 +134,13 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         {
             case TakeSerial { IsSound: true } take when IsServing:
                 OnTakeSerial(take, effects);
+                break;
+            case GetReceipt { IsSound: true } get:
+                var query = new ReceiptQuery(get.Client, get.Number, get.Key, get.IsFenced);
+                effects.Send(new RoleAddress(Role.Participant, get.Participant), query);
+                break;
+            case ReceiptReport report:
+                effects.Send(RoleAddress.Client(report.Client), report);
                 break;
             case GetReadiness asked when asked.Configuration == _membership.Configuration:
                 OnGetReadiness(now, from, effects);
@@ -193,10 +204,16 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
     private void OnTakeSerial(TakeSerial take, Effects effects)
     {
         var client = RoleAddress.Client(take.Client);
-        if (Load >= settings.MaxActive)
+        if (IsFull)
+        {
             effects.Send(client, new Overloaded(Taken: 0));
-        else
-            effects.SendWhenDurable(client, new SerialTaken(take.Number, state.NextSerial(effects), self, _membership.Voters));
+            return;
+        }
+
+        var (first, following) = (state.NextSerial(effects), take.IsBlock ? TakeSerial.BlockSize - 1 : 0);
+        for (var i = 0; i < following; i++)
+            state.NextSerial(effects);
+        effects.SendWhenDurable(client, new SerialTaken(take.Number, first, self, _membership.Voters, following));
     }
 
     /// <summary>A request that arrives so late that its transaction may have ended and been forgotten does not begin it again.</summary>
@@ -211,6 +228,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         }
 
         var coordinator = Add(run.Transaction);
+        (coordinator.Request, coordinator.MaxSilence) = (run.Request, run.MaxSilence);
         Await(now, run, coordinator, effects);
         coordinator.Begin(now, run.Operations, run.Timeout, effects);
         CompleteIfDecided(now, coordinator, effects);
@@ -259,7 +277,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
             effects.SendWhenDurable(client, new Outcome(request.Number, ended.Decision, ended.Reason));
         else if (FindConflict(request, known) is { } conflict)
             effects.SendWhenDurable(client, conflict);
-        else if (Load >= settings.MaxActive)
+        else if (IsFull)
             effects.Send(client, new Overloaded(Taken: 0));
         else
             return false;
@@ -314,8 +332,8 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         var client = RoleAddress.Client(request.Client);
         if (request is Ask ask && coordinator.Decision == Decision.Abort)
             coordinator.Release(ask.NonParticipants, effects);
-        if (request is Ask && coordinator.Decision is { } decision)
-            effects.SendWhenDurable(client, new Outcome(request.Number, decision, coordinator.Reason));
+        if (request is Ask && coordinator.Decision is not null)
+            effects.SendWhenDurable(client, coordinator.OutcomeFor(request.Number));
         else if (_waiters.Add(now, coordinator.Transaction.Id, client, request.Number)
             && (coordinator.IsCollecting(now) || coordinator.DelaysAnswer(now)))
             effects.Send(client, new UnderWay(request.Number));
@@ -340,7 +358,7 @@ internal partial class CoordinatorRole(NodeId self, IReadOnlyList<NodeId> voters
         if (coordinator is Resolver && transaction.Coordinator == self)
             state.Close(outcome, effects);
         foreach (var (client, number) in _waiters.Take(transaction.Id))
-            effects.SendWhenDurable(client, new Outcome(number, decision, coordinator.Reason));
+            effects.SendWhenDurable(client, coordinator.OutcomeFor(number));
         if (coordinator.IsOver && Remove(transaction.Id))
             state.End(outcome, effects);
     }

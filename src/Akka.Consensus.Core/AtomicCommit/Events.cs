@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.AtomicCommit.Requests;
+
 namespace Akka.Consensus.Core.AtomicCommit;
 
 /// <summary>A coordinator has begun a two-phase or three-phase commit. Stored before any participant is asked to prepare.</summary>
@@ -46,7 +48,14 @@ internal sealed record CoordinatorCheckpoint(long Round, IReadOnlyList<Transacti
 /// <param name="IsReadOnly">
 /// Whether the participant has nothing to commit, but must stay because the protocol does not let it leave before the decision.
 /// </param>
-internal sealed record Prepared(Transaction Transaction, Operation Operation, bool IsReadOnly = false) : IEvent;
+/// <param name="Request">The request, if the transaction is an attempt.</param>
+/// <param name="Result">The value that the attempt returns; null for none.</param>
+internal sealed record Prepared(Transaction Transaction, Operation Operation, bool IsReadOnly = false, RequestTag? Request = null,
+    Operation? Result = null) : IEvent
+{
+    /// <summary>Stands for a <see cref="BranchForgotten"/> of each of these transactions.</summary>
+    public IReadOnlyList<TransactionId> Forgotten { get; init; } = [];
+}
 
 /// <summary>In three-phase commit: a participant knows that all have voted yes.</summary>
 internal sealed record PreCommitted(TransactionId Id) : IEvent;
@@ -61,10 +70,10 @@ internal sealed record LeftReadOnly(TransactionId Id, long Nonce, SerialNumber S
 }
 
 /// <summary>A participant has refused the transaction and will never vote yes.</summary>
-internal sealed record Refused(TransactionId Id, long Nonce, SerialNumber Serial, string Reason) : IEvent;
+internal sealed record Refused(TransactionId Id, long Nonce, SerialNumber Serial, string Reason, Receipt? Receipt = null) : IEvent;
 
-/// <summary>A participant that voted yes has learned the decision.</summary>
-internal sealed record BranchDecided(TransactionId Id, Decision Decision) : IEvent;
+/// <summary>A participant that voted yes has learned the decision. An attempt has the time for its receipt.</summary>
+internal sealed record BranchDecided(TransactionId Id, Decision Decision, TimeSpan At = default) : IEvent;
 
 /// <summary>A participant has carried out the decision.</summary>
 internal sealed record BranchFinished(TransactionId Id) : IEvent;
@@ -88,8 +97,10 @@ internal sealed record Changed(Operation Operation) : IEvent;
 /// <param name="State">The participant's progress.</param>
 /// <param name="Decision">The decision; null while the participant is in doubt.</param>
 /// <param name="IsReadOnly">Whether the participant has nothing to commit.</param>
+/// <param name="Request">The request, if the transaction is an attempt.</param>
+/// <param name="Result">The value that the attempt returns; null for none.</param>
 internal sealed record BranchSnapshot(Transaction Transaction, Operation Operation, BranchState State, Decision? Decision,
-    bool IsReadOnly = false);
+    bool IsReadOnly = false, RequestTag? Request = null, Operation? Result = null);
 
 /// <summary>A checkpoint of a participant's state. Replaces all earlier events.</summary>
 /// <param name="Branches">The transactions in which it voted yes and that it must remember.</param>
@@ -100,4 +111,8 @@ internal sealed record BranchSnapshot(Transaction Transaction, Operation Operati
 /// <param name="IsVerified">Whether the state was read back and compared. Releases up to 0.5 did not compare it.</param>
 internal sealed record ParticipantCheckpoint(IReadOnlyList<BranchSnapshot> Branches, IReadOnlyList<TransactionResult> Ended,
     IReadOnlyList<LeftReadOnly> Left,
-    IReadOnlyList<SerialNumber> Forgotten, Operation? State = null, bool IsVerified = false) : ICheckpoint;
+    IReadOnlyList<SerialNumber> Forgotten, Operation? State = null, bool IsVerified = false) : ICheckpoint
+{
+    /// <summary>The outcomes of recent requests.</summary>
+    public IReadOnlyList<Receipt> Receipts { get; init; } = [];
+}

@@ -1,3 +1,5 @@
+using Akka.Consensus.Core.AtomicCommit.Requests;
+
 namespace Akka.Consensus.Core.AtomicCommit;
 
 // The messages that all three protocols share. The Messages.cs in a protocol's folder adds its own.
@@ -23,8 +25,11 @@ namespace Akka.Consensus.Core.AtomicCommit;
 /// <param name="Number">The request's number. A resent request keeps it.</param>
 internal abstract record CoordinatorRequest(ClientId Client, long Number) : NumberedRequest(Client, Number);
 
-/// <summary>Requests a serial number for a new transaction.</summary>
-internal sealed record TakeSerial(ClientId Client, long Number) : CoordinatorRequest(Client, Number);
+/// <summary>Requests a serial number for a new transaction, or a block of them for attempts.</summary>
+internal sealed record TakeSerial(ClientId Client, long Number, bool IsBlock = false) : CoordinatorRequest(Client, Number)
+{
+    public const int BlockSize = 64;
+}
 
 /// <summary>A unique serial number.</summary>
 /// <param name="Number">The request.</param>
@@ -33,7 +38,8 @@ internal sealed record TakeSerial(ClientId Client, long Number) : CoordinatorReq
 /// The node that assigned the number and coordinates the transaction. It may differ from the node first asked.
 /// </param>
 /// <param name="Voters">All voters. A client that is not a voter may not know all of them.</param>
-internal sealed record SerialTaken(long Number, long Serial, NodeId Coordinator, IReadOnlyList<NodeId> Voters) : IReply;
+/// <param name="Following">How many numbers after the first are taken too. 0 from release 0.5, which runs no attempts.</param>
+internal sealed record SerialTaken(long Number, long Serial, NodeId Coordinator, IReadOnlyList<NodeId> Voters, int Following = 0) : IReply;
 
 /// <summary>A client's request about a transaction.</summary>
 /// <param name="Client">The client.</param>
@@ -59,8 +65,15 @@ internal sealed record Run(ClientId Client, long Number, Transaction Transaction
     /// <summary>The maximum total size of the operations, in bytes. Together with the transaction it fits into a remote frame.</summary>
     public const int MaxBytes = 80 * 1024;
 
+    /// <summary>The request of which this is an attempt; null for a transaction that does not wait.</summary>
+    public RequestTag? Request { get; init; }
+
+    /// <summary>An attempt is aborted if a participant does not respond for this long, so that the others release their keys.</summary>
+    public TimeSpan MaxSilence { get; init; }
+
     /// <inheritdoc/>
     public override bool IsSound => base.IsSound && Timeout >= TimeSpan.Zero && Operations.Count == Transaction.Participants.Length
+        && Request?.IsSound != false && Command.IsInRange(MaxSilence.Ticks)
         && Operations.All(o => o.IsSound) && Operations.Sum(o => o.Size) <= MaxBytes;
 }
 
@@ -79,7 +92,11 @@ internal sealed record Ask(ClientId Client, long Number, Transaction Transaction
 /// <param name="Number">The request.</param>
 /// <param name="Decision">The decision; null if it is unknown here, or not yet made.</param>
 /// <param name="Reason">The reason for an abort.</param>
-internal sealed record Outcome(long Number, Decision? Decision, string? Reason) : IReply;
+internal sealed record Outcome(long Number, Decision? Decision, string? Reason) : IReply
+{
+    /// <summary>The yes votes of a committed attempt, or the no that caused an abort, as far as this node has seen them.</summary>
+    public IReadOnlyList<VoteDetail> Details { get; init; } = [];
+}
 
 /// <summary>No node remembers the transaction's outcome, or whether it ever began. It may have been committed.</summary>
 internal sealed record OutcomeForgotten(long Number) : IReply;
@@ -101,13 +118,14 @@ internal interface ITransactionMessage : IMessage
 }
 
 /// <summary>Asks a participant to prepare its operation, so that it can still be undone, and to vote.</summary>
-internal sealed record Prepare(Transaction Transaction, Operation Operation) : ITransactionMessage;
+internal sealed record Prepare(Transaction Transaction, Operation Operation, RequestTag? Request = null) : ITransactionMessage;
 
 /// <summary>A participant's vote.</summary>
 /// <param name="Transaction">The transaction.</param>
 /// <param name="Vote">The vote.</param>
 /// <param name="Reason">The reason for a no.</param>
-internal sealed record Voted(Transaction Transaction, Vote Vote, string? Reason) : ITransactionMessage;
+/// <param name="Detail">For the client; null if there is nothing to tell.</param>
+internal sealed record Voted(Transaction Transaction, Vote Vote, string? Reason, VoteDetail? Detail = null) : ITransactionMessage;
 
 /// <summary>The decision, which is final.</summary>
 internal sealed record Decide(Transaction Transaction, Decision Decision) : ITransactionMessage

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.AtomicCommit;
@@ -40,6 +41,18 @@ internal abstract class Participant(string name, Transaction transaction, Operat
 
     /// <summary>What the participant is asked to do.</summary>
     public Operation Operation => operation;
+
+    /// <summary>The request, if the transaction is an attempt.</summary>
+    public RequestTag? Request { get; set; }
+
+    /// <summary>An attempt's place in the queue, until it votes.</summary>
+    public Claim? Claim { get; set; }
+
+    /// <summary>What the vote tells the client.</summary>
+    public VoteDetail? Detail { get; set; }
+
+    /// <summary>Whether the application has the operation, and has not voted.</summary>
+    public bool IsPreparing => State == BranchState.Voting && Claim?.IsRunning != false;
 
     /// <summary>The participant's progress.</summary>
     public BranchState State { get; set; }
@@ -93,7 +106,7 @@ internal abstract class Participant(string name, Transaction transaction, Operat
 
     /// <summary>Sends the vote.</summary>
     public virtual void SendVote(Vote vote, string? reason, Effects effects) =>
-        effects.SendWhenDurable(Coordinator, new Voted(transaction, vote, reason));
+        effects.SendWhenDurable(Coordinator, new Voted(transaction, vote, reason, Detail));
 
     /// <summary>Acknowledges that the decision was carried out.</summary>
     public void SendAcknowledgement(Effects effects)

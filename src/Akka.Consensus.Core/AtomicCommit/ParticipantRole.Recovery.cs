@@ -16,8 +16,11 @@ internal partial class ParticipantRole
         switch (stored)
         {
             case Prepared prepared:
+                foreach (var id in prepared.Forgotten)
+                    _branches.Remove(id);
                 var yes = Add(prepared.Transaction, prepared.Operation);
                 (yes.State, yes.IsReadOnly) = (BranchState.Prepared, prepared.IsReadOnly);
+                RestoreRequest(yes, prepared.Request, prepared.Result);
                 break;
             case PreCommitted preCommitted when _branches.TryGetValue(preCommitted.Id, out var branch):
                 branch.State = BranchState.PreCommitted;
@@ -26,10 +29,10 @@ internal partial class ParticipantRole
                 _left.Add(left);
                 break;
             case Refused refused:
-                _ended.Add(new TransactionResult(refused.Id, refused.Nonce, refused.Serial, Decision.Abort, refused.Reason));
+                Apply(refused);
                 break;
             case BranchDecided decided when _branches.TryGetValue(decided.Id, out var branch):
-                Apply(branch, decided.Decision);
+                Apply(branch, decided);
                 break;
             case BranchFinished finished when _branches.TryGetValue(finished.Id, out var branch):
                 Apply(branch);
@@ -46,8 +49,11 @@ internal partial class ParticipantRole
     /// <summary>The state that must survive a crash. Transactions without a vote are not part of it.</summary>
     public virtual ParticipantCheckpoint CreateCheckpoint() => new(
         [.. _branches.Values.Where(b => b.State != BranchState.Voting)
-            .Select(b => new BranchSnapshot(b.Transaction, b.Operation, b.State, b.Decision, b.IsReadOnly))],
-        [.. _ended.Items], [.. _left.Items], _forgotten.Items);
+            .Select(b => new BranchSnapshot(b.Transaction, b.Operation, b.State, b.Decision, b.IsReadOnly, b.Request, b.Detail?.Result))],
+        [.. _ended.Items], [.. _left.Items], _forgotten.Items)
+    {
+        Receipts = Receipts.Items.ToArray(),
+    };
 
     /// <inheritdoc/>
     public void Start(TimeSpan now, Effects effects)
@@ -83,6 +89,8 @@ internal partial class ParticipantRole
         _branches.Clear();
         _ended.Clear();
         _left.Clear();
+        _attempts.Clear();
+        Receipts.Restore(kept.Receipts);
         _forgotten.Restore(kept.Forgotten);
         foreach (var each in kept.Branches.Where(b => b is not { State: BranchState.Done, Decision: Decision.Abort })) // never acknowledged
         {
@@ -90,6 +98,7 @@ internal partial class ParticipantRole
             if (each.Decision is { } decision)
                 branch.Learn(decision);
             (branch.State, branch.IsReadOnly) = (each.State, each.IsReadOnly);
+            RestoreRequest(branch, each.Request, each.Result);
         }
 
         foreach (var outcome in kept.Ended)

@@ -1,3 +1,4 @@
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.Support;
 
 namespace Akka.Consensus.Core.AtomicCommit;
@@ -29,6 +30,7 @@ internal partial class ParticipantRole : IRole
         (_name, _settings, _isOneJournal) = (name, settings, isOneJournal);
         _ended = new RecentOutcomes<TransactionId, TransactionResult>(settings.MaxOutcomes, _forgotten);
         _left = new RecentOutcomes<TransactionId, LeftReadOnly>(settings.MaxOutcomes, _forgotten);
+        Receipts = new Receipts(settings);
     }
 
     /// <summary>The number of remembered transactions that have ended or that the participant has left.</summary>
@@ -55,8 +57,10 @@ internal partial class ParticipantRole : IRole
         foreach (var branch in _branches.Values.ToList())
         {
             branch.Tick(now, effects);
-            CompleteIfDone(branch, effects);
+            CompleteIfDone(now, branch, effects);
         }
+
+        TickQueue(now, effects);
     }
 
     /// <inheritdoc/>
@@ -80,57 +84,36 @@ internal partial class ParticipantRole : IRole
                 if (BranchOf(unknown.Transaction) is { } doubtful)
                 {
                     doubtful.LearnUnknown(from);
-                    CompleteIfDone(doubtful, effects);
+                    CompleteIfDone(now, doubtful, effects);
                 }
 
                 break;
             case Forget forget:
-                OnForget(forget.Id, effects);
+                OnForget(now, forget.Id, effects);
                 break;
             case Waiting waiting when Find(waiting.Id) is { } branch && from.Role == Role.Coordinator:
                 branch.HeardAt = now;
+                if (branch.Request is not null)
+                    branch.AskedAt = now + (2 * _settings.RetryInterval); // it waits in another participant's queue
+                break;
+            case Wound wound:
+                OnWound(now, BranchOf(wound.Transaction), effects);
+                break;
+            case WoundsDue:
+                SendWounds(now, effects);
+                break;
+            case ForgettingDue:
+                StoreForgotten(effects);
+                break;
+            case ReceiptQuery query:
+                OnReceiptQuery(from, query, effects);
                 break;
             default:
                 RouteToBranches(now, from, message, effects);
                 break;
         }
-    }
 
-    /// <summary>The application has prepared its operation, or cannot.</summary>
-    /// <remarks>
-    /// With <c>holdsReads</c>, a read-only participant stays until the decision, even if the protocol would let it leave.
-    /// </remarks>
-    public void Answer(TimeSpan now, TransactionId id, Vote vote, string? reason, Effects effects, bool holdsReads = false)
-    {
-        if (Find(id) is not { State: BranchState.Voting } branch)
-        {
-            // The transaction was decided in the meantime. That can only be an abort.
-            return;
-        }
-
-        (branch.HeardAt, branch.AskedAt) = (now, now);
-        reason = reason is null ? null : PlainText.Shorten(reason, Transaction.MaxReasonLength);
-        if (vote == Vote.ReadOnly && (holdsReads || !branch.MayVoteReadOnly))
-            (vote, branch.IsReadOnly) = (Vote.Yes, true);
-        switch (vote)
-        {
-            case Vote.Yes:
-                branch.State = BranchState.Prepared;
-                Store(new Prepared(branch.Transaction, branch.Operation, branch.IsReadOnly), effects);
-                break;
-            case Vote.No:
-                _branches.Remove(id);
-                Refuse(branch.Transaction, reason ?? "", effects);
-                break;
-            case Vote.ReadOnly:
-                _branches.Remove(id);
-                var left = new LeftReadOnly(id, branch.Transaction.Nonce, branch.Transaction.SerialNumber);
-                Store(left, effects);
-                _left.Add(left);
-                break;
-        }
-
-        branch.SendVote(vote, reason, effects);
+        Admit(now, effects);
     }
 
     /// <summary>The application has carried out a decision.</summary>
@@ -164,7 +147,7 @@ internal partial class ParticipantRole : IRole
         if (_left.Find(transaction.Id, transaction.Nonce) is not null)
             NewBranch(transaction, prepare.Operation).SendVote(Vote.ReadOnly, reason: null, effects);
         else if (BranchOf(transaction) is { } known)
-            VoteAgain(known, effects);
+            VoteAgain(from, known, effects);
         else if (_ended.Find(transaction.Id, transaction.Nonce) is { } outcome)
             AnswerEnded(from, prepare, outcome, effects);
         else if (MayHaveForgotten(transaction))
@@ -175,8 +158,10 @@ internal partial class ParticipantRole : IRole
             Open(now, prepare, effects);
     }
 
-    private static void VoteAgain(Participant known, Effects effects)
+    private static void VoteAgain(RoleAddress from, Participant known, Effects effects)
     {
+        if (known.Request is not null)
+            effects.Send(from, new Preparing(known.Transaction));
         if (known.IsInDoubt)
             known.SendVote(Vote.Yes, reason: null, effects);
     }
@@ -213,9 +198,12 @@ internal partial class ParticipantRole : IRole
     private void Open(TimeSpan now, Prepare prepare, Effects effects)
     {
         var branch = Add(prepare.Transaction, prepare.Operation);
-        (branch.Since, branch.HeardAt) = (now, now);
-        if (Load > _settings.MaxActive)
-            Answer(now, prepare.Transaction.Id, Vote.No, $"{_name} has a part in {_settings.MaxActive} transactions already", effects);
+        (branch.Since, branch.HeardAt, branch.Request) = (now, now, prepare.Request);
+        _latestTimestamp = Math.Max(_latestTimestamp, prepare.Request?.Timestamp ?? 0);
+        if (_branches.Count > _settings.MaxActive && Load > _settings.MaxActive)
+            VoteNo(now, branch, AbortCause.Overloaded, $"{_name} has a part in {_settings.MaxActive} transactions already", effects);
+        else if (prepare.Request is not null)
+            Enqueue(now, branch, effects);
         else
             effects.Tell(new PrepareBranch(prepare.Transaction, prepare.Operation));
     }
@@ -241,7 +229,7 @@ internal partial class ParticipantRole : IRole
         if (branch.State == BranchState.Done)
             Acknowledge(branch, effects);
         else
-            CompleteIfDone(branch, effects);
+            CompleteIfDone(now, branch, effects);
     }
 
     private void RouteToBranches(TimeSpan now, RoleAddress from, IMessage message, Effects effects)
@@ -249,27 +237,28 @@ internal partial class ParticipantRole : IRole
         foreach (var branch in _branches.Values.ToList())
         {
             branch.Receive(now, from, message, effects);
-            CompleteIfDone(branch, effects);
+            CompleteIfDone(now, branch, effects);
         }
     }
 
     /// <summary>Carries out a decision that a branch has learned.</summary>
-    private void CompleteIfDone(Participant branch, Effects effects)
+    private void CompleteIfDone(TimeSpan now, Participant branch, Effects effects)
     {
         if (branch.Decision is not { } decision || branch.State is BranchState.Finishing or BranchState.Done)
             return;
         if (branch.State == BranchState.Voting)
         {
             Invariant.Require(decision == Decision.Abort, "AC2: commit only if all voted yes");
-            _branches.Remove(branch.Transaction.Id);
+            Drop(branch);
             Refuse(branch.Transaction, NeverVoted, effects);
             effects.TellWhenDurable(new FinishBranch(branch.Transaction, branch.Operation, decision));
             Acknowledge(branch, effects);
             return;
         }
 
-        Store(new BranchDecided(branch.Transaction.Id, decision), effects);
-        Apply(branch, decision);
+        var decided = new BranchDecided(branch.Transaction.Id, decision, branch.Request is null ? default : now + WallClockOffset);
+        Store(decided, effects);
+        Apply(branch, decided);
         effects.TellWhenDurable(new FinishBranch(branch.Transaction, branch.Operation, decision, branch.IsReadOnly));
         branch.Announce(effects);
         if (_isOneJournal)
@@ -309,7 +298,7 @@ internal partial class ParticipantRole : IRole
             Refuse(transaction, "another participant was in doubt before this one had voted", effects);
             if (branch is not null)
             {
-                _branches.Remove(transaction.Id);
+                Drop(branch);
                 effects.TellWhenDurable(new FinishBranch(branch.Transaction, branch.Operation, Decision.Abort));
             }
 
@@ -317,18 +306,15 @@ internal partial class ParticipantRole : IRole
         }
     }
 
-    private void OnForget(TransactionId id, Effects effects)
+    private void OnForget(TimeSpan now, TransactionId id, Effects effects)
     {
-        if (Find(id) is not { State: BranchState.Done })
+        if (Find(id) is not { State: BranchState.Done } branch)
             return;
-        Store(new BranchForgotten(id), effects);
+        if (branch.Request is null)
+            Store(new BranchForgotten(id), effects);
+        else
+            ForgetWithNextVote(now, id, effects);
         _branches.Remove(id);
-    }
-
-    private void Refuse(Transaction transaction, string reason, Effects effects)
-    {
-        Store(new Refused(transaction.Id, transaction.Nonce, transaction.SerialNumber, reason), effects);
-        _ended.Add(TransactionResult.Of(transaction, Decision.Abort, reason));
     }
 
     /// <summary>Whether an unknown transaction may have been known here and forgotten.</summary>
@@ -359,10 +345,13 @@ internal partial class ParticipantRole : IRole
         return branch;
     }
 
-    private void Apply(Participant branch, Decision decision)
+    private void Apply(Participant branch, BranchDecided decided)
     {
-        branch.Learn(decision);
+        branch.Learn(decided.Decision);
         branch.State = BranchState.Finishing;
+        Unblock(branch);
+        if (decided.Decision == Decision.Commit && branch.Request is not null)
+            Receipts.Add(ReceiptOf(branch, decided.At, refusal: null));
         if (_isOneJournal)
             Apply(branch);
     }

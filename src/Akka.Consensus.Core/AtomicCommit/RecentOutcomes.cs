@@ -20,12 +20,11 @@ internal interface IPastTransaction<out TKey>
 /// </summary>
 /// <param name="capacity">The number of transactions.</param>
 /// <param name="forgotten">Gets the serial numbers of transactions that are dropped.</param>
-/// <param name="comparer">The order of the keys; null for their own.</param>
-internal sealed class RecentOutcomes<TKey, T>(int capacity, ForgottenSerials forgotten, IComparer<TKey>? comparer = null)
+internal sealed class RecentOutcomes<TKey, T>(int capacity, ForgottenSerials forgotten)
     where TKey : notnull
     where T : class, IPastTransaction<TKey>
 {
-    private readonly SortedDictionary<TKey, List<T>> _byKey = new(comparer);
+    private readonly Dictionary<TKey, List<T>> _byKey = [];
     private readonly Queue<T> _order = new();
 
     /// <summary>The number of transactions.</summary>

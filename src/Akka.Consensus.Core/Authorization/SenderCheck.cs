@@ -1,5 +1,6 @@
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.AtomicCommit.ThreePhase;
 
 namespace Akka.Consensus.Core.Authorization;
@@ -55,9 +56,9 @@ internal static class SenderCheck
     /// </summary>
     private static bool IsOfParticipant(string name, IMessage message) => message switch
     {
-        Voted or ProposeVote or Acknowledged or NeedDecision or Decide or Unknown or PreCommit or PreCommitAcknowledged or StateReport =>
-            ((ITransactionMessage)message).Transaction.Participants.Contains(name),
-        Waiting => true,
+        Voted or ProposeVote or Acknowledged or NeedDecision or Decide or Unknown or PreCommit or PreCommitAcknowledged or StateReport
+            or Preparing or Wound => ((ITransactionMessage)message).Transaction.Participants.Contains(name),
+        Waiting or ReceiptReport => true,
         _ => false,
     };
 }

@@ -15,7 +15,7 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 /// </remarks>
 internal class AcceptorRole : Acceptor, ITransactionHolder
 {
-    private readonly SortedDictionary<string, SortedDictionary<string, Value>> _bundles = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Dictionary<string, ProposeVote>> _bundles = new(StringComparer.Ordinal);
     private readonly Queue<string> _order = new();
     private readonly NodeId _self;
     private readonly CommitSettings _settings;
@@ -141,7 +141,10 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
         var votes = transaction.Participants.Select(p => VoteValue.InstanceOf(transaction, p))
             .Where(i => State.AcceptedIn(i)?.Ballot == Ballot.Zero).Select(i => new Proposal(i, State.AcceptedIn(i)!.Value.Value))
             .ToList();
-        effects.SendWhenDurable(new RoleAddress(Role.Coordinator, transaction.Coordinator.Value), new Collected(transaction, votes));
+        var bundle = _bundles.GetValueOrDefault(VoteValue.NameOf(transaction));
+        var details = votes.Select(vote => bundle?.GetValueOrDefault(vote.Instance.Part)?.Detail).OfType<VoteDetail>();
+        effects.SendWhenDurable(new RoleAddress(Role.Coordinator, transaction.Coordinator.Value),
+            new Collected(transaction, votes) { Details = [.. details] });
     }
 
     private void OnPrepare(TimeSpan now, RoleAddress from, PrepareVotes prepare, Effects effects)
@@ -233,7 +236,7 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
         }
 
         var box = BundleOf(instance.Name);
-        box[from.Name] = VoteValue.Of(vote.Vote, vote.Reason);
+        box[from.Name] = vote;
         if (vote.Vote != Vote.No
             && !transaction.Participants.All(p => box.ContainsKey(p)
                 || State.AcceptedIn(VoteValue.InstanceOf(transaction, p)) is not null))
@@ -244,10 +247,14 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
 
     private void StoreBundle(Transaction transaction, Effects effects)
     {
-        if (_bundles.Remove(VoteValue.NameOf(transaction), out var bundle)
-            && transaction.Participants.Where(bundle.ContainsKey).Select(p => new Proposal(VoteValue.InstanceOf(transaction, p), bundle[p]))
-                .Where(IsOpen).ToList() is [_, ..] votes)
+        var name = VoteValue.NameOf(transaction);
+        if (!_bundles.TryGetValue(name, out var bundle))
+            return;
+        var votes = transaction.Participants.Where(bundle.ContainsKey)
+            .Select(p => new Proposal(new InstanceId(name, p), VoteValue.Of(bundle[p].Vote, bundle[p].Reason))).Where(IsOpen).ToList();
+        if (votes.Count > 0)
             Store(transaction, votes, effects);
+        _bundles.Remove(name);
     }
 
     /// <summary>Whether the instance has had no promise or vote since this vote arrived.</summary>
@@ -261,11 +268,11 @@ internal class AcceptorRole : Acceptor, ITransactionHolder
         _votes.End(transaction, new VotesEnded(name, transaction.SerialNumber, decision, reason), effects);
     }
 
-    private SortedDictionary<string, Value> BundleOf(string name)
+    private Dictionary<string, ProposeVote> BundleOf(string name)
     {
         if (_bundles.TryGetValue(name, out var known))
             return known;
-        var box = new SortedDictionary<string, Value>(StringComparer.Ordinal);
+        var box = new Dictionary<string, ProposeVote>(StringComparer.Ordinal);
         _bundles.Add(name, box);
         _order.Enqueue(name);
         if (_order.Count > _settings.MaxActive)

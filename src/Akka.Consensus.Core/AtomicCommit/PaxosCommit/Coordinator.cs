@@ -202,6 +202,8 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
 
     private void OnCollected(NodeId from, Collected collected)
     {
+        foreach (var detail in collected.Details)
+            AddDetail(detail);
         foreach (var (instance, value) in collected.Votes)
         {
             if (!_voters.TryGetValue(instance, out var voters))
@@ -217,6 +219,7 @@ internal class Coordinator(NodeId self, Transaction transaction, CommitSettings 
     {
         // Before a takeover, only the participant itself can have proposed a no.
         var (instance, no) = _chosen.FirstOrDefault(chosen => !VoteValue.IsPrepared(chosen.Value));
+        Objector = instance.Part;
         if (no is not null)
             Decide(now, AtomicCommit.Decision.Abort, VoteValue.ReasonOf(no), effects, informed: _tookOverAt is null ? instance.Part : null);
         else if (_chosen.Count == Transaction.Participants.Length)

@@ -18,10 +18,14 @@ namespace Akka.Consensus.Core.AtomicCommit.PaxosCommit;
 //   leftovers acceptor that has kept votes for too long --NeedDecision--> the transaction's coordinator, and that of its own node
 
 /// <summary>Phase 2a of ballot 0: a participant proposes its own vote.</summary>
-internal sealed record ProposeVote(Transaction Transaction, Vote Vote, string? Reason) : ITransactionMessage;
+internal sealed record ProposeVote(Transaction Transaction, Vote Vote, string? Reason, VoteDetail? Detail = null) : ITransactionMessage;
 
 /// <summary>Phase 2b of ballot 0: the acceptor has durably accepted these votes.</summary>
-internal sealed record Collected(Transaction Transaction, IReadOnlyList<Proposal> Votes) : ITransactionMessage;
+internal sealed record Collected(Transaction Transaction, IReadOnlyList<Proposal> Votes) : ITransactionMessage
+{
+    /// <summary>The details of the votes that have just been accepted.</summary>
+    public IReadOnlyList<VoteDetail> Details { get; init; } = [];
+}
 
 /// <summary>Phase 1a, for the instances of one transaction. At ballot 0 it only registers the transaction.</summary>
 internal sealed record PrepareVotes(Transaction Transaction, SinglePaxos.Prepare Prepare) : ITransactionMessage;

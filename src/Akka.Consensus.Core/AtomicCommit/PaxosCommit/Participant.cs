@@ -24,8 +24,9 @@ internal class Participant(string name, Transaction transaction, Operation opera
     /// <inheritdoc/>
     public override void SendVote(Vote vote, string? reason, Effects effects)
     {
+        var proposal = new ProposeVote(Transaction, vote, reason, Detail);
         foreach (var acceptor in Transaction.Acceptors)
-            effects.SendWhenDurable(new RoleAddress(Role.CommitAcceptor, acceptor.Value), new ProposeVote(Transaction, vote, reason));
+            effects.SendWhenDurable(new RoleAddress(Role.CommitAcceptor, acceptor.Value), proposal);
     }
 
     /// <summary>

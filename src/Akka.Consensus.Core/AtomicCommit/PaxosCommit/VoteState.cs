@@ -17,7 +17,7 @@ internal class VoteState : AcceptorState
         : base((int)Math.Min(MinGarbage, 8L * settings.MaxOutcomes))
     {
         _forgotten = new ForgottenSerials();
-        _ended = new RecentOutcomes<string, VotesEnded>(settings.MaxOutcomes, _forgotten, StringComparer.Ordinal);
+        _ended = new RecentOutcomes<string, VotesEnded>(settings.MaxOutcomes, _forgotten);
     }
 
     /// <summary>The transactions with stored promises or votes.</summary>

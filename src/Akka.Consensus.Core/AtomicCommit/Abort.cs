@@ -1,0 +1,23 @@
+namespace Akka.Consensus.Core.AtomicCommit;
+
+/// <summary>What a client knows about an abort.</summary>
+/// <param name="Cause">Its cause.</param>
+/// <param name="Participant">The position of the participant that caused it; null if none is known.</param>
+/// <param name="Reason">The text for the caller.</param>
+internal sealed record Abort(AbortCause Cause, int? Participant, string Reason)
+{
+    /// <summary>Begins the reason of every abort at a deadline, in all releases.</summary>
+    public const string NoVote = "no vote in time from ";
+
+    /// <summary>Voters store only the reason, so a missing vote is recognized by its text.</summary>
+    public static Abort Of(Transaction transaction, Outcome outcome)
+    {
+        var (participants, reason) = (transaction.Participants, outcome.Reason ?? "a participant could not take part");
+        if (outcome.Details is [{ Cause: not AbortCause.None } no] && no.Participant < participants.Length)
+            return new Abort(no.Cause, no.Participant, reason);
+        if (!reason.StartsWith(NoVote, StringComparison.Ordinal))
+            return new Abort(AbortCause.None, Participant: null, reason);
+        var missing = participants.ToList().FindIndex(name => $"{reason}, ".StartsWith($"{NoVote}{name}, ", StringComparison.Ordinal));
+        return new Abort(AbortCause.Timeout, missing < 0 ? null : missing, reason);
+    }
+}

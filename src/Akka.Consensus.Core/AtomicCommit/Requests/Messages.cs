@@ -1,0 +1,49 @@
+namespace Akka.Consensus.Core.AtomicCommit.Requests;
+
+// A request is carried out by attempts. Each attempt is an ordinary transaction, whose Run and Prepare carry a RequestTag.
+//
+//   waiting   coordinator --Prepare, resent--> participant --Preparing--> coordinator
+//   wound     participant where an older request waits --Wound--> the holder's participants       one that has not voted votes no
+//   lookup    client --GetReceipt--> any voter --ReceiptQuery--> participant --ReceiptReport--> voter --ReceiptReport--> client
+
+/// <summary>Identifies the request to which an attempt belongs.</summary>
+/// <param name="Key">A hash of the request's id.</param>
+/// <param name="Digest">A hash of its participants and operations.</param>
+/// <param name="Timestamp">Its priority: a lower one is older, and goes first. All attempts of one call have the same.</param>
+/// <param name="IsRepeatable">Whether the caller has chosen the id, and so may repeat the request.</param>
+/// <param name="HadConflict">Whether a conflict has aborted an earlier attempt.</param>
+internal sealed record RequestTag(UInt128 Key, ulong Digest, long Timestamp, bool IsRepeatable, bool HadConflict = false)
+{
+    public bool IsSound => Command.IsInRange(Timestamp);
+}
+
+/// <summary>The participant is alive, and has the operation. Its vote may still be missing.</summary>
+internal sealed record Preparing(Transaction Transaction) : ITransactionMessage;
+
+/// <summary>An older request waits for this attempt.</summary>
+internal sealed record Wound(Transaction Transaction) : ITransactionMessage;
+
+/// <summary>Asks a voter to fetch what a participant remembers of a request.</summary>
+/// <param name="Client">The client.</param>
+/// <param name="Number">The number of the client's message.</param>
+/// <param name="Participant">The participant.</param>
+/// <param name="Key">See <see cref="RequestTag.Key"/>.</param>
+/// <param name="IsFenced">Whether the client relies on a missing receipt. Then a former instance must not answer.</param>
+internal sealed record GetReceipt(ClientId Client, long Number, string Participant, UInt128 Key, bool IsFenced)
+    : CoordinatorRequest(Client, Number)
+{
+    /// <inheritdoc/>
+    public override bool IsSound => base.IsSound && Support.PlainText.IsValid(Participant, Transaction.MaxNameLength);
+}
+
+/// <summary>A <see cref="GetReceipt"/> on its way from the voter to the participant.</summary>
+internal sealed record ReceiptQuery(ClientId Client, long Number, UInt128 Key, bool IsFenced) : IMessage;
+
+/// <summary>A participant's receipt; null if it has none, and is not in doubt about the request either.</summary>
+internal sealed record ReceiptReport(ClientId Client, long Number, Receipt? Receipt) : IReply;
+
+/// <summary>A participant's reminder to wound the younger holders for which requests still wait.</summary>
+internal sealed record WoundsDue : IMessage;
+
+/// <summary>A participant's reminder to store the forgotten transactions that no later vote has stored.</summary>
+internal sealed record ForgettingDue : IMessage;

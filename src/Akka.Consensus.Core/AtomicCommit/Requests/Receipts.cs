@@ -1,0 +1,94 @@
+namespace Akka.Consensus.Core.AtomicCommit.Requests;
+
+/// <summary>A participant's record of a request that was committed, or that it has refused.</summary>
+/// <param name="Key">See <see cref="RequestTag.Key"/>.</param>
+/// <param name="Digest">See <see cref="RequestTag.Digest"/>.</param>
+/// <param name="IsRepeatable">See <see cref="RequestTag.IsRepeatable"/>.</param>
+/// <param name="At">When the participant learned the outcome, on its wall clock.</param>
+/// <param name="Result">The participant's result; null for none.</param>
+/// <param name="Refusal">The reason for the refusal; null for a commit.</param>
+internal sealed record Receipt(UInt128 Key, ulong Digest, bool IsRepeatable, TimeSpan At, Operation? Result, string? Refusal)
+{
+    /// <summary>About the stored size, in bytes.</summary>
+    public int Size => 48 + (Result is null ? 0 : 16 + Result.Manifest.Length + Result.Content.Length) + (Refusal?.Length ?? 0);
+}
+
+/// <summary>
+/// The receipts of one participant. That of a repeatable request stays for the whole retention, however many follow it. Any other is only
+/// needed by a call that has lost its results in a failover, so it may be dropped earlier. Not thread-safe.
+/// </summary>
+internal class Receipts(CommitSettings settings)
+{
+    private const int MaxUnrepeatableBytes = 1024 * 1024;
+
+    private readonly Dictionary<UInt128, Receipt> _byKey = [];
+    private readonly Pool _repeatable = new();
+    private readonly Pool _others = new();
+
+    // Ordered by time, so that a receipt from a clock that was far ahead does not keep all later ones.
+    private sealed class Pool : PriorityQueue<Receipt, TimeSpan>
+    {
+        public long Bytes { get; set; }
+    }
+
+    public int Count => _byKey.Count;
+
+    public IEnumerable<Receipt> Items =>
+        _repeatable.UnorderedItems.Concat(_others.UnorderedItems).Select(item => item.Element).Where(IsCurrent);
+
+    public virtual Receipt? Find(UInt128 key) => _byKey.GetValueOrDefault(key);
+
+    /// <summary>Whether a further repeatable request may begin.</summary>
+    public bool HasRoom(TimeSpan wallClock)
+    {
+        Expire(wallClock);
+        return _repeatable.Bytes < settings.MaxReceiptBytes;
+    }
+
+    public void Add(Receipt receipt)
+    {
+        Restore(receipt);
+        Expire(receipt.At);
+    }
+
+    /// <summary>Replaces all receipts by those of a checkpoint.</summary>
+    public void Restore(IEnumerable<Receipt> kept)
+    {
+        _byKey.Clear();
+        _repeatable.Clear();
+        _others.Clear();
+        _repeatable.Bytes = _others.Bytes = 0;
+        foreach (var receipt in kept)
+            Restore(receipt);
+    }
+
+    protected virtual bool HasExpired(Receipt receipt, TimeSpan wallClock) => wallClock - receipt.At > settings.IdRetention;
+
+    private void Restore(Receipt receipt)
+    {
+        var pool = receipt.IsRepeatable ? _repeatable : _others;
+        _byKey[receipt.Key] = receipt;
+        pool.Enqueue(receipt, receipt.At);
+        pool.Bytes += receipt.Size;
+    }
+
+    private void Expire(TimeSpan wallClock)
+    {
+        while (_repeatable.Bytes > Math.Min(settings.MinReceiptBytes, settings.MaxReceiptBytes / 2)
+            && HasExpired(_repeatable.Peek(), wallClock))
+            DropOldest(_repeatable);
+        while (_others.Bytes > MaxUnrepeatableBytes || (_others.Count > 0 && HasExpired(_others.Peek(), wallClock)))
+            DropOldest(_others);
+    }
+
+    private void DropOldest(Pool pool)
+    {
+        var oldest = pool.Dequeue();
+        pool.Bytes -= oldest.Size;
+        if (IsCurrent(oldest))
+            _byKey.Remove(oldest.Key);
+    }
+
+    // A replay can meet an id again that had expired in between.
+    private bool IsCurrent(Receipt receipt) => ReferenceEquals(_byKey.GetValueOrDefault(receipt.Key), receipt);
+}

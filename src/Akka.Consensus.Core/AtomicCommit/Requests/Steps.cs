@@ -1,0 +1,32 @@
+namespace Akka.Consensus.Core.AtomicCommit.Requests;
+
+/// <summary>What an <see cref="Execution"/> asks its shell to do next, or how it has ended.</summary>
+internal abstract record Step
+{
+    /// <summary>After the delay, run a new transaction with a new id, and report with <see cref="Execution.OnOutcome"/>.</summary>
+    /// <param name="Request">For <see cref="Run.Request"/>.</param>
+    /// <param name="MaxSilence">For <see cref="Run.MaxSilence"/>.</param>
+    /// <param name="Delay">The pause before it.</param>
+    public sealed record Attempt(RequestTag Request, TimeSpan MaxSilence, TimeSpan Delay) : Step;
+
+    /// <summary>Send a <see cref="GetReceipt"/> for each participant, and report with <see cref="Execution.OnReceipts"/>.</summary>
+    public sealed record Lookup(TimeSpan Timeout, bool IsFenced) : Step;
+
+    /// <summary>The request was committed. A participant whose result is not known is missing.</summary>
+    public sealed record Committed(IReadOnlyDictionary<int, Operation?> Results) : Step;
+
+    /// <summary>The request has had no effect.</summary>
+    public sealed record Aborted(Abort Abort) : Step;
+
+    /// <summary>The request may have been committed, or may still be.</summary>
+    public sealed record InDoubt : Step;
+
+    /// <summary>The outcome of the last attempt is lost.</summary>
+    public sealed record Forgotten : Step;
+
+    /// <summary>A participant remembers the id with other operations.</summary>
+    public sealed record Mismatch : Step;
+
+    /// <summary>No participant remembers the request. Only after <see cref="Execution.Find"/>.</summary>
+    public sealed record NotFound : Step;
+}
