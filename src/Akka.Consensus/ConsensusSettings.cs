@@ -109,6 +109,9 @@ public sealed class ConsensusSettings
             RetryInterval = Positive(config, "transactions.retry-interval"),
             SuspicionTimeout = Positive(config, "transactions.suspicion-timeout"),
             MaxActive = AtLeastOne(config, "transactions.max-active"),
+            MaxQueued = AtLeastOne(config, "transactions.max-waiting"),
+            IdRetention = Positive(config, "transactions.id-retention"),
+            MaxReceiptBytes = Bytes(config, "transactions.max-id-memory"),
             MaxAnswerDelay = new[] { new CommitSettings().MaxAnswerDelay, RequestTimeout / 2 }.Min(),
             OperatorSecret = Limits.OperatorSecret,
         };

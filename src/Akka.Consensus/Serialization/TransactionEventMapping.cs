@@ -16,14 +16,10 @@ internal static class TransactionEventMapping
         RoundsReserved reserved => new Proto.TransactionEvent { RoundsReserved = reserved.Round },
         CoordinatorCheckpoint kept => new Proto.TransactionEvent { CoordinatorsKept = Write(kept) },
         Prepared prepared => new Proto.TransactionEvent { Prepared = Write(prepared) },
-        Refused refused => new Proto.TransactionEvent
-        {
-            Refused = Write(new TransactionResult(refused.Id, refused.Nonce, refused.Serial, Decision.Abort,
-            refused.Reason))
-        },
+        Refused refused => new Proto.TransactionEvent { Refused = Write(refused) },
         BranchDecided decided => new Proto.TransactionEvent
         {
-            BranchDecided = new Proto.BranchDecision { Id = decided.Id.Value, Decision = (int)decided.Decision },
+            BranchDecided = new Proto.BranchDecision { Id = decided.Id.Value, Decision = (int)decided.Decision, AtTicks = decided.At.Ticks },
         },
         BranchFinished finished => new Proto.TransactionEvent { BranchFinished = finished.Id.Value },
         BranchForgotten forgotten => new Proto.TransactionEvent { BranchForgotten = forgotten.Id.Value },
@@ -71,10 +67,15 @@ internal static class TransactionEventMapping
             CommandMapping.FromProto(CommandMapping.Whole(stored.VotesPromised.Instances).Ballot),
                 RegisterMapping.FromProto(stored.VotesPromised.Instances.Instances_)),
         Body.Prepared => new Prepared(TransactionMapping.FromProto(stored.Prepared.Transaction),
-            TransactionMapping.FromProto(stored.Prepared.Operation), stored.Prepared.IsReadOnly),
+            TransactionMapping.FromProto(stored.Prepared.Operation), stored.Prepared.IsReadOnly,
+            RequestMapping.FromProto(stored.Prepared.Request), RequestMapping.FromProto(stored.Prepared.Result))
+        {
+            Forgotten = stored.Prepared.Forgotten.Select(id => new TransactionId(id)).ToArray(),
+        },
         Body.Refused => new Refused(new TransactionId(stored.Refused.Id), (long)stored.Refused.Nonce, FromProto(stored.Refused.Serial),
-            stored.Refused.Reason),
-        Body.BranchDecided => new BranchDecided(new TransactionId(stored.BranchDecided.Id), (Decision)stored.BranchDecided.Decision),
+            stored.Refused.Reason, RequestMapping.FromProto(stored.Refused.Receipt)),
+        Body.BranchDecided => new BranchDecided(new TransactionId(stored.BranchDecided.Id), (Decision)stored.BranchDecided.Decision,
+            TimeSpan.FromTicks(stored.BranchDecided.AtTicks)),
         Body.BranchFinished => new BranchFinished(new TransactionId(stored.BranchFinished)),
         Body.BranchForgotten => new BranchForgotten(new TransactionId(stored.BranchForgotten)),
         Body.Changed => new Changed(TransactionMapping.FromProto(stored.Changed)),
@@ -88,7 +89,17 @@ internal static class TransactionEventMapping
         Transaction = TransactionMapping.ToProto(prepared.Transaction),
         Operation = TransactionMapping.ToProto(prepared.Operation),
         IsReadOnly = prepared.IsReadOnly,
+        Request = RequestMapping.ToProto(prepared.Request),
+        Result = RequestMapping.ToProto(prepared.Result),
+        Forgotten = { prepared.Forgotten.Select(id => id.Value) },
     };
+
+    private static Proto.EndedTransaction Write(Refused refused)
+    {
+        var proto = Write(new TransactionResult(refused.Id, refused.Nonce, refused.Serial, Decision.Abort, refused.Reason));
+        proto.Receipt = RequestMapping.ToProto(refused.Receipt);
+        return proto;
+    }
 
     private static Proto.DecidedCommit Write(CommitDecided decided)
     {
@@ -137,6 +148,7 @@ internal static class TransactionEventMapping
         {
             State = kept.State is { } state ? TransactionMapping.ToProto(state) : null,
             IsVerified = kept.IsVerified,
+            Receipts = { kept.Receipts.Select(RequestMapping.ToProto) },
         };
         proto.Branches.AddRange(kept.Branches.Select(Write));
         proto.Ended.AddRange(kept.Ended.Select(Write));
@@ -148,7 +160,10 @@ internal static class TransactionEventMapping
     private static ParticipantCheckpoint FromProto(Proto.KeptParticipant proto) =>
         new([.. proto.Branches.Select(FromProto)], [.. proto.Ended.Select(FromProto)],
         [.. proto.Left.Select(LeftFrom)], [.. proto.Forgotten.Select(FromProto)], proto.State is { } state
-            ? TransactionMapping.FromProto(state) : null, proto.IsVerified);
+            ? TransactionMapping.FromProto(state) : null, proto.IsVerified)
+        {
+            Receipts = proto.Receipts.Select(receipt => RequestMapping.FromProto(receipt)).ToArray(),
+        };
 
     private static Proto.BranchSnapshot Write(BranchSnapshot branch)
     {
@@ -158,6 +173,8 @@ internal static class TransactionEventMapping
             Operation = TransactionMapping.ToProto(branch.Operation),
             State = (int)branch.State,
             IsReadOnly = branch.IsReadOnly,
+            Request = RequestMapping.ToProto(branch.Request),
+            Result = RequestMapping.ToProto(branch.Result),
         };
         if (branch.Decision is { } decision)
             proto.Decision = (int)decision;
@@ -166,7 +183,7 @@ internal static class TransactionEventMapping
 
     private static BranchSnapshot FromProto(Proto.BranchSnapshot proto) => new(TransactionMapping.FromProto(proto.Transaction),
         TransactionMapping.FromProto(proto.Operation), (BranchState)proto.State, proto.HasDecision ? (Decision)proto.Decision : null,
-        proto.IsReadOnly);
+        proto.IsReadOnly, RequestMapping.FromProto(proto.Request), RequestMapping.FromProto(proto.Result));
 
     private static Proto.KeptVotes Write(VotesCheckpoint kept)
     {

@@ -1,6 +1,7 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.AtomicCommit.ThreePhase;
 using Google.Protobuf;
 using Body = Akka.Consensus.Serialization.Proto.TransactionMessage.BodyOneofCase;
@@ -15,17 +16,32 @@ internal static class TransactionMapping
     {
         to.Transaction = message switch
         {
+            Run { Request: { } request } run => new Proto.TransactionMessage
+            {
+                RunAttempt = new() { Run = Write(run), Request = RequestMapping.ToProto(request), MaxSilenceTicks = run.MaxSilence.Ticks },
+            },
+            Prepare { Request: { } request } part => new Proto.TransactionMessage
+            {
+                PrepareAttempt = new() { Prepare = ToProto(part.Transaction, part.Operation), Request = RequestMapping.ToProto(request) },
+            },
+            Preparing preparing => new Proto.TransactionMessage { Preparing = ToProto(preparing.Transaction) },
+            Wound wound => new Proto.TransactionMessage { Wound = ToProto(wound.Transaction) },
+            GetReceipt get => new Proto.TransactionMessage { GetReceipt = RequestMapping.ToProto(get) },
+            ReceiptQuery query => new Proto.TransactionMessage { ReceiptQuery = RequestMapping.ToProto(query) },
+            ReceiptReport report => new Proto.TransactionMessage { ReceiptReport = RequestMapping.ToProto(report) },
             Run run => new Proto.TransactionMessage { Run = Write(run) },
             Ask ask => new Proto.TransactionMessage { Ask = Write(ask) },
             Outcome outcome => new Proto.TransactionMessage { Outcome = Write(outcome) },
-            TakeSerial take =>
-                new Proto.TransactionMessage { TakeSerial = new Proto.SerialRequest { Client = take.Client.Value, Number = take.Number } },
+            TakeSerial take => new Proto.TransactionMessage
+            {
+                TakeSerial = new() { Client = take.Client.Value, Number = take.Number, IsBlock = take.IsBlock },
+            },
             SerialTaken taken => new Proto.TransactionMessage { SerialTaken = Write(taken) },
             OutcomeForgotten forgotten => new Proto.TransactionMessage { OutcomeForgotten = forgotten.Number },
             IdInUse used => new Proto.TransactionMessage { IdInUse = used.Number },
             UnderWay underWay => new Proto.TransactionMessage { UnderWay = underWay.Number },
             Prepare prepare => new Proto.TransactionMessage { Prepare = ToProto(prepare.Transaction, prepare.Operation) },
-            Voted voted => new Proto.TransactionMessage { Voted = Write(voted.Transaction, voted.Vote, voted.Reason) },
+            Voted voted => new Proto.TransactionMessage { Voted = Write(voted.Transaction, voted.Vote, voted.Reason, voted.Detail) },
             Decide decide => new Proto.TransactionMessage { Decide = Write(decide) },
             HandedOver handed => new Proto.TransactionMessage
             {
@@ -38,7 +54,7 @@ internal static class TransactionMapping
             Unknown unknown => new Proto.TransactionMessage { Unknown = ToProto(unknown.Transaction) },
             NeverBegun never => new Proto.TransactionMessage { NeverBegun = ToProto(never.Transaction) },
             Waiting waiting => new Proto.TransactionMessage { Waiting = waiting.Id.Value },
-            ProposeVote vote => new Proto.TransactionMessage { ProposeVote = Write(vote.Transaction, vote.Vote, vote.Reason) },
+            ProposeVote vote => new Proto.TransactionMessage { ProposeVote = Write(vote.Transaction, vote.Vote, vote.Reason, vote.Detail) },
             Collected collected => new Proto.TransactionMessage { Collected = Write(collected) },
             ForgetVotes forget => new Proto.TransactionMessage { ForgetVotes = Write(forget) },
             PrepareVotes prepare => new Proto.TransactionMessage
@@ -65,24 +81,38 @@ internal static class TransactionMapping
 
     public static IMessage Read(Proto.TransactionMessage from) => from.BodyCase switch
     {
-        Body.Run => new Run(new ClientId(from.Run.Client), from.Run.Number, FromProto(from.Run.Transaction),
-            [.. from.Run.Operations.Select(FromProto)],
-            from.Run.HasTimeoutTicks ? TimeSpan.FromTicks(from.Run.TimeoutTicks) : TimeSpan.MaxValue),
+        Body.Run => Read(from.Run),
+        Body.RunAttempt => Read(from.RunAttempt.Run) with
+        {
+            Request = RequestMapping.FromProto(from.RunAttempt.Request),
+            MaxSilence = TimeSpan.FromTicks(from.RunAttempt.MaxSilenceTicks),
+        },
+        Body.PrepareAttempt => new Prepare(FromProto(from.PrepareAttempt.Prepare.Transaction),
+            FromProto(from.PrepareAttempt.Prepare.Operation), RequestMapping.FromProto(from.PrepareAttempt.Request)),
+        Body.Preparing => new Preparing(FromProto(from.Preparing)),
+        Body.Wound => new Wound(FromProto(from.Wound)),
+        Body.GetReceipt => RequestMapping.FromProto(from.GetReceipt),
+        Body.ReceiptQuery => RequestMapping.FromProto(from.ReceiptQuery),
+        Body.ReceiptReport => RequestMapping.FromProto(from.ReceiptReport),
         Body.Ask => new Ask(new ClientId(from.Ask.Client), from.Ask.Number, FromProto(from.Ask.Transaction))
         {
             NonParticipants = [.. from.Ask.NonParticipants],
         },
         Body.Outcome => new Outcome(from.Outcome.Number, from.Outcome.HasDecision ? (Decision)from.Outcome.Decision : null,
-            from.Outcome.HasReason ? from.Outcome.Reason : null),
-        Body.TakeSerial => new TakeSerial(new ClientId(from.TakeSerial.Client), from.TakeSerial.Number),
+            from.Outcome.HasReason ? from.Outcome.Reason : null)
+        {
+            Details = RequestMapping.FromProto(from.Outcome.Details),
+        },
+        Body.TakeSerial => new TakeSerial(new ClientId(from.TakeSerial.Client), from.TakeSerial.Number, from.TakeSerial.IsBlock),
         Body.SerialTaken =>
             new SerialTaken(from.SerialTaken.Number, from.SerialTaken.Serial, new NodeId(from.SerialTaken.Coordinator),
-            [.. from.SerialTaken.Voters.Select(v => new NodeId(v))]),
+            [.. from.SerialTaken.Voters.Select(v => new NodeId(v))], from.SerialTaken.Following),
         Body.OutcomeForgotten => new OutcomeForgotten(from.OutcomeForgotten),
         Body.IdInUse => new IdInUse(from.IdInUse),
         Body.UnderWay => new UnderWay(from.UnderWay),
         Body.Prepare => new Prepare(FromProto(from.Prepare.Transaction), FromProto(from.Prepare.Operation)),
-        Body.Voted => new Voted(FromProto(from.Voted.Transaction), (Vote)from.Voted.Vote, ReasonOf(from.Voted)),
+        Body.Voted => new Voted(FromProto(from.Voted.Transaction), (Vote)from.Voted.Vote, ReasonOf(from.Voted),
+            RequestMapping.FromProto(from.Voted.Detail)),
         Body.Decide => new Decide(FromProto(from.Decide.Transaction), (Decision)from.Decide.Decision)
         {
             IsLegacy = !from.Decide.AcknowledgesAborts,
@@ -97,8 +127,12 @@ internal static class TransactionMapping
         Body.NeverBegun => new NeverBegun(FromProto(from.NeverBegun)),
         Body.Waiting => new Waiting(new TransactionId(from.Waiting)),
         Body.ProposeVote =>
-            new ProposeVote(FromProto(from.ProposeVote.Transaction), (Vote)from.ProposeVote.Vote, ReasonOf(from.ProposeVote)),
-        Body.Collected => new Collected(FromProto(from.Collected.Transaction), RegisterMapping.Proposals(from.Collected.Votes)),
+            new ProposeVote(FromProto(from.ProposeVote.Transaction), (Vote)from.ProposeVote.Vote, ReasonOf(from.ProposeVote),
+                RequestMapping.FromProto(from.ProposeVote.Detail)),
+        Body.Collected => new Collected(FromProto(from.Collected.Transaction), RegisterMapping.Proposals(from.Collected.Votes))
+        {
+            Details = RequestMapping.FromProto(from.Collected.Details),
+        },
         Body.ForgetVotes => new ForgetVotes(FromProto(from.ForgetVotes.Transaction), from.ForgetVotes.IsUnknown
             ? null : (Decision)from.ForgetVotes.Decision,
             from.ForgetVotes.HasReason ? from.ForgetVotes.Reason : null),
@@ -163,6 +197,9 @@ internal static class TransactionMapping
         Content = UnsafeByteOperations.UnsafeWrap(operation.Content.Bytes),
     };
 
+    private static Run Read(Proto.RunTransaction run) => new(new ClientId(run.Client), run.Number, FromProto(run.Transaction),
+        [.. run.Operations.Select(FromProto)], run.HasTimeoutTicks ? TimeSpan.FromTicks(run.TimeoutTicks) : TimeSpan.MaxValue);
+
     private static Proto.RunTransaction Write(Run run)
     {
         var proto = new Proto.RunTransaction
@@ -187,7 +224,7 @@ internal static class TransactionMapping
 
     private static Proto.TransactionOutcome Write(Outcome outcome)
     {
-        var proto = new Proto.TransactionOutcome { Number = outcome.Number };
+        var proto = new Proto.TransactionOutcome { Number = outcome.Number, Details = { outcome.Details.Select(RequestMapping.ToProto) } };
         if (outcome.Decision is { } decision)
             proto.Decision = (int)decision;
         if (outcome.Reason is { } reason)
@@ -195,9 +232,10 @@ internal static class TransactionMapping
         return proto;
     }
 
-    private static Proto.TransactionVote Write(Transaction transaction, Vote vote, string? reason)
+    private static Proto.TransactionVote Write(Transaction transaction, Vote vote, string? reason, VoteDetail? detail)
     {
         var proto = new Proto.TransactionVote { Transaction = ToProto(transaction), Vote = (int)vote };
+        proto.Detail = RequestMapping.ToProto(detail);
         if (reason is not null)
             proto.Reason = reason;
         return proto;
@@ -228,6 +266,7 @@ internal static class TransactionMapping
     private static Proto.SerialAnswer Write(SerialTaken taken)
     {
         var proto = new Proto.SerialAnswer { Number = taken.Number, Serial = taken.Serial, Coordinator = taken.Coordinator.Value };
+        proto.Following = taken.Following;
         proto.Voters.AddRange(taken.Voters.Select(v => v.Value));
         return proto;
     }
@@ -284,5 +323,6 @@ internal static class TransactionMapping
     {
         Transaction = ToProto(collected.Transaction),
         Votes = RegisterMapping.ToProto(null, collected.Votes),
+        Details = { collected.Details.Select(RequestMapping.ToProto) },
     };
 }

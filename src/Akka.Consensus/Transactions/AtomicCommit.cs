@@ -11,7 +11,7 @@ using Akka.Consensus.Core.Client;
 namespace Akka.Consensus.Transactions;
 
 /// <summary>Transactions for an ActorSystem that is a member of the cluster.</summary>
-public sealed class AtomicCommit : IAtomicCommit, IExtension
+public sealed partial class AtomicCommit : IAtomicCommit, IExtension
 {
     private const string NeedsVoters = "Transactions need embedded voters, which run in the same Akka cluster as the participants.";
 
@@ -36,6 +36,7 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
         if (!system.Settings.HasCluster)
             throw new ConsensusConfigurationException($"{NeedsVoters} This ActorSystem has no cluster. Set akka.actor.provider = cluster.");
         _requests = Requests.Get(system);
+        _serials = new SerialBlocks(FetchSerialsAsync);
     }
 
     private sealed record Preference(NodeId Voter, TimeSpan Until);
@@ -61,11 +62,15 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
     {
         var transaction = inDoubt.Transaction;
         timeout = Durations.Answer(timeout, _requests.Settings.RequestTimeout, nameof(timeout));
+        var execution = inDoubt.Request is null ? null : NewExecution(inDoubt.Request, timeout);
         try
         {
             var reply = await _requests.AskAsync((client, number) =>
                 QuestionsAbout(transaction, new Ask(client, number, transaction)), timeout, cancellationToken).ConfigureAwait(false);
-            return await ExplainAsync(transaction, OutcomeOf(transaction, reply), cancellationToken).ConfigureAwait(false);
+            if (inDoubt.Request is not { } request)
+                return await ExplainAsync(transaction, OutcomeOf(transaction, reply), cancellationToken).ConfigureAwait(false);
+            var step = execution!.OnOutcome(Clock.Now, transaction, reply);
+            return OutcomeOf(request, await LookUpAsync(request, execution, step, cancellationToken).ConfigureAwait(false)) ?? inDoubt;
         }
         catch (ConsensusUnavailableException)
         {
@@ -81,12 +86,18 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
     internal async Task<TransactionOutcome> RunAsync(Transaction transaction, IReadOnlyList<Operation> operations,
         TimeSpan? timeout, CancellationToken cancellationToken)
     {
+        var outcome = await MeasureAsync(() => AskToRunAsync(transaction, operations, timeout, cancellationToken)).ConfigureAwait(false);
+        return await ExplainAsync(transaction, outcome, cancellationToken).ConfigureAwait(false);
+    }
+
+    internal async Task<TransactionOutcome> MeasureAsync(Func<Task<TransactionOutcome>> call)
+    {
         var (begun, label) = (Clock.Now, "failed");
         try
         {
-            var outcome = await AskToRunAsync(transaction, operations, timeout, cancellationToken).ConfigureAwait(false);
+            var outcome = await call().ConfigureAwait(false);
             label = outcome switch { Committed => "committed", Aborted => "aborted", InDoubt => "in_doubt", _ => "forgotten" };
-            return await ExplainAsync(transaction, outcome, cancellationToken).ConfigureAwait(false);
+            return outcome;
         }
         catch (OperationCanceledException)
         {
@@ -101,16 +112,17 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
 
     private async ValueTask<TransactionOutcome> ExplainAsync(Transaction transaction, TransactionOutcome outcome, CancellationToken stop)
     {
-        if (outcome is not Aborted aborted
-            || await NonParticipants.FindAsync(_consensus, transaction, aborted, stop).ConfigureAwait(false) is not [_, ..] found)
+        if (outcome is not Aborted { Kind: AbortKind.Timeout }
+            || await NonParticipants.FindAsync(_consensus, transaction, stop).ConfigureAwait(false) is not [_, ..] found)
             return outcome;
 
         // Otherwise the coordinator would repeat the abort to them without end. The outcome does not depend on its answer.
         Task told = _requests.AskAsync(To(transaction.Coordinator),
             (client, number) => new Ask(client, number, transaction) { NonParticipants = found }, _requests.Settings.RequestTimeout, stop);
         await told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return new Aborted($"The actor {found[0]} is not a participant. Derive it from TransactionalActor or ParticipantActor. "
-            + "If it only forwards to a participant, enlist that one, or start it with ParticipantActor.Supervised.");
+        var reason = $"The actor {found[0]} is not a participant. Derive it from TransactionalActor or ParticipantActor. "
+            + "If it only forwards to a participant, enlist that one, or start it with ParticipantActor.Supervised.";
+        return Aborted.Of(new Abort(AbortCause.Failed, transaction.Participants.IndexOf(found[0]), reason), transaction.Participants);
     }
 
     private async Task<TransactionOutcome> AskToRunAsync(Transaction transaction, IReadOnlyList<Operation> operations,
@@ -125,13 +137,15 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
                 .ConfigureAwait(false);
             return OutcomeOf(transaction, reply);
         }
-        catch (Exception unanswered)
-            when (unanswered is ConsensusOverloadedException or ConsensusUnavailableException or ObjectDisposedException)
+        catch (Exception unanswered) when (IsUnanswered(unanswered))
         {
             // The coordinator may still have received the request, or an earlier copy of it.
             return new InDoubt(transaction);
         }
     }
+
+    private static bool IsUnanswered(Exception failure) =>
+        failure is ConsensusOverloadedException or ConsensusUnavailableException or ObjectDisposedException;
 
     /// <summary>
     /// Assigns a new transaction its coordinator, its serial number and its acceptors. A voter that does not answer may have stopped
@@ -140,19 +154,25 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
     /// <exception cref="ConsensusUnavailableException">No voter is known yet, or none answers.</exception>
     /// <exception cref="ArgumentException">There are fewer voters than the options require.</exception>
     internal async Task<Transaction> PlaceAsync(TransactionId id, ImmutableArray<string> participants, TransactionOptions options,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken) =>
+        Place(id, participants, options, await TakeSerialAsync($"Transaction {id}", isBlock: false, cancellationToken).ConfigureAwait(false));
+
+    private static Transaction Place(TransactionId id, ImmutableArray<string> participants, TransactionOptions options, SerialTaken taken) =>
+        new(id, DrawNonce(), options.Protocol, taken.Coordinator, participants,
+            AcceptorsOf(options, taken.Coordinator, [.. taken.Voters.Order()]), taken.Serial);
+
+    private async Task<SerialTaken> TakeSerialAsync(string subject, bool isBlock, CancellationToken cancellationToken)
     {
         var candidates = Candidates();
         var timeout = _requests.Settings.RequestTimeout;
         var reply = await _requests.AskAsync((client, number) =>
-            [.. candidates.Select(c => new RequestTarget(To(c), new TakeSerial(client, number)))], timeout, cancellationToken)
+            [.. candidates.Select(c => new RequestTarget(To(c), new TakeSerial(client, number, isBlock)))], timeout, cancellationToken)
                 .ConfigureAwait(false);
-        var taken = reply as SerialTaken ?? throw new ConsensusUnavailableException($"Transaction {id} was not started. "
+        var taken = reply as SerialTaken ?? throw new ConsensusUnavailableException($"{subject} was not started. "
             + $"None of the voters {string.Join(", ", candidates)} responded within {Durations.Text(timeout)}.");
         if (taken.Coordinator != candidates[0])
             _preferred = new Preference(taken.Coordinator, Clock.Now + PreferenceDuration);
-        return new Transaction(id, DrawNonce(), options.Protocol, taken.Coordinator, participants,
-            AcceptorsOf(options, taken.Coordinator, [.. taken.Voters.Order()]), taken.Serial);
+        return taken;
     }
 
     /// <summary>
@@ -215,7 +235,7 @@ public sealed class AtomicCommit : IAtomicCommit, IExtension
     private static TransactionOutcome OutcomeOf(Transaction transaction, Core.IReply? reply) => reply switch
     {
         Outcome { Decision: Decision.Commit } => new Committed(),
-        Outcome { Decision: Decision.Abort } outcome => new Aborted(outcome.Reason ?? "a participant could not take part"),
+        Outcome { Decision: Decision.Abort } outcome => Aborted.Of(Abort.Of(transaction, outcome), transaction.Participants),
         OutcomeForgotten => new Forgotten(transaction.Id),
         IdInUse =>
             throw new InvalidOperationException($"The id {transaction.Id} was already used for another transaction. Never reuse an id."),

@@ -15,6 +15,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
 
     private readonly List<(string Participant, Operation Operation)> _parts = [];
     private bool _isBegun;
+    private bool _isRepeatable;
 
     public TransactionId Id => id;
 
@@ -97,8 +98,7 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
         ArgumentOutOfRangeException.ThrowIfEqual(timeout, TimeSpan.Zero);
         var limit = Durations.Wait(timeout, nameof(timeout));
         RequireOpen();
-        if (_parts.Count == 0)
-            throw new InvalidOperationException("No participant is enlisted. There is nothing to commit.");
+        RequireParticipant();
         _isBegun = true;
         Transaction transaction;
         try
@@ -114,6 +114,50 @@ internal sealed class AtomicTransaction(ExtendedActorSystem system, AtomicCommit
 
         Begun = new InDoubt(transaction);
         return await commit.RunAsync(transaction, [.. _parts.Select(p => p.Operation)], limit, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task<TransactionOutcome> ExecuteAsync(TimeSpan timeout, CancellationToken cancellationToken = default)
+    {
+        var (limit, request) = (LimitOf(timeout), CreateRequest());
+        if (!_isRepeatable)
+            RequireOpen();
+        (_isBegun, _isRepeatable) = (true, request.Tag.IsRepeatable);
+        try
+        {
+            return await commit.MeasureAsync(() => commit.ExecuteAsync(request, limit, begun => Begun = begun, cancellationToken))
+                .ConfigureAwait(false);
+        }
+        finally
+        {
+            _isBegun = Begun is not null;
+            _isRepeatable &= _isBegun;
+        }
+    }
+
+    public async Task<TransactionOutcome?> FindOutcomeAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        options.Id is null
+            ? throw new InvalidOperationException("Only a transaction with your own id can be found. Set TransactionOptions.Id.")
+            : await commit.FindOutcomeAsync(CreateRequest(), LimitOf(timeout), cancellationToken).ConfigureAwait(false);
+
+    private static TimeSpan LimitOf(TimeSpan timeout)
+    {
+        ArgumentOutOfRangeException.ThrowIfEqual(timeout, TimeSpan.Zero);
+        return Durations.Wait(timeout, nameof(timeout)) ?? TimeSpan.MaxValue;
+    }
+
+    private CallerRequest CreateRequest()
+    {
+        if (options.Protocol is not (CommitProtocol.TwoPhase or CommitProtocol.PaxosCommit))
+            throw new NotSupportedException($"The protocol {options.Protocol} supports only CommitAsync. Use PaxosCommit or TwoPhase.");
+        RequireParticipant();
+        return new CallerRequest(id, commit.Tags.Create(options.Id, _parts), [.. _parts.Select(p => p.Participant)],
+            [.. _parts.Select(p => p.Operation)], options);
+    }
+
+    private void RequireParticipant()
+    {
+        if (_parts.Count == 0)
+            throw new InvalidOperationException("No participant is enlisted. There is nothing to commit.");
     }
 
     /// <summary>The transaction with one more participant, and with the largest possible acceptors, to compute its maximum size.</summary>

@@ -15,7 +15,10 @@ public sealed record TransactionOptions
     /// </summary>
     public int? Failures { get; init; }
 
-    /// <summary>An id that the application chooses, and never uses again: up to 128 characters. Null for a random one.</summary>
+    /// <summary>
+    /// An id that the application chooses: up to 128 characters. Null for a random one. <see cref="IAtomicTransaction.ExecuteAsync"/>
+    /// takes effect once for each id. <see cref="IAtomicTransaction.CommitAsync"/> needs a new id each time.
+    /// </summary>
     public string? Id { get; init; }
 }
 
@@ -49,7 +52,7 @@ public interface IAtomicTransaction
     TransactionId Id { get; }
 
     /// <summary>
-    /// Identifies the transaction for <see cref="IAtomicCommit.ResolveAsync"/> if the wait for <see cref="CommitAsync"/> was cancelled. The
+    /// Identifies the transaction for <see cref="IAtomicCommit.ResolveAsync"/> if the wait for its outcome was cancelled. The
     /// transaction may have been committed, or may still be. Null until the commit has begun; then nothing was done.
     /// </summary>
     InDoubt? Begun { get; }
@@ -84,7 +87,37 @@ public interface IAtomicTransaction
     void EnlistSingleton(string name, object operation) =>
         throw new NotSupportedException($"{GetType()} does not implement {nameof(EnlistSingleton)}.");
 
-    /// <summary>Asks every participant to prepare. If all can, all commit; otherwise none does.</summary>
+    /// <summary>
+    /// Applies all operations or none, and returns the participants' results. Waits for conflicting transactions, and retries when a node
+    /// fails. With a <see cref="TransactionOptions.Id"/>, any member may repeat the call: once it is committed or refused, a repeat changes
+    /// nothing and returns that outcome, for at least <c>akka.consensus.transactions.id-retention</c> (ten minutes by default).
+    /// </summary>
+    /// <param name="timeout">How long to try; infinite for no limit. Zero is not allowed. The answer may take a few seconds longer.</param>
+    /// <param name="cancellationToken">Stops waiting. The transaction may still be committed: repeat it to learn its outcome.</param>
+    /// <exception cref="TransactionIdReusedException">A participant remembers the id with other operations.</exception>
+    /// <exception cref="ArgumentException">There are fewer voters than the options require; or the timeout is not positive.</exception>
+    /// <exception cref="ConsensusUnavailableException">No voter has responded in time. This call has had no effect.</exception>
+    /// <exception cref="ConsensusOverloadedException">Too many requests are in progress. This call has had no effect.</exception>
+    /// <exception cref="InvalidOperationException">The transaction has no participant, or has no id and was run before.</exception>
+    /// <exception cref="NotSupportedException">The protocol is three-phase commit, or a voter runs a release before 0.6.</exception>
+    /// <exception cref="ObjectDisposedException">The ActorSystem has terminated. This call has had no effect.</exception>
+    Task<TransactionOutcome> ExecuteAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType()} does not implement {nameof(ExecuteAsync)}.");
+
+    /// <summary>Returns the outcome of an earlier <see cref="ExecuteAsync"/> with the same id and operations, and runs nothing.</summary>
+    /// <param name="timeout">How long to wait for the participants.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>Null if no participant remembers a commit or a refusal. A call that is still running may yet commit.</returns>
+    /// <exception cref="TransactionIdReusedException">A participant remembers the id with other operations.</exception>
+    /// <exception cref="ConsensusUnavailableException">A participant is in doubt about the id, or has not responded in time.</exception>
+    /// <exception cref="InvalidOperationException">The transaction has no participant, or no id.</exception>
+    Task<TransactionOutcome?> FindOutcomeAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType()} does not implement {nameof(FindOutcomeAsync)}.");
+
+    /// <summary>
+    /// Asks every participant to prepare. If all can, all commit; otherwise none does. Unlike <see cref="ExecuteAsync"/>, it makes one
+    /// attempt, is aborted by a conflict, and returns no results.
+    /// </summary>
     /// <param name="timeout">How long to wait for all votes before the transaction is aborted; infinite for no limit. Zero is not allowed.
     /// The answer may take a little longer.</param>
     /// <param name="cancellationToken">Stops waiting, but does not stop the transaction. To learn the outcome, call

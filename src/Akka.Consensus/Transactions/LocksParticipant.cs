@@ -9,6 +9,7 @@ namespace Akka.Consensus.Transactions;
 /// <summary>
 /// A participant that holds replicated locks for a transaction, from its vote until it learns the decision. Its operation is
 /// <see cref="HoldLocks"/>. It does not wait for locks: if another owner holds one of them, it votes no and names the locks.
+/// <see cref="IAtomicTransaction.ExecuteAsync"/> then retries until its timeout.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -65,7 +66,7 @@ public sealed class LocksParticipant : ParticipantActor
         }
         catch (ArgumentException wrong)
         {
-            CastVote(id, Vote.No, wrong.Message);
+            Reject(id, AbortCause.Failed, wrong.Message);
             return;
         }
 
@@ -141,8 +142,11 @@ public sealed class LocksParticipant : ParticipantActor
             case LocksTask.Release:
                 InBackground(() => ReleaseAsync(due.Id), _ => Execute(effects => _transactions.Released(due.Id, effects)));
                 break;
-            case LocksTask.VoteYes or LocksTask.VoteNo:
-                CastVote(due.Id, due.Task == LocksTask.VoteYes ? Vote.Yes : Vote.No, due.Reason);
+            case LocksTask.VoteYes:
+                CastVote(due.Id, Vote.Yes);
+                break;
+            case LocksTask.VoteNo:
+                Reject(due.Id, AbortCause.Conflict, due.Reason);
                 break;
             case LocksTask.Finish:
                 Finished(due.Id);

@@ -11,13 +11,9 @@ namespace Akka.Consensus.Transactions;
 /// </summary>
 internal static class NonParticipants
 {
-    private const string NoVote = "no vote in time";
-
     /// <summary>Returns the enlisted actors that cannot vote, as far as their processes report them within two retry intervals.</summary>
-    public static async Task<string[]> FindAsync(Consensus consensus, Transaction transaction, Aborted aborted, CancellationToken stop)
+    public static async Task<string[]> FindAsync(Consensus consensus, Transaction transaction, CancellationToken stop)
     {
-        if (!aborted.Reason.StartsWith(NoVote, StringComparison.Ordinal))
-            return [];
         var suspects = transaction.Participants;
         var query = new Packet(new RoleAddress(Role.Client, "transactions"),
             new ListTransactions { IsForwarded = true, Suspects = suspects });

@@ -26,18 +26,12 @@ public abstract partial class ParticipantActor
             _effects.Clear();
         }
 
-        if (_snapshots.TryBegin())
+        if (_snapshots.TryBegin(Role.Receipts.Count))
             TakeSnapshot();
-        if (Role.Branches.Count > 0)
-        {
-            if (!Timers.IsTimerActive(Tick.Instance))
-                Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, _wiring.Settings.Commit.RetryInterval / 2);
-        }
-        else if (Timers.IsTimerActive(Tick.Instance))
-        {
-            Timers.Cancel(Tick.Instance);
+        if (Role.Branches.Count == 0)
             _wiring.Active.Forget(_wiring.Name);
-        }
+        else if (!Timers.IsTimerActive(Tick.Instance))
+            Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, _wiring.Settings.Commit.RetryInterval / 2);
     }
 
     /// <summary>
@@ -71,6 +65,9 @@ public abstract partial class ParticipantActor
             case EffectKind.SendWhenDurable:
                 _writes.Run(() => Send(effect.To, effect.Message!));
                 break;
+            case EffectKind.Remind when effect.Message is Reminder reminder:
+                Timers.StartSingleTimer(reminder.Message, new Due(reminder.Message), reminder.Delay);
+                break;
             case EffectKind.Tell:
                 Tell(effect.Outcome!);
                 break;
@@ -96,7 +93,8 @@ public abstract partial class ParticipantActor
     private void Send(RoleAddress to, IMessage message)
     {
         var about = message is Waiting waiting ? Role.Find(waiting.Id)?.Transaction : (message as ITransactionMessage)?.Transaction;
-        _wiring.Send(about is null ? _wiring.Name : Role.NameIn(about), to, message);
+        var name = about is not null ? Role.NameIn(about) : message is IReply ? Role.StableName : null;
+        _wiring.Send(name ?? _wiring.Name, to, message);
     }
 
     private void Complete(FinishBranch finish)

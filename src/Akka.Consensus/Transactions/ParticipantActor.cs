@@ -48,7 +48,11 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
         _isOneJournal = isOneJournal;
         _wiring = new ParticipantWiring(Context);
         _refusals = new RefusalLog(_log, Consensus.Get(Context.System).Peers.Senders);
-        Role = new ParticipantRole(_wiring.Name, _wiring.Settings.Commit, isOneJournal) { StableName = _wiring.StableName };
+        Role = new ParticipantRole(_wiring.Name, _wiring.Settings.Commit, isOneJournal)
+        {
+            StableName = _wiring.StableName,
+            WallClockOffset = RequestTags.WallClock - Clock.Now,
+        };
         var store = Context.System.Settings.Config.GetString("akka.persistence.snapshot-store.plugin");
         int? interval = store is DefaultSnapshotStore or "" ? null : _wiring.Settings.ParticipantSnapshotInterval;
         _snapshots = new ParticipantSnapshots(interval, DeleteEvents, DeleteSnapshots);
@@ -118,13 +122,6 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     /// <summary>Handles a message of the application.</summary>
     protected abstract void OnMessage(object message);
 
-    /// <summary>Answers <see cref="Prepare"/>. Call it only while this actor processes a message.</summary>
-    protected void CastVote(TransactionId id, Vote vote, string? reason = null)
-    {
-        Role.Answer(Clock.Now, id, vote, reason, _effects, HoldsReads);
-        Execute();
-    }
-
     /// <summary>Answers <see cref="Finish"/>. Call it only while this actor processes a message.</summary>
     protected void Finished(TransactionId id)
     {
@@ -162,6 +159,11 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
             case Tick:
                 Role.Tick(Clock.Now, _effects);
                 _wiring.Active.Update(_wiring.Name, Role.Branches);
+                if (Role.Branches.Count == 0)
+                    Timers.Cancel(Tick.Instance);
+                break;
+            case Due due:
+                Role.Receive(Clock.Now, default, due.Message, _effects);
                 break;
             case SaveSnapshotSuccess saved:
                 _snapshots.Saved(saved.Metadata);
@@ -322,7 +324,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
         catch (Exception unfit) when (unfit is not (InvariantException or EntityStateException))
         {
             _log.Warning("{0} refuses transaction {1}: {2}", PersistenceId, prepare.Transaction.Id, unfit.Message);
-            CastVote(prepare.Transaction.Id, Vote.No, unfit.Message);
+            Reject(prepare.Transaction.Id, AbortCause.Failed, unfit.Message);
         }
     }
 
@@ -341,7 +343,7 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
     /// A new transaction may wake an entity that has missed an abort, and whose keys are still held. Its coordinator repeats the request,
     /// and by then the entity has learned of the abort.
     /// </summary>
-    private bool IsTooEarly(IMessage message) => message is Prepare prepare && Role.StableName is not null
+    private bool IsTooEarly(IMessage message) => message is Prepare { Request: null } prepare && Role.StableName is not null
         && Role.IsNew(prepare.Transaction)
         && Role.Branches.Any(b => b.HasRecovered && b.IsInDoubt && Clock.Now - b.Since < 4 * _wiring.Settings.Commit.RetryInterval);
 
@@ -370,6 +372,8 @@ public abstract partial class ParticipantActor : UntypedPersistentActor, IWithTi
 
     /// <summary>An action to run as a message of this actor, if that is still the same incarnation.</summary>
     private sealed record Turn(ParticipantActor Owner, Action Go);
+
+    private sealed record Due(IMessage Message) : INotInfluenceReceiveTimeout;
 
     private sealed class Tick
     {

@@ -41,9 +41,10 @@ internal sealed class ParticipantSnapshots(int? interval, Action<long> deleteEve
     public void Hasten() => _events = interval.GetValueOrDefault() - 1;
 
     /// <summary>Whether a snapshot is due. If so, it counts as in progress from now on.</summary>
-    public bool TryBegin()
+    /// <param name="receipts">Each snapshot has them all, so with many of them snapshots are less frequent.</param>
+    public bool TryBegin(int receipts = 0)
     {
-        if (_isUnderWay || interval is null || _events < interval)
+        if (_isUnderWay || interval is null || _events < interval || _events < receipts / 4)
             return false;
         (_isUnderWay, _events) = (true, 0);
         return true;

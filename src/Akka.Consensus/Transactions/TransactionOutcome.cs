@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Consensus.Core.AtomicCommit;
 
 namespace Akka.Consensus.Transactions;
@@ -11,11 +12,71 @@ public abstract record TransactionOutcome
 }
 
 /// <summary>The transaction is committed: every participant has applied its operation, or is slow or down and will.</summary>
-public sealed record Committed : TransactionOutcome;
+public sealed record Committed : TransactionOutcome
+{
+    internal TransactionResults? Results { private get; init; }
+
+    /// <summary>
+    /// Whether the results of all participants are known. After a repeat or a failover they are fetched from the participants, and one of
+    /// those may be down, or may have forgotten the id.
+    /// </summary>
+    public bool HasResults() => Results?.AreComplete == true;
+
+    /// <summary>Returns a participant's result.</summary>
+    /// <param name="index">The participant's position in the order of enlistment, from 0.</param>
+    /// <exception cref="InvalidOperationException">The result is not known, or it is null and the type does not allow that.</exception>
+    /// <exception cref="InvalidCastException">The result has another type.</exception>
+    public T ResultOf<T>(int index) => (Results ?? throw new InvalidOperationException("Only ExecuteAsync returns results.")).Get<T>(index);
+
+    /// <summary>All commits are equal, whatever their results.</summary>
+    public bool Equals(Committed? other) => other is not null;
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => 0;
+}
 
 /// <summary>The transaction is aborted: no participant applies its operation.</summary>
 /// <param name="Reason">Why: the reason that a participant gave, or which participant did not answer.</param>
-public sealed record Aborted(string Reason) : TransactionOutcome;
+public sealed record Aborted(string Reason) : TransactionOutcome
+{
+    /// <summary>The kind of the abort.</summary>
+    public AbortKind Kind { get; init; }
+
+    /// <summary>The participant that caused it, such as <c>entity:account/ada</c> or an actor path; null if none is known.</summary>
+    public string? Participant { get; init; }
+
+    /// <summary>That participant's position in the order of enlistment, from 0.</summary>
+    public int? ParticipantIndex { get; init; }
+
+    /// <summary>Aborts are equal if their reasons are.</summary>
+    public bool Equals(Aborted? other) => other is not null && Reason == other.Reason;
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Reason);
+
+    internal static Aborted Of(Abort abort, ImmutableArray<string> participants) => new(abort.Reason)
+    {
+        Kind = abort.Cause switch
+        {
+            AbortCause.Refused => AbortKind.Refused,
+            AbortCause.Failed => AbortKind.Failed,
+            AbortCause.Conflict => AbortKind.Conflict,
+            AbortCause.Timeout => AbortKind.Timeout,
+            AbortCause.Overloaded => AbortKind.Overloaded,
+            _ => AbortKind.Interrupted,
+        },
+        Participant = abort.Participant is { } index ? participants[index] : null,
+        ParticipantIndex = abort.Participant,
+    };
+
+    /// <summary>Prints the reason.</summary>
+    protected override bool PrintMembers(System.Text.StringBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        builder.Append("Reason = ").Append(Reason);
+        return true;
+    }
+}
 
 /// <summary>
 /// The outcome is no longer known, because the transaction completed too long ago. It may have been committed or aborted. Never treat this
@@ -26,14 +87,17 @@ public sealed record Aborted(string Reason) : TransactionOutcome;
 public sealed record Forgotten(TransactionId Id) : TransactionOutcome;
 
 /// <summary>
-/// The transaction is decided, or will be, but no answer arrived in time. Ask again with <see cref="IAtomicCommit.ResolveAsync"/>.
+/// The transaction is decided, or will be, but no answer arrived in time. Ask again with <see cref="IAtomicCommit.ResolveAsync"/>, or
+/// repeat <see cref="IAtomicTransaction.ExecuteAsync"/> with the same id.
 /// </summary>
 public sealed record InDoubt : TransactionOutcome
 {
-    internal InDoubt(Transaction transaction) => Transaction = transaction;
+    internal InDoubt(Transaction transaction, CallerRequest? request = null) => (Transaction, Request) = (transaction, request);
 
     /// <summary>The transaction.</summary>
     public TransactionId Id => Transaction.Id;
 
     internal Transaction Transaction { get; }
+
+    internal CallerRequest? Request { get; }
 }

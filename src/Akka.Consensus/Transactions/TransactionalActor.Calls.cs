@@ -42,9 +42,12 @@ public abstract partial class TransactionalActor<TState>
 
     /// <summary>Runs a function for each operation, on top of all changes so far, and leaves the actor's state as it is.</summary>
     /// <exception cref="EntityStateException">The state was changed after all, so the actor must recover.</exception>
-    private TState Try(Func<TState, object, TState> function, params IEnumerable<object> operations)
+    private TState Try(Func<TState, object, TState> function, params IEnumerable<object> operations) =>
+        Try(_next, function, operations);
+
+    private TState Try(TState first, Func<TState, object, TState> function, params IEnumerable<object> operations)
     {
-        var fold = Fold(_next);
+        var fold = Fold(first);
         try
         {
             foreach (var operation in operations)
@@ -87,6 +90,17 @@ public abstract partial class TransactionalActor<TState>
         }, operation);
         reason = given;
         return vote;
+    }
+
+    private object? ResultFrom(TState after, object operation)
+    {
+        object? result = null;
+        Try(after, (state, argument) =>
+        {
+            result = WithState(state, () => ResultOf(state, argument));
+            return state;
+        }, operation);
+        return result;
     }
 
     /// <summary>Each prepared operation may be committed before this one, after it, or never.</summary>

@@ -37,7 +37,7 @@ public abstract partial class TransactionalActor<TState>
     /// <summary>Called only in recovery. Otherwise <see cref="Expect(FinishBranch)"/> applies the operation.</summary>
     protected sealed override void Finish(TransactionId id, object operation, Decision decision)
     {
-        _held.Release(id);
+        Role.Keys.Release(id);
         _prepared.Remove(id);
         if (decision == Decision.Commit)
             State = _next = ApplyCommitted(Replayed, operation, id);
@@ -57,7 +57,7 @@ public abstract partial class TransactionalActor<TState>
                 break;
             case BranchDecided decided when Role.Find(decided.Id) is { } branch:
                 if (branch.IsReadOnly)
-                    _held.Release(decided.Id);
+                    Role.Keys.Release(decided.Id);
                 else
                     Finish(decided.Id, Read(branch.Operation), decided.Decision);
                 break;

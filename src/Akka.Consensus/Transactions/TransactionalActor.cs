@@ -6,20 +6,18 @@ namespace Akka.Consensus.Transactions;
 
 /// <summary>
 /// A persistent actor whose state is changed by transactions with other participants. The state changes only after a commit, so nothing is
-/// ever undone. From its vote until the decision, the actor holds the keys that the operation touches, and refuses other operations on
-/// them. Read-only operations can share a key.
+/// ever undone. From its vote until the decision, the actor holds the keys that the operation touches.
+/// Read-only operations can share a key.
 /// </summary>
 /// <typeparam name="TState">The type of the state. Prefer an immutable one: a mutable state is copied for each call.</typeparam>
 /// <remarks>
-/// Each operation is applied once, even if its messages arrive several times. A transaction that finds a key held is aborted immediately,
-/// and can be retried. Nothing waits, so there is no deadlock. Operations are stored in the journal, and the state in snapshots: use
-/// serializers that stay compatible for years.
+/// Each operation is applied once, even if its messages arrive several times. <see cref="IAtomicTransaction.ExecuteAsync"/> waits for a
+/// held key, and <see cref="IAtomicTransaction.CommitAsync"/> is aborted. Operations and results are stored in the journal, and the state
+/// in snapshots: use serializers that stay compatible for years.
 /// </remarks>
 /// <param name="initial">The state before the first operation.</param>
 public abstract partial class TransactionalActor<TState>(TState initial) : ParticipantActor(isOneJournal: true)
 {
-    private readonly HeldKeys _held = new();
-
     // The undecided operations that change the state. Apply may change a mutable one, so that is deserialized for each call.
     private readonly OrderedDictionary<TransactionId, Func<object>> _prepared = [];
 
@@ -71,8 +69,16 @@ public abstract partial class TransactionalActor<TState>(TState initial) : Parti
     /// </summary>
     protected abstract TState Apply(TState state, object operation);
 
+    /// <summary>
+    /// Returns the value for <see cref="Committed.ResultOf{T}"/>, such as the new balance; null by default. It is called before the vote,
+    /// must have no side effects, and may read only the parts of the state that the operation's keys cover.
+    /// </summary>
+    /// <param name="state">The state after the operation.</param>
+    /// <param name="operation">The operation.</param>
+    protected virtual object? ResultOf(TState state, object operation) => null;
+
     /// <summary>The transaction that holds a key; null if there is none.</summary>
-    protected TransactionId? HolderOf(string key) => _held.HolderOf(key);
+    protected TransactionId? HolderOf(string key) => Role.Keys.HolderOf(key);
 
     /// <summary>Changes the state outside any transaction.</summary>
     /// <param name="operation">The operation.</param>
@@ -81,7 +87,7 @@ public abstract partial class TransactionalActor<TState>(TState initial) : Parti
     /// <returns>Whether the change is possible.</returns>
     protected bool TryChange(object operation, Action done, out string? reason)
     {
-        reason = Conflict([.. KeysOf(operation)], mayShare: false);
+        reason = Role.Keys.DescribeConflict([.. KeysOf(operation)], mayShare: false);
         var vote = reason is null ? CheckNext(operation, out reason) : Vote.No;
         if (vote == Vote.No)
             return false;
@@ -113,22 +119,32 @@ public abstract partial class TransactionalActor<TState>(TState initial) : Parti
     protected sealed override void Prepare(TransactionId id, object operation)
     {
         string[] keys = [.. KeysOf(operation)];
-        var reason = Conflict(keys, mayShare: true);
-        var vote = reason is null ? CheckNext(operation, out reason) : Vote.No;
-        if (vote == Vote.Yes && Conflict(keys, mayShare: false) is { } conflict)
-            (vote, reason) = (Vote.No, conflict);
-        var written = Role.Find(id)!.Operation;
-        if (vote == Vote.Yes)
+        if (!TryAcquire(id, keys, isWrite: false))
+            return;
+        var vote = CheckNext(operation, out var reason);
+        if (vote is not (Vote.Yes or Vote.ReadOnly))
         {
-            var stored = Reader(written);
-            Try(ApplyTo, stored()); // if it fails, it would also fail in each replay after a commit
-            if (TryWithPrepared(stored) is { } failure)
-                (vote, reason) = (Vote.No, failure);
+            CastVote(id, Vote.No, reason);
+            return;
         }
 
-        CastVote(id, vote, reason);
-        if (Role.Find(id) is { IsInDoubt: true })
-            Hold(id, keys, written, isReadOnly: vote == Vote.ReadOnly);
+        if (vote == Vote.Yes && !TryAcquire(id, keys, isWrite: true))
+            return;
+        var (branch, after) = (Role.Find(id)!, _next);
+        var stored = Reader(branch.Operation);
+        if (vote == Vote.Yes)
+        {
+            after = Try(ApplyTo, stored()); // if it fails, it would also fail in each replay after a commit
+            if (TryWithPrepared(stored) is { } failure)
+            {
+                AwaitOthers(id, failure);
+                return;
+            }
+        }
+
+        var result = branch.Request is null ? null : WriteResult(branch.Transaction, ResultFrom(after, stored()));
+        Hold(id, keys, branch.Operation, isReadOnly: vote == Vote.ReadOnly);
+        Answer(id, vote, reason: null, result);
     }
 
     private protected sealed override void Expect(FinishBranch finish)
@@ -141,7 +157,7 @@ public abstract partial class TransactionalActor<TState>(TState initial) : Parti
 
     private protected sealed override void Do(FinishBranch finish)
     {
-        _held.Release(finish.Transaction.Id);
+        Role.Keys.Release(finish.Transaction.Id);
         State = _coming.Dequeue();
     }
 
@@ -154,20 +170,9 @@ public abstract partial class TransactionalActor<TState>(TState initial) : Parti
         _coming.Enqueue(next);
     }
 
-    private string? Conflict(string[] keys, bool mayShare)
-    {
-        foreach (var key in keys)
-        {
-            if (_held.HolderOf(key, mayShare) is { } holder)
-                return $"{key} is held by transaction {holder}";
-        }
-
-        return null;
-    }
-
     private void Hold(TransactionId id, IEnumerable<string> keys, Operation operation, bool isReadOnly)
     {
-        _held.Hold(id, keys, isShared: isReadOnly);
+        Role.Keys.Hold(id, keys, isShared: isReadOnly);
         if (!isReadOnly)
             _prepared[id] = Reader(operation);
     }

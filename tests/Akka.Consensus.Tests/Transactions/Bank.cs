@@ -45,6 +45,9 @@ public sealed class Bank(string name) : TransactionalActor<ImmutableDictionary<s
         return state.SetItem(move.Account, state.GetValueOrDefault(move.Account) + move.Amount);
     }
 
+    protected override object ResultOf(ImmutableDictionary<string, long> state, object operation) =>
+        state.GetValueOrDefault(((Move)operation).Account);
+
     protected override void OnMessage(object message)
     {
         switch (message)

@@ -49,6 +49,32 @@ public sealed partial class PostgresParticipantSpec(PostgresServer server, Trans
         await AssertAsync(there, 100);
     }
 
+    [Fact(DisplayName = "Two requests that lock the rows of two databases in opposite orders should both commit, and only once")]
+    public async Task A_deadlock_across_databases_should_be_resolved()
+    {
+        var (here, there) = (Bank(), Bank());
+        var (bothLocked, locked) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), 0);
+        var (a, b) = (here.Start(WithdrawFirstAsync), there.Start(WithdrawFirstAsync));
+        var forth = node.Begin(new() { Id = "forth" }, (a, new Move("ada", -40)), (b, new Move("ada", 40)));
+        var back = node.Begin(new() { Id = "back" }, (b, new Move("ada", -10)), (a, new Move("ada", 10)));
+
+        var outcomes = await Task.WhenAll(forth.ExecuteAsync(Patience), back.ExecuteAsync(Patience));
+
+        Assert.All([.. outcomes, await back.ExecuteAsync(Patience)], outcome => Assert.IsType<Committed>(outcome));
+        await AssertAsync(here, 70);
+        await AssertAsync(there, 130);
+
+        async Task<string?> WithdrawFirstAsync(DbTransaction transaction, object operation, CancellationToken stop)
+        {
+            if (operation is Move { Amount: > 0 })
+                await bothLocked.Task.WaitAsync(stop);
+            var refusal = await SqlBank.MoveAsync(transaction, operation, stop);
+            if (Interlocked.Increment(ref locked) == 2)
+                bothLocked.SetResult();
+            return refusal;
+        }
+    }
+
     public static TheoryData<string, string> WrongWork => new()
     {
         { "throws", "the work failed" },

@@ -1,6 +1,7 @@
 using Akka.Consensus.Core;
 using Akka.Consensus.Core.AtomicCommit;
 using Akka.Consensus.Core.AtomicCommit.PaxosCommit;
+using Akka.Consensus.Core.AtomicCommit.Requests;
 using Akka.Consensus.Core.AtomicCommit.ThreePhase;
 using Akka.Consensus.Core.Locks;
 using Akka.Consensus.Core.SinglePaxos;
@@ -33,6 +34,10 @@ public sealed class TransactionWireSpec : IDisposable
         new(VoteValue.InstanceOf(Paxos, "d"), VoteValue.ToAbort("no"))];
     private static readonly InstanceState[] Instances = [new(Votes[0].Instance, Ballot.Zero,
         new Core.SinglePaxos.Vote(Ballot.Zero, Votes[0].Value)), new(Votes[1].Instance, Ballot.Zero, null)];
+
+    private static readonly RequestTag Tag = new(new UInt128(ulong.MaxValue, 1), 2, 3, IsRepeatable: true, HadConflict: true);
+    private static readonly VoteDetail Detail = new(1, AbortCause.Repeated, Operation, 4);
+    private static readonly Receipt Receipt = new(Tag.Key, 2, IsRepeatable: true, TimeSpan.FromDays(20_000), Operation, Refusal: null);
 
     private static readonly IMessage[] Sent =
     [
@@ -79,6 +84,20 @@ public sealed class TransactionWireSpec : IDisposable
         new StateReport(TwoPhase, IsPreCommitted: true, HasRecovered: false),
         new StateReport(TwoPhase, IsPreCommitted: false, HasRecovered: true),
         new NoDecision(TwoPhase),
+        new TakeSerial(Client, 3, IsBlock: true),
+        new SerialTaken(3, 8, Paxos.Coordinator, Paxos.Acceptors, Following: 63),
+        new Run(Client, 1, TwoPhase, [Operation], TimeSpan.FromSeconds(3)) { Request = Tag, MaxSilence = TimeSpan.FromSeconds(2) },
+        new Prepare(Paxos, Operation, Tag),
+        new Preparing(Paxos),
+        new Wound(Paxos),
+        new Voted(TwoPhase, Vote.Yes, null, Detail),
+        new ProposeVote(Paxos, Vote.No, "why", Detail with { Result = null }),
+        new Collected(Paxos with { Serial = 8 }, Votes) { Details = [Detail] },
+        new Outcome(4, Decision.Commit, null) { Details = [Detail] },
+        new GetReceipt(Client, 5, "c", Tag.Key, IsFenced: true),
+        new ReceiptQuery(Client, 5, Tag.Key, IsFenced: true),
+        new ReceiptReport(Client, 5, Receipt),
+        new ReceiptReport(Client, 5, null),
     ];
 
     private static readonly IEvent[] Stored =
@@ -108,6 +127,13 @@ public sealed class TransactionWireSpec : IDisposable
                 new BranchSnapshot(TwoPhase, Operation.None, BranchState.Done, Decision.Abort)],
             [new TransactionResult(Id, -1, Serial, Decision.Abort, "why")], [new LeftReadOnly(Id, -1, Serial)], [Serial], Operation),
         new ParticipantCheckpoint([], [], [], []),
+        new Prepared(Paxos, Operation, IsReadOnly: false, Tag, Operation.None) { Forgotten = [Id] },
+        new Refused(Id, -1, Serial, "", Receipt with { Result = null, Refusal = "" }),
+        new BranchDecided(Id, Decision.Commit, Receipt.At),
+        new ParticipantCheckpoint([new BranchSnapshot(Paxos, Operation, BranchState.Prepared, null, false, Tag, Operation)], [], [], [])
+        {
+            Receipts = [Receipt],
+        },
         new VotesEnded("name", Serial, Decision.Abort, "why"),
         new VotesEnded("name", Serial, Decision.Commit, null),
         new VotesEnded("name", Serial, null, null),
@@ -147,7 +173,8 @@ public sealed class TransactionWireSpec : IDisposable
     [Fact(DisplayName = "Every message that leaves its node, and every event, should have a sample here")]
     public void Every_message_and_event_should_have_a_sample()
     {
-        Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Sent));
+        IMessage[] reminders = [new WoundsDue(), new ForgettingDue()];
+        Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Sent.Concat(reminders).ToArray()));
         Assert.Empty(Wire.Missing("Akka.Consensus.Core.AtomicCommit", Stored));
     }
 

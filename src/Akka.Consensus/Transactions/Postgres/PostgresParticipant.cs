@@ -150,7 +150,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
         var name = _prepared.NameOf(id);
         if (_undoing.Contains(name) || _preparing.ContainsKey(id))
         {
-            CastVote(id, Vote.No, "what was prepared for it before is being rolled back");
+            Reject(id, AbortCause.Conflict, "what was prepared for it before is being rolled back");
             return;
         }
 
@@ -220,7 +220,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
         foreach (var branch in Role.Branches.ToList())
         {
             var id = branch.Transaction.Id;
-            if (branch.State == BranchState.Voting)
+            if (branch.IsPreparing)
                 Do(new PrepareBranch(branch.Transaction, branch.Operation));
             else if (branch is { State: BranchState.Finishing, Decision: { } decision } && !untold.Contains(id))
                 Finish(id, Read(branch.Operation), decision);
@@ -263,7 +263,7 @@ public sealed partial class PostgresParticipant : ParticipantActor
         if (preparation.MayBeLeft)
             Undo(name, () => Finished(id));
         if (isAwaited)
-            CastVote(id, Vote.No, Shorten(preparation.Refusal!));
+            Reject(id, preparation.Cause, Shorten(preparation.Refusal!));
         else if (!preparation.MayBeLeft)
             Finished(id);
 

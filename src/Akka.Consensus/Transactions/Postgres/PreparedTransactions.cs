@@ -10,7 +10,8 @@ namespace Akka.Consensus.Transactions.Postgres;
 /// <summary>The result of an attempt to prepare.</summary>
 /// <param name="Refusal">Why the transaction was not prepared; null if it was.</param>
 /// <param name="MayBeLeft">Whether a prepared transaction may remain in the database, from this attempt or an earlier one.</param>
-internal readonly record struct Preparation(string? Refusal, bool MayBeLeft);
+/// <param name="Cause">The kind of the refusal.</param>
+internal readonly record struct Preparation(string? Refusal, bool MayBeLeft, AbortCause Cause = AbortCause.Failed);
 
 /// <summary>The prepared transactions of one participant in a PostgreSQL database. Thread-safe.</summary>
 /// <remarks>
@@ -153,7 +154,9 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
         }
         catch (Exception failure)
         {
-            return new Preparation(attempt.IsSent ? Explain(failure) : failure.Message, attempt.IsSent);
+            // A serialization failure, a deadlock, or a lock that is not available.
+            var cause = failure is DbException { SqlState: "40001" or "40P01" or "55P03" } ? AbortCause.Conflict : AbortCause.Failed;
+            return new Preparation(attempt.IsSent ? Explain(failure) : failure.Message, attempt.IsSent, cause);
         }
     }
 
@@ -184,12 +187,12 @@ internal sealed class PreparedTransactions(DbDataSource database, string partici
         // Before the transaction begins: the operation may set the isolation level, which must precede any query in the transaction.
         var roleIfLatest = $"SELECT quote_ident(current_user) WHERE ({ReadIncarnation}) = {Volatile.Read(ref _incarnation)}";
         if (await ScalarAsync(connection, roleIfLatest, cancellation).ConfigureAwait(false) is not string role)
-            return new Preparation(Superseded, MayBeLeft: false);
+            return new Preparation(Superseded, MayBeLeft: false, AbortCause.None);
         var transaction = await connection.BeginTransactionAsync(cancellation).ConfigureAwait(false);
         await using (transaction.ConfigureAwait(false))
         {
             if (await attempt.Operation(transaction).ConfigureAwait(false) is { } refusal)
-                return new Preparation(refusal, MayBeLeft: false);
+                return new Preparation(refusal, MayBeLeft: false, AbortCause.Refused);
             cancellation.ThrowIfCancellationRequested();
             attempt.IsSent = true;
             return await TryPrepareAsync(connection, attempt.Name, role, cancellation).ConfigureAwait(false)

@@ -1,0 +1,23 @@
+namespace Akka.Consensus.Transactions;
+
+/// <summary>Why a transaction was aborted.</summary>
+public enum AbortKind
+{
+    /// <summary>A voter stopped, or the cause is no longer known. Never from <see cref="IAtomicTransaction.ExecuteAsync"/>.</summary>
+    Interrupted,
+
+    /// <summary>A participant voted no. A repeat with the same id is refused too.</summary>
+    Refused,
+
+    /// <summary>A participant could not examine its operation: its code, a serializer or its database failed.</summary>
+    Failed,
+
+    /// <summary>Another transaction held a key or a lock. Never from <see cref="IAtomicTransaction.ExecuteAsync"/>.</summary>
+    Conflict,
+
+    /// <summary>A participant did not vote in time: it was down, slow, or still waiting for other transactions.</summary>
+    Timeout,
+
+    /// <summary>A participant has reached a limit, such as that of its queue. Try again later.</summary>
+    Overloaded,
+}

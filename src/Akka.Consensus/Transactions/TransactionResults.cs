@@ -1,0 +1,31 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Consensus.Core.AtomicCommit;
+
+namespace Akka.Consensus.Transactions;
+
+/// <summary>The results of a commit. They are deserialized on demand, so that a failure there cannot hide the commit.</summary>
+internal sealed class TransactionResults(ExtendedActorSystem system, ImmutableArray<string> participants,
+    IReadOnlyDictionary<int, Operation?> results)
+{
+    public bool AreComplete => results.Count == participants.Length;
+
+    public T Get<T>(int index)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(index);
+        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(index, participants.Length);
+        if (!results.TryGetValue(index, out var written))
+        {
+            throw new InvalidOperationException($"The transaction is committed, but the result of {participants[index]} is not known. "
+                + "That participant did not respond in time, or has forgotten the id.");
+        }
+
+        return (written is null ? null : Operations.Read(system, written)) switch
+        {
+            T result => result,
+            null when default(T) is null => default!,
+            null => throw new InvalidOperationException($"{participants[index]} has returned no result. Override ResultOf in its class."),
+            var other => throw new InvalidCastException($"The result of {participants[index]} is a {other.GetType()}, not a {typeof(T)}."),
+        };
+    }
+}
