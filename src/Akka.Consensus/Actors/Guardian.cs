@@ -104,6 +104,7 @@ internal sealed class Guardian : UntypedActor, IWithTimers
                 break;
             case ClusterEvent.IMemberEvent member:
                 Add(member.Member);
+                TrackDeparture(member.Member);
                 break;
             case DisassociatedEvent closed:
                 SuspectAt(closed.RemoteAddress);
@@ -182,6 +183,16 @@ internal sealed class Guardian : UntypedActor, IWithTimers
     {
         if (Voter(member) is { } node && (_consensus.Peers.Find(node) ?? member.Address) == member.Address)
             _consensus.Peers.SetMembership(node, member.Status == MemberStatus.Up);
+    }
+
+    private void TrackDeparture(Member member)
+    {
+        if (Voter(member) is not { } node)
+            return;
+        if (member.Status is MemberStatus.Leaving or MemberStatus.Exiting)
+            _consensus.Peers.Departures[node] = member.Status;
+        else if (member.Status != MemberStatus.Down)
+            _consensus.Peers.Departures.TryRemove(node, out _);
     }
 
     private void ReportDowned(Member member)

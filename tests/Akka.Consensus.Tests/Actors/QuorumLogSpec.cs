@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Consensus.Tests.Actors;
 
-/// <summary>The log of the voter a of a, b and c, in virtual time.</summary>
+/// <summary>The log of the voter a of a, b and c, in virtual time. A capital letter is a voter that announces its stop.</summary>
 public sealed class QuorumLogSpec
 {
     private readonly RecordedLog _log = new();
@@ -15,14 +15,14 @@ public sealed class QuorumLogSpec
     [Fact]
     public void An_outage_should_be_logged_once_however_long_it_lasts()
     {
-        Run("", (5, "", "b"), (3600, "bc", null), (1, "c", null), (3600, "c", "a"));
+        Run("", (30, "", "b"), (3600, "bc", null), (1, "c", null), (3600, "c", "a"));
 
         _log.ShouldBe("^WARNING The voter b is unreachable", "^WARNING The voter c", "^ERROR The quorum is lost.* Start b, c",
             "^INFO The voter b is reachable", "^INFO The quorum is available again after 3602 s");
     }
 
     [Theory]
-    [InlineData(5, "^WARNING The quorum is lost.* expected")]
+    [InlineData(30, "^WARNING The quorum is lost.* expected")]
     [InlineData(0, "^ERROR There is no quorum.* Start b, c")]
     public void The_removal_of_the_library_should_explain_only_a_quorum_that_was_there(int secondsWithQuorum, string line)
     {
@@ -39,6 +39,59 @@ public sealed class QuorumLogSpec
         Run("", (8, "bc", null), (5, "", "b"), (2, "b", null), (60, "", "a"));
 
         Assert.Empty(_log.All);
+    }
+
+    [Theory]
+    [InlineData("b")]
+    [InlineData(null)]
+    public void A_starting_node_should_have_time_for_its_second_connection(string? leader)
+    {
+        Run("", (1, "bc", null), (10, "c", leader), (60, "", "b"));
+
+        Assert.Empty(_log.All);
+    }
+
+    [Fact]
+    public void A_restarted_voter_should_have_time_to_finish_its_start()
+    {
+        Run("", (30, "", "b"), (30, "Cc", "b"), (1, "", "b"), (10, "c", "b"), (60, "", "b"));
+
+        _log.ShouldBe("^INFO The voter c has shut down");
+    }
+
+    [Theory]
+    [InlineData("C", "c")]
+    [InlineData("c", "Cc")]
+    public void A_stop_should_count_if_it_is_known_only_before_or_only_after_the_last_response(string first, string then)
+    {
+        Run("", (30, "", "b"), (1, first, "b"), (100, then, "b"));
+
+        _log.ShouldBe("^INFO The voter c has shut down");
+    }
+
+    [Theory]
+    [InlineData(0, 120)]
+    [InlineData(1, 20)]
+    [InlineData(20, 3)]
+    public void A_voter_that_stays_down_or_crashes_after_its_restart_should_cause_a_warning(int secondsUp, int secondsDown)
+    {
+        Run("", (30, "", "b"), (1, "Cc", "b"), (secondsUp, "", "b"), (secondsDown, "c", "b"));
+
+        _log.ShouldBe("^INFO The voter c has shut down", "^WARNING The voter c is unreachable");
+    }
+
+    [Theory]
+    [InlineData("", true, 0)]
+    [InlineData("", false, 1)]
+    [InlineData("c", true, 1)]
+    public void A_stopping_node_should_ignore_connections_that_close_after_its_exit(string downBefore, bool hasExited, int warnings)
+    {
+        var quorum = Run("");
+
+        quorum.WatchShutdown(View(downBefore, "b") with { HasExited = hasExited }, staying: 2 - downBefore.Length);
+        quorum.WatchShutdown(View("c", "b") with { HasExited = hasExited }, staying: 1);
+
+        Assert.Equal(warnings, _log.All.Count);
     }
 
     [Theory]
@@ -70,16 +123,19 @@ public sealed class QuorumLogSpec
     [Fact]
     public void A_replacement_should_be_announced_and_reported_if_it_is_stuck()
     {
-        var (quorum, pending) = (Run("name = a"), View("c", "a") with { HasLearners = true });
+        var (quorum, pending) = (Run("name = a", (30, "", "a")), View("c", "a") with { HasLearners = true });
 
         for (var second = 0; second < 60; second++)
-            quorum.Watch(TimeSpan.FromSeconds(second), second < 30 ? pending : pending with { Former = [new("a"), new("c"), new("d")] });
+            quorum.Watch(_now += TimeSpan.FromSeconds(1), second < 30 ? pending : pending with { Former = [new("a"), new("c"), new("d")] });
 
         _log.ShouldBe("c is unreachable", "^INFO .* a learner takes its place", "^WARNING .* former voters a, c, d");
     }
 
     private static QuorumView View(string down, string? leader) => new([new("a"), new("b"), new("c")],
-        [.. down.Select(id => new NodeId($"{id}"))], leader is null ? null : new NodeId(leader));
+        [.. down.Where(char.IsLower).Select(id => new NodeId($"{id}"))], leader is null ? null : new NodeId(leader))
+    {
+        Stopped = [.. down.Where(char.IsUpper).Select(id => new NodeId($"{char.ToLowerInvariant(id)}"))],
+    };
 
     private QuorumLog Run(string settings, params (int Seconds, string Down, string? Leader)[] phases)
     {

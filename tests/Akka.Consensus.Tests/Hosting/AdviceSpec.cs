@@ -59,6 +59,29 @@ public sealed class AdviceSpec : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "gate")]
+    public async Task A_voter_that_left_the_cluster_should_count_as_stopped_although_no_heartbeat_said_so()
+    {
+        var last = await StartAsync(Voter("a", "b"));
+        var leaving = await StartAsync(Voter("b", "a"), "akka.coordinated-shutdown.phases.before-service-unbind.timeout = 1h");
+        var (cluster, peers) = (Cluster.Cluster.Get(leaving.System), Consensus.Get(last.System).Peers);
+        await Voting.EachVoterVotesAsync(last.System);
+        await UntilAsync(() => peers.IsUp(new("b")));
+        CoordinatedShutdown.Get(leaving.System).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "announce-nothing", async () =>
+        {
+            await leaving.System.WhenTerminated;
+            return Done.Instance;
+        });
+
+        cluster.Leave(cluster.SelfAddress);
+        await UntilAsync(() => !peers.IsUp(new("b")));
+        await LocalGroup.AbortAsync(leaving.System);
+
+        await UntilAsync(() => last.Infos.Contains("The voter b has shut down.") || Lines(last, "b is unreachable").Count > 0);
+        Assert.Empty(Lines(last, "b is unreachable"));
+    }
+
+    [Fact]
     public async Task A_check_that_only_timed_out_should_not_judge_the_group()
     {
         var client = await StartAsync(new ConsensusOptions());

@@ -32,8 +32,10 @@ internal sealed class LoggedHost : IAsyncDisposable
     public ActorSystem System => _host.System();
 
     /// <summary>Leaves out those of Akka.Cluster, which warns of a late heartbeat on a busy machine.</summary>
-    public IEnumerable<string> Warnings =>
-        _events.OfType<LogEvent>().Where(e => e.LogClass.Assembly != typeof(Cluster.Cluster).Assembly).Select(e => e.Message.ToString()!);
+    public IEnumerable<string> Warnings => _events.OfType<LogEvent>()
+        .Where(e => e is not Info && e.LogClass.Assembly != typeof(Cluster.Cluster).Assembly).Select(e => e.Message.ToString()!);
+
+    public IEnumerable<string> Infos => _events.OfType<Info>().Select(e => e.Message.ToString()!);
 
     public IEnumerable<AllDeadLetters> DeadLetters => _events.OfType<AllDeadLetters>();
 
@@ -54,7 +56,7 @@ internal sealed class LoggedHost : IAsyncDisposable
     private void Record(ActorSystem system)
     {
         var recorder = system.ActorOf(Props.Create(() => new Recorder(_events)));
-        foreach (var kind in new[] { typeof(Warning), typeof(Error), typeof(AllDeadLetters) })
+        foreach (var kind in new[] { typeof(Info), typeof(Warning), typeof(Error), typeof(AllDeadLetters) })
             system.EventStream.Subscribe(recorder, kind);
     }
 

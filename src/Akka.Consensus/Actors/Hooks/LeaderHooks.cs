@@ -116,7 +116,9 @@ internal sealed class LeaderHooks(AdministeredLeader role, Consensus consensus, 
         var view =
             new QuorumView(voters, voters.RemoveAll(id => election.Hears(now, id)), _proposer.HasLeader ? election.Leader.Node : null)
             {
-                Stopped = voters.RemoveAll(id => !election.WasDrained(id)),
+                // A shutdown can be over before the next heartbeat, but no member leaves the cluster before the others have seen that.
+                Stopped = voters.RemoveAll(id => !election.WasDrained(id) && !consensus.Peers.Departures.ContainsKey(id)),
+                HasExited = consensus.Peers.Departures.GetValueOrDefault(consensus.Settings.NodeId) == Cluster.MemberStatus.Exiting,
                 Former = _proposer.Membership.Former,
                 HasLearners = _proposer.Membership.Members.Length > voters.Length,
             };

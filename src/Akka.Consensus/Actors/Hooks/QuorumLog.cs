@@ -13,8 +13,11 @@ internal sealed record QuorumView(ImmutableArray<NodeId> Voters, ImmutableArray<
     /// <summary>The voters before a change that is not complete yet.</summary>
     public ImmutableArray<NodeId> Former { get; init; } = [];
 
-    /// <summary>The voters that have announced their shutdown.</summary>
+    /// <summary>The voters that have announced their shutdown, or have left the Akka cluster gracefully.</summary>
     public ImmutableArray<NodeId> Stopped { get; init; } = [];
+
+    /// <summary>Whether this node has left the Akka cluster.</summary>
+    public bool HasExited { get; init; }
 
     public bool HasLearners { get; init; }
 
@@ -26,7 +29,7 @@ internal sealed record QuorumView(ImmutableArray<NodeId> Voters, ImmutableArray<
 /// <summary>Logs each lasting change of the voters' reachability and of the quorum once. Not thread-safe.</summary>
 internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log, Func<QuorumView, Task<bool>> isBeingRemoved)
 {
-    private readonly Dictionary<NodeId, Episode> _unreachable = [];
+    private readonly Dictionary<NodeId, Voter> _voters = [];
     private readonly Episode _noMajority = new();
     private readonly Episode _noLeader = new();
     private readonly Episode _otherCount = new();
@@ -35,16 +38,18 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
     private readonly Episode _change = new();
     private TimeSpan? _startedAt;
     private TimeSpan? _lastQuorumAt;
-    private bool _hasWarnedOfStop;
+    private bool _isStopJudged;
 
     private TimeSpan Timeout => settings.Limits.ElectionTimeout;
+
+    private TimeSpan StartTime => 20 * Timeout;
 
     /// <summary>Call this with each tick, until the node shuts down.</summary>
     public void Watch(TimeSpan now, QuorumView view)
     {
         // An election is no outage, and nodes do not start at the same moment.
         _startedAt ??= now;
-        var patience = (_lastQuorumAt is null ? 20 : 2) * Timeout;
+        var patience = _lastQuorumAt is null ? StartTime : 2 * Timeout;
         WatchVoters(now, view, patience);
         WatchQuorum(now, view, patience);
         WatchChange(now, view);
@@ -57,10 +62,15 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
     /// <param name="staying">How many other voters are reachable, and neither drained nor shutting down.</param>
     public void WatchShutdown(QuorumView view, int staying)
     {
-        var isNeeded = view.Voters.Contains(settings.NodeId) && view.Reachable >= view.Majority && staying < view.Majority;
-        if (_hasWarnedOfStop || !isNeeded || view is { Voters.Length: 1, HasLearners: false })
+        if (_isStopJudged)
             return;
-        _hasWarnedOfStop = true;
+
+        // The others close their connections to a member that has left, so later views would show them as unreachable.
+        _isStopJudged = view.HasExited;
+        var isNeeded = view.Voters.Contains(settings.NodeId) && view.Reachable >= view.Majority && staying < view.Majority;
+        if (!isNeeded || view is { Voters.Length: 1, HasLearners: false })
+            return;
+        _isStopJudged = true;
         var step = settings.Name.Length > 0 ? "lower akka.consensus.voters (--voters)" : "run `akka-consensus members remove`";
         _ = ReportLossAsync(view, isError: false,
             $"The group loses its quorum when this node stops: {staying} of {view.Voters.Length} voters will remain, and {view.Majority} "
@@ -82,20 +92,27 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
 
     private void WatchVoters(TimeSpan now, QuorumView view, TimeSpan patience)
     {
-        foreach (var (voter, episode) in _unreachable)
+        foreach (var id in _voters.Keys.Where(id => !view.Voters.Contains(id)))
+            _voters.Remove(id);
+        foreach (var id in view.Voters)
         {
-            if (!view.Unreachable.Contains(voter) && _unreachable.Remove(voter) && episode.IsReported && view.Voters.Contains(voter))
-                log.Info("The voter {0} is reachable again.", voter);
-        }
+            if (!_voters.TryGetValue(id, out var voter))
+                _voters[id] = voter = new Voter { StartedAt = now };
+            var isUnreachable = view.Unreachable.Contains(id);
+            if (!isUnreachable && voter.Outage.IsReported)
+                log.Info("The voter {0} is reachable again.", id);
 
-        foreach (var voter in view.Unreachable)
-        {
-            // A rolling restart is no reason for a warning.
-            if (_unreachable.TryAdd(voter, new Episode()) && view.Stopped.Contains(voter))
-                log.Info("The voter {0} has shut down.", voter);
-            if (_unreachable[voter].IsDue(now, holds: true, view.Stopped.Contains(voter) ? 120 * Timeout : patience))
-                log.Warning("The voter {0} is unreachable. This node reaches {1} of {2} voters.", voter, view.Reachable,
-                    view.Voters.Length);
+            // A rolling restart is no reason for a warning. A change of members erases the announcement, so only a response ends a stop.
+            if (voter.IsStopped)
+                voter.StartedAt = now;
+            voter.IsStopped = view.Stopped.Contains(id) || (voter.IsStopped && isUnreachable);
+            if (voter.Shutdown.IsDue(now, isUnreachable && voter.IsStopped, TimeSpan.Zero))
+                log.Info("The voter {0} has shut down.", id);
+
+            // A new process is busy, and its connections open one by one, so its first responses do not end its start.
+            var isExcused = voter.IsStopped || now - voter.StartedAt < StartTime;
+            if (voter.Outage.IsDue(now, isUnreachable, isExcused ? 120 * Timeout : patience))
+                log.Warning("The voter {0} is unreachable. This node reaches {1} of {2} voters.", id, view.Reachable, view.Voters.Length);
         }
     }
 
@@ -118,7 +135,8 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
                 $"Start {string.Join(", ", view.Unreachable)}, or check the network.");
         }
 
-        if (_noLeader.IsDue(now, view.Leader is null && (hasMajority || _noLeader.IsReported), 5 * Timeout))
+        var electionTime = _lastQuorumAt is null ? StartTime : 5 * Timeout;
+        if (_noLeader.IsDue(now, view.Leader is null && (hasMajority || _noLeader.IsReported), electionTime))
             log.Warning("This node can reach a majority of the voters, but no leader. Check the network, and see the other voters' logs.");
     }
 
@@ -155,5 +173,17 @@ internal sealed class QuorumLog(ConsensusSettings settings, ILoggingAdapter log,
             log.Warning("akka.consensus.voters is {0}, but the group still has {1} voters. The number changes when every running member "
                 + "has the same setting{2}.", wanted, present, wanted > present ? $", and {wanted} nodes have caught up" : "");
         }
+    }
+
+    private sealed class Voter
+    {
+        public Episode Outage { get; } = new();
+
+        public Episode Shutdown { get; } = new();
+
+        public bool IsStopped { get; set; }
+
+        /// <summary>When this node began to watch the voter, or the voter returned from a graceful stop.</summary>
+        public TimeSpan StartedAt { get; set; }
     }
 }

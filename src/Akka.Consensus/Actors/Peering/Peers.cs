@@ -52,6 +52,9 @@ internal sealed class Peers
 
     public ReportedProblems TransactionProblems { get; } = new();
 
+    /// <summary>The nodes that were last seen in the Akka cluster as Leaving or Exiting.</summary>
+    public ConcurrentDictionary<NodeId, Cluster.MemberStatus> Departures { get; } = new();
+
     public Routes Routes { get; }
 
     /// <summary>The way to the participants of transactions.</summary>
