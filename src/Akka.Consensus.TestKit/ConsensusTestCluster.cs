@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Akka.Actor;
 using Akka.Consensus.TestKit.Nodes;
 
 namespace Akka.Consensus.TestKit;
@@ -57,6 +58,18 @@ public sealed class ConsensusTestCluster : IAsyncDisposable
             await cluster.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>The node on which an actor runs, such as an entity or a singleton.</summary>
+    /// <exception cref="ArgumentException">The actor belongs to no running node.</exception>
+    public RoleName RoleOf(IActorRef actor)
+    {
+        ArgumentNullException.ThrowIfNull(actor);
+
+        // The path of a local reference has no port.
+        var address = ActorPath.Parse(Akka.Serialization.Serialization.SerializedActorPath(actor)).Address;
+        return _nodes.Find(node => node.IsRunning && Cluster.Cluster.Get(node.System).SelfAddress == address)?.Role
+            ?? throw new ArgumentException($"The actor {actor.Path} belongs to no running node of this cluster.", nameof(actor));
     }
 
     /// <summary>Waits until a majority of the voters follows the same leader, and that leader is running.</summary>

@@ -70,8 +70,6 @@ public sealed class TestNode
             return;
         _running = null;
         await LocalGroup.AbortAsync(system);
-        if (system.HasExtension<Journal.JournalExtension>() && system.GetExtension<Journal.JournalExtension>() is { } journal)
-            await journal.Closed;
         await EndAsync(host);
     }
 

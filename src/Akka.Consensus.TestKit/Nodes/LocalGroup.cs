@@ -30,6 +30,8 @@ internal sealed class LocalGroup(string name, int nodes, bool canBeCut)
     private readonly List<int> _ports = [.. Enumerable.Range(FreePorts.Take(nodes), nodes)];
     private readonly string _folder = Directory.CreateTempSubdirectory("akka-consensus-").FullName;
 
+    public SharedPersistence Persistence { get; } = new();
+
     /// <summary>The addresses of all nodes, for a list in HOCON.</summary>
     public string Seeds => SeedsWithout(node: -1);
 
@@ -113,9 +115,13 @@ internal sealed class LocalGroup(string name, int nodes, bool canBeCut)
     }
 
     /// <summary>Ends an ActorSystem without telling the others. Leaving the cluster in order takes seconds.</summary>
-    public static Task AbortAsync(ActorSystem system)
+    public static async Task AbortAsync(ActorSystem system)
     {
         ((ExtendedActorSystem)system).Abort();
-        return system.WhenTerminated;
+        await system.WhenTerminated;
+
+        // Until then the journal may write to a folder that the caller wants to delete.
+        if (system.HasExtension<Journal.JournalExtension>() && system.GetExtension<Journal.JournalExtension>() is { } journal)
+            await journal.Closed;
     }
 }

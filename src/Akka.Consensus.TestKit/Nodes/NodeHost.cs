@@ -37,6 +37,7 @@ internal static class NodeHost
             akka.AddHocon(Defaults, HoconAddMode.Prepend).ConfigureLoggers(loggers => loggers.ClearLoggers().AddLoggerFactory());
             options.ConfigureAkka?.Invoke(role, akka);
             Place(akka, group, options, index);
+            group.Persistence.AddTo(akka);
             akka.AddHocon($"akka.cluster.seed-nodes = [{(joins ? group.SeedsWithout(index) : group.Seeds)}]", HoconAddMode.Prepend);
         });
         options.ConfigureServices?.Invoke(role, builder.Services);

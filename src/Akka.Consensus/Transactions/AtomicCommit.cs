@@ -34,7 +34,12 @@ public sealed partial class AtomicCommit : IAtomicCommit, IExtension
         }
 
         if (!system.Settings.HasCluster)
-            throw new ConsensusConfigurationException($"{NeedsVoters} This ActorSystem has no cluster. Set akka.actor.provider = cluster.");
+        {
+            throw new ConsensusConfigurationException($"{NeedsVoters} This ActorSystem has no cluster. In a test, use a node of "
+                + "ConsensusTestCluster (Akka.Consensus.TestKit) instead of a local ActorSystem or a simulation. "
+                + "In an application, set akka.actor.provider = cluster, and run voters in that cluster.");
+        }
+
         _requests = Requests.Get(system);
         _serials = new SerialBlocks(FetchSerialsAsync);
     }
