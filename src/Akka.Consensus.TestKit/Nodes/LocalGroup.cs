@@ -115,12 +115,16 @@ internal sealed class LocalGroup(string name, int nodes, bool canBeCut)
     }
 
     /// <summary>Ends an ActorSystem without telling the others. Leaving the cluster in order takes seconds.</summary>
-    public static async Task AbortAsync(ActorSystem system)
+    public static Task AbortAsync(ActorSystem system)
     {
         ((ExtendedActorSystem)system).Abort();
-        await system.WhenTerminated;
+        return system.WhenTerminated;
+    }
 
-        // Until then the journal may write to a folder that the caller wants to delete.
+    /// <summary>Also waits until a voter's journal has closed its files.</summary>
+    public static async Task AbortAndCloseAsync(ActorSystem system)
+    {
+        await AbortAsync(system);
         if (system.HasExtension<Journal.JournalExtension>() && system.GetExtension<Journal.JournalExtension>() is { } journal)
             await journal.Closed;
     }

@@ -20,22 +20,23 @@ internal static class ShutdownHandOver
 
         // The timeouts of the phases are the application's, so the wait is spread over two of them.
         foreach (var phase in new[] { CoordinatedShutdown.PhaseServiceRequestsDone, CoordinatedShutdown.PhaseServiceStop })
-        {
-            shutdown.AddTask(phase, "consensus-hand-over-vote", async () =>
-            {
-                await HandOverVoteAsync(consensus, shutdown.Timeout(phase) * 0.9, CancellationToken.None).ConfigureAwait(false);
-                return Done.Instance;
-            });
-        }
+            Add(phase, "consensus-hand-over-vote", () => HandOverVoteAsync(consensus, shutdown.Timeout(phase) * 0.9, default));
 
-        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeClusterShutdown, "consensus-hand-over", () => HandOverAsync(consensus, guardian));
+        Add(CoordinatedShutdown.PhaseBeforeClusterShutdown, "consensus-hand-over", () => HandOverAsync(consensus, guardian));
 
         // The entities have moved by now. The acceptor's transactions are handed over when the group replaces this voter.
-        shutdown.AddTask(CoordinatedShutdown.PhaseClusterLeave, "consensus-hand-over-transactions", async () =>
+        Add(CoordinatedShutdown.PhaseClusterLeave, "consensus-hand-over-transactions", async () =>
         {
             var end = Clock.Now + shutdown.Timeout(CoordinatedShutdown.PhaseClusterLeave) * 0.7;
             await new TransactionHandOver(Core.Role.Coordinator).RunAsync(guardian, () => Clock.Now < end && !consensus.Failed.IsCompleted)
                 .ConfigureAwait(false);
+        });
+
+        // A host runs the shutdown even if its ActorSystem has already terminated. Then no role would respond.
+        void Add(string phase, string name, Func<Task> handOver) => shutdown.AddTask(phase, name, async () =>
+        {
+            if (!system.WhenTerminated.IsCompleted)
+                await handOver().ConfigureAwait(false);
             return Done.Instance;
         });
     }
@@ -52,10 +53,10 @@ internal static class ShutdownHandOver
     private static bool MustWait(Consensus consensus) =>
         consensus is { Settings.Name.Length: > 0, View.StopAdvice: Advice.Wait, Failed.IsCompleted: false };
 
-    private static async Task<Done> HandOverAsync(Consensus consensus, IActorRef guardian)
+    private static async Task HandOverAsync(Consensus consensus, IActorRef guardian)
     {
         if (consensus.Failed.IsCompleted)
-            return Done.Instance;
+            return;
         try
         {
             await guardian.Ask<LeadershipHandedOver>(HandOverLeadership.Instance, consensus.Settings.HandOverTimeout).ConfigureAwait(false);
@@ -64,8 +65,6 @@ internal static class ShutdownHandOver
         {
             // Leave anyway: the others elect a leader after an election timeout.
         }
-
-        return Done.Instance;
     }
 }
 

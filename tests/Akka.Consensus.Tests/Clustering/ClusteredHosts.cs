@@ -16,7 +16,7 @@ namespace Akka.Consensus.Tests.Clustering;
 /// <summary>A spec with hosts that call <c>WithConsensusClustering</c> and have no seed nodes. The first ones vote.</summary>
 public abstract class ClusteredHosts : IAsyncLifetime
 {
-    /// <summary>With this setting, an aborted system does not leave its cluster first, which takes seconds.</summary>
+    /// <summary>Every host has this setting. Otherwise disposing of an aborted system waits for shutdown phases to time out.</summary>
     protected const string AbruptEnd = "akka.coordinated-shutdown.run-by-actor-system-terminate = off\n";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akka-consensus-");
@@ -45,8 +45,11 @@ public abstract class ClusteredHosts : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        await Task.WhenAll(_hosts.Select(host => LocalGroup.AbortAsync(host.System())));
+        await Task.WhenAll(_hosts.Select(host => LocalGroup.AbortAndCloseAsync(host.System())));
         _hosts.ForEach(host => host.Dispose());
+
+        // The shutdown of an aborted system continues in the background, and may write a session file to the former path.
+        _folder.MoveTo($"{_folder}-ended");
         _folder.Delete(recursive: true);
     }
 
@@ -79,7 +82,7 @@ public abstract class ClusteredHosts : IAsyncLifetime
             akka.WithActors((system, _) => system.EventStream.Subscribe<Warning>(system.ActorOf(Props.Create<Recorder>(Warnings))))
                 .WithRemoting("127.0.0.1", port).WithClustering(new ClusterOptions { Roles = [role] })
                 .AddHocon("akka { loggers = [], stdout-loglevel = OFF, consensus.client.session-ttl = 1m }", HoconAddMode.Prepend)
-                .AddHocon($"akka.cluster.sharding.distributed-data.durable.keys = []\n{hocon}", HoconAddMode.Prepend)
+                .AddHocon($"{AbruptEnd}akka.cluster.sharding.distributed-data.durable.keys = []\n{hocon}", HoconAddMode.Prepend)
                 .WithConsensus(options).WithConsensusClustering().WithConsensusHealthChecks();
             configure?.Invoke(akka);
         });

@@ -60,7 +60,7 @@ public sealed class LaterAkkaSpec : ClusteredHosts
     {
         var host = await StartAsync(akka => akka
             .AddHocon($"{LeasePath}.lease-class = \"{typeof(PoolLease).AssemblyQualifiedName}\"", HoconAddMode.Prepend)
-            .WithShardRegion<ShardRegion>("many", _ => Props.Create<Runner>(), ByText, InDistributedData), AbruptEnd);
+            .WithShardRegion<ShardRegion>("many", _ => Props.Create<Runner>(), ByText, InDistributedData));
         var entity = await Find<ShardRegion>(host).Ask<ActorRefWithCell>("with-hyphen", Patience);
 
         entity.Parent.Stop();
@@ -167,7 +167,7 @@ public sealed class LaterAkkaSpec : ClusteredHosts
 
     private async Task<IHost[]> StartTwoAsync(Action<AkkaConfigurationBuilder> configure)
     {
-        const string Hocon = $"{AbruptEnd}akka.cluster.sharding.rebalance-interval = 1h\n{LeasePath}.lease-operation-timeout = 1m";
+        const string Hocon = $"akka.cluster.sharding.rebalance-interval = 1h\n{LeasePath}.lease-operation-timeout = 1m";
         IHost[] hosts = [await StartAsync(configure, Hocon), await StartAsync(configure, Hocon)];
         await UntilUpAsync(hosts);
         return hosts;

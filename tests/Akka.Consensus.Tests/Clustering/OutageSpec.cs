@@ -64,7 +64,7 @@ public sealed class OutageSpec : ClusteredHosts
     [Fact]
     public async Task A_member_whose_exit_is_proven_should_be_removed_without_the_failure_detector()
     {
-        const string Settings = AbruptEnd + """
+        const string Settings = """
             akka.cluster.failure-detector { acceptable-heartbeat-pause = 1h, expected-response-after = 1h }
             """;
         var staying = await StartAsync(hocon: $"{Settings}\nakka.consensus.client.session-ttl = 10s");
