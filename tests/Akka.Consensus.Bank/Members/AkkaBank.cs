@@ -32,6 +32,8 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
         akka.persistence.journal {
           plugin = akka.persistence.journal.sql
           sql { provider-name = PostgreSQL, connection-string = "{{setup.Connection}}", replay-filter.mode = off }
+          # Cloning a connection costs more than creating one.
+          sql.use-clone-connection = off
         }
         akka.persistence.snapshot-store {
           plugin = akka.persistence.snapshot-store.sql
