@@ -150,7 +150,8 @@ public sealed class AkkaSettingsSpec : ClusteredHosts
         Assert.Equal(HealthStatus.Healthy, health.Entries["akka.consensus.session"].Status);
 
         async Task<IEnumerable<string>> ValuesAsync(string prefix) =>
-            (await locks.ListAsync()).Where(held => held.Name.StartsWith(prefix, StringComparison.Ordinal)).Select(held => held.Value!);
+            (await locks.ListAsync(timeout: Patience))
+                .Where(held => held.Name.StartsWith(prefix, StringComparison.Ordinal)).Select(held => held.Value!);
     }
 
     [Fact]
