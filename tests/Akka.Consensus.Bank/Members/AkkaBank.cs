@@ -61,7 +61,7 @@ internal sealed class AkkaBank(MemberSetup setup, CommitProtocol protocol) : IBa
         var transfer = AtomicCommit.Get(_system).Begin(new() { Protocol = protocol });
         transfer.EnlistEntity(_accounts, $"{from}", new Deposit(-1));
         transfer.EnlistEntity(_accounts, $"{to}", new Deposit(1));
-        return await transfer.CommitAsync(CommitTimeout) switch
+        return await transfer.ExecuteAsync(CommitTimeout) switch
         {
             Committed => true,
             Aborted => false,
