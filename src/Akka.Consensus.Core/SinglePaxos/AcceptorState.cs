@@ -18,6 +18,9 @@ internal class AcceptorState(int minGarbage = AcceptorState.MinGarbage)
     /// <summary>The stored instances, in order.</summary>
     public IEnumerable<InstanceId> Instances => _instances.Keys;
 
+    /// <summary>The number of entries that a checkpoint would write.</summary>
+    protected virtual int CheckpointSize => _instances.Count;
+
     /// <summary>The promised ballot of an instance: lower ballots are refused. Never decreases (P1).</summary>
     public Ballot PromisedIn(InstanceId instance) => _instances.TryGetValue(instance, out var known) ? known.Promised : Ballot.Zero;
 
@@ -91,7 +94,7 @@ internal class AcceptorState(int minGarbage = AcceptorState.MinGarbage)
             return;
         var forgotten = new Forgotten(known);
         Apply(forgotten);
-        if (_garbage > minGarbage + _instances.Count)
+        if (_garbage > minGarbage + CheckpointSize)
             Checkpoint(effects);
         else
             effects.Persist(forgotten);

@@ -26,6 +26,9 @@ internal class VoteState : AcceptorState
     /// <summary>The number of remembered outcomes.</summary>
     public int EndedCount => _ended.Count;
 
+    /// <inheritdoc/>
+    protected override int CheckpointSize => base.CheckpointSize + _ended.Count;
+
     /// <summary>The transaction with this instance name, if promises or votes of it are stored; otherwise null.</summary>
     public Transaction? Find(string name) => _open.GetValueOrDefault(name);
 
