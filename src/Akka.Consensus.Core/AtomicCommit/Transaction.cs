@@ -74,8 +74,8 @@ internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol 
     public const int MaxReasonLength = 256;
 
     /// <summary>An upper bound on the serialized size, in bytes.</summary>
-    public int Size =>
-        WireSize.Of(3, Id.Value, Coordinator.Value) + Participants.Sum(WireSize.Of) + Acceptors.Sum(a => WireSize.Of(a.Value));
+    public int Size => Acceptors.Aggregate(WireSize.Of(3, Id.Value, Coordinator.Value), (size, a) => size + WireSize.Of(a.Value))
+        + Participants.Aggregate(0, (size, p) => size + WireSize.Of(p));
 
     /// <summary>The position among the transactions of its coordinator.</summary>
     public SerialNumber SerialNumber => new(Coordinator, Serial);
@@ -85,8 +85,8 @@ internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol 
         && Acceptors.Length <= MaxParticipants && Acceptors.All(a => a.IsSound)
         && Participants.Length is > 0 and <= MaxParticipants
         && Participants.All(p => p.Length > 0 && PlainText.IsValid(p, MaxNameLength)) && Size <= MaxBytes
-        && Participants.Distinct(StringComparer.Ordinal).Count() == Participants.Length
-        && (Protocol == CommitProtocol.PaxosCommit) == (Acceptors.Length > 0) && Acceptors.Distinct().Count() == Acceptors.Length;
+        && AreDistinct(Participants)
+        && (Protocol == CommitProtocol.PaxosCommit) == (Acceptors.Length > 0) && AreDistinct(Acceptors);
 
     /// <summary>The nodes of which a majority is needed for the decision.</summary>
     public ImmutableArray<NodeId> Deciders => Acceptors.IsEmpty ? [Coordinator] : Acceptors;
@@ -102,6 +102,18 @@ internal sealed record Transaction(TransactionId Id, long Nonce, CommitProtocol 
 
     /// <inheritdoc/>
     public override int GetHashCode() => Nonce.GetHashCode();
+
+    // Runs for each message, so it allocates nothing.
+    private static bool AreDistinct<T>(ImmutableArray<T> items)
+    {
+        for (var i = 1; i < items.Length; i++)
+        {
+            if (items.IndexOf(items[i]) < i)
+                return false;
+        }
+
+        return true;
+    }
 }
 
 /// <summary>What a participant is asked to do, as serialized by the application.</summary>

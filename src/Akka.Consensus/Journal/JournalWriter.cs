@@ -50,7 +50,9 @@ internal sealed class JournalWriter(IJournalTable table, Action? beforeWrite = n
     {
         beforeWrite?.Invoke();
         table.Write(rows);
-        foreach (var row in rows)
+
+        // Only a role's last row counts for its mark.
+        foreach (var row in Enumerable.Reverse(rows).DistinctBy(row => row.PersistenceId))
             ((StoredRow)row.Payload).OnDurable?.Invoke();
     }
 

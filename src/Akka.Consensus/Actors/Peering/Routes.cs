@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Consensus.Core;
+using Akka.Consensus.Internals;
 using NodeAddress = Akka.Actor.Address;
 
 namespace Akka.Consensus.Actors.Peering;
@@ -31,7 +32,7 @@ internal sealed class Routes(ExtendedActorSystem system, string group, PeerProbl
     public IActorRef At(NodeAddress address, Role role)
     {
         if (address == system.Provider.DefaultAddress)
-            return Resolve((address, role));
+            return Own((address, role));
         if (_isSilent || !Gates.TryPass(address))
             return ActorRefs.Nobody;
         if (_references.TryGetValue((address, role), out var known))
@@ -43,6 +44,11 @@ internal sealed class Routes(ExtendedActorSystem system, string group, PeerProbl
 
     private IActorRef Resolve((NodeAddress Address, Role Role) key) =>
         system.Provider.ResolveActorRef(ActorPath.Parse(PathOf(key.Address, key.Role)));
+
+    private IActorRef Own((NodeAddress, Role) key) =>
+        _references.TryGetValue(key, out var inlet) && inlet.ActorType() is not null && !inlet.HasStopped()
+            ? inlet
+            : _references[key] = Resolve(key);
 
     private string PathOf(NodeAddress address, Role role) =>
         address + (role == RolePaths.Gateway ? RolePaths.GatewayOf(group) : RolePaths.PathOf(group, role));
