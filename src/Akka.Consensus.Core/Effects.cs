@@ -9,6 +9,12 @@ internal interface IEvent;
 /// <summary>An event that replaces all earlier ones. They may be deleted once it is durable.</summary>
 internal interface ICheckpoint : IEvent;
 
+/// <summary>
+/// An event that is not worth a sync of its own. The shell may postpone it until the next event, the next message that waits for the disk,
+/// or the next tick. For the core that is the same as a slow disk.
+/// </summary>
+internal interface ICleanup : IEvent;
+
 /// <summary>The result of an operation that an application has requested from its client core.</summary>
 internal interface IOutcome;
 

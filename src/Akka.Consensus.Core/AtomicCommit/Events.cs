@@ -23,7 +23,7 @@ internal sealed record AbortDecided(TransactionId Id, long Nonce, SerialNumber S
 }
 
 /// <summary>Every participant has acknowledged a commit, or there was nothing to commit.</summary>
-internal sealed record CommitEnded(TransactionId Id, long Nonce, SerialNumber Serial) : IEvent;
+internal sealed record CommitEnded(TransactionId Id, long Nonce, SerialNumber Serial) : ICleanup;
 
 /// <summary>The node's coordinators may use rounds up to this one.</summary>
 internal sealed record RoundsReserved(long Round) : IEvent;

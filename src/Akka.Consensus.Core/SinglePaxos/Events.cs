@@ -7,7 +7,7 @@ internal record Promised(Ballot Ballot, IReadOnlyList<InstanceId> Instances) : I
 internal record Voted(Ballot Ballot, IReadOnlyList<Proposal> Proposals) : IEvent;
 
 /// <summary>These instances are no longer needed: the acceptor drops them.</summary>
-internal sealed record Forgotten(IReadOnlyList<InstanceId> Instances) : IEvent;
+internal sealed record Forgotten(IReadOnlyList<InstanceId> Instances) : ICleanup;
 
 /// <summary>All that an acceptor stores about an instance.</summary>
 /// <param name="Instance">The instance.</param>

@@ -38,6 +38,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     private readonly RoleMeter _meter;
     private readonly RefusalLog _refusals;
     private readonly TimeSpan _slowTickInterval;
+    private readonly List<IEvent> _postponed = [];
     private Pace _pace;
 
     public RoleActor(Role role, Func<ILoggingAdapter, RoleIncarnation> begin, Consensus consensus, Router router)
@@ -207,6 +208,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
                 break;
             case Tick:
                 _pace = Pace.Idle;
+                PersistPostponed();
                 if (!_backlog.IsJournalBehind)
                     _core.Tick(now, _effects);
                 _hooks.Ticked(now);
@@ -251,7 +253,7 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     /// <summary>An idle role gets no ticks, so an idle node uses almost no CPU.</summary>
     private void SetTick()
     {
-        var pace = _core.Pace;
+        var pace = _postponed.Count > 0 ? Pace.Busy : _core.Pace;
         if (pace <= _pace)
             return;
         _pace = pace;
@@ -270,7 +272,11 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
     {
         switch (effect.Kind)
         {
+            case EffectKind.Persist when effect.Event is ICleanup:
+                _postponed.Add(effect.Event);
+                break;
             case EffectKind.Persist:
+                PersistPostponed();
                 Persist(effect.Event!);
                 break;
             case EffectKind.Save:
@@ -286,12 +292,20 @@ internal sealed class RoleActor : UntypedPersistentActor, IWithTimers
                 Send(effect);
                 break;
             case EffectKind.SendWhenDurable:
+                PersistPostponed();
                 if (_backlog.TryDefer(effect.Message!))
                     _writes.Run(effect);
                 break;
             default:
                 throw new InvariantException($"the {_self.Role} has no application, so it cannot {effect.Kind}");
         }
+    }
+
+    private void PersistPostponed()
+    {
+        foreach (var cleanup in _postponed)
+            Persist(cleanup);
+        _postponed.Clear();
     }
 
     private void Persist(IEvent change)
